@@ -1,8 +1,9 @@
-// Makes the bundles in dist/: client (runs in VS Code's extension host), server (the language server), commands (the command line),
-// cli (its launcher), complete (its launcher for kubectl's completion) and githubComment (for the GitHub Action).
+// Makes the bundles in dist/: client (runs in VS Code's extension host), server (the language server), commands (the
+// command line), cli (its launcher), complete (its launcher for kubectl's completion) and githubComment (for the GitHub
+// Action).
 // The Action builds with `npm ci --omit=dev`, so esbuild is no devDependency.
-// `--dev` keeps names and adds source maps, `--watch` does that again at each change. Without them, dist/ also gets bundles.json (which files
-// went into which bundle, read by test/package.test.ts) and ThirdPartyNotices.txt.
+// `--dev` keeps names and adds source maps, `--watch` does that again at each change. Without them, dist/ also gets
+// bundles.json (which files went into which bundle, read by test/package.test.ts) and ThirdPartyNotices.txt.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import process from "node:process";
@@ -71,7 +72,10 @@ async function bundle(entry) {
 }
 
 let building = 0;
-/** Prints when the first bundle begins and when the last is done. The `watch` task of .vscode/tasks.json waits for these lines. */
+/**
+ * Prints when the first bundle begins and when the last is done. The `watch` task of .vscode/tasks.json waits for these
+ * lines.
+ */
 const progress = {
   name: "progress",
   setup(setup) {

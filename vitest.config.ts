@@ -32,7 +32,12 @@ export default defineConfig({
     globalSetup: ["test/support/temporaryRoot.ts"],
     setupFiles: ["test/support/seedProperties.ts", "test/support/shortRunSetup.ts"],
     sequence: { sequencer: SlowFirstSequencer },
-    tags: [{ name: "cpu-ratio", description: "Compares CPU times, which a busy machine distorts. `npm test` leaves it out." }],
+    tags: [
+      {
+        name: "cpu-ratio",
+        description: "Compares CPU times, which a busy machine distorts. `npm test` leaves it out.",
+      },
+    ],
     // Tests wait for events: this only ends one that would wait for ever.
     testTimeout: 300_000,
     hookTimeout: 300_000,

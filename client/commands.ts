@@ -44,8 +44,12 @@ export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewe
     registerCommand("fieldOwnership.explainWrite", () =>
       runAtObject(host, undefined, (location) => explainWrite(host, location, diffView)),
     ),
-    registerCommand(dryRunCommand, (lens) => runAtObject(host, lens, (location) => tryDryRun(host, confirmedClusters, location))),
-    registerCommand(showStatusMenuCommand, (lens?: DocumentPositionParams) => showMenu(host, lens ?? getParamsAtCursor())),
+    registerCommand(dryRunCommand, (lens) =>
+      runAtObject(host, lens, (location) => tryDryRun(host, confirmedClusters, location)),
+    ),
+    registerCommand(showStatusMenuCommand, (lens?: DocumentPositionParams) =>
+      showMenu(host, lens ?? getParamsAtCursor()),
+    ),
     registerCommand(refreshCommand, host.refreshServer),
     registerCommand("fieldOwnership.showLog", () => host.log.show()),
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(host, params)),
@@ -56,24 +60,34 @@ export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewe
 }
 
 async function disconnect(connections: ConnectionStore): Promise<void> {
-  const items = connections
-    .list()
-    .map((connection) => ({ label: escapeUiText(connection.context), description: escapeUiText(connection.server), connection }));
+  const items = connections.list().map((connection) => ({
+    label: escapeUiText(connection.context),
+    description: escapeUiText(connection.server),
+    connection,
+  }));
   if (items.length === 0) return void notify("You are not connected to any cluster.");
   const pickedItem = await vscode.window.showQuickPick(items, { placeHolder: "Stop reading live objects from" });
   if (pickedItem) await connections.remove(pickedItem.connection);
 }
 
-/** "Try a Dry Run" for the object of a lens or at the cursor. Asks for confirmation once per cluster and editor session. */
-async function tryDryRun(host: FeatureHost, confirmedClusters: Set<string>, location: DocumentPositionParams): Promise<void> {
+/**
+ * "Try a Dry Run" for the object of a lens or at the cursor. Asks for confirmation once per cluster and editor session.
+ */
+async function tryDryRun(
+  host: FeatureHost,
+  confirmedClusters: Set<string>,
+  location: DocumentPositionParams,
+): Promise<void> {
   const dryRunProposal = await host.request(dryRunPlanRequest, location);
   if ("problem" in dryRunProposal) return void notify(`Can't try a dry run: ${dryRunProposal.problem}.`);
   const clusterKey = JSON.stringify([dryRunProposal.plan.context, dryRunProposal.plan.server]);
-  if (!confirmedClusters.has(clusterKey) && !(await confirm(dryRunProposal.question, dryRunProposal.detail, "Send"))) return;
+  if (!confirmedClusters.has(clusterKey) && !(await confirm(dryRunProposal.question, dryRunProposal.detail, "Send")))
+    return;
   confirmedClusters.add(clusterKey);
   const initialSelection = vscode.window.activeTextEditor?.selection;
   const { summary, severity } = await host.request(dryRunRequest, { ...location, agreed: dryRunProposal.plan });
-  const isCursorUnmoved = initialSelection !== undefined && vscode.window.activeTextEditor?.selection.isEqual(initialSelection) === true;
+  const isCursorUnmoved =
+    initialSelection !== undefined && vscode.window.activeTextEditor?.selection.isEqual(initialSelection) === true;
   // Don't take focus if the user has switched to another file.
   if (isCursorUnmoved) await vscode.commands.executeCommand(previewApplyCommand, location);
   if (!isCursorUnmoved || severity === "warning") void notify(summary, { isWarning: severity === "warning" });
@@ -91,7 +105,12 @@ async function applyFix(host: FeatureHost, params: ApplyFixParams): Promise<void
 }
 
 /** Copies a fix's command to the clipboard without running it. */
-async function copyFixCommand({ text, runsBeforeApply, preview, editedUris = [] }: CopyToClipboardParams): Promise<void> {
+async function copyFixCommand({
+  text,
+  runsBeforeApply,
+  preview,
+  editedUris = [],
+}: CopyToClipboardParams): Promise<void> {
   await saveIfHidden(editedUris);
   const detail = preview?.sentences.map((sentence) => `${sentence}.`).join("\n\n");
   if (preview !== undefined && !(await confirm(preview.title, detail ?? "", "Copy Command"))) return;

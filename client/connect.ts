@@ -16,7 +16,8 @@ export async function connect(host: FeatureHost, link: DocumentPositionParams | 
   const run = async (): Promise<void> => {
     const newConnection = await askToConnect(host, uri);
     // A link or a manifest shows the result in its own place.
-    if (newConnection !== undefined && link === undefined && !isManifestVisible()) void announceConnection(newConnection);
+    if (newConnection !== undefined && link === undefined && !isManifestVisible())
+      void announceConnection(newConnection);
   };
   if (vscode.workspace.isTrusted) await run();
   else void runOnceTrusted(host, run);
@@ -61,7 +62,10 @@ async function announceConnection({ context }: TargetCluster): Promise<void> {
     await vscode.commands.executeCommand(command);
 }
 
-/** The file decides which cluster is meant. Without one in sight or in a tab, the folder's settings do, or else the window's. */
+/**
+ * The file decides which cluster is meant. Without one in sight or in a tab, the folder's settings do, or else the
+ * window's.
+ */
 async function findSubjectUri(): Promise<string> {
   const { activeTextEditor, visibleTextEditors, tabGroups } = vscode.window;
   const visibleDocuments = [activeTextEditor, ...visibleTextEditors].flatMap((editor) => editor?.document ?? []);

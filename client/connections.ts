@@ -12,22 +12,24 @@ export interface ConnectionStore {
   readonly onChange: vscode.Event<void>;
   /** This workspace's context overrides, keyed by the context that they replace. */
   getContextOverrides(): Readonly<Record<string, string>>;
-  /** Overrides the kubeconfig context `replacedContext` in this workspace. An undefined `context` removes the override. */
+  /**
+   * Overrides the kubeconfig context `replacedContext` in this workspace. An undefined `context` removes the override.
+   */
   chooseContext(replacedContext: string, context: string | undefined): Promise<void>;
   readonly onContextChange: vscode.Event<void>;
 }
 
 interface StoredConnection extends ClusterConnection {
   /**
-   * Where the connection was approved: a remote hostname, or `localMachine`. VS Code shares one global state between the local machine
-   * and remote ones.
+   * Where the connection was approved: a remote hostname, or `localMachine`. VS Code shares one global state between
+   * the local machine and remote ones.
    */
   readonly machine: string;
 }
 
 /**
- * The global state key of approved connections. Less specific approvals under the key "connections" are ignored, so the user is asked
- * again.
+ * The global state key of approved connections. Less specific approvals under the key "connections" are ignored, so the
+ * user is asked again.
  */
 const connectionsKey = "agreedConnections";
 
@@ -36,7 +38,10 @@ const localMachine = "(local)";
 
 const contextOverridesKey = "chosenContexts";
 
-export function openConnectionStore(globalState: vscode.Memento, workspaceState: vscode.Memento): ConnectionStore & vscode.Disposable {
+export function openConnectionStore(
+  globalState: vscode.Memento,
+  workspaceState: vscode.Memento,
+): ConnectionStore & vscode.Disposable {
   const connectionsEmitter = new vscode.EventEmitter<void>();
   const contextEmitter = new vscode.EventEmitter<void>();
   const getContextOverrides = (): Readonly<Record<string, string>> => workspaceState.get(contextOverridesKey, {});
@@ -44,7 +49,8 @@ export function openConnectionStore(globalState: vscode.Memento, workspaceState:
   const thisMachine = vscode.env.remoteName === undefined ? localMachine : hostname;
   // Up to 0.3.0, a local window stored its hostname too.
   const isOfThisMachine = ({ machine }: StoredConnection): boolean => machine === thisMachine || machine === hostname;
-  const listStoredConnections = (): readonly StoredConnection[] => globalState.get<readonly StoredConnection[]>(connectionsKey, []);
+  const listStoredConnections = (): readonly StoredConnection[] =>
+    globalState.get<readonly StoredConnection[]>(connectionsKey, []);
   const listConnectionsExcept = (identity: string): readonly StoredConnection[] =>
     listStoredConnections().filter((connection) => !isOfThisMachine(connection) || connection.identity !== identity);
   const saveConnections = async (connections: readonly StoredConnection[]): Promise<void> => {

@@ -9,10 +9,14 @@ export interface DebouncedTask {
 }
 
 /**
- * Runs `work` once `schedule` has not been called for `delayMs`. `isCurrent` turns false when a newer run is scheduled, so that `work` can
- * discard a stale result.
+ * Runs `work` once `schedule` has not been called for `delayMs`. `isCurrent` turns false when a newer run is scheduled,
+ * so that `work` can discard a stale result.
  */
-export function debounce(host: FeatureHost, delayMs: number, work: (isCurrent: () => boolean) => Promise<void>): DebouncedTask {
+export function debounce(
+  host: FeatureHost,
+  delayMs: number,
+  work: (isCurrent: () => boolean) => Promise<void>,
+): DebouncedTask {
   let timer: ReturnType<typeof setTimeout> | undefined;
   function schedule(): void {
     clearTimeout(timer);

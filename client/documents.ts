@@ -10,18 +10,24 @@ import { mentionsRelease } from "./mentionsRelease.ts";
 /** Other extensions assign the language ID "helm" to chart templates. */
 export const supportedLanguageIds: readonly string[] = ["yaml", "json", "helm"];
 
-/** Whether the document is synchronized with the language server. The old side of a Git diff is not: it has its own scheme. */
+/**
+ * Whether the document is synchronized with the language server. The old side of a Git diff is not: it has its own
+ * scheme.
+ */
 export function isSyncedWithServer({ uri, languageId }: vscode.TextDocument): boolean {
   return ["file", "untitled"].includes(uri.scheme) && supportedLanguageIds.includes(languageId);
 }
 
 export function isManifest(document: vscode.TextDocument): boolean {
-  return isSyncedWithServer(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
+  return (
+    isSyncedWithServer(document) &&
+    (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()))
+  );
 }
 
 /**
- * Whether a document may be a Helm values file. Values look like any other YAML, so this checks the file name, and then whether the nearest
- * `.field-ownership.yaml` names a release or chart.
+ * Whether a document may be a Helm values file. Values look like any other YAML, so this checks the file name, and then
+ * whether the nearest `.field-ownership.yaml` names a release or chart.
  */
 export async function mayBeHelmValues(document: vscode.TextDocument): Promise<boolean> {
   if (!isSyncedWithServer(document) || document.languageId === "json") return false;
@@ -33,13 +39,18 @@ export async function mayBeHelmValues(document: vscode.TextDocument): Promise<bo
   return false;
 }
 
-/** Whether one of these files, or of the first YAML files in these folders, is a manifest, a kustomization or a chart. */
+/**
+ * Whether one of these files, or of the first YAML files in these folders, is a manifest, a kustomization or a chart.
+ */
 export async function holdsManifest(uris: readonly vscode.Uri[]): Promise<boolean> {
   for (const uri of uris.slice(0, maxFilesSampled)) {
     const pattern = new vscode.RelativePattern(uri, "**/*.{yaml,yml}");
-    const files = /\.(?:ya?ml|json)$/.test(uri.path) ? [uri] : await vscode.workspace.findFiles(pattern, undefined, maxFilesSampled);
+    const files = /\.(?:ya?ml|json)$/.test(uri.path)
+      ? [uri]
+      : await vscode.workspace.findFiles(pattern, undefined, maxFilesSampled);
     for (const file of files)
-      if (/\/(?:kustomization|Chart)\.ya?ml$/.test(file.path) || couldBeManifest((await readTextIfExists(file)) ?? "")) return true;
+      if (/\/(?:kustomization|Chart)\.ya?ml$/.test(file.path) || couldBeManifest((await readTextIfExists(file)) ?? ""))
+        return true;
   }
   return false;
 }

@@ -1,6 +1,6 @@
 /**
- * "Explain a Write": predicts what a request from a controller or command would do to the live object at the cursor, and shows a
- * diff with field owners. Nothing is sent.
+ * "Explain a Write": predicts what a request from a controller or command would do to the live object at the cursor,
+ * and shows a diff with field owners. Nothing is sent.
  */
 
 import * as vscode from "vscode";
@@ -20,10 +20,27 @@ interface WriteKindItem extends vscode.QuickPickItem, Pick<ExplainWriteParams, "
 }
 
 const writeKinds: readonly WriteKindItem[] = [
-  { label: "Replace it with this object", description: "PUT, as most controllers do", how: "replace", manager: "my-controller" },
+  {
+    label: "Replace it with this object",
+    description: "PUT, as most controllers do",
+    how: "replace",
+    manager: "my-controller",
+  },
   { label: "Apply this object", description: "server-side", how: "apply", manager: "my-controller" },
-  { label: "Apply this object by force", description: "as Flux and operators do", how: "apply", force: true, manager: "my-controller" },
-  { label: "Merge patch from a file…", description: "", how: "merge", manager: "kubectl-patch", promptForBody: askForPatchFileText },
+  {
+    label: "Apply this object by force",
+    description: "as Flux and operators do",
+    how: "apply",
+    force: true,
+    manager: "my-controller",
+  },
+  {
+    label: "Merge patch from a file…",
+    description: "",
+    how: "merge",
+    manager: "kubectl-patch",
+    promptForBody: askForPatchFileText,
+  },
   {
     label: "Strategic merge patch from a file…",
     description: "as kubectl patch and kubectl edit do",
@@ -31,7 +48,13 @@ const writeKinds: readonly WriteKindItem[] = [
     manager: "kubectl-patch",
     promptForBody: askForPatchFileText,
   },
-  { label: "JSON patch from a file…", description: "", how: "json", manager: "kubectl-patch", promptForBody: askForPatchFileText },
+  {
+    label: "JSON patch from a file…",
+    description: "",
+    how: "json",
+    manager: "kubectl-patch",
+    promptForBody: askForPatchFileText,
+  },
   {
     label: "Status from a file…",
     description: "a merge patch",
@@ -50,17 +73,31 @@ const writeKinds: readonly WriteKindItem[] = [
   },
 ];
 
-export async function explainWrite(host: FeatureHost, location: DocumentPositionParams, diffView: DiffView): Promise<void> {
+export async function explainWrite(
+  host: FeatureHost,
+  location: DocumentPositionParams,
+  diffView: DiffView,
+): Promise<void> {
   const writeKind = await vscode.window.showQuickPick(writeKinds, {
     title: "What is written to the live object?",
     matchOnDescription: true,
   });
   const requestBody = await writeKind?.promptForBody?.();
   if (writeKind === undefined || (writeKind.promptForBody !== undefined && requestBody === undefined)) return;
-  const manager = await vscode.window.showInputBox({ title: "Who writes it? The name of the field manager", value: writeKind.manager });
+  const manager = await vscode.window.showInputBox({
+    title: "Who writes it? The name of the field manager",
+    value: writeKind.manager,
+  });
   if (manager === undefined) return;
   const { how, subresource = "", force = false } = writeKind;
-  const params = { ...location, how, subresource, force, manager, ...(requestBody !== undefined && { text: requestBody }) };
+  const params = {
+    ...location,
+    how,
+    subresource,
+    force,
+    manager,
+    ...(requestBody !== undefined && { text: requestBody }),
+  };
   await showBeforeAndAfter(diffView, location, await host.request(explainWriteRequest, params), "the write");
 }
 
@@ -70,7 +107,8 @@ async function askForPatchFileText(): Promise<string | undefined> {
 }
 
 async function askForReplicasPatch(): Promise<string | undefined> {
-  const validateInput = (text: string): string | undefined => (/^\d{1,9}$/.test(text) ? undefined : "A number of replicas");
+  const validateInput = (text: string): string | undefined =>
+    /^\d{1,9}$/.test(text) ? undefined : "A number of replicas";
   const replicas = await vscode.window.showInputBox({ title: "How many replicas?", validateInput });
   return replicas && `{"spec": {"replicas": ${replicas}}}`;
 }

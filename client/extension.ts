@@ -1,6 +1,6 @@
 /**
- * The extension's entry point, activated by a workspace with YAML files, or by the first YAML or JSON document. The language client is slow
- * to load, so it is loaded after activation, and only when there is something to check.
+ * The extension's entry point, activated by a workspace with YAML files, or by the first YAML or JSON document. The
+ * language client is slow to load, so it is loaded after activation, and only when there is something to check.
  */
 
 import * as vscode from "vscode";
@@ -77,6 +77,7 @@ export function activate(context: vscode.ExtensionContext): void {
 
   registerStartTriggers(host, {
     isStarting: () => serverPromise !== undefined,
-    start: () => void ensureServer().catch((error: unknown) => log.error("The language server did not start.", String(error))),
+    start: () =>
+      void ensureServer().catch((error: unknown) => log.error("The language server did not start.", String(error))),
   });
 }

@@ -1,4 +1,7 @@
-/** What an editor feature gets from the extension. The language server starts lazily, so features are registered before it exists. */
+/**
+ * What an editor feature gets from the extension. The language server starts lazily, so features are registered before
+ * it exists.
+ */
 
 import type * as vscode from "vscode";
 import type { DocumentPositionParams, RequestType } from "../shared/messages.ts";
@@ -15,7 +18,11 @@ export interface FeatureHost {
   /** The server starts when a manifest is opened or has changed. */
   isServerStarted(): boolean;
   /** Sends a request to the language server, starting the server first if needed. */
-  request<Params, Result>(type: RequestType<Params, Result>, params: Params, token?: vscode.CancellationToken): Promise<Result>;
+  request<Params, Result>(
+    type: RequestType<Params, Result>,
+    params: Params,
+    token?: vscode.CancellationToken,
+  ): Promise<Result>;
   /** Makes a running server reload live objects, schemas and files. */
   refreshServer(): void;
   /** Fires when the language server has started, and when its results change without a document edit. */

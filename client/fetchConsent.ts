@@ -1,4 +1,7 @@
-/** Asks for permission to download remote charts and bases. The answer is a user setting, which no workspace can override. */
+/**
+ * Asks for permission to download remote charts and bases. The answer is a user setting, which no workspace can
+ * override.
+ */
 import * as vscode from "vscode";
 
 export interface FetchConsent extends vscode.Disposable {
@@ -12,25 +15,37 @@ const allowedHostsSetting = "fieldOwnership.fetch.allowedHosts";
 const askedHostsKey = "askedFetchHosts";
 /** A check reports the hosts it needs one at a time. This delay collects them into a single prompt. */
 const debounceMs = 1_000;
-/** The longest host list shown in the prompt. VS Code truncates long notifications, and the user must see every host that they allow. */
+/**
+ * The longest host list shown in the prompt. VS Code truncates long notifications, and the user must see every host
+ * that they allow.
+ */
 const maxHostListChars = 300;
 
 export function registerFetchConsent(workspaceState: vscode.Memento): FetchConsent {
   const neededHosts = new Set<string>();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const listPendingHosts = (): readonly string[] => [...neededHosts].filter((host) => !listAllowedHosts().includes(host)).sort();
+  const listPendingHosts = (): readonly string[] =>
+    [...neededHosts].filter((host) => !listAllowedHosts().includes(host)).sort();
   const listAskedHosts = (): readonly string[] => workspaceState.get<readonly string[]>(askedHostsKey, []);
   const markHostsAsked = (hosts: readonly string[]): Thenable<void> =>
     workspaceState.update(askedHostsKey, [...new Set([...listAskedHosts(), ...hosts])]);
 
-  /** Prompts for the pending hosts, unless this workspace has already asked about all of them. The status menu keeps offering them. */
+  /**
+   * Prompts for the pending hosts, unless this workspace has already asked about all of them. The status menu keeps
+   * offering them.
+   */
   async function promptForNewHosts(): Promise<void> {
     const hosts = listPendingHosts();
     if (hosts.every((host) => listAskedHosts().includes(host))) return;
     await markHostsAsked(hosts);
     const canListHosts = hosts.join(", ").length <= maxHostListChars;
     const question = `Download charts and bases from ${canListHosts ? hosts.join(", ") : `${hosts.length} hosts`} to check them? This uses your helm and git logins, and applies to all trusted workspaces.`;
-    const answer = await vscode.window.showInformationMessage(question, ...(canListHosts ? ["Allow"] : []), "Choose Hosts…", "Don't Allow");
+    const answer = await vscode.window.showInformationMessage(
+      question,
+      ...(canListHosts ? ["Allow"] : []),
+      "Choose Hosts…",
+      "Don't Allow",
+    );
     if (answer === "Allow") await saveAllowedHosts([...listAllowedHosts(), ...hosts]);
     if (answer === "Choose Hosts…") await pickHostsToAllow();
   }
@@ -46,7 +61,8 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
   }
 
   async function pickHostsToRevoke(): Promise<void> {
-    const hosts = (await pickHosts(listAllowedHosts(), "Stop downloading from these hosts", "No host is allowed.")) ?? [];
+    const hosts =
+      (await pickHosts(listAllowedHosts(), "Stop downloading from these hosts", "No host is allowed.")) ?? [];
     await markHostsAsked(hosts);
     if (hosts.length > 0) await saveAllowedHosts(listAllowedHosts().filter((host) => !hosts.includes(host)));
   }
@@ -70,11 +86,19 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
 }
 
 /** Returns the ticked hosts; undefined if the user cancels or there are none to offer. */
-async function pickHosts(hosts: readonly string[], title: string, emptyMessage: string): Promise<readonly string[] | undefined> {
+async function pickHosts(
+  hosts: readonly string[],
+  title: string,
+  emptyMessage: string,
+): Promise<readonly string[] | undefined> {
   if (hosts.length === 0) return void vscode.window.showInformationMessage(emptyMessage);
   const allowedHosts = listAllowedHosts();
   const pickedItems = await vscode.window.showQuickPick(
-    hosts.map((label) => ({ label, description: allowedHosts.includes(label) ? "allowed" : "not allowed yet", picked: true })),
+    hosts.map((label) => ({
+      label,
+      description: allowedHosts.includes(label) ? "allowed" : "not allowed yet",
+      picked: true,
+    })),
     { title, placeHolder: "Downloads use your helm and git logins", canPickMany: true },
   );
   return pickedItems?.map(({ label }) => label);
@@ -86,5 +110,7 @@ function listAllowedHosts(): readonly string[] {
 }
 
 function saveAllowedHosts(hosts: readonly string[]): Thenable<void> {
-  return vscode.workspace.getConfiguration().update(allowedHostsSetting, [...new Set(hosts)].sort(), vscode.ConfigurationTarget.Global);
+  return vscode.workspace
+    .getConfiguration()
+    .update(allowedHostsSetting, [...new Set(hosts)].sort(), vscode.ConfigurationTarget.Global);
 }

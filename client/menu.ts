@@ -1,6 +1,7 @@
 /**
- * The status bar item's menu: errors, which tool applies the file, what it is compared with, and under More the other actions. The user
- * picks where each choice is saved, except for the kubeconfig context, which is stored on this machine.
+ * The status bar item's menu: errors, which tool applies the file, what it is compared with, and under More the other
+ * actions. The user picks where each choice is saved, except for the kubeconfig context, which is stored on this
+ * machine.
  */
 
 import path from "node:path";
@@ -43,7 +44,8 @@ interface OpenMenu extends StatusMenu {
 
 /** Shows the menu of the manifest at this location, or else only what needs no manifest. */
 export async function showMenu(host: FeatureHost, location: DocumentPositionParams | undefined): Promise<void> {
-  const content = location !== undefined && host.isServerStarted() ? await host.request(statusMenuRequest, location) : null;
+  const content =
+    location !== undefined && host.isServerStarted() ? await host.request(statusMenuRequest, location) : null;
   if (content !== null && location !== undefined) return showFileMenu({ ...content, host, location });
   const note = vscode.workspace.isTrusted ? connectNote : "asks you to trust this workspace first";
   await pickAndRun("Field Ownership", [
@@ -64,7 +66,8 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
   // Repeat the question about downloads, whose notification is easy to miss.
   const hosts = host.fetchConsent.listPendingHosts();
   const fetchNote = escapeUiText(`charts and bases from ${hosts.join(", ")} are not checked until then`);
-  const fetchRow = hosts.length === 0 ? undefined : createCommandRow("Allow fetching…", allowFetchingCommand, fetchNote);
+  const fetchRow =
+    hosts.length === 0 ? undefined : createCommandRow("Allow fetching…", allowFetchingCommand, fetchNote);
   const { appliedBy, comparedWith } = menu;
   const errorRows = menu.errors.map(({ message, uri, position }): QuickPickRow => {
     const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
@@ -83,18 +86,24 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
   const connectRow = menu.canConnect ? createCommandRow("Connect…", connectCommand, connectNote, location) : undefined;
   const overlayRow: QuickPickRow | undefined = menu.overlays && {
     label: "Part of",
-    description: escapeUiText(toRelativePath(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
+    description: escapeUiText(
+      toRelativePath(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one",
+    ),
     run: () => chooseOverlay(menu, menu.overlays ?? []),
   };
   const chartRow: QuickPickRow | undefined = releaseSetup && {
     label: "Release",
     description:
-      menu.partOf === undefined ? "choose the Helm release to check this chart against" : "choose another Helm release or values file",
+      menu.partOf === undefined
+        ? "choose the Helm release to check this chart against"
+        : "choose another Helm release or values file",
     run: releaseSetup.chooseRelease,
   };
   const lastReleaseRow: QuickPickRow | undefined = menu.release && {
     label: "Helm's last release",
-    description: escapeUiText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
+    description: escapeUiText(
+      `${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`,
+    ),
     run: () => readHelmRelease(menu, menu.release?.name ?? ""),
   };
   const rowsByTopic = {
@@ -141,7 +150,10 @@ function foldErrorRows(errorRows: readonly QuickPickRow[], errorCount: number): 
   if (errorRows.length === 0) return [];
   const title = `${errorCount} errors`;
   const allErrorsRow = { label: `$(error) All ${title}…`, run: () => pickAndRun(title, errorRows) };
-  return [...(errorRows.length > maxErrorRows ? [...errorRows.slice(0, maxErrorRows - 1), allErrorsRow] : errorRows), createSeparator("")];
+  return [
+    ...(errorRows.length > maxErrorRows ? [...errorRows.slice(0, maxErrorRows - 1), allErrorsRow] : errorRows),
+    createSeparator(""),
+  ];
 }
 
 function createMoreRow(description: string, rows: readonly QuickPickRow[]): QuickPickRow {
@@ -150,10 +162,20 @@ function createMoreRow(description: string, rows: readonly QuickPickRow[]): Quic
 
 function listActionRows({ location, canCheck, canMove, hasLive, ruleFile }: OpenMenu): readonly QuickPickRow[] {
   return [
-    ...(canCheck ? [createCommandRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
-    ...(hasLive ? [createCommandRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
+    ...(canCheck
+      ? [createCommandRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)]
+      : []),
     ...(hasLive
-      ? [createCommandRow("Explain a write…", "fieldOwnership.explainWrite", "what a patch or a controller would do to it")]
+      ? [createCommandRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)]
+      : []),
+    ...(hasLive
+      ? [
+          createCommandRow(
+            "Explain a write…",
+            "fieldOwnership.explainWrite",
+            "what a patch or a controller would do to it",
+          ),
+        ]
       : []),
     ...(canMove
       ? [
@@ -165,7 +187,9 @@ function listActionRows({ location, canCheck, canMove, hasLive, ruleFile }: Open
           ),
         ]
       : []),
-    ...(ruleFile === undefined ? [] : [createCommandRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
+    ...(ruleFile === undefined
+      ? []
+      : [createCommandRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
   ];
 }
 
@@ -201,7 +225,8 @@ async function chooseApplyTool(menu: OpenMenu, appliedBy: ApplierMenuRow): Promi
   const { comment, choices, isSetByProjectConfig } = appliedBy;
   const saveApplier = (manager: string, applyWith: ApplierChoice["applyWith"]): Promise<void> =>
     saveChoice(menu, { manager, applyWith }, isSetByProjectConfig);
-  // A directive comment in the manifest overrides any other choice of field manager, so jump to the comment instead of offering choices.
+  // A directive comment in the manifest overrides any other choice of field manager, so jump to the comment instead of
+  // offering choices.
   if (comment !== undefined) return jumpTo(comment.uri, comment.position);
   const rows = choices.map((choice): QuickPickRow => {
     const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
@@ -216,7 +241,10 @@ async function chooseApplyTool(menu: OpenMenu, appliedBy: ApplierMenuRow): Promi
     });
     if (manager !== undefined) await saveApplier(manager.trim(), "server-side");
   }
-  await pickAndRun(title, [...rows, { label: "Another name…", description: "the --field-manager of your apply", run: askForName }]);
+  await pickAndRun(title, [
+    ...rows,
+    { label: "Another name…", description: "the --field-manager of your apply", run: askForName },
+  ]);
 }
 
 /** Lets the user choose which of several overlays a file is checked with. */
@@ -235,7 +263,9 @@ function toRelativePath(file: string | undefined): string | undefined {
   return file === undefined ? undefined : vscode.workspace.asRelativePath(file, false);
 }
 
-/** Asks where to save the choice, and saves it. A setting is not offered if `.field-ownership.yaml` would override it. */
+/**
+ * Asks where to save the choice, and saves it. A setting is not offered if `.field-ownership.yaml` would override it.
+ */
 async function saveChoice(menu: OpenMenu, choice: StatusMenuChoice, isSetByProjectConfig: boolean): Promise<void> {
   const { host, location, ruleFile, partOf } = menu;
   const uri = partOf === undefined || "overlay" in choice ? vscode.Uri.parse(location.uri) : vscode.Uri.file(partOf);
@@ -248,10 +278,18 @@ async function saveChoice(menu: OpenMenu, choice: StatusMenuChoice, isSetByProje
   const createSaveAction = (pattern: string) => () => saveInProjectConfig(host, configFile, pattern, choiceToSave);
   const description = "saved in .field-ownership.yaml";
   const rows: QuickPickRow[] = [
-    { label: `Only ${escapeUiText(path.posix.basename(relativePath))}`, description, run: createSaveAction(relativePath) },
+    {
+      label: `Only ${escapeUiText(path.posix.basename(relativePath))}`,
+      description,
+      run: createSaveAction(relativePath),
+    },
     parentFolder === "."
       ? { label: "All files", description, run: createSaveAction("**") }
-      : { label: `All files in ${escapeUiText(parentFolder)}`, description, run: createSaveAction(`${parentFolder}/**`) },
+      : {
+          label: `All files in ${escapeUiText(parentFolder)}`,
+          description,
+          run: createSaveAction(`${parentFolder}/**`),
+        },
   ];
   const settingsRow: QuickPickRow = {
     label: "All files",
@@ -261,12 +299,19 @@ async function saveChoice(menu: OpenMenu, choice: StatusMenuChoice, isSetByProje
   await pickAndRun("Use this choice for which files?", isSetByProjectConfig ? rows : [...rows, settingsRow]);
 }
 
-async function saveInSettings(uri: vscode.Uri, choice: StatusMenuChoice, target: vscode.ConfigurationTarget): Promise<void> {
+async function saveInSettings(
+  uri: vscode.Uri,
+  choice: StatusMenuChoice,
+  target: vscode.ConfigurationTarget,
+): Promise<void> {
   const settings = vscode.workspace.getConfiguration("fieldOwnership", uri);
   if ("overlay" in choice || "release" in choice)
-    return void notify("Not saved: this file is outside the workspace. Open the repository's folder and choose again.", {
-      isWarning: true,
-    });
+    return void notify(
+      "Not saved: this file is outside the workspace. Open the repository's folder and choose again.",
+      {
+        isWarning: true,
+      },
+    );
   if ("namespace" in choice) return void (await settings.update("cluster.namespace", choice.namespace, target));
   await settings.update("apply.manager", choice.manager, target);
   await settings.update("apply.with", choice.applyWith, target);
@@ -282,7 +327,15 @@ async function chooseCluster(menu: OpenMenu): Promise<void> {
   };
   const rows: QuickPickRow[] = [
     createSeparator("Context (saved on this machine)"),
-    ...(isChosen ? [{ label: "Use the configured context", description: "clears your choice", run: () => switchContext(undefined) }] : []),
+    ...(isChosen
+      ? [
+          {
+            label: "Use the configured context",
+            description: "clears your choice",
+            run: () => switchContext(undefined),
+          },
+        ]
+      : []),
     ...contexts.map((context) => ({
       label: escapeUiText(context),
       description: context === currentContext ? "current" : "",
@@ -299,25 +352,37 @@ async function chooseCluster(menu: OpenMenu): Promise<void> {
   await pickAndRun("What is this file compared with?", rows);
 }
 
-function createNamespaceRow(menu: OpenMenu, { name: value, text, isSetByProjectConfig }: NamespaceMenuRow): QuickPickRow {
+function createNamespaceRow(
+  menu: OpenMenu,
+  { name: value, text, isSetByProjectConfig }: NamespaceMenuRow,
+): QuickPickRow {
   const promptForNamespace = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({
       title: "Namespace of this file",
       prompt: "Used for objects without a namespace",
       value,
-      validateInput: (name) => (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Use lowercase letters, digits and dashes"),
+      validateInput: (name) =>
+        /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Use lowercase letters, digits and dashes",
     });
     if (namespace !== undefined) await saveChoice(menu, { namespace }, isSetByProjectConfig);
   };
-  return { label: "Another namespace…", description: text === "" ? "" : `currently ${escapeUiText(text)}`, run: promptForNamespace };
+  return {
+    label: "Another namespace…",
+    description: text === "" ? "" : `currently ${escapeUiText(text)}`,
+    run: promptForNamespace,
+  };
 }
 
 /** Lets the user pick saved live objects and stores their workspace-relative path in the settings. */
 async function chooseSavedObjectsFile({ uri }: DocumentPositionParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(uri));
-  const file = await pickYamlFile({ title: "A live object, saved with its managed fields", ...(folder && { defaultUri: folder.uri }) });
+  const file = await pickYamlFile({
+    title: "A live object, saved with its managed fields",
+    ...(folder && { defaultUri: folder.uri }),
+  });
   if (file === undefined) return;
-  const settingPath = folder === undefined ? file.fsPath : path.relative(folder.uri.fsPath, file.fsPath).replaceAll("\\", "/");
+  const settingPath =
+    folder === undefined ? file.fsPath : path.relative(folder.uri.fsPath, file.fsPath).replaceAll("\\", "/");
   const settings = vscode.workspace.getConfiguration("fieldOwnership");
   const files = settings.get<readonly string[]>("live.files", []);
   const target = folder === undefined ? vscode.ConfigurationTarget.Global : vscode.ConfigurationTarget.Workspace;

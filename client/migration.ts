@@ -1,11 +1,16 @@
 /**
- * "Preview Migration to Server-Side Apply": shows what the first server-side apply removes for an object, file, folder or workspace.
- * It opens a diff and offers commands for the user's terminal. Nothing is run.
+ * "Preview Migration to Server-Side Apply": shows what the first server-side apply removes for an object, file, folder
+ * or workspace. It opens a diff and offers commands for the user's terminal. Nothing is run.
  */
 
 import path from "node:path";
 import * as vscode from "vscode";
-import { type DocumentPositionParams, migrateFilesRequest, migrationRequest, previewMigrationCommand } from "../shared/messages.ts";
+import {
+  type DocumentPositionParams,
+  migrateFilesRequest,
+  migrationRequest,
+  previewMigrationCommand,
+} from "../shared/messages.ts";
 import { type FeatureHost, runAtObject } from "./feature.ts";
 import { offerNextStep } from "./liveObjects.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
@@ -23,12 +28,13 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
   /** The most recent preview and its migration commands. */
   let lastPreview: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
   /**
-   * Sets the context key that shows the migration commands button in the diff's title bar. The notification has one too, but disappears
-   * quickly.
+   * Sets the context key that shows the migration commands button in the diff's title bar. The notification has one
+   * too, but disappears quickly.
    */
   const updateContextKey = (): void => {
     const isPreviewActive =
-      lastPreview !== undefined && vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith(lastPreview.title) === true;
+      lastPreview !== undefined &&
+      vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith(lastPreview.title) === true;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.showsMove", isPreviewActive);
   };
 
@@ -41,12 +47,18 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
     if (firstUri === undefined) return void notify(`There is no YAML or JSON file in ${selectionLabel}.`);
     if (uris.length > maxFiles)
       return void notify(`${selectionLabel} has more than ${maxFiles} YAML and JSON files: choose a folder in it.`);
-    const folder = (vscode.workspace.getWorkspaceFolder(firstUri)?.uri ?? vscode.Uri.joinPath(firstUri, "..")).toString();
+    const folder = (
+      vscode.workspace.getWorkspaceFolder(firstUri)?.uri ?? vscode.Uri.joinPath(firstUri, "..")
+    ).toString();
     const requestMigration = (progressTitle: string, writesCommands: boolean) =>
       vscode.window.withProgress(
         { location: vscode.ProgressLocation.Notification, title: escapeUiText(progressTitle), cancellable: true },
         async (_, token) => {
-          const answer = await host.request(migrateFilesRequest, { uris: uris.map(String), folder, writesCommands }, token);
+          const answer = await host.request(
+            migrateFilesRequest,
+            { uris: uris.map(String), folder, writesCommands },
+            token,
+          );
           return token.isCancellationRequested ? undefined : answer;
         },
       );
@@ -68,7 +80,11 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
     }
     const title = escapeUiText(`${selectionLabel}: before and after ${operationName}`);
     lastPreview = preview.hasCommands ? { title, showCommands } : undefined;
-    const diffs = preview.states.map((states, index) => ({ ...states, id: String(index), title: `${states.file}/${states.title}` }));
+    const diffs = preview.states.map((states, index) => ({
+      ...states,
+      id: String(index),
+      title: `${states.file}/${states.title}`,
+    }));
     if (diffs.length > 0) await diffView.open({ id: title, title, diffs });
     updateContextKey();
     const notifyOptions = preview.hasCommands ? { button: "Show Commands" } : {};
@@ -93,7 +109,9 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
     await pickAndRun("What do you want to migrate to server-side apply?", [
       { label: "The object at the cursor", run: previewObject },
       createRow(path.basename(file.fsPath), "all objects of this file", file),
-      ...(isWorkspaceRoot ? [] : [createRow(vscode.workspace.asRelativePath(folder, false), "this folder and its subfolders", folder)]),
+      ...(isWorkspaceRoot
+        ? []
+        : [createRow(vscode.workspace.asRelativePath(folder, false), "this folder and its subfolders", folder)]),
       ...(workspace === undefined ? [] : [createRow(workspace.name, "the whole workspace", workspace.uri)]),
     ]);
   }
@@ -103,8 +121,12 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
     vscode.window.tabGroups.onDidChangeTabGroups(updateContextKey),
     vscode.commands.registerCommand("fieldOwnership.showMoveCommands", () => lastPreview?.showCommands()),
     // The Explorer passes the clicked item and its selection.
-    vscode.commands.registerCommand(previewMigrationCommand, (origin?: DocumentPositionParams | vscode.Uri, selected: vscode.Uri[] = []) =>
-      origin instanceof vscode.Uri ? previewAll(selected.length > 0 ? selected : [origin]) : runAtObject(host, origin, chooseScope),
+    vscode.commands.registerCommand(
+      previewMigrationCommand,
+      (origin?: DocumentPositionParams | vscode.Uri, selected: vscode.Uri[] = []) =>
+        origin instanceof vscode.Uri
+          ? previewAll(selected.length > 0 ? selected : [origin])
+          : runAtObject(host, origin, chooseScope),
     ),
   );
 }
@@ -114,6 +136,10 @@ const operationName = "the migration to server-side apply";
 async function findManifests(uri: vscode.Uri): Promise<readonly vscode.Uri[]> {
   const { type } = await vscode.workspace.fs.stat(uri);
   if ((type & vscode.FileType.Directory) === 0) return [uri];
-  const files = await vscode.workspace.findFiles(new vscode.RelativePattern(uri, "**/*.{yaml,yml,json}"), undefined, maxFiles + 1);
+  const files = await vscode.workspace.findFiles(
+    new vscode.RelativePattern(uri, "**/*.{yaml,yml,json}"),
+    undefined,
+    maxFiles + 1,
+  );
   return files.sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -1,6 +1,6 @@
 /**
- * Escapes text for VS Code's UI, which renders `$(name)` as an icon and, in notifications, `[text](command:…)` as a link that
- * runs any command. Our messages quote untrusted text, so all of them must pass through here.
+ * Escapes text for VS Code's UI, which renders `$(name)` as an icon and, in notifications, `[text](command:…)` as a
+ * link that runs any command. Our messages quote untrusted text, so all of them must pass through here.
  */
 import * as vscode from "vscode";
 
@@ -10,14 +10,18 @@ export function escapeUiText(text: string): string {
 }
 
 /** Shows a notification and returns whether its button was clicked. */
-export async function notify(text: string, { button, isWarning = false }: { button?: string; isWarning?: boolean } = {}): Promise<boolean> {
+export async function notify(
+  text: string,
+  { button, isWarning = false }: { button?: string; isWarning?: boolean } = {},
+): Promise<boolean> {
   const showMessage = isWarning ? vscode.window.showWarningMessage : vscode.window.showInformationMessage;
   return (await showMessage(escapeUiText(text), ...(button === undefined ? [] : [button]))) !== undefined;
 }
 
 /** Tells the user that a command needs an open manifest, and offers the sample. */
 export async function promptToOpenManifest(): Promise<void> {
-  if (await notify("Open a manifest first.", { button: "Open Sample" })) await vscode.commands.executeCommand("fieldOwnership.openSample");
+  if (await notify("Open a manifest first.", { button: "Open Sample" }))
+    await vscode.commands.executeCommand("fieldOwnership.openSample");
 }
 
 export const manageTrustCommand = "workbench.trust.manage";
@@ -36,8 +40,8 @@ export async function promptToOpenSettings(problem: string, prefix: string): Pro
 }
 
 /**
- * A trace channel that logs only message names. A workspace setting could otherwise make the language client log whole messages,
- * including Secret values.
+ * A trace channel that logs only message names. A workspace setting could otherwise make the language client log whole
+ * messages, including Secret values.
  */
 export function createRedactedTraceChannel(log: vscode.LogOutputChannel): vscode.LogOutputChannel {
   return { ...log, trace: (message) => log.trace(message.split(/[\n{]/, 1)[0] ?? "") };

@@ -8,7 +8,10 @@ import { toRange } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { notify } from "./plainText.ts";
 
-/** Edits the project config, opens it in an editor beside the manifest, and saves it, since only the saved file takes effect. */
+/**
+ * Edits the project config, opens it in an editor beside the manifest, and saves it, since only the saved file takes
+ * effect.
+ */
 export async function saveInProjectConfig(
   host: FeatureHost,
   configFile: vscode.Uri,
@@ -20,7 +23,11 @@ export async function saveInProjectConfig(
     .stat(configFile)
     .then(() => vscode.workspace.openTextDocument(configFile))
     .then(undefined, () => undefined);
-  const edits = await host.request(projectConfigEditsRequest, { text: existingDocument?.getText() ?? "", path: pattern, chosen: choice });
+  const edits = await host.request(projectConfigEditsRequest, {
+    text: existingDocument?.getText() ?? "",
+    path: pattern,
+    chosen: choice,
+  });
   const besideOptions = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
   if (edits === null) {
     void notify(".field-ownership.yaml can't be read: fix it first.");
@@ -40,7 +47,9 @@ export async function saveInProjectConfig(
 
 /** `existingPath` is that of the project config that applies, if there is one. */
 export function locateProjectConfig(folder: vscode.WorkspaceFolder, existingPath: string | undefined): vscode.Uri {
-  return existingPath === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(existingPath);
+  return existingPath === undefined
+    ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml")
+    : vscode.Uri.file(existingPath);
 }
 
 export function toProjectConfigPath(configFile: vscode.Uri, file: string): string {

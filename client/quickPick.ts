@@ -10,7 +10,11 @@ export function createSeparator(label: string): QuickPickRow {
 }
 
 /** Shows a quick pick and runs the selected row's action. */
-export async function pickAndRun(title: string, rows: readonly QuickPickRow[], activeRow?: QuickPickRow): Promise<void> {
+export async function pickAndRun(
+  title: string,
+  rows: readonly QuickPickRow[],
+  activeRow?: QuickPickRow,
+): Promise<void> {
   const quickPick = vscode.window.createQuickPick<QuickPickRow>();
   quickPick.title = title;
   quickPick.items = rows;
@@ -27,7 +31,9 @@ export async function pickAndRun(title: string, rows: readonly QuickPickRow[], a
 }
 
 export async function pickYamlFile(options: vscode.OpenDialogOptions): Promise<vscode.Uri | undefined> {
-  return (await vscode.window.showOpenDialog({ ...options, filters: { "YAML and JSON": ["yaml", "yml", "json"] } }))?.[0];
+  return (
+    await vscode.window.showOpenDialog({ ...options, filters: { "YAML and JSON": ["yaml", "yml", "json"] } })
+  )?.[0];
 }
 
 /** A row that runs a command. */

@@ -47,9 +47,14 @@ export async function createHelmReleasePicker(
   const configUri = locateProjectConfig(workspace, projectConfigPath);
   const relativeToConfig = (uri: vscode.Uri): string => toProjectConfigPath(configUri, uri.fsPath);
   const pathInChart = chart && path.posix.relative(chart.folder.path, file.path);
-  const isValuesOverride = pathInChart !== undefined && !/^(?:values\.yaml$|Chart\.|templates\/|charts\/|crds\/)/.test(pathInChart);
+  const isValuesOverride =
+    pathInChart !== undefined && !/^(?:values\.yaml$|Chart\.|templates\/|charts\/|crds\/)/.test(pathInChart);
 
-  function saveLocalChartRelease({ folder }: LocalChart, choice: ReleaseChoice, valuesFile: vscode.Uri | undefined): Promise<void> {
+  function saveLocalChartRelease(
+    { folder }: LocalChart,
+    choice: ReleaseChoice,
+    valuesFile: vscode.Uri | undefined,
+  ): Promise<void> {
     return saveInProjectConfig(host, configUri, `${relativeToConfig(folder)}/**`, {
       ...choice,
       ...(valuesFile && { values: relativeToConfig(valuesFile) }),
@@ -79,7 +84,8 @@ export async function createHelmReleasePicker(
       title: releasePromptTitle,
       prompt: "Its name, as helm list shows it",
       value: chart?.name ?? "",
-      validateInput: (name) => (/^[a-z0-9][a-z0-9.-]{0,52}$/.test(name) ? undefined : "Use lowercase letters, digits, dots and dashes"),
+      validateInput: (name) =>
+        /^[a-z0-9][a-z0-9.-]{0,52}$/.test(name) ? undefined : "Use lowercase letters, digits, dots and dashes",
     });
     if (release !== undefined) await completeReleaseChoice({ release });
   }
@@ -88,7 +94,12 @@ export async function createHelmReleasePicker(
     // A release is listed once for each of its subcharts.
     const all = await host.request(helmReleasesRequest, { uri: location.uri });
     const chartReleases = all.filter((release) => chart !== undefined && release.chartName === chart.name);
-    return { all, chartReleases: [...new Map(chartReleases.map((release) => [`${release.namespace}/${release.name}`, release])).values()] };
+    return {
+      all,
+      chartReleases: [
+        ...new Map(chartReleases.map((release) => [`${release.namespace}/${release.name}`, release])).values(),
+      ],
+    };
   }
 
   async function chooseRelease(): Promise<void> {
@@ -116,7 +127,8 @@ export async function createHelmReleasePicker(
     chooseRelease,
     async offerOnlyRelease() {
       // If the config already names a release, an additional values file is probably meant for another cluster.
-      if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:"))) return undefined;
+      if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:")))
+        return undefined;
       const [firstRelease, secondRelease] = (await listReleases()).chartReleases;
       if (firstRelease === undefined || secondRelease !== undefined) return undefined;
       const { name, namespace } = firstRelease;
@@ -129,8 +141,13 @@ export async function createHelmReleasePicker(
   };
 }
 
-/** Prompts for the chart's source. A release in the cluster records the chart's name and version, but not its repository. */
-async function askForChartSource(release: ClusterHelmRelease | undefined): Promise<Pick<ReleaseChoice, "chart" | "version"> | undefined> {
+/**
+ * Prompts for the chart's source. A release in the cluster records the chart's name and version, but not its
+ * repository.
+ */
+async function askForChartSource(
+  release: ClusterHelmRelease | undefined,
+): Promise<Pick<ReleaseChoice, "chart" | "version"> | undefined> {
   const { chartName: name = "NAME", chartVersion: version } = release ?? {};
   const chart = await vscode.window.showInputBox({
     title: `Where does its chart come from? (${savedNote})`,
@@ -138,23 +155,32 @@ async function askForChartSource(release: ClusterHelmRelease | undefined): Promi
     value: `REPO/${name}`,
     valueSelection: [0, "REPO".length],
     validateInput: (text) =>
-      text.includes("/") && !/^REPO\/|\s/.test(text) ? undefined : "Replace REPO with the name or address of its repository",
+      text.includes("/") && !/^REPO\/|\s/.test(text)
+        ? undefined
+        : "Replace REPO with the name or address of its repository",
   });
-  return chart === undefined ? undefined : { chart, ...(version !== undefined && !chart.startsWith(".") && { version }) };
+  return chart === undefined
+    ? undefined
+    : { chart, ...(version !== undefined && !chart.startsWith(".") && { version }) };
 }
 
 /** Finds the outermost chart that contains the file. */
 async function findEnclosingChart(file: vscode.Uri): Promise<LocalChart | undefined> {
   for (const folder of listEnclosingFolders(file).toReversed()) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, "Chart.yaml"));
-    if (text !== undefined) return { folder, name: /^name: *["']?([\w.-]+)/m.exec(text)?.[1] ?? path.posix.basename(folder.path) };
+    if (text !== undefined)
+      return { folder, name: /^name: *["']?([\w.-]+)/m.exec(text)?.[1] ?? path.posix.basename(folder.path) };
   }
   return undefined;
 }
 
 async function findValuesFiles(workspace: vscode.WorkspaceFolder, chart: LocalChart): Promise<readonly vscode.Uri[]> {
   const pattern = new vscode.RelativePattern(workspace, "**/*{values,prod,staging,dev}*.{yaml,yml}");
-  const files = await vscode.workspace.findFiles(pattern, "**/{node_modules,templates,charts/*/charts}/**", maxValuesFiles);
+  const files = await vscode.workspace.findFiles(
+    pattern,
+    "**/{node_modules,templates,charts/*/charts}/**",
+    maxValuesFiles,
+  );
   const defaultValuesPath = vscode.Uri.joinPath(chart.folder, "values.yaml").path;
   return files.filter((file) => file.path !== defaultValuesPath).sort((a, b) => (a.path < b.path ? -1 : 1));
 }

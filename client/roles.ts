@@ -7,14 +7,19 @@ import { locateProjectConfig, saveInProjectConfig } from "./projectConfig.ts";
 import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
 
 const choices: readonly (Pick<QuickPickRow, "label" | "description"> & { readonly role: ChosenRole })[] = [
-  { role: "controller", label: "A controller", description: "an operator or another program that keeps writing its fields" },
+  {
+    role: "controller",
+    label: "A controller",
+    description: "an operator or another program that keeps writing its fields",
+  },
   { role: "deployer", label: "A deployer", description: "a pipeline or tool that applies manifests, or used to" },
   { role: "hand", label: "An edit by hand", description: "a person's dashboard or script" },
 ];
 
 export async function chooseRole(host: FeatureHost, { manager, ...location }: ChooseRoleParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(location.uri));
-  if (folder === undefined) return void notify("A role is saved in the workspace. Open the repository's folder and choose again.");
+  if (folder === undefined)
+    return void notify("A role is saved in the workspace. Open the repository's folder and choose again.");
   const menu = await host.request(statusMenuRequest, location);
   const configFile = locateProjectConfig(folder, menu?.ruleFile);
   const rows = choices.map(

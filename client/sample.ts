@@ -1,4 +1,7 @@
-/** The "Open Sample" command: opens a folder of example manifests and saved live objects, for trying the extension without a cluster. */
+/**
+ * The "Open Sample" command: opens a folder of example manifests and saved live objects, for trying the extension
+ * without a cluster.
+ */
 import * as vscode from "vscode";
 import { completeWalkthroughStep } from "./walkthrough.ts";
 
@@ -7,7 +10,8 @@ const initialSampleFile = "shop/storefront.yaml";
 const initialCursorField = "replicas";
 
 export function registerSample({ extensionUri, globalStorageUri }: vscode.ExtensionContext): vscode.Disposable {
-  // In a local window, the storage has the scheme vscode-userdata. That would open as a virtual workspace, which disables this extension.
+  // In a local window, the storage has the scheme vscode-userdata. That would open as a virtual workspace, which
+  // disables this extension.
   const sampleFolder = vscode.Uri.file(vscode.Uri.joinPath(globalStorageUri, "sample").fsPath);
   const isSampleOpen = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath === sampleFolder.fsPath;
   if (isSampleOpen) completeWalkthroughStep("sample");
@@ -34,5 +38,9 @@ async function showSampleFile(sampleFolder: vscode.Uri): Promise<void> {
     preview: false,
     selection: new vscode.Range(position, position),
   });
-  await vscode.commands.executeCommand("workbench.action.openWalkthrough", { category: walkthroughId, step: "why" }, true);
+  await vscode.commands.executeCommand(
+    "workbench.action.openWalkthrough",
+    { category: walkthroughId, step: "why" },
+    true,
+  );
 }

@@ -46,7 +46,10 @@ export interface LanguageServerProxy extends vscode.Disposable, Pick<FeatureHost
 
 const settingsSection = "fieldOwnership";
 
-/** Starts the language server, and stops it when disposed. It tracks the live objects of previewed files as it does for visible ones. */
+/**
+ * Starts the language server, and stops it when disposed. It tracks the live objects of previewed files as it does for
+ * visible ones.
+ */
 export function startServer(
   context: vscode.ExtensionContext,
   { log, connections, fetchConsent, serverResults, pulledDiagnostics, checkProgress }: FeatureHost,
@@ -82,7 +85,9 @@ export function startServer(
       },
     },
     {
-      documentSelector: supportedLanguageIds.flatMap((language) => ["file", "untitled"].map((scheme) => ({ language, scheme }))),
+      documentSelector: supportedLanguageIds.flatMap((language) =>
+        ["file", "untitled"].map((scheme) => ({ language, scheme })),
+      ),
       initializationOptions,
       outputChannel: log,
       traceOutputChannel: createRedactedTraceChannel(log),
@@ -97,14 +102,18 @@ export function startServer(
         ...serverWatch.middleware,
         async provideDiagnostics(document, previousResultId, token, next) {
           const report = await next(document, previousResultId, token);
-          if (report?.kind === "full" && report.items.length > 0) pulledDiagnostics.fire("uri" in document ? document.uri : document);
+          if (report?.kind === "full" && report.items.length > 0)
+            pulledDiagnostics.fire("uri" in document ? document.uri : document);
           return report;
         },
         workspace: {
           async handleApplyEdit(params, next) {
-            const result = (await applyEditInEditor(client, params)) ?? (await next(params, new vscode.CancellationTokenSource().token));
+            const result =
+              (await applyEditInEditor(client, params)) ??
+              (await next(params, new vscode.CancellationTokenSource().token));
             const changes = params.edit.documentChanges?.filter(TextDocumentEdit.is) ?? [];
-            if ("applied" in result && result.applied) await saveIfHidden(changes.map(({ textDocument }) => textDocument.uri));
+            if ("applied" in result && result.applied)
+              await saveIfHidden(changes.map(({ textDocument }) => textDocument.uri));
             return result;
           },
           async configuration({ items }, token, next) {
@@ -112,7 +121,8 @@ export function startServer(
             if (!Array.isArray(sections)) return sections;
             return sections.map((settings: unknown, index) => {
               const item = items[index];
-              const scope = item?.scopeUri === undefined ? undefined : client.protocol2CodeConverter.asUri(item.scopeUri);
+              const scope =
+                item?.scopeUri === undefined ? undefined : client.protocol2CodeConverter.asUri(item.scopeUri);
               return item?.section === settingsSection ? markWorkspaceClusterOverride(settings, scope) : settings;
             });
           },
@@ -137,12 +147,16 @@ export function startServer(
 
   /** A failed notification is harmless: the server receives the full state when it restarts. */
   const sendNotification = <Params>(notification: NotificationType<Params>, params?: NoInfer<Params>): void =>
-    void client.sendNotification(notification, params).catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
+    void client
+      .sendNotification(notification, params)
+      .catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
   const onNotification = <Params>(type: NotificationType<Params>, handler: (params: Params) => void) =>
     client.onNotification(type, handler);
   const sendVisibleFiles = (): void => {
     if (!client.isRunning()) return;
-    const visibleUris = vscode.window.visibleTextEditors.map(({ document: { uri } }) => findManifestOfLiveObject(uri) ?? uri);
+    const visibleUris = vscode.window.visibleTextEditors.map(
+      ({ document: { uri } }) => findManifestOfLiveObject(uri) ?? uri,
+    );
     const uris = [...visibleUris, ...listPreviewedFiles()].map((uri) => client.code2ProtocolConverter.asUri(uri));
     sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] });
   };
@@ -159,7 +173,9 @@ export function startServer(
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
     }),
     connections.onChange(() => sendNotification(approvedClustersNotification, { identities: listClusterIdentities() })),
-    connections.onContextChange(() => sendNotification(chosenContextsNotification, { contexts: connections.getContextOverrides() })),
+    connections.onContextChange(() =>
+      sendNotification(chosenContextsNotification, { contexts: connections.getContextOverrides() }),
+    ),
     vscode.workspace.onDidGrantWorkspaceTrust(() => sendNotification(workspaceTrustedNotification)),
     vscode.window.onDidChangeVisibleTextEditors(sendVisibleFiles),
     client.onDidChangeState(({ newState }) => {
@@ -171,7 +187,8 @@ export function startServer(
   client.start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
 
   return {
-    request: (method, params, token) => (token ? client.sendRequest(method, params, token) : client.sendRequest(method, params)),
+    request: (method, params, token) =>
+      token ? client.sendRequest(method, params, token) : client.sendRequest(method, params),
     refresh: () => sendNotification(refreshNotification),
     dispose() {
       subscriptions.dispose();
@@ -181,8 +198,8 @@ export function startServer(
 }
 
 /**
- * Adds `cluster.chosenByWorkspace` to the settings: which of kubeconfig and context the workspace overrides, since that needs separate
- * consent.
+ * Adds `cluster.chosenByWorkspace` to the settings: which of kubeconfig and context the workspace overrides, since that
+ * needs separate consent.
  */
 function markWorkspaceClusterOverride(settings: unknown, scope: vscode.Uri | undefined): unknown {
   if (typeof settings !== "object" || settings === null) return settings;
@@ -195,8 +212,9 @@ function markWorkspaceClusterOverride(settings: unknown, scope: vscode.Uri | und
 }
 
 /**
- * Applies an edit through the file's editor, so that read-only files are respected. VS Code hides quick fixes in such files but
- * not our hover links, and a workspace edit would bypass the protection. Returns undefined if no editor shows the file.
+ * Applies an edit through the file's editor, so that read-only files are respected. VS Code hides quick fixes in such
+ * files but not our hover links, and a workspace edit would bypass the protection. Returns undefined if no editor shows
+ * the file.
  */
 async function applyEditInEditor(
   client: LanguageClient,
@@ -212,5 +230,7 @@ async function applyEditInEditor(
   await editor.edit((builder) => {
     for (const { range, newText } of edits) builder.replace(range, newText);
   });
-  return editor.document.version === version ? { applied: false, failureReason: "This file is read-only" } : { applied: true };
+  return editor.document.version === version
+    ? { applied: false, failureReason: "This file is read-only" }
+    : { applied: true };
 }

@@ -38,7 +38,9 @@ function registerDocumentTriggers(host: FeatureHost, { isStarting, start }: Star
   host.register(
     vscode.workspace.onDidOpenTextDocument(onDocumentOpened),
     vscode.workspace.onWillDeleteFiles((event) => event.waitUntil(startIfHoldsManifest(event.files))),
-    vscode.workspace.onWillRenameFiles((event) => event.waitUntil(startIfHoldsManifest(event.files.map(({ oldUri }) => oldUri)))),
+    vscode.workspace.onWillRenameFiles((event) =>
+      event.waitUntil(startIfHoldsManifest(event.files.map(({ oldUri }) => oldUri))),
+    ),
     vscode.workspace.onDidChangeTextDocument(({ document }) => startIfManifest(document)),
     vscode.workspace.onDidGrantWorkspaceTrust(() => vscode.workspace.textDocuments.forEach(startIfManifest)),
   );
@@ -77,7 +79,9 @@ function registerGitTriggers(host: FeatureHost, { isStarting, start }: Starter):
     deletions.onDidDelete((uri) => /\.\w+$|\/\.git\//.test(uri.path) || onFileEvent(uri)),
     vscode.workspace.onDidGrantWorkspaceTrust(scheduleCheck),
     vscode.workspace.onDidChangeWorkspaceFolders(scheduleCheck),
-    vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership.changes") && scheduleCheck()),
+    vscode.workspace.onDidChangeConfiguration(
+      (event) => event.affectsConfiguration("fieldOwnership.changes") && scheduleCheck(),
+    ),
     { dispose: () => clearTimeout(timer) },
   );
   host.register(subscriptions);

@@ -1,4 +1,7 @@
-/** Shows the server's status for the active document in the status bar, or hides the item if there is none. A click opens its menu. */
+/**
+ * Shows the server's status for the active document in the status bar, or hides the item if there is none. A click
+ * opens its menu.
+ */
 
 import * as vscode from "vscode";
 import type { LanguageClient } from "vscode-languageclient/node";
@@ -24,8 +27,11 @@ export function registerStatusBarItem(client: LanguageClient): vscode.Disposable
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
     // Show the Explorer's migration command only once there is something to migrate.
     if (status?.canMove) void vscode.commands.executeCommand("setContext", "fieldOwnership.canMoveSome", true);
-    // A failure or a loss among the user's changes is shown wherever they are, unless the active file has one of its own.
-    const changesStatus = ["dataLoss", "fails", "checking"].includes(status?.icon ?? "") ? undefined : statusByUri.get(changesStatusUri);
+    // A failure or a loss among the user's changes is shown wherever they are, unless the active file has one of its
+    // own.
+    const changesStatus = ["dataLoss", "fails", "checking"].includes(status?.icon ?? "")
+      ? undefined
+      : statusByUri.get(changesStatusUri);
     const shownStatus = changesStatus ?? status;
     item.command = changesStatus ? showChangesCommand : showStatusMenuCommand;
     if (shownStatus) renderStatus(item, shownStatus);
@@ -48,8 +54,12 @@ export function registerStatusBarItem(client: LanguageClient): vscode.Disposable
 function renderStatus(item: vscode.StatusBarItem, { icon, text, tooltip }: StatusBarState): void {
   item.text = `$(${codiconByStatus[icon]}) ${escapeUiText(text)}`;
   item.tooltip = tooltip;
-  item.accessibilityInformation = { label: escapeUiText(`Field Ownership: ${text.replace(" · ", ", ")}. ${tooltip}`), role: "button" };
-  item.backgroundColor = icon === "question" || icon === "dataLoss" ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
+  item.accessibilityInformation = {
+    label: escapeUiText(`Field Ownership: ${text.replace(" · ", ", ")}. ${tooltip}`),
+    role: "button",
+  };
+  item.backgroundColor =
+    icon === "question" || icon === "dataLoss" ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
   item.show();
 }
 

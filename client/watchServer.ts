@@ -20,7 +20,9 @@ export function createServerHangMonitor(log: vscode.LogOutputChannel): ServerHan
     onHang(uri) {
       if (uri !== undefined) skippedUris.add(uri);
       const skippedFileNote =
-        uri === undefined ? "" : ` ${vscode.workspace.asRelativePath(vscode.Uri.parse(uri))} is skipped until you edit it.`;
+        uri === undefined
+          ? ""
+          : ` ${vscode.workspace.asRelativePath(vscode.Uri.parse(uri))} is skipped until you edit it.`;
       log.warn(`Checking took more than 10 seconds and was stopped.${skippedFileNote}`);
       terminateProcess(client?.serverProcess);
     },

@@ -1,6 +1,6 @@
 /**
- * Detects a hung server: no response for ten seconds of client run time. Counting the client's own ticks avoids false alarms
- * after sleep or on an overloaded machine. `watchServer.ts` connects this to the language client.
+ * Detects a hung server: no response for ten seconds of client run time. Counting the client's own ticks avoids false
+ * alarms after sleep or on an overloaded machine. `watchServer.ts` connects this to the language client.
  */
 import type { ChildProcess } from "node:child_process";
 
@@ -12,7 +12,10 @@ export interface WatchdogOptions {
 }
 
 export interface Watchdog {
-  /** Records a sent message about `uri` and watches the server until it responds. Call the returned function on the response. */
+  /**
+   * Records a sent message about `uri` and watches the server until it responds. Call the returned function on the
+   * response.
+   */
   trackMessage(uri: string | undefined): () => void;
   /** Call after the server restarts. */
   reset(): void;

@@ -1,6 +1,6 @@
 /**
- * Makes shared/schema/bundled.json, the compact schemas of all built-in kinds, from the OpenAPI documents that a kube-apiserver served
- * (test/conformance/data/openapi). Only types that a kind needs are kept.
+ * Makes shared/schema/bundled.json, the compact schemas of all built-in kinds, from the OpenAPI documents that a
+ * kube-apiserver served (test/conformance/data/openapi). Only types that a kind needs are kept.
  * Invariant: the same documents give the same bytes.
  */
 import { readdirSync, readFileSync } from "node:fs";
@@ -33,7 +33,11 @@ export function bundleSchemas(): string {
   return encode(atoms, typeOfKind, readDocument("resources.json.gz") as ValueMap);
 }
 
-function encode(atoms: ReadonlyMap<string, Atom>, typeOfKind: ReadonlyMap<string, string>, resources: ValueMap): string {
+function encode(
+  atoms: ReadonlyMap<string, Atom>,
+  typeOfKind: ReadonlyMap<string, string>,
+  resources: ValueMap,
+): string {
   const names: string[] = [];
   const types: EncodedTypeDefinition[] = [];
   const indexOf = (name: string): number => {

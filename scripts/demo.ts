@@ -1,4 +1,7 @@
-/** `npm run demo`. It is bundled first, which takes a fraction of the time that Node needs to load the sources one by one. */
+/**
+ * `npm run demo`. It is bundled first, which takes a fraction of the time that Node needs to load the sources one by
+ * one.
+ */
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -11,7 +14,10 @@ import { openSession } from "../server/editor/session/openSession.ts";
 import { createLineIndex } from "../shared/manifest/lineIndex.ts";
 import { composeCommandLine } from "../shared/ownership/wording/kubectlCommands.ts";
 
-/** The examples are copied out of this repository, whose test data would be indexed and whose commits would count as their history. */
+/**
+ * The examples are copied out of this repository, whose test data would be indexed and whose commits would count as
+ * their history.
+ */
 const root = realpathSync(mkdtempSync(path.join(tmpdir(), "field-ownership-demo-")));
 process.once("exit", () => rmSync(root, { recursive: true, force: true }));
 cpSync(path.resolve(import.meta.dirname, "../examples"), path.join(root, "examples"), { recursive: true });
@@ -44,9 +50,15 @@ async function runDemo(): Promise<void> {
   session.dispose();
 
   await showCommand("2. Will the apply work?", ["check", ...inputs]);
-  // The demo's user has decided that the files are right where somebody edited by hand, and keeps what others added to lists.
+  // The demo's user has decided that the files are right where somebody edited by hand, and keeps what others added to
+  // lists.
   const choices = ["image=keep-mine", "env[LOG_LEVEL].value=keep-mine", "ingress=merge", "tolerations=take-theirs"];
-  await showCommand("3. Resolve it", ["resolve", ...inputs, "--yes", ...choices.flatMap((choice) => ["--choose", choice])]);
+  await showCommand("3. Resolve it", [
+    "resolve",
+    ...inputs,
+    "--yes",
+    ...choices.flatMap((choice) => ["--choose", choice]),
+  ]);
 
   heading("4. In VS Code", "the same as you type");
   print(`npm run package
@@ -103,7 +115,9 @@ async function showHover(session: Session, file: string, field: string): Promise
   print(`${fromMarkdown(hover?.markdown ?? "")}\n`);
 }
 
-/** Turns Markdown into terminal text, as far as our hovers use it: emphasis and code become colours, escapes are undone. */
+/**
+ * Turns Markdown into terminal text, as far as our hovers use it: emphasis and code become colours, escapes are undone.
+ */
 function fromMarkdown(markdown: string): string {
   return markdown
     .trim()

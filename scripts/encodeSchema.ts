@@ -1,6 +1,14 @@
-/** Writes the compact encoding that `shared/schema/bundleFormat.ts` reads. Invariant: `decodeAtom(encodeAtom(atom))` is the same atom. */
+/**
+ * Writes the compact encoding that `shared/schema/bundleFormat.ts` reads. Invariant: `decodeAtom(encodeAtom(atom))` is
+ * the same atom.
+ */
 import { printJson } from "../shared/fieldpath/json.ts";
-import { type EncodedField, type EncodedTypeDefinition, type EncodedTypeRef, getImpliedPatchMeta } from "../shared/schema/bundleFormat.ts";
+import {
+  type EncodedField,
+  type EncodedTypeDefinition,
+  type EncodedTypeRef,
+  getImpliedPatchMeta,
+} from "../shared/schema/bundleFormat.ts";
 import { deducedTypeRef, untypedAtomicTypeRef } from "../shared/schema/deduced.ts";
 import type { Atom, PatchMeta, StructField, TypeRef } from "../shared/schema/model.ts";
 
@@ -10,7 +18,8 @@ export function encodeAtom(atom: Atom, getTypeIndex: (name: string) => number): 
   const element = list && encodeRef(list.element, getTypeIndex);
   return {
     ...(scalar !== undefined && { s: scalar.charAt(0) }),
-    ...(list !== undefined && element !== undefined && { l: list.relationship === "atomic" ? [element] : [element, list.keys] }),
+    ...(list !== undefined &&
+      element !== undefined && { l: list.relationship === "atomic" ? [element] : [element, list.keys] }),
     ...(map !== undefined && {
       m: Object.fromEntries([...map.fields].map(([name, field]) => [name, encodeField(field, getTypeIndex)])),
       ...(map.element !== undefined && { e: encodeRef(map.element, getTypeIndex) }),
@@ -32,7 +41,9 @@ function encodeRef(ref: TypeRef, getTypeIndex: (name: string) => number): Encode
   if (ref.named === untypedAtomicTypeRef.named) return "a";
   if (ref.named !== undefined) return getTypeIndex(ref.named);
   const encodedAtom = encodeAtom(ref.inlined ?? {}, getTypeIndex);
-  return encodedAtom.s !== undefined && encodedAtom.l === undefined && encodedAtom.m === undefined ? encodedAtom.s : encodedAtom;
+  return encodedAtom.s !== undefined && encodedAtom.l === undefined && encodedAtom.m === undefined
+    ? encodedAtom.s
+    : encodedAtom;
 }
 
 function encodeField(field: StructField, getTypeIndex: (name: string) => number): EncodedField {

@@ -1,6 +1,7 @@
 /**
- * Builds the command line as a standalone executable for this platform, from the bundles in dist/ and the Node.js that runs this script,
- * and packs it as krew expects. `npm run package:executable -- FOLDER` writes the archive into FOLDER, by default dist/release.
+ * Builds the command line as a standalone executable for this platform, from the bundles in dist/ and the Node.js that
+ * runs this script, and packs it as krew expects. `npm run package:executable -- FOLDER` writes the archive into
+ * FOLDER, by default dist/release.
  */
 import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -48,16 +49,29 @@ function buildExecutable(folder: string, name: string): void {
   if (isMac) run(folder, "codesign", "--remove-signature", name);
   const postject = fileURLToPath(import.meta.resolve("postject/dist/cli.js"));
   const segmentArgs = isMac ? ["--macho-segment-name", "NODE_SEA"] : [];
-  run(folder, process.execPath, postject, name, "NODE_SEA_BLOB", writeBlob(folder), "--sentinel-fuse", sentinelFuse, ...segmentArgs);
+  run(
+    folder,
+    process.execPath,
+    postject,
+    name,
+    "NODE_SEA_BLOB",
+    writeBlob(folder),
+    "--sentinel-fuse",
+    sentinelFuse,
+    ...segmentArgs,
+  );
   if (isMac) run(folder, "codesign", "--sign", "-", name);
   const answer = run(folder, file, "--version").trim();
-  if (answer !== `kubectl-ownership ${packageInfo.version}`) throw new Error(`the executable answers --version with "${answer}"`);
+  if (answer !== `kubectl-ownership ${packageInfo.version}`)
+    throw new Error(`the executable answers --version with "${answer}"`);
 }
 
 /** kubectl's completer is a script and no link, since krew refuses an archive with links. */
 function writeKubectlCompleter(folder: string, executableName: string): string {
   const name = platform.os === "windows" ? `${kubectlCompleterName}.cmd` : kubectlCompleterName;
-  writeFileSync(path.join(folder, name), run(folder, path.join(folder, executableName), "completion", "kubectl"), { mode: 0o755 });
+  writeFileSync(path.join(folder, name), run(folder, path.join(folder, executableName), "completion", "kubectl"), {
+    mode: 0o755,
+  });
   return name;
 }
 
@@ -65,8 +79,11 @@ function writeKubectlCompleter(folder: string, executableName: string): string {
 function readNodeLicense(): string {
   const binFolder = path.dirname(process.execPath);
   const files = globSync(["LICENSE", "../LICENSE"], { cwd: binFolder });
-  const text = files.map((file) => readFileSync(path.resolve(binFolder, file), "utf8")).find((license) => license.startsWith("Node.js is"));
-  if (text === undefined) throw new Error(`the licence of Node.js was not found near ${binFolder}: use npm run package:executable`);
+  const text = files
+    .map((file) => readFileSync(path.resolve(binFolder, file), "utf8"))
+    .find((license) => license.startsWith("Node.js is"));
+  if (text === undefined)
+    throw new Error(`the licence of Node.js was not found near ${binFolder}: use npm run package:executable`);
   return text;
 }
 

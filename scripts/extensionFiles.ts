@@ -1,6 +1,6 @@
 /**
- * Copies the files of the .vsix into a folder, and adapts the links of their Markdown. A link that would be dead in the package leads to
- * the repository instead. Without a repository it becomes plain text, and such a picture is left out.
+ * Copies the files of the .vsix into a folder, and adapts the links of their Markdown. A link that would be dead in the
+ * package leads to the repository instead. Without a repository it becomes plain text, and such a picture is left out.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -27,7 +27,8 @@ const codeOrLinkPattern = /^```.*?^```|`[^`\n]*`|(!?)\[((?:[^[\]\n]|\[[^[\]\n]*\
 export function parseRepository(address: string, revision: string): Repository {
   const url = address.replace(/\/$/, "").replace(/\.git$/, "");
   const host = /^https:\/\/(github|gitlab)\.com\/[\w.-]+\/[\w./-]+$/.exec(url)?.[1];
-  if (host === undefined) throw new Error("the repository must be https://github.com/OWNER/NAME or https://gitlab.com/GROUP/NAME");
+  if (host === undefined)
+    throw new Error("the repository must be https://github.com/OWNER/NAME or https://gitlab.com/GROUP/NAME");
   const base = host === "gitlab" ? `${url}/-` : url;
   return { url, pagesUrl: `${base}/blob/${revision}`, picturesUrl: `${base}/raw/${revision}` };
 }
@@ -36,7 +37,9 @@ export function parseRepository(address: string, revision: string): Repository {
 export async function stageExtension(folder: string, repository: Repository | undefined): Promise<void> {
   const manifest: Manifest = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
   // vsce always lists the README, whose place the extension's page takes.
-  const files = (await listFiles({ cwd: root, packageManager: PackageManager.None })).filter((file) => file !== "README.md");
+  const files = (await listFiles({ cwd: root, packageManager: PackageManager.None })).filter(
+    (file) => file !== "README.md",
+  );
   // vsce renames the files at the top, so no link can lead to them.
   const linkableFiles = new Set(files.filter((file) => file.includes("/") && file !== extensionPage));
   const webViewPages = listWebViewPages(manifest);
@@ -45,16 +48,24 @@ export async function stageExtension(folder: string, repository: Repository | un
   for (const file of files) {
     const copy = path.join(folder, file === extensionPage ? "README.md" : file);
     mkdirSync(path.dirname(copy), { recursive: true });
-    if (file.endsWith(".md")) writeFileSync(copy, adaptLinks(file, webViewPages.includes(file) ? new Set() : linkableFiles, repository));
+    if (file.endsWith(".md"))
+      writeFileSync(copy, adaptLinks(file, webViewPages.includes(file) ? new Set() : linkableFiles, repository));
     else cpSync(path.join(root, file), copy);
   }
   // vsce would run the build script again, in a folder without sources.
-  const packagedManifest = { ...manifest, scripts: undefined, repository: repository && { type: "git", url: repository.url } };
+  const packagedManifest = {
+    ...manifest,
+    scripts: undefined,
+    repository: repository && { type: "git", url: repository.url },
+  };
   writeFileSync(path.join(folder, "package.json"), `${JSON.stringify(packagedManifest, null, 2)}\n`);
   writeFileSync(path.join(folder, ".vscodeignore"), ".vscodeignore\n");
 }
 
-/** VS Code shows these pages in web views that follow no relative link. Other pages open in the Markdown preview, which does. */
+/**
+ * VS Code shows these pages in web views that follow no relative link. Other pages open in the Markdown preview, which
+ * does.
+ */
 function listWebViewPages({ contributes }: Manifest): readonly string[] {
   const steps = contributes.walkthroughs.flatMap((walkthrough) => walkthrough.steps);
   const walkthroughPages = steps.map(({ media }) => media.markdown).filter((page) => page !== undefined);

@@ -1,5 +1,6 @@
 /**
- * `npm run generate` writes all generated files of the project. With `--check` it writes nothing and fails if one is out of date.
+ * `npm run generate` writes all generated files of the project. With `--check` it writes nothing and fails if one is
+ * out of date.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";

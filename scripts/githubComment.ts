@@ -1,6 +1,7 @@
 /**
- * Keeps the Action's report in one comment of a pull request. `scripts/githubAction.sh` runs its bundle with the report's path.
- * Invariant: only a comment that the token's own account wrote, and that starts with this check's marker, is edited.
+ * Keeps the Action's report in one comment of a pull request. `scripts/githubAction.sh` runs its bundle with the
+ * report's path. Invariant: only a comment that the token's own account wrote, and that starts with this check's
+ * marker, is edited.
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -11,7 +12,15 @@ interface IssueComment {
   readonly user?: { readonly login: string } | null;
 }
 
-const { GITHUB_API_URL, GITHUB_GRAPHQL_URL, GITHUB_REPOSITORY, PULL_REQUEST, COMMENT_KEY = "", CHECK_STATUS, GH_TOKEN } = process.env;
+const {
+  GITHUB_API_URL,
+  GITHUB_GRAPHQL_URL,
+  GITHUB_REPOSITORY,
+  PULL_REQUEST,
+  COMMENT_KEY = "",
+  CHECK_STATUS,
+  GH_TOKEN,
+} = process.env;
 const issuesUrl = `${GITHUB_API_URL}/repos/${GITHUB_REPOSITORY}/issues`;
 const marker = `<!-- kubectl-ownership ${createHash("sha256").update(COMMENT_KEY).digest("hex").slice(0, 16)} -->`;
 /** The last line of the Markdown report if it has nothing for a reviewer. */
@@ -23,16 +32,25 @@ const timeoutMs = 30_000;
 async function request<Answer>(method: string, url: string, body?: object): Promise<Answer> {
   const response = await fetch(url, {
     method,
-    headers: { Authorization: `Bearer ${GH_TOKEN}`, Accept: "application/vnd.github+json", "Content-Type": "application/json" },
+    headers: {
+      Authorization: `Bearer ${GH_TOKEN}`,
+      Accept: "application/vnd.github+json",
+      "Content-Type": "application/json",
+    },
     ...(body && { body: JSON.stringify(body) }),
     signal: AbortSignal.timeout(timeoutMs),
   });
-  const advice = [401, 403, 404].includes(response.status) ? ". The token needs pull-requests: write, which it lacks in a fork's run" : "";
+  const advice = [401, 403, 404].includes(response.status)
+    ? ". The token needs pull-requests: write, which it lacks in a fork's run"
+    : "";
   if (!response.ok) throw new Error(`GitHub answered HTTP ${response.status}${advice}`);
   return (await response.json()) as Answer;
 }
 
-/** The REST API names only the account of a personal token. GraphQL also names that of an app, such as the workflow's own. */
+/**
+ * The REST API names only the account of a personal token. GraphQL also names that of an app, such as the workflow's
+ * own.
+ */
 async function findOwnLogin(): Promise<string> {
   const user = await request<{ login: string }>("GET", `${GITHUB_API_URL}/user`).catch(() => undefined);
   if (user !== undefined) return user.login;
@@ -45,7 +63,10 @@ async function findOwnLogin(): Promise<string> {
 async function findOwnComment(): Promise<IssueComment | undefined> {
   const login = await findOwnLogin();
   for (let page = 1; page <= maxPages; page++) {
-    const comments = await request<IssueComment[]>("GET", `${issuesUrl}/${PULL_REQUEST}/comments?per_page=${pageSize}&page=${page}`);
+    const comments = await request<IssueComment[]>(
+      "GET",
+      `${issuesUrl}/${PULL_REQUEST}/comments?per_page=${pageSize}&page=${page}`,
+    );
     const ownComment = comments.find(({ body, user }) => user?.login === login && body?.startsWith(marker));
     if (ownComment !== undefined || comments.length < pageSize) return ownComment;
   }

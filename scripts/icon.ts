@@ -36,7 +36,8 @@ const shapes: readonly Shape[] = [
 export function drawIcon(): Picture {
   const pixels = new Uint8Array(size * size * 4);
   for (let at = 0; at < size * size; at++) {
-    for (const shape of shapes) paint(pixels, at * 4, shape.color, coverage(shape, (at % size) + 0.5, Math.floor(at / size) + 0.5));
+    for (const shape of shapes)
+      paint(pixels, at * 4, shape.color, coverage(shape, (at % size) + 0.5, Math.floor(at / size) + 0.5));
   }
   return { width: size, height: size, pixels };
 }

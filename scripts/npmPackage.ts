@@ -1,6 +1,7 @@
 /**
- * Puts what npm gets of the project, the command line, into dist/npm. Its package.json is made from the project's own, which is private
- * because it describes the extension and lists packages that the bundles hold already. `npm run package:npm` then packs the folder.
+ * Puts what npm gets of the project, the command line, into dist/npm. Its package.json is made from the project's own,
+ * which is private because it describes the extension and lists packages that the bundles hold already.
+ * `npm run package:npm` then packs the folder.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -21,6 +22,8 @@ const files = [
 rmSync(folder, { recursive: true, force: true });
 for (const file of files) cpSync(path.join(root, file), path.join(folder, file));
 writeFileSync(path.join(folder, "README.md"), packagedReadme());
-const { name, version, description, license, keywords, engines, bin } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
+const { name, version, description, license, keywords, engines, bin } = JSON.parse(
+  readFileSync(path.join(root, "package.json"), "utf8"),
+);
 const manifest = { name, version, description, license, keywords, engines: { node: engines.node }, bin };
 writeFileSync(path.join(folder, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);

@@ -1,4 +1,7 @@
-/** The README of the npm package. The project has no public address yet, so paragraphs with pictures or relative links are left out. */
+/**
+ * The README of the npm package. The project has no public address yet, so paragraphs with pictures or relative links
+ * are left out.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 

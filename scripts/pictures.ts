@@ -1,6 +1,6 @@
 /**
- * `npm run pictures` makes the pictures of docs/pictures again: the icon is drawn, the others are taken in the real editor by the suites
- * pictures.ts and changes.ts of test/editor/suites. To be run after what they show has changed.
+ * `npm run pictures` makes the pictures of docs/pictures again: the icon is drawn, the others are taken in the real
+ * editor by the suites pictures.ts and changes.ts of test/editor/suites. To be run after what they show has changed.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -25,7 +25,8 @@ const changesArea: Area = { x: 0, y: 0, width: 1800, height: 790 };
 /** The right editor group. */
 const reviewArea: Area = { x: 1284, y: 76, width: 1266, height: 1400 };
 
-const shot = (name: string, part = area): Picture => crop(decodePng(readFileSync(path.join(root, `out/screenshots/${name}.png`))), part);
+const shot = (name: string, part = area): Picture =>
+  crop(decodePng(readFileSync(path.join(root, `out/screenshots/${name}.png`))), part);
 const save = (name: string, frames: Parameters<typeof encodePng>[0]): void =>
   writeFileSync(path.join(folder, `${name}.png`), encodePng(frames));
 

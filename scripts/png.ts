@@ -1,4 +1,7 @@
-/** Just enough of PNG for the pictures of this project: reads screenshots, writes small pictures of few colours, animated or not. */
+/**
+ * Just enough of PNG for the pictures of this project: reads screenshots, writes small pictures of few colours,
+ * animated or not.
+ */
 import { crc32, deflateSync, inflateSync } from "node:zlib";
 
 export interface Picture {
@@ -25,7 +28,8 @@ export function decodePng(file: Buffer): Picture {
   const chunks = chunksOf(file);
   const header = chunks.find(({ type }) => type === "IHDR")?.data;
   const channels = header?.[9] === 6 ? 4 : 3;
-  if (header === undefined || header[8] !== 8 || ![2, 6].includes(header[9] ?? 0) || header[12] !== 0) throw new Error("not such a PNG");
+  if (header === undefined || header[8] !== 8 || ![2, 6].includes(header[9] ?? 0) || header[12] !== 0)
+    throw new Error("not such a PNG");
   const width = header.readUInt32BE(0);
   const height = header.readUInt32BE(4);
   const rows = inflateSync(Buffer.concat(chunks.filter(({ type }) => type === "IDAT").map(({ data }) => data)));
@@ -70,7 +74,11 @@ const expectations: readonly ((left: number, up: number, corner: number) => numb
 ];
 
 function nearest(left: number, up: number, corner: number): number {
-  const [toLeft, toUp, toCorner] = [up - corner, left - corner, left + up - 2 * corner].map(Math.abs) as [number, number, number];
+  const [toLeft, toUp, toCorner] = [up - corner, left - corner, left + up - 2 * corner].map(Math.abs) as [
+    number,
+    number,
+    number,
+  ];
   if (toLeft <= toUp && toLeft <= toCorner) return left;
   return toUp <= toCorner ? up : corner;
 }
@@ -83,7 +91,10 @@ export function crop({ width, pixels }: Picture, { x, y, ...size }: Area): Pictu
   return { ...size, pixels: new Uint8Array(Buffer.concat(rows)) };
 }
 
-/** One picture, or several of the same size that are shown one after the other, each for some milliseconds, again and again. */
+/**
+ * One picture, or several of the same size that are shown one after the other, each for some milliseconds, again and
+ * again.
+ */
 export function encodePng(frames: readonly (Picture & { readonly milliseconds?: number })[]): Buffer {
   const [first] = frames;
   if (first === undefined) throw new Error("no picture");
@@ -100,7 +111,9 @@ export function encodePng(frames: readonly (Picture & { readonly milliseconds?: 
     const data = compressed(now, first.width, area);
     if (frames.length > 1) {
       const place = numbers(sequence++, area.width, area.height, area.x, area.y);
-      parts.push(chunk("fcTL", place, Buffer.from([milliseconds >> 8, milliseconds & 255, 1000 >> 8, 1000 & 255, 0, 0])));
+      parts.push(
+        chunk("fcTL", place, Buffer.from([milliseconds >> 8, milliseconds & 255, 1000 >> 8, 1000 & 255, 0, 0])),
+      );
     }
     parts.push(index === 0 ? chunk("IDAT", data) : chunk("fdAT", numbers(sequence++), data));
   }
@@ -139,7 +152,9 @@ function differing(before: Uint8Array, now: Uint8Array, width: number): Area {
     const y = Math.floor(index / width);
     [left, top, right, bottom] = [Math.min(left, x), Math.min(top, y), Math.max(right, x + 1), Math.max(bottom, y + 1)];
   }
-  return right === 0 ? { x: 0, y: 0, width: 1, height: 1 } : { x: left, y: top, width: right - left, height: bottom - top };
+  return right === 0
+    ? { x: 0, y: 0, width: 1, height: 1 }
+    : { x: left, y: top, width: right - left, height: bottom - top };
 }
 
 interface Palette {
@@ -148,7 +163,10 @@ interface Palette {
   indexesOf(pixels: Uint8Array): Uint8Array;
 }
 
-/** The colours of the pictures, put into groups of similar ones: the group that spans most is split until there are enough. */
+/**
+ * The colours of the pictures, put into groups of similar ones: the group that spans most is split until there are
+ * enough.
+ */
 function paletteOf(frames: readonly Picture[]): Palette {
   const counts = new Map<number, number>();
   for (const { pixels } of frames) {
@@ -168,7 +186,9 @@ function paletteOf(frames: readonly Picture[]): Palette {
     groups.splice(groups.indexOf(widest), 1, ...parts.map(groupOf));
   }
   // The most frequent colour stands for its group, so plain areas keep theirs.
-  const chosen = groups.map(({ colors }) => colors.reduce((a, b) => ((counts.get(b) ?? 0) > (counts.get(a) ?? 0) ? b : a)));
+  const chosen = groups.map(({ colors }) =>
+    colors.reduce((a, b) => ((counts.get(b) ?? 0) > (counts.get(a) ?? 0) ? b : a)),
+  );
   const indexes = new Map(groups.flatMap(({ colors }, index) => colors.map((color) => [color, index] as const)));
   return {
     colors: Buffer.from(chosen.flatMap((color) => [0, 1, 2].map((channel) => channelOf(color, channel)))),

@@ -1,6 +1,6 @@
 /**
- * `node scripts/releaseIndex.ts FOLDER REPOSITORY_URL` adds two files to the folder of a release: ownership.yaml, the krew manifest for its
- * executables, and checksums.txt. It needs no installed package.
+ * `node scripts/releaseIndex.ts FOLDER REPOSITORY_URL` adds two files to the folder of a release: ownership.yaml, the
+ * krew manifest for its executables, and checksums.txt. It needs no installed package.
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,7 +8,8 @@ import path from "node:path";
 import { getExecutableName, packageInfo, parseArchiveName } from "./releaseFiles.ts";
 
 const [folder, repositoryUrl] = process.argv.slice(2);
-if (folder === undefined || repositoryUrl === undefined) throw new Error("usage: node scripts/releaseIndex.ts FOLDER REPOSITORY_URL");
+if (folder === undefined || repositoryUrl === undefined)
+  throw new Error("usage: node scripts/releaseIndex.ts FOLDER REPOSITORY_URL");
 const tag = `v${packageInfo.version}`;
 const listFiles = (): readonly string[] => readdirSync(folder).filter((name) => name !== "checksums.txt");
 const hashFile = (name: string): string =>

@@ -1,6 +1,6 @@
 /**
- * Makes docs/rules: a page for each rule, and the list of all. A page is made of the comment above the rule and of its example,
- * CODE.txt, which a test compares with what the rule really does.
+ * Makes docs/rules: a page for each rule, and the list of all. A page is made of the comment above the rule and of its
+ * example, CODE.txt, which a test compares with what the rule really does.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -85,14 +85,17 @@ function firstSentence(code: string): string {
 /** The paragraphs of the comment above the rule. */
 function paragraphs(code: string): readonly string[] {
   const comment = comments().get(code);
-  if (comment === undefined) throw new Error(`no doc comment right above the rule with code "${code}" in server/checks/rules`);
+  if (comment === undefined)
+    throw new Error(`no doc comment right above the rule with code "${code}" in server/checks/rules`);
   const text = comment.replace(/^\s*\* ?/gm, "").trim();
   return text.split(/\n\s*\n/).map((paragraph) => paragraph.replace(/\s*\n\s*/g, " "));
 }
 
 function comments(): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  for (const file of readdirSync(rulesFolder, { recursive: true, encoding: "utf8" }).filter((entry) => entry.endsWith(".ts"))) {
+  for (const file of readdirSync(rulesFolder, { recursive: true, encoding: "utf8" }).filter((entry) =>
+    entry.endsWith(".ts"),
+  )) {
     const text = readFileSync(path.join(rulesFolder, file), "utf8");
     for (const [, comment = "", code = ""] of text.matchAll(
       /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport const \w+: (?:Unit)?Rule = \{\s+code: "([^"]+)"/g,
@@ -107,7 +110,9 @@ function comments(): ReadonlyMap<string, string> {
 function exampleParts(code: string): readonly string[] {
   const file = exampleFolders.map((exampleFolder) => path.join(root, exampleFolder, `${code}.txt`)).find(existsSync);
   if (file === undefined) throw new Error(`the rule "${code}" has no example in ${exampleFolders.join(" or ")}`);
-  return readSections(readFileSync(file, "utf8")).flatMap(({ name, options, lines }) => sectionParts(name, options, lines));
+  return readSections(readFileSync(file, "utf8")).flatMap(({ name, options, lines }) =>
+    sectionParts(name, options, lines),
+  );
 }
 
 interface ExampleSection {
@@ -133,7 +138,9 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
     case "manifest":
       return ["## Example", manifestText(options), yaml(lines.map(markAsComment)), ...lines.flatMap(messageOf)];
     case "live":
-      return lines.length === 0 ? [describeMissingObject(options)] : ["The live object, with who set each field:", yaml(lines)];
+      return lines.length === 0
+        ? [describeMissingObject(options)]
+        : ["The live object, with who set each field:", yaml(lines)];
     case "random":
       return [`The chart generates \`${lines.join("")}\` with \`randAlphaNum\`.`];
     case "undeployed":
@@ -167,16 +174,19 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
 function describeMissingObject(options: readonly string[]): string {
   if (options.includes("state=noSuchKind")) return "The cluster does not have this kind.";
   if (options.includes("space=missing")) return "The cluster has neither the object nor its namespace.";
-  if (options.includes("space=terminating")) return "The object does not exist yet, and its namespace is being deleted.";
+  if (options.includes("space=terminating"))
+    return "The object does not exist yet, and its namespace is being deleted.";
   if (options.includes("state=absent")) return "The object does not exist in the cluster yet.";
   throw new Error(`an example's live section is empty, and "${options.join(" ")}" does not say why`);
 }
 
 function manifestText(options: readonly string[]): string {
-  const of = (name: string): string | undefined => options.find((option) => option.startsWith(`${name}=`))?.slice(name.length + 1);
+  const of = (name: string): string | undefined =>
+    options.find((option) => option.startsWith(`${name}=`))?.slice(name.length + 1);
   const manager = of("manager") ?? "ci";
   if (manager === "auto") return "A manifest, and it is not known which tool applies it:";
-  const way = of("with") === "client-side" ? ", client-side" : of("with") === "helm3" ? ", as Helm 3 does" : ", server-side";
+  const way =
+    of("with") === "client-side" ? ", client-side" : of("with") === "helm3" ? ", as Helm 3 does" : ", server-side";
   const chosen = of("levels")?.replace(/(.+):(.+)/, "; `$1` is set to `$2`") ?? "";
   return `A manifest that \`${manager}\` applies${of("force") === "on" ? `${way} and with force` : way}${chosen}:`;
 }

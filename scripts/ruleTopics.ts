@@ -1,7 +1,15 @@
 /** The sections of the index of rules. A rule that is not listed here appears under "Other". */
 export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
   "Conflicts and overwritten changes": [
-    ...["apply-conflict", "self-conflict", "takes-over", "replaces-list", "edited-by-hand", "contested-field", "image-rollback"],
+    ...[
+      "apply-conflict",
+      "self-conflict",
+      "takes-over",
+      "replaces-list",
+      "edited-by-hand",
+      "contested-field",
+      "image-rollback",
+    ],
     ...["controlled-object", "injected-placeholder", "shared-field", "over-claimed"],
   ],
   "Deletions and leftovers": [
@@ -29,7 +37,14 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "unknown-kind",
       "namespace-missing",
     ],
-    ...["namespace-terminating", "namespace-mismatch", "namespace-required", "stale-resource-version", "unreadable-owners", "apply-fails"],
+    ...[
+      "namespace-terminating",
+      "namespace-mismatch",
+      "namespace-required",
+      "stale-resource-version",
+      "unreadable-owners",
+      "apply-fails",
+    ],
   ],
   "Helm, kustomize, Flux and Argo CD": [
     ...[
@@ -74,7 +89,15 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
   ],
   CustomResourceDefinitions: ["crd-ownership-change", "crd-list-type"],
   "YAML and values": [
-    ...["yaml-problem", "yaml-duplicate-key", "yaml-1.1-value", "text-after-document-end", "null-value", "spelling", "server-set-field"],
+    ...[
+      "yaml-problem",
+      "yaml-duplicate-key",
+      "yaml-1.1-value",
+      "text-after-document-end",
+      "null-value",
+      "spelling",
+      "server-set-field",
+    ],
     "status-ignored",
   ],
 };

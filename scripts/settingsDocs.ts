@@ -1,6 +1,6 @@
 /**
- * Makes docs/settings.md and the settings in package.json from the table in shared/settings.ts: `contributes.configuration`, and the list
- * of those that an untrusted workspace can't set.
+ * Makes docs/settings.md and the settings in package.json from the table in shared/settings.ts:
+ * `contributes.configuration`, and the list of those that an untrusted workspace can't set.
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -17,8 +17,13 @@ export const settingsFiles: readonly { readonly path: string; readonly text: () 
 
 type NamedSetting = readonly [name: string, setting: SettingDefinition<unknown>];
 
-const named: readonly NamedSetting[] = Object.entries(settings).map(([name, setting]) => [`fieldOwnership.${name}`, setting]);
-const common = commonSettingNames.flatMap((commonName) => named.filter(([name]) => name === `fieldOwnership.${commonName}`));
+const named: readonly NamedSetting[] = Object.entries(settings).map(([name, setting]) => [
+  `fieldOwnership.${name}`,
+  setting,
+]);
+const common = commonSettingNames.flatMap((commonName) =>
+  named.filter(([name]) => name === `fieldOwnership.${commonName}`),
+);
 const advanced = named.filter((setting) => !common.includes(setting));
 
 function manifestWithSettings(): string {
@@ -27,18 +32,25 @@ function manifestWithSettings(): string {
     setting.restricted ? [name] : [],
   );
   // VS Code shows a category that has the extension's name directly under the extension.
-  manifest.contributes.configuration = [toCategory(manifest.displayName, common, 0), toCategory("Advanced", advanced, 1)];
+  manifest.contributes.configuration = [
+    toCategory(manifest.displayName, common, 0),
+    toCategory("Advanced", advanced, 1),
+  ];
   return `${JSON.stringify(manifest, null, 2)}\n`;
 }
 
 function toCategory(title: string, group: readonly NamedSetting[], order: number): object {
-  const properties = Object.fromEntries(group.map(([name, setting], index) => [name, { ...schemaOf(setting), order: index }]));
+  const properties = Object.fromEntries(
+    group.map(([name, setting], index) => [name, { ...schemaOf(setting), order: index }]),
+  );
   return { title, order, properties };
 }
 
 function schemaOf(setting: SettingDefinition<unknown>): object {
   return {
-    ...(Array.isArray(setting.default) ? { type: "array", items: { type: "string" } } : { type: typeof setting.default }),
+    ...(Array.isArray(setting.default)
+      ? { type: "array", items: { type: "string" } }
+      : { type: typeof setting.default }),
     ...(setting.values && { enum: setting.values }),
     default: setting.default,
     ...(setting.scope && { scope: setting.scope }),
@@ -53,7 +65,9 @@ function page(): string {
 }
 
 function formatItem([name, setting]: NamedSetting): string {
-  const values = (setting.values ?? [setting.default]).map((value) => (value === setting.default ? `**${code(value)}**` : code(value)));
+  const values = (setting.values ?? [setting.default]).map((value) =>
+    value === setting.default ? `**${code(value)}**` : code(value),
+  );
   return `- \`${name}\` (${values.join(", ")}): ${setting.description}${describeRestriction(setting)}`;
 }
 

@@ -1,4 +1,7 @@
-/** Decides where the user's changes start. The extension and the language server share it, so that both see the same changes. */
+/**
+ * Decides where the user's changes start. The extension and the language server share it, so that both see the same
+ * changes.
+ */
 
 /** Runs git in the repository and returns its output; undefined if it fails. */
 export type ReadGit = (args: readonly string[]) => Promise<string | undefined>;
@@ -25,7 +28,9 @@ const developBranchName = "develop";
 
 /** Lists the local branches, and then the remote ones. */
 export async function listBranches(git: ReadGit): Promise<readonly Branch[]> {
-  const format = ["refname", "refname:short", "HEAD", "symref:short", "upstream:short"].map((field) => `%(${field})`).join("%00");
+  const format = ["refname", "refname:short", "HEAD", "symref:short", "upstream:short"]
+    .map((field) => `%(${field})`)
+    .join("%00");
   const output = await git(["for-each-ref", `--format=${format}`, "refs/heads", "refs/remotes"]);
   return (output?.split("\n") ?? []).filter(Boolean).map((line) => {
     const [fullName = "", name = "", mark, target = "", upstream = ""] = line.split("\0");
@@ -35,8 +40,8 @@ export async function listBranches(git: ReadGit): Promise<readonly Branch[]> {
 }
 
 /**
- * Finds the branch that the current one will be merged into; undefined if the repository has no commit or cannot be read. The branch's own
- * copy on a remote comes last: compared with that, a pushed pull request would have no changes.
+ * Finds the branch that the current one will be merged into; undefined if the repository has no commit or cannot be
+ * read. The branch's own copy on a remote comes last: compared with that, a pushed pull request would have no changes.
  */
 export async function findChangeBase(git: ReadGit): Promise<ChangeBase | undefined> {
   const branches = await listBranches(git);
@@ -51,7 +56,10 @@ export async function findChangeBase(git: ReadGit): Promise<ChangeBase | undefin
     names.find((name) => name !== current?.name && branchesByName.has(name));
 
   const parents = current === undefined ? [] : await listParents(git, current, upstream);
-  const ref = findExisting([...parents.filter((name) => !namesakes.includes(name)), ...listDefaultBranches(branches, remotes, current)]);
+  const ref = findExisting([
+    ...parents.filter((name) => !namesakes.includes(name)),
+    ...listDefaultBranches(branches, remotes, current),
+  ]);
   if (ref !== undefined) return { ref };
   const ownCopy = findExisting([upstream?.name ?? "", ...namesakes]);
   return ownCopy === undefined ? { ref: "HEAD" } : { ref: ownCopy, coversOnlyUnpushed: true };
@@ -63,22 +71,42 @@ async function listParents(git: ReadGit, current: Branch, upstream: Branch | und
   return upstream !== undefined && (await isParent(git, current, upstream)) ? [mergeBase, upstream.name] : [mergeBase];
 }
 
-/** An upstream of another name is either where the branch started, or where it was pushed to. The reflog tells them apart. */
+/**
+ * An upstream of another name is either where the branch started, or where it was pushed to. The reflog tells them
+ * apart.
+ */
 async function isParent(git: ReadGit, current: Branch, { name, remote }: Branch): Promise<boolean> {
-  if (remote === undefined || [...mainBranchNames, developBranchName].some((known) => name === `${remote}/${known}`)) return true;
+  if (remote === undefined || [...mainBranchNames, developBranchName].some((known) => name === `${remote}/${known}`))
+    return true;
   if (name === `${remote}/${current.name}`) return false;
-  const reflog = await git(["log", "--walk-reflogs", "--no-show-signature", "--format=%gs", `refs/heads/${current.name}`, "--"]);
+  const reflog = await git([
+    "log",
+    "--walk-reflogs",
+    "--no-show-signature",
+    "--format=%gs",
+    `refs/heads/${current.name}`,
+    "--",
+  ]);
   const start = reflog?.trimEnd().split("\n").at(-1);
   return [name, `refs/remotes/${name}`].some((startPoint) => start === `branch: Created from ${startPoint}`);
 }
 
 /** Lists the names that a default branch may have, the likeliest first. */
-function listDefaultBranches(branches: readonly Branch[], remotes: readonly string[], current: Branch | undefined): readonly string[] {
+function listDefaultBranches(
+  branches: readonly Branch[],
+  remotes: readonly string[],
+  current: Branch | undefined,
+): readonly string[] {
   // A main branch is not merged into develop.
   const developNames = mainBranchNames.includes(current?.name ?? "") ? [] : [developBranchName];
-  const targetsByRemote = new Map(branches.filter(({ target }) => target !== "").map(({ remote, target }) => [remote, target]));
+  const targetsByRemote = new Map(
+    branches.filter(({ target }) => target !== "").map(({ remote, target }) => [remote, target]),
+  );
   return [
-    ...remotes.flatMap((remote) => [targetsByRemote.get(remote) ?? "", ...mainBranchNames.map((name) => `${remote}/${name}`)]),
+    ...remotes.flatMap((remote) => [
+      targetsByRemote.get(remote) ?? "",
+      ...mainBranchNames.map((name) => `${remote}/${name}`),
+    ]),
     ...remotes.flatMap((remote) => developNames.map((name) => `${remote}/${name}`)),
     ...mainBranchNames,
     ...developNames,

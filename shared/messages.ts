@@ -1,12 +1,15 @@
 /** The custom LSP messages between the extension and its language server, and the server's launch options. */
 
 /**
- * Node's flags for the server's heap, in MB. Parsing a long file would grow the young generation to 130 MB for good. With a limit under
- * 2 GB, V8 lets the old generation grow to twice its live size, instead of four times.
+ * Node's flags for the server's heap, in MB. Parsing a long file would grow the young generation to 130 MB for good.
+ * With a limit under 2 GB, V8 lets the old generation grow to twice its live size, instead of four times.
  */
 export const serverHeapLimits: readonly string[] = ["--max-semi-space-size=16", "--max-old-space-size=2000"];
 
-/** The name of a custom request, typed so that client and server agree on its parameters and result. `types` is never set at run time. */
+/**
+ * The name of a custom request, typed so that client and server agree on its parameters and result. `types` is never
+ * set at run time.
+ */
 export type RequestType<Params, Result> = string & { readonly types?: readonly [Params, Result] };
 export type NotificationType<Params> = RequestType<Params, void>;
 
@@ -41,7 +44,10 @@ export type StatusIcon =
   | "unreachable"
   | "information";
 
-/** Client to server: get the content of the status bar item's menu for a document. The cursor position selects the object. */
+/**
+ * Client to server: get the content of the status bar item's menu for a document. The cursor position selects the
+ * object.
+ */
 export const statusMenuRequest: RequestType<DocumentPositionParams, StatusMenu | null> = "fieldOwnership/menu";
 export interface StatusMenu {
   /** The menu row that needs the user's input. */
@@ -59,7 +65,9 @@ export interface StatusMenu {
   readonly partOf?: string;
   /** The overlays that include the file, if there are several. */
   readonly overlays?: readonly OverlayChoice[];
-  /** The Helm 3 release whose last manifest determines what an upgrade removes. Removals are estimated until it is read. */
+  /**
+   * The Helm 3 release whose last manifest determines what an upgrade removes. Removals are estimated until it is read.
+   */
   readonly release?: { readonly name: string; readonly namespace: string; readonly isKnown: boolean };
   /** Whether a server-side dry run is available. */
   readonly canCheck: boolean;
@@ -128,10 +136,20 @@ export type StatusMenuChoice =
   | Pick<ApplierChoice, "manager" | "applyWith">
   | { readonly namespace: string }
   | { readonly overlay: string }
-  | { readonly release: string; readonly namespace?: string; readonly values?: string; readonly chart?: string; readonly version?: string };
+  | {
+      readonly release: string;
+      readonly namespace?: string;
+      readonly values?: string;
+      readonly chart?: string;
+      readonly version?: string;
+    };
 
-/** Client to server: compute the edits that save a choice in `.field-ownership.yaml`. Returns null if the file is invalid. */
-export const projectConfigEditsRequest: RequestType<ProjectConfigEditsParams, ProjectConfigEditsResponse> = "fieldOwnership/ruleEdits";
+/**
+ * Client to server: compute the edits that save a choice in `.field-ownership.yaml`. Returns null if the file is
+ * invalid.
+ */
+export const projectConfigEditsRequest: RequestType<ProjectConfigEditsParams, ProjectConfigEditsResponse> =
+  "fieldOwnership/ruleEdits";
 export interface ProjectConfigEditsParams {
   readonly text: string;
   readonly path: string;
@@ -141,21 +159,30 @@ export type ProjectConfigChoice = StatusMenuChoice | { readonly roles: Readonly<
 export type ChosenRole = "controller" | "deployer" | "hand";
 export type ProjectConfigEditsResponse = readonly (TextRange & { readonly newText: string })[] | null;
 
-/** Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current one). */
-export const chosenContextsNotification: NotificationType<{ readonly contexts: ContextOverrides }> = "fieldOwnership/chosenContexts";
+/**
+ * Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current
+ * one).
+ */
+export const chosenContextsNotification: NotificationType<{ readonly contexts: ContextOverrides }> =
+  "fieldOwnership/chosenContexts";
 type ContextOverrides = Readonly<Record<string, string>>;
 
 /** Client to server: the workspace was trusted. Until then nothing is executed and no kubeconfig is read. */
 export const workspaceTrustedNotification: NotificationType<undefined> = "fieldOwnership/trusted";
 
 /** Client to server: which documents are visible now; only those query the cluster. */
-export const visibleDocumentsNotification: NotificationType<{ readonly uris: readonly string[] }> = "fieldOwnership/visible";
+export const visibleDocumentsNotification: NotificationType<{ readonly uris: readonly string[] }> =
+  "fieldOwnership/visible";
 
 /** Client to server: clear all caches and reload live objects, schemas and files. */
 export const refreshNotification: NotificationType<undefined> = "fieldOwnership/refresh";
 
-/** Client to server: the cluster that an open document is compared with. For any other URI, the settings of its folder decide. */
-export const targetClusterRequest: RequestType<{ readonly uri: string }, TargetClusterResponse> = "fieldOwnership/target";
+/**
+ * Client to server: the cluster that an open document is compared with. For any other URI, the settings of its folder
+ * decide.
+ */
+export const targetClusterRequest: RequestType<{ readonly uri: string }, TargetClusterResponse> =
+  "fieldOwnership/target";
 export type TargetClusterResponse = TargetCluster | { readonly problem: string };
 export interface TargetCluster {
   readonly context: string;
@@ -172,10 +199,17 @@ export interface TargetCluster {
 /** Client to server: a liveness check. Returns whether a debugger, which may pause the server, is attached. */
 export const livenessRequest = "fieldOwnership/alive";
 
-/** Client to server: the identities of the approved connections. No other cluster is queried while `cluster.connect` is `ask`. */
-export const approvedClustersNotification: NotificationType<{ readonly identities: readonly string[] }> = "fieldOwnership/connected";
+/**
+ * Client to server: the identities of the approved connections. No other cluster is queried while `cluster.connect` is
+ * `ask`.
+ */
+export const approvedClustersNotification: NotificationType<{ readonly identities: readonly string[] }> =
+  "fieldOwnership/connected";
 
-/** Client to server: describe the dry run for the object at a position, so that the user can approve it. Sends nothing to the cluster. */
+/**
+ * Client to server: describe the dry run for the object at a position, so that the user can approve it. Sends nothing
+ * to the cluster.
+ */
 export const dryRunPlanRequest: RequestType<DocumentPositionParams, DryRunPlanResponse> = "fieldOwnership/verifyPlan";
 /** Client to server: send the dry run. The result also appears in the object's CodeLens and hover. */
 export const dryRunRequest: RequestType<DryRunParams, DryRunResponse> = "fieldOwnership/verify";
@@ -183,7 +217,10 @@ export interface DocumentPositionParams {
   readonly uri: string;
   readonly position: TextPosition;
 }
-/** The parameters of a dry run, including the plan that the user approved. Nothing is sent if the plan has changed since. */
+/**
+ * The parameters of a dry run, including the plan that the user approved. Nothing is sent if the plan has changed
+ * since.
+ */
 export interface DryRunParams extends DocumentPositionParams {
   readonly agreed: PlannedDryRun;
 }
@@ -213,10 +250,16 @@ export const dryRunCommand = "fieldOwnership.verify";
 /** The command that opens the menu, from the status bar item or an object's CodeLens. Takes DocumentPositionParams. */
 export const showStatusMenuCommand = "fieldOwnership.showMenu";
 
-/** The command that shows the live object with its field owners. Takes DocumentPositionParams, or defaults to the cursor. */
+/**
+ * The command that shows the live object with its field owners. Takes DocumentPositionParams, or defaults to the
+ * cursor.
+ */
 export const openLiveObjectCommand = "fieldOwnership.openLiveObject";
 
-/** Client to server: get a live object as a read-only document, by manifest position or by an id from an earlier response. */
+/**
+ * Client to server: get a live object as a read-only document, by manifest position or by an id from an earlier
+ * response.
+ */
 export const liveObjectRequest: RequestType<LiveObjectParams, LiveObjectResponse> = "fieldOwnership/liveObject";
 export type LiveObjectParams = (DocumentPositionParams | { readonly uri: string; readonly id: string }) & {
   /** If set, requests a manifest of the fields that this field manager owns, instead of the whole live object. */
@@ -244,7 +287,10 @@ export interface LiveObjectUnavailable {
   readonly next?: "connect" | "chooseCluster";
 }
 
-/** The command that previews an object's migration to server-side apply. Takes DocumentPositionParams, or defaults to the cursor. */
+/**
+ * The command that previews an object's migration to server-side apply. Takes DocumentPositionParams, or defaults to
+ * the cursor.
+ */
 export const previewMigrationCommand = "fieldOwnership.previewMove";
 
 /** Client to server: get the live object at a position before and after migration to server-side apply. */
@@ -282,7 +328,8 @@ export type MigrateFilesResponse =
   | LiveObjectUnavailable;
 
 /** Client to server: list the Helm releases in a document's cluster. Empty if the user has not connected to it. */
-export const helmReleasesRequest: RequestType<{ readonly uri: string }, readonly ClusterHelmRelease[]> = "fieldOwnership/helmReleases";
+export const helmReleasesRequest: RequestType<{ readonly uri: string }, readonly ClusterHelmRelease[]> =
+  "fieldOwnership/helmReleases";
 export interface ClusterHelmRelease {
   readonly name: string;
   readonly namespace: string;
@@ -293,12 +340,15 @@ export interface ClusterHelmRelease {
   readonly chartVersion: string | undefined;
 }
 
-/** Client to server: read the Helm release Secret for the object at a position. Returns the reason for a failure, or null. */
+/**
+ * Client to server: read the Helm release Secret for the object at a position. Returns the reason for a failure, or
+ * null.
+ */
 export const readReleaseRequest: RequestType<DocumentPositionParams, string | null> = "fieldOwnership/readRelease";
 
 /**
- * Client to server: predict the effect of a write (PUT or patch) on the live counterpart of the object at a position. Sends nothing to the
- * cluster.
+ * Client to server: predict the effect of a write (PUT or patch) on the live counterpart of the object at a position.
+ * Sends nothing to the cluster.
  */
 export const explainWriteRequest: RequestType<ExplainWriteParams, BeforeAfterPreview> = "fieldOwnership/explainWrite";
 export interface ExplainWriteParams extends DocumentPositionParams {
@@ -311,7 +361,8 @@ export interface ExplainWriteParams extends DocumentPositionParams {
   readonly force: boolean;
 }
 /** Server to client: the live objects previously sent for these documents may be out of date. */
-export const liveObjectsStaleNotification: NotificationType<{ readonly uris: readonly string[] }> = "fieldOwnership/liveObjects";
+export const liveObjectsStaleNotification: NotificationType<{ readonly uris: readonly string[] }> =
+  "fieldOwnership/liveObjects";
 
 /** Commands of links in hovers. */
 export const refreshCommand = "fieldOwnership.refresh";
@@ -345,7 +396,10 @@ export interface ChooseRoleParams extends DocumentPositionParams {
   readonly manager: string;
 }
 
-/** The command for a "Fix all" that changes several fields: shows a diff for the user to accept. Takes PreviewFixesParams. */
+/**
+ * The command for a "Fix all" that changes several fields: shows a diff for the user to accept. Takes
+ * PreviewFixesParams.
+ */
 export const previewFixesCommand = "fieldOwnership.previewFixes";
 export interface PreviewFixesParams {
   /** The title of the code action, which is also shown on the diff. */
@@ -359,7 +413,10 @@ export interface PreviewFixesParams {
 
 export interface InitializationOptions {
   readonly trusted: boolean;
-  /** The approved connections. Absent if the editor cannot prompt, in which case the user sets `cluster.connect` to `auto`. */
+  /**
+   * The approved connections. Absent if the editor cannot prompt, in which case the user sets `cluster.connect` to
+   * `auto`.
+   */
   readonly connected?: readonly string[];
   readonly contexts?: ContextOverrides;
   readonly settings: unknown;

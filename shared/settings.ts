@@ -18,7 +18,9 @@ export interface Settings {
   readonly "tools.kubectl": string;
   readonly "tools.kustomize": string;
   readonly "tools.helm": string;
-  /** Not a user setting: the client reports which cluster option came from workspace settings rather than user settings. */
+  /**
+   * Not a user setting: the client reports which cluster option came from workspace settings rather than user settings.
+   */
   readonly "cluster.chosenByWorkspace"?: "kubeconfig" | "context";
 }
 
@@ -30,8 +32,8 @@ export interface SettingDefinition<T> {
   /** The workspace's value is ignored until the workspace is trusted. */
   readonly restricted?: true;
   /**
-   * `application`: only user settings can set it, never a workspace, even a trusted one. `machine`: the same, but per machine. `resource`:
-   * each workspace folder can set its own value.
+   * `application`: only user settings can set it, never a workspace, even a trusted one. `machine`: the same, but per
+   * machine. `resource`: each workspace folder can set its own value.
    */
   readonly scope?: "application" | "machine" | "resource";
 }
@@ -143,7 +145,8 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
     default: "",
     restricted: true,
     scope: "machine",
-    description: "Path of a `kustomize` to use instead of `kubectl kustomize`. Empty: only used if there is no `kubectl`.",
+    description:
+      "Path of a `kustomize` to use instead of `kubectl kustomize`. Empty: only used if there is no `kubectl`.",
   },
   "tools.helm": {
     default: "",

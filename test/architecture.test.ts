@@ -9,15 +9,24 @@ const foundation = [
   ...["async", "caching", "files", "process", "remoteSources"].map((name) => `server/io/${name}/`),
   ...["server/io/cluster/ports.ts", "shared/", "node:"],
 ];
-const belowFrontEnds = ["shared/", "node:", ...["io", "checks", "repository", "unit", "commit"].map((group) => `server/${group}/`)];
+const belowFrontEnds = [
+  "shared/",
+  "node:",
+  ...["io", "checks", "repository", "unit", "commit"].map((group) => `server/${group}/`),
+];
 
 /** The folders of `shared/ownership`, from the bottom. Each may import those before it. */
-const ownershipLayers = ["model", "owners", "wording", "prediction", "refusals", "consequences"].map((name) => `shared/ownership/${name}/`);
-const belowOwnership = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "manifest"].map((name) => `shared/${name}/`);
+const ownershipLayers = ["model", "owners", "wording", "prediction", "refusals", "consequences"].map(
+  (name) => `shared/ownership/${name}/`,
+);
+const belowOwnership = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "manifest"].map(
+  (name) => `shared/${name}/`,
+);
 
 /**
- * The import rules as data (the table of ARCHITECTURE.md). A module may always import itself. An entry that ends in `/` is a
- * module and all below it, one that ends in `.ts` a single file, anything else a package (`node:` is any of Node's).
+ * The import rules as data (the table of ARCHITECTURE.md). A module may always import itself. An entry that ends in `/`
+ * is a module and all below it, one that ends in `.ts` a single file, anything else a package (`node:` is any of
+ * Node's).
  */
 const mayImport: Record<string, readonly string[]> = {
   "shared/util/": [],
@@ -29,7 +38,10 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/yaml/": ["shared/util/", "shared/fieldpath/"],
   "shared/manifest/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
   ...Object.fromEntries(
-    ownershipLayers.map((layer, index) => [layer, [...belowOwnership, "shared/intents.ts", ...ownershipLayers.slice(0, index)]]),
+    ownershipLayers.map((layer, index) => [
+      layer,
+      [...belowOwnership, "shared/intents.ts", ...ownershipLayers.slice(0, index)],
+    ]),
   ),
   "shared/changeBase.ts": [],
   "shared/messages.ts": [],
@@ -73,7 +85,9 @@ function importsOf(file: string): string[] {
     ...text.matchAll(/\bimport\(\s*"([^"]+)"/g),
   ];
   const specifiers = statements.map((match) => match[1] ?? "");
-  return specifiers.map((specifier) => (specifier.startsWith(".") ? path.posix.join(path.posix.dirname(file), specifier) : specifier));
+  return specifiers.map((specifier) =>
+    specifier.startsWith(".") ? path.posix.join(path.posix.dirname(file), specifier) : specifier,
+  );
 }
 
 function isAllowed(module: string, imported: string): boolean {
@@ -122,7 +136,10 @@ test("only server/repository/deployers imports from the folders of Flux, Argo CD
   expect(outsideImports).toEqual([]);
 });
 
-/** Matches code that tests for a tool, its kind of controller object or its field manager, or that uses what only one tool has. */
+/**
+ * Matches code that tests for a tool, its kind of controller object or its field manager, or that uses what only one
+ * tool has.
+ */
 function createToolBranchPattern(): RegExp {
   const tools = "kubectl|helm|helmfile|flux|argo|argocd|Helm|Flux|Argo CD";
   const name = `"(?:${tools}|Application|ApplicationSet|AppProject|HelmRelease|(?:helm|kustomize|argocd)-controller)"`;
@@ -138,8 +155,11 @@ function createToolBranchPattern(): RegExp {
 
 test("only the listed files outside server/repository/deployers depend on a particular tool", () => {
   const pattern = createToolBranchPattern();
-  const readCode = (file: string): string => readFileSync(path.join(root, file), "utf8").replace(/^\s*(?:\/\/|\/?\*).*$/gm, "");
-  const branching = sources.filter((file) => !file.startsWith("server/repository/deployers/") && pattern.test(readCode(file)));
+  const readCode = (file: string): string =>
+    readFileSync(path.join(root, file), "utf8").replace(/^\s*(?:\/\/|\/?\*).*$/gm, "");
+  const branching = sources.filter(
+    (file) => !file.startsWith("server/repository/deployers/") && pattern.test(readCode(file)),
+  );
   expect(branching.toSorted()).toEqual([...new Set(Object.values(toolBranchesByReason).flat())].toSorted());
 });
 
@@ -147,8 +167,14 @@ test("only the table of managers tests how a manager's name is spelled", () => {
   const pattern =
     /\bmanager (?:===|!==) "\w|\bmanager\.(?:startsWith|endsWith|includes|match)\(|\/\S*[a-z]{4}\S*\/i?\.test\((?:\w+\.)?manager\)/;
   // These compare with the name that a setting or a deployer's policy gives.
-  const allowed = ["server/unit/openFiles/targets.ts", "shared/ownership/owners/deployers.ts", "shared/ownership/owners/managers.ts"];
-  expect(sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).toSorted()).toEqual(allowed);
+  const allowed = [
+    "server/unit/openFiles/targets.ts",
+    "shared/ownership/owners/deployers.ts",
+    "shared/ownership/owners/managers.ts",
+  ];
+  expect(sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).toSorted()).toEqual(
+    allowed,
+  );
 });
 
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {
@@ -161,11 +187,15 @@ test("rules reach source text only through writtenText.ts, which withholds Secre
 });
 
 test("there are no import cycles, type imports included", () => {
-  const imports = new Map(sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]));
+  const imports = new Map(
+    sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]),
+  );
   // A file that imports none of the remaining files cannot be part of a cycle.
   for (let before = 0; before !== imports.size; ) {
     before = imports.size;
     for (const [file, imported] of imports) if (!imported.some((one) => imports.has(one))) imports.delete(file);
   }
-  expect([...imports].map(([file, imported]) => `${file} imports ${imported.filter((one) => imports.has(one)).join(", ")}`)).toEqual([]);
+  expect(
+    [...imports].map(([file, imported]) => `${file} imports ${imported.filter((one) => imports.has(one)).join(", ")}`),
+  ).toEqual([]);
 });

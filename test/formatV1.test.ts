@@ -1,4 +1,7 @@
-/** What users stored with format version 1 (commit 0465ae49) keeps its meaning. That version wrote the expected values: do not update them. */
+/**
+ * What users stored with format version 1 (commit 0465ae49) keeps its meaning. That version wrote the expected values:
+ * do not update them.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -40,5 +43,7 @@ test("a remembered connection is still connected", () => {
     namespaceFrom: "default",
     contexts: 1,
   } as const;
-  expect(consent.describeConnection({ kubeconfig: undefined, context: undefined, namespace: undefined }, described).allowed).toBe(true);
+  expect(
+    consent.describeConnection({ kubeconfig: undefined, context: undefined, namespace: undefined }, described).allowed,
+  ).toBe(true);
 });

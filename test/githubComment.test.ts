@@ -9,12 +9,25 @@ import { type MockGithub, startGithub } from "./support/github.ts";
 const script = path.resolve(import.meta.dirname, "../scripts/githubComment.ts");
 const emptyPlan = "### No changes\n\n<!-- kubectl-ownership: empty plan -->\n";
 
-async function publish({ variables }: MockGithub, report: string, overrides: Readonly<Record<string, string>> = {}): Promise<string> {
-  const env = { ...variables, PULL_REQUEST: "7", GH_TOKEN: "workflow", COMMENT_KEY: "prod", CHECK_STATUS: "0", ...overrides };
-  return (await promisify(execFile)(process.execPath, [script, folderWith().write("report.md", report)], { env })).stdout;
+async function publish(
+  { variables }: MockGithub,
+  report: string,
+  overrides: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const env = {
+    ...variables,
+    PULL_REQUEST: "7",
+    GH_TOKEN: "workflow",
+    COMMENT_KEY: "prod",
+    CHECK_STATUS: "0",
+    ...overrides,
+  };
+  return (await promisify(execFile)(process.execPath, [script, folderWith().write("report.md", report)], { env }))
+    .stdout;
 }
 
-const listReports = ({ comments }: MockGithub): readonly string[] => comments.map(({ body }) => body.replace(/^<!--.*\n/, ""));
+const listReports = ({ comments }: MockGithub): readonly string[] =>
+  comments.map(({ body }) => body.replace(/^<!--.*\n/, ""));
 
 test("an empty plan gets no comment, unless the check failed or an older comment must be corrected", async () => {
   const github = await startGithub();
@@ -27,17 +40,26 @@ test("an empty plan gets no comment, unless the check failed or an older comment
   expect(listReports(github)).toEqual([emptyPlan, emptyPlan]);
 });
 
-test.each(["workflow", "app", "personal"])("with a %s token, only the own comment is edited, also on a later page", async (token) => {
-  const github = await startGithub();
-  await publish(github, "first", { GH_TOKEN: token });
-  const [{ body, user } = { body: "", user: { login: "" } }] = github.comments;
-  const copies = Array.from({ length: 150 }, (_, index) => ({ id: 1_000 + index, user: { login: "other[bot]" }, body }));
-  github.comments.unshift({ id: 999, user, body: `> ${body}` }, ...copies);
-  await publish(github, "second", { GH_TOKEN: token });
-  expect(github.comments).toHaveLength(152);
-  expect(github.comments.filter((comment) => comment.body.includes("second"))).toMatchObject([{ id: 1 }]);
-});
+test.each(["workflow", "app", "personal"])(
+  "with a %s token, only the own comment is edited, also on a later page",
+  async (token) => {
+    const github = await startGithub();
+    await publish(github, "first", { GH_TOKEN: token });
+    const [{ body, user } = { body: "", user: { login: "" } }] = github.comments;
+    const copies = Array.from({ length: 150 }, (_, index) => ({
+      id: 1_000 + index,
+      user: { login: "other[bot]" },
+      body,
+    }));
+    github.comments.unshift({ id: 999, user, body: `> ${body}` }, ...copies);
+    await publish(github, "second", { GH_TOKEN: token });
+    expect(github.comments).toHaveLength(152);
+    expect(github.comments.filter((comment) => comment.body.includes("second"))).toMatchObject([{ id: 1 }]);
+  },
+);
 
 test("a refused token is a warning", async () => {
-  expect(await publish(await startGithub(), "first", { GH_TOKEN: "wrong" })).toMatch(/^::warning::.*HTTP 401.*pull-requests: write.*\n$/);
+  expect(await publish(await startGithub(), "first", { GH_TOKEN: "wrong" })).toMatch(
+    /^::warning::.*HTTP 401.*pull-requests: write.*\n$/,
+  );
 });

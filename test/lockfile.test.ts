@@ -21,7 +21,10 @@ const locations = Object.keys(packages);
 
 /** Finds a dependency as Node does: in the nearest node_modules above its user. */
 function resolve(from: string, name: string): LockedPackage | undefined {
-  return packages[path.posix.join(from, "node_modules", name)] ?? (from === "." ? undefined : resolve(path.posix.dirname(from), name));
+  return (
+    packages[path.posix.join(from, "node_modules", name)] ??
+    (from === "." ? undefined : resolve(path.posix.dirname(from), name))
+  );
 }
 
 /** The packages that choose a native program among their optional dependencies, with all of their builds. */
@@ -32,7 +35,9 @@ const nativeBuilds = locations.flatMap((location) => {
 });
 
 test("each native build is locked with a checksum", () => {
-  expect(nativeBuilds.map(({ location }) => location)).toEqual(expect.arrayContaining(["scripts/node", "node_modules/esbuild"]));
+  expect(nativeBuilds.map(({ location }) => location)).toEqual(
+    expect.arrayContaining(["scripts/node", "node_modules/esbuild"]),
+  );
   expect(nativeBuilds.filter(({ builds }) => builds.some((build) => build?.integrity === undefined))).toEqual([]);
 });
 
@@ -52,7 +57,8 @@ describe.each(["linux x64", "linux arm64", "darwin arm64", "darwin x64", "win32 
   });
 
   test("every native package has a build", () => {
-    const hasBuild = ({ builds }: (typeof nativeBuilds)[number]): boolean => builds.some((build) => build?.os !== undefined && fits(build));
+    const hasBuild = ({ builds }: (typeof nativeBuilds)[number]): boolean =>
+      builds.some((build) => build?.os !== undefined && fits(build));
     expect(nativeBuilds.filter((one) => !hasBuild(one)).map(({ location }) => location)).toEqual([]);
   });
 

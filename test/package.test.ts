@@ -25,7 +25,10 @@ beforeAll(async () => {
   await stageExtension(staged.offline, undefined);
   await stageExtension(staged.published, parseRepository(`${address}.git`, "v1.2.0"));
   const vsce = path.join(root, "node_modules/@vscode/vsce/vsce");
-  packaged = execFileSync(process.execPath, [vsce, "ls", "--no-dependencies"], { cwd: staged.offline, encoding: "utf8" })
+  packaged = execFileSync(process.execPath, [vsce, "ls", "--no-dependencies"], {
+    cwd: staged.offline,
+    encoding: "utf8",
+  })
     .trim()
     .split(/\r?\n/)
     .sort();
@@ -41,7 +44,9 @@ test("the .vsix holds these files and no others", () => {
     "dist/ThirdPartyNotices.txt",
     "dist/client.cjs",
     "dist/server.cjs",
-    ...filesIn("docs").filter((file) => !["docs/extension.md", "docs/measurements.md", "docs/pictures/story.png"].includes(file)),
+    ...filesIn("docs").filter(
+      (file) => !["docs/extension.md", "docs/measurements.md", "docs/pictures/story.png"].includes(file),
+    ),
     ...filesIn("examples"),
     "package.json",
     ...filesIn("syntaxes"),
@@ -71,7 +76,8 @@ test.each(["offline", "published"] as const)("the %s .vsix has no dead link", (v
   const webViewPages = ["README.md", "CHANGELOG.md", "docs/connect.md"];
   const isAlive = (page: string, target: string): boolean => {
     const [file = ""] = target.split("#");
-    if (file.startsWith(address)) return existsSync(path.join(root, file.replace(/^.*?\/(?:blob|raw)\/v1\.2\.0\//, "")));
+    if (file.startsWith(address))
+      return existsSync(path.join(root, file.replace(/^.*?\/(?:blob|raw)\/v1\.2\.0\//, "")));
     if (file === "" || file.startsWith("https:")) return true;
     const linked = path.posix.join(path.posix.dirname(page), file);
     // vsce renames the files at the top.
@@ -97,8 +103,13 @@ test("with a repository, the extension's page has the animation and a picture", 
     `${address}/raw/v1.2.0/docs/pictures/story.png`,
     `${address}/raw/v1.2.0/docs/pictures/changes-light.png`,
   ]);
-  expect(listTargets(path.join(staged.published, "docs/command-line.md"))).toContain(`${address}/blob/v1.2.0/README.md#install`);
-  expect(JSON.parse(readFileSync(path.join(staged.published, "package.json"), "utf8")).repository).toEqual({ type: "git", url: address });
+  expect(listTargets(path.join(staged.published, "docs/command-line.md"))).toContain(
+    `${address}/blob/v1.2.0/README.md#install`,
+  );
+  expect(JSON.parse(readFileSync(path.join(staged.published, "package.json"), "utf8")).repository).toEqual({
+    type: "git",
+    url: address,
+  });
 });
 
 test("a repository on GitLab has its own paths", () => {
@@ -109,9 +120,12 @@ test("a repository on GitLab has its own paths", () => {
   });
 });
 
-test.each(["git@github.com:acme/ownership.git", "http://github.com/acme/ownership", "https://user:token@github.com/acme/ownership"])(
-  "%s is refused as the repository's address",
-  (url) => expect(() => parseRepository(url, "HEAD")).toThrow("https://github.com/OWNER/NAME"),
+test.each([
+  "git@github.com:acme/ownership.git",
+  "http://github.com/acme/ownership",
+  "https://user:token@github.com/acme/ownership",
+])("%s is refused as the repository's address", (url) =>
+  expect(() => parseRepository(url, "HEAD")).toThrow("https://github.com/OWNER/NAME"),
 );
 
 test("the npm package runs standalone", () => {

@@ -1,6 +1,6 @@
 /**
- * Any of our regular expressions may get input crafted to hang it. Each is run on strings built from its own characters, and
- * must take linear time.
+ * Any of our regular expressions may get input crafted to hang it. Each is run on strings built from its own
+ * characters, and must take linear time.
  *
  * @module-tag cpu-ratio
  */
@@ -57,7 +57,10 @@ function growsTooFast(work: (text: string) => () => unknown, text: string): bool
   return repeated(text, 12) > 5 * Math.max(repeated(short, 12 * 16), 4);
 }
 
-/** Texts get longer in small steps, so that exponential work is found before it hangs. The clock only picks the texts to compare. */
+/**
+ * Texts get longer in small steps, so that exponential work is found before it hangs. The clock only picks the texts to
+ * compare.
+ */
 function worstText(pattern: RegExp): string | undefined {
   const work = (text: string) => (): unknown => (pattern.global ? text.replace(pattern, "") : text.search(pattern));
   for (const length of [16, 20, 24, 28, 32, 40, 50, 64, 80, 100, 128, 4096]) {

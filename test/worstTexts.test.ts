@@ -1,6 +1,6 @@
 /**
- * Input from files, clusters and settings is untrusted. Each exported function of shared/ that takes a string gets 100 kB of
- * worst-case input, and must run in linear time. New functions are covered automatically.
+ * Input from files, clusters and settings is untrusted. Each exported function of shared/ that takes a string gets 100
+ * kB of worst-case input, and must run in linear time. New functions are covered automatically.
  *
  * @module-tag cpu-ratio
  */
@@ -53,7 +53,9 @@ function functionsIn(file: string): Exported[] {
   return parseSync(file, source).program.body.flatMap((statement) => {
     const declared = statement.type === "ExportNamedDeclaration" ? statement.declaration : null;
     if (declared?.type !== "FunctionDeclaration") return [];
-    const parameters = declared.params.map((parameter) => source.slice(parameter.start, parameter.end).replace(/^\w+\??(: )?/, ""));
+    const parameters = declared.params.map((parameter) =>
+      source.slice(parameter.start, parameter.end).replace(/^\w+\??(: )?/, ""),
+    );
     return /^string\b/.test(parameters[0] ?? "") ? [{ name: declared.id?.name ?? "", file, parameters }] : [];
   });
 }
@@ -107,13 +109,19 @@ function slowTexts(read: Reader): string[] {
       const text = textsOf(length)[index] ?? "";
       return cpuMsOf(() => read(text), runs);
     };
-    // Quadratic work takes seconds, and four times as long for twice the input. Suspected cases are measured again more carefully.
+    // Quadratic work takes seconds, and four times as long for twice the input. Suspected cases are measured again more
+    // carefully.
     const grows = (runs: number, factor: number): boolean => {
       const time = timeOf(100_000, runs);
       return time >= 100 && time > factor * timeOf(50_000, runs);
     };
     if (!grows(1, 2.5) || !grows(5, 3)) return [];
-    return [JSON.stringify(short[index]?.slice(0, 60)).replace(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16)}`)];
+    return [
+      JSON.stringify(short[index]?.slice(0, 60)).replace(
+        /[^ -~]/g,
+        (character) => `\\u${character.charCodeAt(0).toString(16)}`,
+      ),
+    ];
   });
 }
 
@@ -123,13 +131,16 @@ const exported = readdirSync(folder, { recursive: true, encoding: "utf8" })
 
 /** `parseJsonTree` throws what `readJsonStream` catches. */
 const plain = exported.filter(
-  ({ name, parameters }) => name !== "parseJsonTree" && parameters.every((type) => /^(?:string|number|boolean)\b|^[^{]+=/.test(type)),
+  ({ name, parameters }) =>
+    name !== "parseJsonTree" && parameters.every((type) => /^(?:string|number|boolean)\b|^[^{]+=/.test(type)),
 );
 
 test.each(plain)("$name($parameters) of $file", async ({ name, file, parameters }) => {
   const read = (await import(path.join(folder, file)))[name];
   expect(
-    slowTexts((text) => read(...parameters.map((type) => (type.startsWith("string") ? text : type.startsWith("number") ? 0 : true)))),
+    slowTexts((text) =>
+      read(...parameters.map((type) => (type.startsWith("string") ? text : type.startsWith("number") ? 0 : true))),
+    ),
   ).toEqual([]);
 });
 

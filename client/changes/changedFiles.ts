@@ -1,6 +1,6 @@
 /**
- * Finds out whether the user's Git changes touch a deployment file, at a fraction of the cost of starting the language server.
- * Invariant: a file that may be a manifest, and that a limit keeps from being read, counts as one.
+ * Finds out whether the user's Git changes touch a deployment file, at a fraction of the cost of starting the language
+ * server. Invariant: a file that may be a manifest, and that a limit keeps from being read, counts as one.
  */
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
@@ -22,20 +22,35 @@ const dataFilePatterns = ["*.yaml", "*.yml", "*.json"];
 /** `chosenBase` is empty if the base is to be found. */
 export async function changesDeploymentFiles(repository: Repository, chosenBase: string): Promise<boolean> {
   const { git, folder } = repository;
-  const listNames = async (...args: readonly string[]): Promise<readonly string[]> => (await git(args))?.split("\0").filter(Boolean) ?? [];
+  const listNames = async (...args: readonly string[]): Promise<readonly string[]> =>
+    (await git(args))?.split("\0").filter(Boolean) ?? [];
   const ref = chosenBase || (await findChangeBase(git))?.ref;
   if (ref === undefined) return false;
   // A base that Git lacks must not hide the uncommitted changes. The server then says what is wrong with it.
   const commit = (await git(["merge-base", "--end-of-options", ref, "HEAD"]))?.trim() ?? "HEAD";
   const [trackedNames, untrackedNames] = await Promise.all([
-    listNames("diff-index", "--ignore-submodules=dirty", "--name-only", "--no-renames", "--relative", "-z", commit, "--"),
+    listNames(
+      "diff-index",
+      "--ignore-submodules=dirty",
+      "--name-only",
+      "--no-renames",
+      "--relative",
+      "-z",
+      commit,
+      "--",
+    ),
     listNames("ls-files", "--others", "--exclude-standard", "-z"),
   ]);
-  const names = [...trackedNames, ...untrackedNames].filter((name) => !/(?:^|\/)(?:node_modules|\.vscode)\//.test(name));
+  const names = [...trackedNames, ...untrackedNames].filter(
+    (name) => !/(?:^|\/)(?:node_modules|\.vscode)\//.test(name),
+  );
   if (names.length === 0) return false;
 
   // Templates, patches and the inputs of generators look like any other file, but lie below a chart or a kustomization.
-  const markerNames = [...names, ...(await listNames("ls-files", "-z", "--", "*Chart.yaml", "*[Kk]ustomization*"))].filter(isUnitMarker);
+  const markerNames = [
+    ...names,
+    ...(await listNames("ls-files", "-z", "--", "*Chart.yaml", "*[Kk]ustomization*")),
+  ].filter(isUnitMarker);
   const unitFolders = new Set(markerNames.map((name) => path.posix.dirname(name)));
   if (names.some((name) => isBelowAny(name, unitFolders))) return true;
 
@@ -51,12 +66,15 @@ export async function changesDeploymentFiles(repository: Repository, chosenBase:
   if (currentNames.length > maxFilesRead) return true;
   for (const name of currentNames) if (couldBeManifest(await readStartOfFile(path.join(folder, name)))) return true;
 
-  // A file that was deleted or emptied shows only in the base what it was. Values matter only if the base has something to deploy.
+  // A file that was deleted or emptied shows only in the base what it was. Values matter only if the base has something
+  // to deploy.
   const hits = await listNames("grep", "-l", ...typeMetaSearch, commit, "--", ...dataFilePatterns);
   const changedNames = new Set(dataNames);
   const hasChangedValues = dataNames.some(isValuesPath);
   if (hasChangedValues && markerNames.length > 0) return true;
-  const formerNames = hits.map((hit) => hit.slice(commit.length + 1)).filter((name) => hasChangedValues || changedNames.has(name));
+  const formerNames = hits
+    .map((hit) => hit.slice(commit.length + 1))
+    .filter((name) => hasChangedValues || changedNames.has(name));
   return formerNames.length > maxFilesRead || mayHaveHadManifest(repository, commit, formerNames);
 }
 
@@ -64,7 +82,18 @@ async function mayHaveHadManifest({ git }: Repository, commit: string, names: re
   for (let start = 0; start < names.length; start += formerFilesPerRead) {
     const paths = names.slice(start, start + formerFilesPerRead).map((name) => `:(literal)${name}`);
     // The empty pattern prints each line as "NAME\0LINE". The options override what the user's configuration may add.
-    const output = await git(["grep", "-z", "--no-color", "--no-line-number", "--no-column", "-e", "", commit, "--", ...paths]);
+    const output = await git([
+      "grep",
+      "-z",
+      "--no-color",
+      "--no-line-number",
+      "--no-column",
+      "-e",
+      "",
+      commit,
+      "--",
+      ...paths,
+    ]);
     if (output === undefined) return true;
     const textsByName = new Map<string, string>();
     for (const line of output.split("\n")) {

@@ -26,7 +26,9 @@ async function chooseBase(): Promise<void> {
     description: escapeUiText([note, base === chosenBase ? "current" : ""].filter(Boolean).join(" · ")),
     run: () => saveBase(base),
   });
-  const branchNames = branches.flat().flatMap(({ name, isCurrent, target }) => (isCurrent || target !== "" ? [] : name));
+  const branchNames = branches
+    .flat()
+    .flatMap(({ name, isCurrent, target }) => (isCurrent || target !== "" ? [] : name));
   await pickAndRun(title, [
     createRow("", "Automatic", [...new Set(bases.map((base) => base?.ref))].join(", ")),
     ...[...new Set(branchNames)].map((name) => createRow(name, name)),

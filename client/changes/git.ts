@@ -1,4 +1,7 @@
-/** Runs the user's git for what the extension must know without its language server. Only call it for a trusted workspace. */
+/**
+ * Runs the user's git for what the extension must know without its language server. Only call it for a trusted
+ * workspace.
+ */
 import { existsSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
@@ -16,7 +19,10 @@ const safetyArgs = ["-c", `core.hooksPath=${os.devNull}`, "-c", "core.fsmonitor=
 const safetyVariables = { GIT_OPTIONAL_LOCKS: "0", GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "none" };
 
 /** Selects the folders that are in a Git repository. It starts no process. */
-export function findRepositories(folders: readonly string[], env: NodeJS.ProcessEnv = process.env): readonly Repository[] {
+export function findRepositories(
+  folders: readonly string[],
+  env: NodeJS.ProcessEnv = process.env,
+): readonly Repository[] {
   const roots = folders.map(findRepositoryRoot);
   if (roots.every((root) => root === undefined)) return [];
   const program = findGit([...folders, ...roots.flatMap((root) => root ?? [])], env);
@@ -26,11 +32,18 @@ export function findRepositories(folders: readonly string[], env: NodeJS.Process
     .map((folder) => ({ folder, git: (args) => runGit(program, args, folder, env) }));
 }
 
-async function runGit(program: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
+async function runGit(
+  program: string,
+  args: readonly string[],
+  cwd: string,
+  env: NodeJS.ProcessEnv,
+): Promise<string | undefined> {
   const { execFile } = await import("node:child_process");
   const options = { ...limits, cwd, env: { ...env, ...safetyVariables }, windowsHide: true };
   return new Promise((resolve) => {
-    execFile(program, [...safetyArgs, ...args], options, (error, output) => resolve(error === null ? output : undefined));
+    execFile(program, [...safetyArgs, ...args], options, (error, output) =>
+      resolve(error === null ? output : undefined),
+    );
   });
 }
 

@@ -32,8 +32,10 @@ export async function requireRepositories(): Promise<readonly Repository[]> {
 }
 
 async function explainMissingRepository(): Promise<void> {
-  if (!vscode.workspace.isTrusted) return void (await promptToTrust("Trust this workspace to see what your changes will do."));
-  if (getChangesSettings().get("enabled") === false) return promptToOpenSettings("Changes are switched off.", "changes.enabled");
+  if (!vscode.workspace.isTrusted)
+    return void (await promptToTrust("Trust this workspace to see what your changes will do."));
+  if (getChangesSettings().get("enabled") === false)
+    return promptToOpenSettings("Changes are switched off.", "changes.enabled");
   const [button, command] =
     vscode.workspace.workspaceFolders === undefined
       ? ["Open Folder…", "vscode.openFolder"]

@@ -1,9 +1,13 @@
 /**
- * The "Explain Apply Error" command: parses a failed pipeline's output, and shows the conflicting field manager, advice and the source
- * line.
+ * The "Explain Apply Error" command: parses a failed pipeline's output, and shows the conflicting field manager, advice
+ * and the source line.
  */
 import * as vscode from "vscode";
-import { type ApplyErrorSourceLocation, type ExplainedError, explainErrorRequest } from "../../shared/protocol/explain.ts";
+import {
+  type ApplyErrorSourceLocation,
+  type ExplainedError,
+  explainErrorRequest,
+} from "../../shared/protocol/explain.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify } from "../plainText.ts";
@@ -32,12 +36,20 @@ export function registerExplainError(host: FeatureHost): void {
     const selectedText = editor?.document.getText(editor.selection).trim();
     const selectionAnswer = selectedText ? await requestExplanation(selectedText) : undefined;
     const answer =
-      selectionAnswer && "errors" in selectionAnswer ? selectionAnswer : await requestExplanation(await vscode.env.clipboard.readText());
+      selectionAnswer && "errors" in selectionAnswer
+        ? selectionAnswer
+        : await requestExplanation(await vscode.env.clipboard.readText());
     if ("problem" in answer) return void notify(`${answer.problem}. Select or copy it, then run this command again.`);
     const rows = answer.errors.flatMap(toErrorRows);
-    const options = { title: "Why the apply failed", placeHolder: "Choose an error to go to its line", matchOnDetail: true };
+    const options = {
+      title: "Why the apply failed",
+      placeHolder: "Choose an error to go to its line",
+      matchOnDetail: true,
+    };
     const pickedRow =
-      rows.length === 1 && rows[0]?.source?.isCertain !== false ? rows[0] : await vscode.window.showQuickPick(rows, options);
+      rows.length === 1 && rows[0]?.source?.isCertain !== false
+        ? rows[0]
+        : await vscode.window.showQuickPick(rows, options);
     if (pickedRow === undefined) return;
     if (pickedRow.source !== undefined) await revealSource(pickedRow.source);
     // A button makes VS Code show the whole text instead of its first line.
@@ -47,8 +59,8 @@ export function registerExplainError(host: FeatureHost): void {
 }
 
 /**
- * Builds one quick pick row per source location of an error. The field path and the manager name can both be long, so they go on separate
- * lines.
+ * Builds one quick pick row per source location of an error. The field path and the manager name can both be long, so
+ * they go on separate lines.
  */
 function toErrorRows(error: ExplainedError): readonly ErrorRow[] {
   const { path, summary, advice, sources } = error;
@@ -60,7 +72,11 @@ function toErrorRows(error: ExplainedError): readonly ErrorRow[] {
   if (sources.length === 0) return [{ ...row, description: "no source line found" }];
   return sources.map((source) => {
     const location = `${vscode.workspace.asRelativePath(vscode.Uri.parse(source.uri))}:${source.range.start.line + 1}`;
-    return { ...row, source, description: escapeUiText(`${source.isCertain ? "" : "possibly "}${location} · ${source.object}`) };
+    return {
+      ...row,
+      source,
+      description: escapeUiText(`${source.isCertain ? "" : "possibly "}${location} · ${source.object}`),
+    };
   });
 }
 

@@ -19,7 +19,10 @@ export function registerLiveObjectCommands(host: FeatureHost, liveObjects: LiveO
     });
     const [match, type = "", name = "", namespace] = objectReferencePattern.exec(reference?.trim() ?? "") ?? [];
     if (match === undefined) return;
-    const uri = vscode.Uri.from({ scheme: "field-ownership-object", path: `/${type}/${namespace ?? "-"}/${name}` }).toString();
+    const uri = vscode.Uri.from({
+      scheme: "field-ownership-object",
+      path: `/${type}/${namespace ?? "-"}/${name}`,
+    }).toString();
     const location = { uri, position: { line: 0, character: 0 } };
     const requestObject = () => host.request(liveObjectByNameRequest, { uri, type, name, namespace });
     let answer = await requestObject();
@@ -42,7 +45,9 @@ export function registerLiveObjectCommands(host: FeatureHost, liveObjects: LiveO
     const manifest = pickedRow && (await liveObjects.read(uri, pickedRow.manager));
     if (manifest === undefined) return;
     if ("problem" in manifest) return void notify(`${manifest.problem}.`);
-    await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ language: "yaml", content: manifest.text }));
+    await vscode.window.showTextDocument(
+      await vscode.workspace.openTextDocument({ language: "yaml", content: manifest.text }),
+    );
   }
 
   host.register(

@@ -43,27 +43,35 @@ async function editWorkspace(files: readonly EditedFile[]): Promise<boolean> {
 }
 
 /**
- * Saves the files of one fix if any of them is not on screen, since an apply reads the disk. They are saved together, because half of a fix
- * may be worse than none.
+ * Saves the files of one fix if any of them is not on screen, since an apply reads the disk. They are saved together,
+ * because half of a fix may be worse than none.
  */
 export async function saveIfHidden(uris: readonly string[]): Promise<void> {
-  if (uris.map(findDocument).some((document) => document !== undefined && findEditor(document) === undefined)) await saveFiles(uris);
+  if (uris.map(findDocument).some((document) => document !== undefined && findEditor(document) === undefined))
+    await saveFiles(uris);
 }
 
-/** Returns false, and tells the user, if a file stays unsaved. An untitled document has no place on the disk, and is left alone. */
+/**
+ * Returns false, and tells the user, if a file stays unsaved. An untitled document has no place on the disk, and is
+ * left alone.
+ */
 export async function saveFiles(uris: readonly string[]): Promise<boolean> {
   let isSaved = true;
   for (const document of listUnsavedDocuments(uris)) {
     if ((await document.save()) || !document.isDirty) continue;
     isSaved = false;
     await vscode.window.showTextDocument(document, { preview: false });
-    void notify(`${vscode.workspace.asRelativePath(document.uri)} could not be saved. Save it before you apply.`, { isWarning: true });
+    void notify(`${vscode.workspace.asRelativePath(document.uri)} could not be saved. Save it before you apply.`, {
+      isWarning: true,
+    });
   }
   return isSaved;
 }
 
 export function listUnsavedDocuments(uris: readonly string[]): readonly vscode.TextDocument[] {
-  return [...new Set(uris.flatMap((uri) => findDocument(uri) ?? []))].filter(({ isDirty, isUntitled }) => isDirty && !isUntitled);
+  return [...new Set(uris.flatMap((uri) => findDocument(uri) ?? []))].filter(
+    ({ isDirty, isUntitled }) => isDirty && !isUntitled,
+  );
 }
 
 export function openDocument(uri: string): Thenable<vscode.TextDocument> {
@@ -78,5 +86,7 @@ function findDocument(uri: string): vscode.TextDocument | undefined {
 
 /** The left side of a diff is an editor too, but it has no column and takes no edit. */
 function findEditor(document: vscode.TextDocument): vscode.TextEditor | undefined {
-  return vscode.window.visibleTextEditors.find((editor) => editor.document === document && editor.viewColumn !== undefined);
+  return vscode.window.visibleTextEditors.find(
+    (editor) => editor.document === document && editor.viewColumn !== undefined,
+  );
 }

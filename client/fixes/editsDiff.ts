@@ -34,7 +34,8 @@ export function createEditsDiff(host: FeatureHost): EditsDiff {
   }
 
   const isOpen = (): boolean => findTabs().length > 0;
-  const shows = (title: string, files: readonly EditedFile[]): boolean => isOpen() && composeTitle(title, files) === shownTitle;
+  const shows = (title: string, files: readonly EditedFile[]): boolean =>
+    isOpen() && composeTitle(title, files) === shownTitle;
   const close = async (): Promise<void> => void (await vscode.window.tabGroups.close(findTabs(), true));
 
   return {
@@ -54,7 +55,8 @@ export function createEditsDiff(host: FeatureHost): EditsDiff {
       if (isShown || sides.length === 0) return;
       shownTitle = composeTitle(title, files);
       const resources = sides.map(([original, edited]) => [original, original, edited]);
-      if (sides.length === 1) await vscode.commands.executeCommand("vscode.diff", ...sides.flat(), shownTitle, { preview: false });
+      if (sides.length === 1)
+        await vscode.commands.executeCommand("vscode.diff", ...sides.flat(), shownTitle, { preview: false });
       else await vscode.commands.executeCommand("vscode.changes", shownTitle, resources);
     },
   };

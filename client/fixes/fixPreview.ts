@@ -13,7 +13,8 @@ export function registerFixPreviews(host: FeatureHost, diff: EditsDiff): void {
 
   async function open({ title, uri, version, edits }: PreviewFixesParams): Promise<void> {
     const document = await openDocument(uri);
-    if (document.version !== version) return void notify("The file has changed, so nothing was written. Run the command again.");
+    if (document.version !== version)
+      return void notify("The file has changed, so nothing was written. Run the command again.");
     previewed = { title, file: { uri, text: document.getText(), edits } };
     await diff.show(title, [previewed.file]);
   }

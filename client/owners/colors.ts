@@ -8,8 +8,8 @@ const storageKey = "managerColors";
 export type ManagerColorLookup = (name: string | undefined) => vscode.ThemeColor;
 
 /**
- * The first `paletteSize` field managers seen in a workspace get distinct colours, which are stored. Later managers reuse a colour, chosen
- * by a hash of their name.
+ * The first `paletteSize` field managers seen in a workspace get distinct colours, which are stored. Later managers
+ * reuse a colour, chosen by a hash of their name.
  */
 export function createManagerColors(storage: vscode.Memento): ManagerColorLookup {
   return (name) => {

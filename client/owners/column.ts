@@ -5,21 +5,26 @@ const maxLabelLength = 28;
 const ownLabel = "this file";
 
 export interface OwnerColumn {
-  /** The length of the longest label. It does not depend on which lines are visible, so that scrolling does not shift the text. */
+  /**
+   * The length of the longest label. It does not depend on which lines are visible, so that scrolling does not shift
+   * the text.
+   */
   readonly width: number;
   /** The labels by line. A line that has owners and no label belongs to the label above it. */
   readonly labelsByLine: ReadonlyMap<number, string>;
 }
 
 /**
- * Labels each run of lines with the same managers once: at its first line, or at the top of the viewport if it starts above that. Most
- * lines belong to this file alone, so only the first visible one of them is labelled.
+ * Labels each run of lines with the same managers once: at its first line, or at the top of the viewport if it starts
+ * above that. Most lines belong to this file alone, so only the first visible one of them is labelled.
  */
 export function buildOwnerColumn(owners: readonly LineOwners[], firstVisibleLine: number): OwnerColumn {
   const allLabels = new Map(owners.map((lineOwners) => [lineOwners.line, formatManagerNames(lineOwners)]));
   const firstOwnLine = owners.find(({ line, others }) => line >= firstVisibleLine && others.length === 0)?.line;
   const labelledLines = owners.filter(({ line, others }) =>
-    others.length === 0 ? line === firstOwnLine : line === firstVisibleLine || allLabels.get(line - 1) !== allLabels.get(line),
+    others.length === 0
+      ? line === firstOwnLine
+      : line === firstVisibleLine || allLabels.get(line - 1) !== allLabels.get(line),
   );
   return {
     width: Math.max(0, ...Array.from(new Set(allLabels.values()), ({ length }) => length)),
@@ -33,8 +38,12 @@ function formatManagerNames({ others, isOwn }: LineOwners): string {
   const allNames = [firstManager, ...moreManagers].join(" + ");
   if (allNames.length <= maxLabelLength) return allNames;
   const remainder =
-    isOwn && moreManagers.length === 1 ? ownLabel : `${moreManagers.length} ${moreManagers.length === 1 ? "other" : "others"}`;
+    isOwn && moreManagers.length === 1
+      ? ownLabel
+      : `${moreManagers.length} ${moreManagers.length === 1 ? "other" : "others"}`;
   const suffix = moreManagers.length === 0 ? "" : ` + ${remainder}`;
   const availableLength = maxLabelLength - suffix.length;
-  return (firstManager.length <= availableLength ? firstManager : `${firstManager.slice(0, availableLength - 1)}…`) + suffix;
+  return (
+    (firstManager.length <= availableLength ? firstManager : `${firstManager.slice(0, availableLength - 1)}…`) + suffix
+  );
 }

@@ -1,4 +1,7 @@
-/** Editor decorations that show field managers: a note at the end of the current line, and a toggleable column like Git blame. */
+/**
+ * Editor decorations that show field managers: a note at the end of the current line, and a toggleable column like Git
+ * blame.
+ */
 import * as vscode from "vscode";
 import { showStatusMenuCommand } from "../../shared/messages.ts";
 import { type LineOwners, lineOwnersRequest } from "../../shared/protocol/owners.ts";
@@ -30,9 +33,12 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   /** Updates one editor's decorations, and returns whether any of the requested lines has a field manager. */
   async function decorateEditor(editor: vscode.TextEditor, isCurrent: () => boolean): Promise<boolean> {
     const { document } = editor;
-    const inlineMode = vscode.workspace.getConfiguration("fieldOwnership").get<Settings["owners.inline"]>("owners.inline");
+    const inlineMode = vscode.workspace
+      .getConfiguration("fieldOwnership")
+      .get<Settings["owners.inline"]>("owners.inline");
     const cursorLine = editor.selection.active.line;
-    const [firstLine, lastLine] = isColumnVisible || inlineMode === "all" ? getLinesAroundViewport(editor) : [cursorLine, cursorLine];
+    const [firstLine, lastLine] =
+      isColumnVisible || inlineMode === "all" ? getLinesAroundViewport(editor) : [cursorLine, cursorLine];
     const { version } = document;
     const params = { uri: document.uri.toString(), firstLine, lastLine };
     const owners = isColumnVisible || inlineMode !== "off" ? await host.request(lineOwnersRequest, params) : [];
@@ -46,14 +52,16 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
       linesWithNotes.flatMap((line) => toInlineOwnerNote(document, line)),
     );
     const ownersByLine = new Map(isColumnVisible ? owners.map((lineOwners) => [lineOwners.line, lineOwners]) : []);
-    const columnLines = ownersByLine.size === 0 ? [] : Array.from({ length: lastLine - firstLine + 1 }, (_, index) => firstLine + index);
+    const columnLines =
+      ownersByLine.size === 0 ? [] : Array.from({ length: lastLine - firstLine + 1 }, (_, index) => firstLine + index);
     const column = buildOwnerColumn([...ownersByLine.values()], editor.visibleRanges[0]?.start.line ?? 0);
     editor.setDecorations(
       columnDecoration,
       columnLines.map((line) => toOwnerColumnCell(line, ownersByLine.get(line), column, getColor)),
     );
     const selectedManager = ownersByLine.get(cursorLine)?.others[0];
-    const highlightedLines = selectedManager === undefined ? [] : owners.filter(({ others }) => others.includes(selectedManager));
+    const highlightedLines =
+      selectedManager === undefined ? [] : owners.filter(({ others }) => others.includes(selectedManager));
     editor.setDecorations(
       highlightDecoration,
       highlightedLines.map(({ line }) => new vscode.Range(line, 0, line, 0)),
@@ -62,7 +70,9 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   }
 
   async function decorateVisibleEditors(isCurrent: () => boolean): Promise<boolean> {
-    const editors = host.isServerStarted() ? vscode.window.visibleTextEditors.filter(({ document }) => isSyncedWithServer(document)) : [];
+    const editors = host.isServerStarted()
+      ? vscode.window.visibleTextEditors.filter(({ document }) => isSyncedWithServer(document))
+      : [];
     return (await Promise.all(editors.map((editor) => decorateEditor(editor, isCurrent)))).includes(true);
   }
 
@@ -73,7 +83,11 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     else if (isColumnVisible) void explainMissingOwners();
   }
 
-  const debouncedUpdate = debounce(host, debounceMs, async (isCurrent) => void (await decorateVisibleEditors(isCurrent)));
+  const debouncedUpdate = debounce(
+    host,
+    debounceMs,
+    async (isCurrent) => void (await decorateVisibleEditors(isCurrent)),
+  );
   host.register(
     noteDecoration,
     highlightDecoration,
@@ -81,7 +95,9 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     host.serverResults.event(debouncedUpdate.schedule),
     vscode.window.onDidChangeVisibleTextEditors(debouncedUpdate.schedule),
     vscode.window.onDidChangeTextEditorSelection(({ textEditor }) => debouncedUpdate.scheduleFor(textEditor.document)),
-    vscode.window.onDidChangeTextEditorVisibleRanges(({ textEditor }) => debouncedUpdate.scheduleFor(textEditor.document)),
+    vscode.window.onDidChangeTextEditorVisibleRanges(({ textEditor }) =>
+      debouncedUpdate.scheduleFor(textEditor.document),
+    ),
     vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedUpdate.scheduleFor(document)),
     vscode.workspace.onDidChangeConfiguration(debouncedUpdate.schedule),
   );
@@ -100,7 +116,9 @@ function getLinesAroundViewport({ visibleRanges, document }: vscode.TextEditor):
 
 function toInlineOwnerNote(document: vscode.TextDocument, { line, note }: LineOwners): vscode.DecorationOptions[] {
   const { end } = document.lineAt(line).range;
-  return note === undefined ? [] : [{ range: new vscode.Range(end, end), renderOptions: { after: { contentText: note } } }];
+  return note === undefined
+    ? []
+    : [{ range: new vscode.Range(end, end), renderOptions: { after: { contentText: note } } }];
 }
 
 /** Lines without a manager get an empty cell, which keeps the text aligned. */

@@ -1,4 +1,7 @@
-/** Offers the resolutions of each conflict in an apply preview, as code lenses and as a quick pick for keyboard use. Each opens the review. */
+/**
+ * Offers the resolutions of each conflict in an apply preview, as code lenses and as a quick pick for keyboard use.
+ * Each opens the review.
+ */
 import path from "node:path";
 import * as vscode from "vscode";
 import { formatOfferLabel, type Intent } from "../../shared/intents.ts";
@@ -28,9 +31,11 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
 
   async function offerNextConflict(): Promise<void> {
     const preview = previews.list().find(isPreviewFocused);
-    const conflicts = preview?.diffs.flatMap((diff) => (diff.problems ?? []).map((problem) => ({ preview, diff, problem }))) ?? [];
+    const conflicts =
+      preview?.diffs.flatMap((diff) => (diff.problems ?? []).map((problem) => ({ preview, diff, problem }))) ?? [];
     const getKey = ({ diff, problem }: PreviewConflict): string => `${diff.id} ${problem.id}`;
-    const nextConflict = conflicts[conflicts.findIndex((conflict) => getKey(conflict) === lastConflictKey) + 1] ?? conflicts[0];
+    const nextConflict =
+      conflicts[conflicts.findIndex((conflict) => getKey(conflict) === lastConflictKey) + 1] ?? conflicts[0];
     if (nextConflict === undefined) return void notify("This preview shows no conflicts.");
     lastConflictKey = getKey(nextConflict);
     revealConflict(nextConflict);
@@ -46,13 +51,27 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
     const unsavedFileNames = listUnsavedSourceFiles(preview).map((document) => path.basename(document.fileName));
     if (unsavedFileNames.length === 0) return lenses;
     const title = `$(save) Save ${escapeUiText(unsavedFileNames.join(", "))}`;
-    return [new vscode.CodeLens(new vscode.Range(1, 0, 1, 0), { title, command: saveSourceFilesCommand, arguments: [preview] }), ...lenses];
+    return [
+      new vscode.CodeLens(new vscode.Range(1, 0, 1, 0), {
+        title,
+        command: saveSourceFilesCommand,
+        arguments: [preview],
+      }),
+      ...lenses,
+    ];
   }
 
   const updateContextKey = (): void =>
-    void vscode.commands.executeCommand("setContext", "fieldOwnership.showsPreview", previews.list().some(isPreviewFocused));
+    void vscode.commands.executeCommand(
+      "setContext",
+      "fieldOwnership.showsPreview",
+      previews.list().some(isPreviewFocused),
+    );
   host.register(
-    vscode.languages.registerCodeLensProvider({ scheme: diffScheme }, { provideCodeLenses, onDidChangeCodeLenses: previews.onDidChange }),
+    vscode.languages.registerCodeLensProvider(
+      { scheme: diffScheme },
+      { provideCodeLenses, onDidChangeCodeLenses: previews.onDidChange },
+    ),
     vscode.commands.registerCommand(chooseResolutionCommand, chooseResolution),
     vscode.commands.registerCommand(saveSourceFilesCommand, saveSourceFiles),
     vscode.commands.registerCommand("fieldOwnership.nextConflict", offerNextConflict),
@@ -64,7 +83,9 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
 
 function listUnsavedSourceFiles({ target }: OpenPreview): readonly vscode.TextDocument[] {
   const sourceUri = vscode.Uri.parse(target.uri).toString();
-  return vscode.workspace.textDocuments.filter(({ uri, isDirty, isUntitled }) => isDirty && !isUntitled && uri.toString() === sourceUri);
+  return vscode.workspace.textDocuments.filter(
+    ({ uri, isDirty, isUntitled }) => isDirty && !isUntitled && uri.toString() === sourceUri,
+  );
 }
 
 /** Goes to the source line, where the quick fixes are. With an intent, it also opens the review. */
@@ -72,7 +93,11 @@ async function chooseResolution({ source, contested }: PreviewProblem, intent?: 
   await revealSource(source);
   if (contested === undefined || intent === undefined) return;
   const { unitName, field } = contested;
-  const scope: ReviewScope = { uri: vscode.Uri.parse(source.uri).toString(), focus: { unitName, field }, choices: { [field]: intent } };
+  const scope: ReviewScope = {
+    uri: vscode.Uri.parse(source.uri).toString(),
+    focus: { unitName, field },
+    choices: { [field]: intent },
+  };
   await vscode.commands.executeCommand(reviewCommand, scope);
 }
 
@@ -102,7 +127,8 @@ function toResolutionLenses(problem: PreviewProblem): readonly vscode.CodeLens[]
       arguments: [problem, offer.intent],
     }),
   );
-  if (commands.length === 0) commands.push({ title: "Go to the source line", command: chooseResolutionCommand, arguments: [problem] });
+  if (commands.length === 0)
+    commands.push({ title: "Go to the source line", command: chooseResolutionCommand, arguments: [problem] });
   return commands.map((command) => new vscode.CodeLens(range, command));
 }
 

@@ -1,4 +1,7 @@
-/** VS Code's diff editor for objects before and after a write. Previews, dry runs, migrations and explained writes all use it. */
+/**
+ * VS Code's diff editor for objects before and after a write. Previews, dry runs, migrations and explained writes all
+ * use it.
+ */
 
 import * as vscode from "vscode";
 import type { BeforeAfterPreview, DocumentPositionParams } from "../../shared/messages.ts";
@@ -8,7 +11,10 @@ import { offerNextStep } from "../liveObjects.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export const diffScheme = "field-ownership-after";
-/** The language ID of both diff sides. For it, package.json enables word wrap, code lenses and folding of unchanged lines. */
+/**
+ * The language ID of both diff sides. For it, package.json enables word wrap, code lenses and folding of unchanged
+ * lines.
+ */
 const previewLanguageId = "kubernetes-apply-preview";
 
 /** The contents of one diff editor tab. */
@@ -55,7 +61,9 @@ export function createDiffView(host: FeatureHost): DiffView {
       await Promise.all(
         uriPairs
           .flat()
-          .map(async (uri) => vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), previewLanguageId)),
+          .map(async (uri) =>
+            vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), previewLanguageId),
+          ),
       );
       // Pin the source file's tab: it may be a preview tab, which the diff would replace.
       await vscode.commands.executeCommand("workbench.action.keepEditor");
@@ -63,7 +71,8 @@ export function createDiffView(host: FeatureHost): DiffView {
       // Select the first line. Otherwise VS Code scrolls to the first change, which can hide the verdict at the top.
       const options = { preview: false, selection: new vscode.Range(0, 0, 0, 0) };
       const resources = uriPairs.map(([before, after]) => [after, before, after]);
-      if (uriPairs.length === 1) await vscode.commands.executeCommand("vscode.diff", ...uriPairs.flat(), title, options);
+      if (uriPairs.length === 1)
+        await vscode.commands.executeCommand("vscode.diff", ...uriPairs.flat(), title, options);
       else await vscode.commands.executeCommand("vscode.changes", title, resources);
       await vscode.commands.executeCommand("workbench.action.keepEditor");
     },
@@ -97,8 +106,8 @@ export function parseDiffUri({ scheme, query }: vscode.Uri): DiffSide | undefine
 }
 
 /**
- * Finds the editor tabs that show a diff. A multi-file diff is matched by its label (title and file count), since the stable API exposes
- * nothing else about it.
+ * Finds the editor tabs that show a diff. A multi-file diff is matched by its label (title and file count), since the
+ * stable API exposes nothing else about it.
  */
 export function findEditorTabs({ id, title }: DiffTab): readonly vscode.Tab[] {
   return vscode.window.tabGroups.all

@@ -35,26 +35,36 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
   const previewsById = new Map<string, OpenPreview>();
   const shownStateByTarget = new WeakMap<PreviewTarget, string>();
   const changeEmitter = host.register(new vscode.EventEmitter<void>());
-  const list = (): readonly OpenPreview[] => [...previewsById.values()].filter((preview) => findEditorTabs(preview).length > 0);
+  const list = (): readonly OpenPreview[] =>
+    [...previewsById.values()].filter((preview) => findEditorTabs(preview).length > 0);
 
   async function fetchPreview(params: PreviewApplyParams): Promise<ApplyPreview | LiveObjectUnavailable> {
-    // The language server tracks only open documents, so open the file first. If it was deleted, the server answers that there is nothing
-    // to preview.
+    // The language server tracks only open documents, so open the file first. If it was deleted, the server answers
+    // that there is nothing to preview.
     const uri = vscode.Uri.parse(params.uri);
     if (uri.scheme === "file") await vscode.workspace.openTextDocument(uri).then(undefined, () => undefined);
     return host.request(previewApplyRequest, { ...params, uri: uri.toString() });
   }
 
   async function showPreview({ title, target, diffs }: ApplyPreview): Promise<void> {
-    const preview = { id: JSON.stringify([target.uri, target.unit, target.object]), title: `Preview Apply: ${title}`, target, diffs };
+    const preview = {
+      id: JSON.stringify([target.uri, target.unit, target.object]),
+      title: `Preview Apply: ${title}`,
+      target,
+      diffs,
+    };
     await vscode.window.tabGroups.close(findEditorTabs(preview));
-    for (const knownPreview of previewsById.values()) if (findEditorTabs(knownPreview).length === 0) previewsById.delete(knownPreview.id);
+    for (const knownPreview of previewsById.values())
+      if (findEditorTabs(knownPreview).length === 0) previewsById.delete(knownPreview.id);
     previewsById.set(preview.id, preview);
     await view.open(preview);
     changeEmitter.fire();
   }
 
-  /** Opens a preview. The title bar button passes the file's URI; from the command palette, the active or a visible editor is used. */
+  /**
+   * Opens a preview. The title bar button passes the file's URI; from the command palette, the active or a visible
+   * editor is used.
+   */
   async function openPreview(argument: PreviewApplyParams | vscode.Uri | undefined): Promise<void> {
     const editor = [vscode.window.activeTextEditor, ...vscode.window.visibleTextEditors].find(
       (candidate) => candidate && isSyncedWithServer(candidate.document),
@@ -72,13 +82,19 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
     const answer = await fetchPreview({ ...preview.target, shown: shownDiffIds });
     if (!isCurrent() || previewsById.get(preview.id)?.target !== preview.target) return;
     const freshDiffs = "problem" in answer ? [] : answer.diffs;
-    // Files cannot be added to an open diff editor. Reopening it steals the focus, so do that only when the preview is already focused.
+    // Files cannot be added to an open diff editor. Reopening it steals the focus, so do that only when the preview is
+    // already focused.
     const hasNewDiffs = freshDiffs.some(({ id }) => !shownDiffIds.includes(id));
     if (hasNewDiffs && "diffs" in answer && isPreviewFocused(preview)) return showPreview(answer);
     const reason = "problem" in answer ? answer.problem : "This object is no longer part of the apply";
     const diffs = preview.diffs
-      .map(({ id, title }) => freshDiffs.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` })
-      .map((diff) => (hasNewDiffs ? prependNoticeComment(diff, "⚠ More objects change now. Click here to show them") : diff));
+      .map(
+        ({ id, title }) =>
+          freshDiffs.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` },
+      )
+      .map((diff) =>
+        hasNewDiffs ? prependNoticeComment(diff, "⚠ More objects change now. Click here to show them") : diff,
+      );
     // VS Code loses a click on a lens that is being replaced, so lenses are replaced only when something changed.
     const serializedState = JSON.stringify([
       diffs,
@@ -107,7 +123,8 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
   );
   return {
     list,
-    listVisibleSources: () => list().flatMap((preview) => (isPreviewVisible(preview) ? vscode.Uri.parse(preview.target.uri) : [])),
+    listVisibleSources: () =>
+      list().flatMap((preview) => (isPreviewVisible(preview) ? vscode.Uri.parse(preview.target.uri) : [])),
     find: (id) => previewsById.get(id),
     onDidChange: changeEmitter.event,
   };

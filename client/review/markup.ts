@@ -45,21 +45,30 @@ function renderVerdict({ review: { verdict }, phase, notice }: ReviewState): str
 function renderRows(rows: readonly ReviewRow[]): string {
   const shownRows = rows.filter(({ group }) => group === undefined);
   const objects = [...groupBy(shownRows, ({ object }) => object)].map(
-    ([object, objectRows]) => `<h2>${escapeHtml(object)}</h2>${objectRows.map((row) => renderRow(row, row.name)).join("")}`,
+    ([object, objectRows]) =>
+      `<h2>${escapeHtml(object)}</h2>${objectRows.map((row) => renderRow(row, row.name)).join("")}`,
   );
   const hasSeveralObjects = new Set(rows.map(({ object }) => object)).size > 1;
   const foldedRows = rows.filter(({ group }) => group !== undefined);
   const groups = [...groupBy(foldedRows, ({ group = "" }) => group)].map(([group, groupRows]) => {
-    const html = groupRows.map((row) => renderRow(row, hasSeveralObjects ? `${row.object}: ${row.name}` : row.name)).join("");
+    const html = groupRows
+      .map((row) => renderRow(row, hasSeveralObjects ? `${row.object}: ${row.name}` : row.name))
+      .join("");
     const removedCount = groupRows.filter(({ chosen }) => chosen === removeChoice).length;
-    return renderFolded(group, `${group}: ${removedCount === 0 ? groupRows.length : `${removedCount} to remove`}`, html);
+    return renderFolded(
+      group,
+      `${group}: ${removedCount === 0 ? groupRows.length : `${removedCount} to remove`}`,
+      html,
+    );
   });
   return [...objects, ...groups].join("");
 }
 
 function renderRow(row: ReviewRow, name: string): string {
   const choices = row.choices.map((choice) => renderChoice(row, choice)).join("");
-  const compare = row.isContested ? renderButton("link", `compare ${row.id}`, { kind: "compare", row: row.id }, "Compare") : "";
+  const compare = row.isContested
+    ? renderButton("link", `compare ${row.id}`, { kind: "compare", row: row.id }, "Compare")
+    : "";
   const detail = row.detail === "" ? "" : `<p class="detail">${escapeHtml(row.detail)}</p>`;
   const remarks = row.remarks.length === 0 ? "" : `<p class="remark">${escapeHtml(row.remarks.join(". "))}</p>`;
   return `<section class="row${row.needsChoice ? " open" : ""}" aria-label="${escapeHtml(name)}">
@@ -72,14 +81,21 @@ function renderChoice(row: ReviewRow, { id, label, title, isRecommended }: Revie
   const isChosen = id === row.chosen;
   const action: ReviewAction = { kind: "choose", row: row.id, choice: isChosen && row.isContested ? noChoice : id };
   const text = `${isChosen ? "●" : "○"} ${label}${isRecommended && row.isContested ? " (recommended)" : ""}`;
-  return renderButton("choice", `${id} ${row.id}`, action, text, `aria-pressed="${isChosen}" title="${escapeHtml(title)}"`);
+  return renderButton(
+    "choice",
+    `${id} ${row.id}`,
+    action,
+    text,
+    `aria-pressed="${isChosen}" title="${escapeHtml(title)}"`,
+  );
 }
 
 function renderConsequences({ review: { consequences, rows } }: ReviewState): string {
   const hasOpenChoice = rows.some(({ needsChoice }) => needsChoice);
   const heading = `<h2>What the apply changes${hasOpenChoice ? ", apart from the open choices" : ""}</h2>`;
   if (consequences.length === 0) return "";
-  const toList = (lines: readonly string[]): string => `<ul>${lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")}</ul>`;
+  const toList = (lines: readonly string[]): string =>
+    `<ul>${lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")}</ul>`;
   const rest = consequences.slice(maxShownConsequences);
   const folded = rest.length === 0 ? "" : renderFolded("consequences", `${rest.length} more`, toList(rest));
   return heading + toList(consequences.slice(0, maxShownConsequences)) + folded;
@@ -90,11 +106,18 @@ function renderRemainingSteps(steps: readonly ReviewStep[]): string {
   const renderStep = (step: ReviewStep, index: number): string => {
     const { text, line } = step;
     if (line === undefined) return escapeHtml(text);
-    const button = renderButton("link", `copy ${index}`, { kind: "copy", step: index }, copiedSteps.includes(step) ? "Copied" : "Copy");
+    const button = renderButton(
+      "link",
+      `copy ${index}`,
+      { kind: "copy", step: index },
+      copiedSteps.includes(step) ? "Copied" : "Copy",
+    );
     return `${escapeHtml(text)} ${button}<pre>${renderWithFlags(line)}</pre>`;
   };
   const items = steps.map((step, index) => (step.kind === "undo" ? "" : `<li>${renderStep(step, index)}</li>`));
-  const undos = steps.map((step, index) => (step.kind === "undo" ? `<div>${renderStep(step, index)}</div>` : "")).join("");
+  const undos = steps
+    .map((step, index) => (step.kind === "undo" ? `<div>${renderStep(step, index)}</div>` : ""))
+    .join("");
   return `<h2>Left for you, in a terminal</h2><ol class="steps">${items.join("")}</ol>${undos === "" ? "" : renderFolded("undo", "Undo", undos)}`;
 }
 

@@ -4,7 +4,10 @@ import type { Review, ReviewStep } from "../../shared/protocol/review.ts";
 
 export interface ReviewState {
   readonly review: Review;
-  /** `checking`: a choice is being simulated. `outdated`: the review could not be made again. `done`: only its steps are left. */
+  /**
+   * `checking`: a choice is being simulated. `outdated`: the review could not be made again. `done`: only its steps are
+   * left.
+   */
   readonly phase: "open" | "checking" | "outdated" | "writing" | "done";
   /** The files that the button saves: the edited ones, and the unsaved ones that the verdict rests on. */
   readonly fileNames: readonly string[];
@@ -35,7 +38,9 @@ export function describeButton({ review, phase, fileNames }: ReviewState): Revie
   if (fileNames.length > 0) parts.push(`save ${fileNames.length === 1 ? fileNames[0] : `${fileNames.length} files`}`);
   if (review.steps.length > 0) parts.push(`copy the ${hasCommand(review.steps) ? "command" : "option"}`);
   if (parts.length === 0)
-    return review.rows.some(({ needsChoice }) => needsChoice) ? { ...close, label: "Choose above", action: "none" } : close;
+    return review.rows.some(({ needsChoice }) => needsChoice)
+      ? { ...close, label: "Choose above", action: "none" }
+      : close;
   const isHarmful = outcome === "fails" || outcome === "losesData";
   const text = `${parts.join(" and ")}${isHarmful ? " anyway" : ""}`;
   return { label: text.charAt(0).toUpperCase() + text.slice(1), action: "accept", isPrimary: !isHarmful };
@@ -45,7 +50,10 @@ function hasCommand(steps: readonly ReviewStep[]): boolean {
   return steps.some(({ kind }) => kind === "command");
 }
 
-/** The steps that the button copies. An option is no part of a command line, so it is copied only where there is no command. */
+/**
+ * The steps that the button copies. An option is no part of a command line, so it is copied only where there is no
+ * command.
+ */
 export function listCopiedSteps(steps: readonly ReviewStep[]): readonly ReviewStep[] {
   const copiedKind = hasCommand(steps) ? "command" : "option";
   return steps.filter(({ kind }) => kind === copiedKind);

@@ -1,4 +1,7 @@
-/** The web view of the review. It loads nothing, and its script only shows the markup that it is sent and reports clicks. */
+/**
+ * The web view of the review. It loads nothing, and its script only shows the markup that it is sent and reports
+ * clicks.
+ */
 
 import { randomUUID } from "node:crypto";
 import * as vscode from "vscode";

@@ -53,10 +53,16 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
     }
     current?.panel.close();
     // The server follows only open files, and a preview tab would close when a diff opens.
-    const { viewColumn: column = vscode.ViewColumn.One } = await vscode.window.showTextDocument(await openDocument(scope.uri), {
-      preview: false,
+    const { viewColumn: column = vscode.ViewColumn.One } = await vscode.window.showTextDocument(
+      await openDocument(scope.uri),
+      {
+        preview: false,
+      },
+    );
+    const panel = openReviewPanel(answer.title, {
+      onAction: (action) => void act(action).catch(host.logError),
+      onClose: () => end(panel),
     });
-    const panel = openReviewPanel(answer.title, { onAction: (action) => void act(action).catch(host.logError), onClose: () => end(panel) });
     current = { scope: { ...scope, unit: answer.unit }, state: toState(answer), requestCount: 0, panel, column };
     panel.show(current.state);
     await vscode.commands.executeCommand("setContext", contextKey, true);
@@ -98,7 +104,9 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
     if (action !== "accept") return;
     open.requestCount++;
     show(open, { ...state, phase: "writing" });
-    const answer = await host.request(acceptReviewRequest, { ...scope, fingerprint: state.review.fingerprint }).catch(reportFailure);
+    const answer = await host
+      .request(acceptReviewRequest, { ...scope, fingerprint: state.review.fingerprint })
+      .catch(reportFailure);
     if (current !== open) return;
     if ("problem" in answer) return show(open, { ...state, phase: "outdated", notice: answer.problem });
     if (answer.fingerprint !== state.review.fingerprint)
@@ -165,12 +173,23 @@ function listFileUris({ files, sourceUris }: Review): readonly string[] {
 }
 
 function toState(review: Review): ReviewState {
-  const uris = [...review.files.map(({ uri }) => vscode.Uri.parse(uri)), ...listUnsavedDocuments(review.sourceUris).map(({ uri }) => uri)];
-  return { review, phase: "open", fileNames: [...new Set(uris.map((uri) => uri.path))].map((file) => path.posix.basename(file)) };
+  const uris = [
+    ...review.files.map(({ uri }) => vscode.Uri.parse(uri)),
+    ...listUnsavedDocuments(review.sourceUris).map(({ uri }) => uri),
+  ];
+  return {
+    review,
+    phase: "open",
+    fileNames: [...new Set(uris.map((uri) => uri.path))].map((file) => path.posix.basename(file)),
+  };
 }
 
 async function askForUnit(choices: readonly UnitChoice[]): Promise<string | undefined> {
-  const rows = choices.map(({ unit, name, description }) => ({ unit, label: escapeUiText(name), description: escapeUiText(description) }));
+  const rows = choices.map(({ unit, name, description }) => ({
+    unit,
+    label: escapeUiText(name),
+    description: escapeUiText(description),
+  }));
   const placeHolder = "This file is part of several overlays or releases. Which one do you want to fix?";
   return (await vscode.window.showQuickPick(rows, { placeHolder }))?.unit;
 }

@@ -1,8 +1,15 @@
-/** The Changes view: what the user's Git changes will do. Its badge counts the failures and data losses that they cause. */
+/**
+ * The Changes view: what the user's Git changes will do. Its badge counts the failures and data losses that they cause.
+ */
 import * as vscode from "vscode";
 import { connectCommand, refreshCommand } from "../../shared/messages.ts";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
-import { type ChangesTree, changesTreeRequest, type OwnershipTreeNode, showChangesCommand } from "../../shared/protocol/units.ts";
+import {
+  type ChangesTree,
+  changesTreeRequest,
+  type OwnershipTreeNode,
+  showChangesCommand,
+} from "../../shared/protocol/units.ts";
 import { chooseBaseCommand } from "../changes/chooseBase.ts";
 import { requireRepositories } from "../changes/repositories.ts";
 import { debounce } from "../debounce.ts";
@@ -34,7 +41,9 @@ export function registerChangesView(host: FeatureHost, model: TreeModel, getMana
     void vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", tree !== null);
     // VS Code shows no description for the only view of a side bar.
     view.message = tree?.header ?? "";
-    view.badge = tree?.harmCount ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` } : undefined;
+    view.badge = tree?.harmCount
+      ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` }
+      : undefined;
     model.setChanges(tree);
   }
   const debouncedRefresh = debounce(host, debounceMs, refresh);

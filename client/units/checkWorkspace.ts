@@ -1,4 +1,6 @@
-/** The "Check Workspace" command: asks the language server to plan every apply unit, with progress and a cancel button. */
+/**
+ * The "Check Workspace" command: asks the language server to plan every apply unit, with progress and a cancel button.
+ */
 import * as vscode from "vscode";
 import { checkWorkspaceRequest } from "../../shared/protocol/units.ts";
 import type { FeatureHost } from "../feature.ts";
@@ -18,7 +20,11 @@ export async function findWorkspaceFiles(token: vscode.CancellationToken): Promi
 
 /** Checks the workspace and returns a summary text. `onPlanned` is called as units are planned. */
 export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): Promise<string> {
-  const options = { location: vscode.ProgressLocation.Notification, title: "Checking the workspace", cancellable: true };
+  const options = {
+    location: vscode.ProgressLocation.Notification,
+    title: "Checking the workspace",
+    cancellable: true,
+  };
   return vscode.window.withProgress(options, async (progress, token) => {
     let reportedPercent = 0;
     const subscription = host.checkProgress.event(({ done, total }) => {

@@ -7,7 +7,9 @@ import { escapeUiText } from "../plainText.ts";
 export const revealNodeCommand = "fieldOwnership.revealNode";
 export const runNodeCommand = "fieldOwnership.runNode";
 
-const outcomeIcons: Readonly<Record<NonNullable<OwnershipTreeNode["outcome"]>, readonly [icon: string, color: string]>> = {
+const outcomeIcons: Readonly<
+  Record<NonNullable<OwnershipTreeNode["outcome"]>, readonly [icon: string, color: string]>
+> = {
   fail: ["error", "list.errorForeground"],
   delete: ["trash", "list.warningForeground"],
   replace: ["replace", "list.warningForeground"],
@@ -44,7 +46,10 @@ export function toTreeItem(node: OwnershipTreeNode, getColor: ManagerColorLookup
   };
 }
 
-function chooseIcon({ kind, outcome, icon, label, isOwn, livePath }: OwnershipTreeNode, getColor: ManagerColorLookup): vscode.ThemeIcon {
+function chooseIcon(
+  { kind, outcome, icon, label, isOwn, livePath }: OwnershipTreeNode,
+  getColor: ManagerColorLookup,
+): vscode.ThemeIcon {
   const look = outcome === undefined ? icon && noteIcons[icon] : outcomeIcons[outcome];
   if (look !== undefined) return new vscode.ThemeIcon(look[0], new vscode.ThemeColor(look[1]));
   if (kind === "manager") return new vscode.ThemeIcon("circle-filled", getColor(isOwn ? undefined : label));
@@ -52,8 +57,17 @@ function chooseIcon({ kind, outcome, icon, label, isOwn, livePath }: OwnershipTr
   return new vscode.ThemeIcon(kind === "field" ? "symbol-field" : "info");
 }
 
-function chooseCollapsibleState({ kind, outcome, children = [], isLive, isExpanded }: OwnershipTreeNode): vscode.TreeItemCollapsibleState {
-  if (isExpanded !== undefined) return isExpanded ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
+function chooseCollapsibleState({
+  kind,
+  outcome,
+  children = [],
+  isLive,
+  isExpanded,
+}: OwnershipTreeNode): vscode.TreeItemCollapsibleState {
+  if (isExpanded !== undefined)
+    return isExpanded ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
   if (children.length === 0 && !isLive) return vscode.TreeItemCollapsibleState.None;
-  return kind === "unit" && outcome !== "unchanged" ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
+  return kind === "unit" && outcome !== "unchanged"
+    ? vscode.TreeItemCollapsibleState.Expanded
+    : vscode.TreeItemCollapsibleState.Collapsed;
 }

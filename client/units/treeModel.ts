@@ -1,6 +1,6 @@
 /**
- * The nodes of the Changes view: the user's changes, and below them the units of the open files. VS Code drops clicks while it reloads a
- * tree, so new nodes are fetched first, and the tree is reloaded only if they differ.
+ * The nodes of the Changes view: the user's changes, and below them the units of the open files. VS Code drops clicks
+ * while it reloads a tree, so new nodes are fetched first, and the tree is reloaded only if they differ.
  */
 import * as vscode from "vscode";
 import {
@@ -39,7 +39,8 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
   let revealCount = 0;
   let latestUpdateId = 0;
 
-  const fetchUnitNodes = (): Promise<readonly OwnershipTreeNode[]> => host.request(applyUnitTreeRequest, listOpenFiles());
+  const fetchUnitNodes = (): Promise<readonly OwnershipTreeNode[]> =>
+    host.request(applyUnitTreeRequest, listOpenFiles());
   const fetchManagerNodes = async ({ target }: OwnershipTreeNode): Promise<readonly OwnershipTreeNode[]> =>
     target ? host.request(fieldManagerTreeRequest, target) : [];
 
@@ -51,7 +52,8 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
   }
 
   async function listUnitNodes(): Promise<readonly OwnershipTreeNode[]> {
-    // An empty tree fetches its own nodes, so that it does not depend on a reload that arrives while VS Code is still loading it.
+    // An empty tree fetches its own nodes, so that it does not depend on a reload that arrives while VS Code is still
+    // loading it.
     if (!unitNodes?.length && host.isServerStarted()) {
       const firstUnits = await fetchUnitNodes();
       if (!unitNodes?.length) unitNodes = firstUnits;
@@ -70,7 +72,14 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
         icon: "files",
         isExpanded: true,
       };
-    return { id: `open ${revealCount}`, kind: "note", label: "Open files", description: "", icon: "files", isExpanded: revealCount > 0 };
+    return {
+      id: `open ${revealCount}`,
+      kind: "note",
+      label: "Open files",
+      description: "",
+      icon: "files",
+      isExpanded: revealCount > 0,
+    };
   }
 
   async function update(): Promise<void> {
@@ -81,7 +90,8 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
     for (const [id, object] of [...expandedObjectsById]) newManagers.set(id, await fetchManagerNodes(object));
     if (updateId !== latestUpdateId) return;
     const oldManagers = [...newManagers.keys()].map((id) => managerNodesByObject.get(id));
-    const hasChanged = JSON.stringify([unitNodes, oldManagers]) !== JSON.stringify([newUnits ?? unitNodes, [...newManagers.values()]]);
+    const hasChanged =
+      JSON.stringify([unitNodes, oldManagers]) !== JSON.stringify([newUnits ?? unitNodes, [...newManagers.values()]]);
     [unitNodes, managerNodesByObject] = [newUnits ?? unitNodes, newManagers];
     if (hasChanged) reload();
   }

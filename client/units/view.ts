@@ -1,4 +1,6 @@
-/** The units of the open files and of Check Workspace: their rows in the Changes view, and their findings in Problems. */
+/**
+ * The units of the open files and of Check Workspace: their rows in the Changes view, and their findings in Problems.
+ */
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
 import {
@@ -21,7 +23,10 @@ const debounceMs = 300;
 
 export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveObjects: LiveObjectViewer): TreeModel {
   const diagnosticCollection = host.register(vscode.languages.createDiagnosticCollection("field-ownership-units"));
-  const listOpenFiles = (): OpenFilesParams => ({ tabs: listTabUris(), previewed: previews.list().map(({ target }) => target.uri) });
+  const listOpenFiles = (): OpenFilesParams => ({
+    tabs: listTabUris(),
+    previewed: previews.list().map(({ target }) => target.uri),
+  });
   /** Identifies the check whose results are shown or awaited. */
   let workspaceCheck: { isRunning: boolean } | undefined;
 
@@ -83,7 +88,8 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
   }
 
   async function revealNode({ source, target, livePath }: OwnershipTreeNode): Promise<void> {
-    // Pin the active editor tab. The view lists only the units of open files, so replacing a preview tab would remove this node.
+    // Pin the active editor tab. The view lists only the units of open files, so replacing a preview tab would remove
+    // this node.
     if (workspaceCheck === undefined) await vscode.commands.executeCommand("workbench.action.keepEditor");
     if (source !== undefined) await revealSource(source);
     else if (target !== undefined) await liveObjects.openFromPlan({ ...target, path: livePath ?? [] });
@@ -104,8 +110,12 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
     host.serverResults.event(debouncedRefresh.schedule),
     host.connections.onChange(clearWorkspaceCheck),
     host.connections.onContextChange(clearWorkspaceCheck),
-    vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearWorkspaceCheck()),
-    vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) => opened.length + closed.length > 0 && debouncedRefresh.schedule()),
+    vscode.workspace.onDidChangeConfiguration(
+      (event) => event.affectsConfiguration("fieldOwnership") && clearWorkspaceCheck(),
+    ),
+    vscode.window.tabGroups.onDidChangeTabs(
+      ({ opened, closed }) => opened.length + closed.length > 0 && debouncedRefresh.schedule(),
+    ),
     vscode.window.onDidChangeVisibleTextEditors(debouncedRefresh.schedule),
     vscode.workspace.onDidOpenTextDocument(debouncedRefresh.scheduleFor),
     vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedRefresh.scheduleFor(document)),
@@ -130,17 +140,26 @@ function listTabUris(): readonly string[] {
 const vscodeSeverityNames = { error: "Error", warning: "Warning", information: "Information", hint: "Hint" } as const;
 
 /**
- * Shows the findings of whole apply units in the Problems panel. The language client itself shows diagnostics only for files open in a tab.
+ * Shows the findings of whole apply units in the Problems panel. The language client itself shows diagnostics only for
+ * files open in a tab.
  */
 function showProblems(collection: vscode.DiagnosticCollection, problems: readonly ApplyUnitDiagnostic[]): void {
   // One call replaces everything, so the panel does not flicker: an entry without diagnostics clears its file.
   const entries: [vscode.Uri, vscode.Diagnostic[] | undefined][] = [...collection].map(([uri]) => [uri, undefined]);
   for (const { uri, range, message, severity, code, page, related = [] } of problems) {
-    const diagnostic = new vscode.Diagnostic(toRange(range), message, vscode.DiagnosticSeverity[vscodeSeverityNames[severity]]);
+    const diagnostic = new vscode.Diagnostic(
+      toRange(range),
+      message,
+      vscode.DiagnosticSeverity[vscodeSeverityNames[severity]],
+    );
     diagnostic.source = "field-ownership";
     diagnostic.code = page === undefined ? code : { value: code, target: vscode.Uri.parse(page) };
     diagnostic.relatedInformation = related.map(
-      (note) => new vscode.DiagnosticRelatedInformation(new vscode.Location(vscode.Uri.parse(note.uri), toRange(note.range)), note.message),
+      (note) =>
+        new vscode.DiagnosticRelatedInformation(
+          new vscode.Location(vscode.Uri.parse(note.uri), toRange(note.range)),
+          note.message,
+        ),
     );
     entries.push([vscode.Uri.parse(uri), [diagnostic]]);
   }

@@ -7,14 +7,18 @@ import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
 import { printLine } from "./terminal/printable.ts";
 
 /** Prints the problem as an error, and returns the exit code. */
-export function failWith({ stderr }: Pick<CliEnvironment, "stderr">, problem: string, exitCode: number = exitCodes.usage): number {
+export function failWith(
+  { stderr }: Pick<CliEnvironment, "stderr">,
+  problem: string,
+  exitCode: number = exitCodes.usage,
+): number {
   printLine(stderr, `error: ${problem}`);
   return exitCode;
 }
 
 /**
- * Chooses the exit code for a run. `willFail` says whether the predicted operation fails; by default, whether an apply fails or a finding
- * reaches `--fail-on`.
+ * Chooses the exit code for a run. `willFail` says whether the predicted operation fails; by default, whether an apply
+ * fails or a finding reaches `--fail-on`.
  */
 export function chooseExitCode(
   { plans, isComplete, changedFiles }: PlanRun,
@@ -28,10 +32,15 @@ export function chooseExitCode(
     ({ action, notChecked }) => action !== "outOfScope" && notChecked?.cause !== "other-target",
   );
   const dryRunReports = objects.flatMap((object) => object.verified ?? []);
-  if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
-  // With `--live` or `--base`, no cluster is asked. Otherwise a refusal and a missing kubeconfig count as failed reads too.
-  const hasUnansweredRead = (options.live ?? options.base) === undefined && objects.some(({ live }) => isLiveReadUnanswered(live));
-  return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
+  if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined)))
+    return exitCodes.findings;
+  // With `--live` or `--base`, no cluster is asked. Otherwise a refusal and a missing kubeconfig count as failed reads
+  // too.
+  const hasUnansweredRead =
+    (options.live ?? options.base) === undefined && objects.some(({ live }) => isLiveReadUnanswered(live));
+  return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable)
+    ? exitCodes.unreachable
+    : exitCodes.clean;
 }
 
 const severities = ["error", "warning", "information", "hint"];
@@ -42,7 +51,9 @@ function reachesFailOnSeverity(plans: readonly Plan[], failOn: NonNullable<Check
     objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived),
   );
   const reachesThreshold = ({ severity, dataLoss }: PlanFinding): boolean =>
-    failOn === "data-loss" ? severity === "error" || dataLoss === true : severities.indexOf(severity) <= severities.indexOf(failOn);
+    failOn === "data-loss"
+      ? severity === "error" || dataLoss === true
+      : severities.indexOf(severity) <= severities.indexOf(failOn);
   return hasFailingObject || listFindings(plans).some(reachesThreshold);
 }
 

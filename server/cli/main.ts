@@ -1,6 +1,6 @@
 /**
- * The CLI's entry point, which connects `run` to the process. Installed on PATH as kubectl-ownership, it also runs as `kubectl
- * ownership`.
+ * The CLI's entry point, which connects `run` to the process. Installed on PATH as kubectl-ownership, it also runs as
+ * `kubectl ownership`.
  */
 
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
@@ -39,7 +39,8 @@ const environment: Omit<CliEnvironment, "cwd"> = {
 runCli().then(
   (exitCode) => {
     process.exitCode = exitCode;
-    // Exit once output is flushed, so that abandoned work, such as a silent proxy connection, can't keep the process alive.
+    // Exit once output is flushed, so that abandoned work, such as a silent proxy connection, can't keep the process
+    // alive.
     process.stdout.write("", () => setTimeout(() => process.exit(), 500).unref());
   },
   (error: unknown) => {
@@ -75,7 +76,10 @@ async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonat
     return (await import("../io/cluster/main.ts")).createCliCluster(requestTimeoutMs, impersonation);
   } catch (error) {
     // This is an installation problem, not a cluster error, so the session would not report it.
-    printLine(environment.stderr, `error: cannot load the cluster client on Node ${process.versions.node}: ${String(error)}`);
+    printLine(
+      environment.stderr,
+      `error: cannot load the cluster client on Node ${process.versions.node}: ${String(error)}`,
+    );
     throw error;
   }
 }

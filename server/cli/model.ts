@@ -11,8 +11,8 @@ import type { InputReadResult } from "./inputs/inputs.ts";
 /** A command's access to the outside world. Tests substitute their own. */
 export interface CliEnvironment {
   /**
-   * Makes V8 collect garbage more often, trading speed for memory. Called directly before a large run, which may block timers
-   * until the heap has already grown.
+   * Makes V8 collect garbage more often, trading speed for memory. Called directly before a large run, which may block
+   * timers until the heap has already grown.
    */
   readonly prepareForLargeRun?: () => void;
   readonly cwd: string;
@@ -23,7 +23,10 @@ export interface CliEnvironment {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
-  /** Reads the answer to a question. Absent unless stdin and stdout are a terminal. Resolves to undefined at the end of input. */
+  /**
+   * Reads the answer to a question. Absent unless stdin and stdout are a terminal. Resolves to undefined at the end of
+   * input.
+   */
   readonly ask?: ((question: string) => Promise<string | undefined>) | undefined;
   readonly now: () => number;
   readonly cluster: (requestTimeoutMs?: number, impersonation?: Impersonation) => Promise<Cluster>;
@@ -39,7 +42,10 @@ export const exitCodes = {
   usage: 2,
   /** Some live object could not be read: the cluster did not answer, or refused. */
   unreachable: 3,
-  /** Only for `diff`, where 1 means differences: the apply will fail, or no difference was found but some objects were not checked. */
+  /**
+   * Only for `diff`, where 1 means differences: the apply will fail, or no difference was found but some objects were
+   * not checked.
+   */
   diffTrouble: 4,
   /** An internal error, which must be distinct from findings (EX_SOFTWARE in sysexits). */
   bug: 70,
@@ -51,7 +57,10 @@ export const exitCodes = {
 export interface CheckInputs extends InputReadResult {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
-  /** True if the kustomization has charts, remote bases or a fault, so that only rendering it shows whether it can be read. */
+  /**
+   * True if the kustomization has charts, remote bases or a fault, so that only rendering it shows whether it can be
+   * read.
+   */
   readonly needsRenderToValidate?: boolean;
   /** A path in the repository that the input from stdin refers to. */
   readonly anchor?: string;
@@ -62,7 +71,10 @@ export interface CheckInputs extends InputReadResult {
 /** The plans of one command line. */
 export interface PlanRun {
   readonly plans: readonly Plan[];
-  /** The units that the change does not touch, but whose problems the base already had. They affect neither verdict nor exit code. */
+  /**
+   * The units that the change does not touch, but whose problems the base already had. They affect neither verdict nor
+   * exit code.
+   */
   readonly preexisting?: readonly Plan[];
   /** What became of each changed file, if there is a base. */
   readonly changedFiles?: readonly ChangedFile[];
@@ -95,7 +107,8 @@ export interface RunCounts {
 export function countRunTotals({ plans, fileCount }: PlanRun): RunCounts {
   const objects = listSentObjects(plans);
   const findings = listFindings(plans);
-  const countBySeverity = (severity: Severity): number => findings.filter((finding) => finding.severity === severity).length;
+  const countBySeverity = (severity: Severity): number =>
+    findings.filter((finding) => finding.severity === severity).length;
   return {
     files: fileCount,
     objects: objects.length,

@@ -10,7 +10,9 @@ import { printLine } from "./terminal/printable.ts";
 export async function runCommandLine(args: readonly string[], environment: CliEnvironment): Promise<number> {
   if (args[0] === completionRequest) {
     // Stdin is the user's terminal, so `--live -` must not read it.
-    environment.stdout(await printCompletions(args.slice(1), commands, { ...environment, stdin: async () => new Uint8Array() }));
+    environment.stdout(
+      await printCompletions(args.slice(1), commands, { ...environment, stdin: async () => new Uint8Array() }),
+    );
     return exitCodes.clean;
   }
   const invocation = parseCommandLine(args, commands);
@@ -18,7 +20,10 @@ export async function runCommandLine(args: readonly string[], environment: CliEn
   let stdin: Promise<Uint8Array> | undefined;
   switch (invocation.kind) {
     case "run":
-      return invocation.command.run(invocation.options, { ...environment, stdin: () => (stdin ??= environment.stdin()) });
+      return invocation.command.run(invocation.options, {
+        ...environment,
+        stdin: () => (stdin ??= environment.stdin()),
+      });
     case "help":
       environment.stdout(invocation.text);
       return exitCodes.clean;
@@ -26,7 +31,8 @@ export async function runCommandLine(args: readonly string[], environment: CliEn
       environment.stdout(`kubectl-ownership ${environment.version()}\n`);
       return exitCodes.clean;
     case "usageError":
-      for (const line of [`error: ${invocation.message}`, `See "${invocation.helpCommand}".`]) printLine(environment.stderr, line);
+      for (const line of [`error: ${invocation.message}`, `See "${invocation.helpCommand}".`])
+        printLine(environment.stderr, line);
       return exitCodes.usage;
   }
 }

@@ -1,8 +1,9 @@
 /**
  * Computes the object and managedFields after an accepted apply.
- * Invariant: other managers keep their timestamps, and the applier's is updated only if the object changed. If only timestamps would
- * differ, nothing changes.
- * Counterpart in Go: what managedfields' LastAppliedUpdater, ManagedFieldsUpdater and StripMeta do on the way out, and apiserver's store.
+ * Invariant: other managers keep their timestamps, and the applier's is updated only if the object changed. If only
+ * timestamps would differ, nothing changes.
+ * Counterpart in Go: what managedfields' LastAppliedUpdater, ManagedFieldsUpdater and StripMeta do on the way out, and
+ * apiserver's store.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
@@ -25,9 +26,11 @@ export function buildAcceptedOutcome(
 ): Extract<ApplyOutcome, { verdict: "accepted" }> {
   const { live, type } = preparedApply.writeRequest;
   const annotatedObject =
-    request.manager === kubectlManager ? updateLastAppliedAnnotation(writeResult.object, request.config) : writeResult.object;
-  // When an object is created, only its status and server-set metadata are reset, not its other reset fields. On update the namespace is
-  // reset too, so a cluster-scoped object gets none.
+    request.manager === kubectlManager
+      ? updateLastAppliedAnnotation(writeResult.object, request.config)
+      : writeResult.object;
+  // When an object is created, only its status and server-set metadata are reset, not its other reset fields. On update
+  // the namespace is reset too, so a cluster-scoped object gets none.
   const resetFields =
     request.live === undefined
       ? union(serverSetMetadata, intersection(request.resetFields, statusFieldSet))
@@ -50,9 +53,15 @@ export const namespaceFieldSet: FieldSet = createFieldSet(fieldPath("metadata", 
 
 /** Server-managed metadata; values in a request are ignored. */
 export const serverSetMetadata: FieldSet = createFieldSet(
-  ...["creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation", "resourceVersion", "selfLink", "uid"].map(
-    (name) => fieldPath("metadata", name),
-  ),
+  ...[
+    "creationTimestamp",
+    "deletionGracePeriodSeconds",
+    "deletionTimestamp",
+    "generation",
+    "resourceVersion",
+    "selfLink",
+    "uid",
+  ].map((name) => fieldPath("metadata", name)),
 );
 
 /** The new managedFields. Only the applier's timestamp is updated, and only if the object changed. */
@@ -67,7 +76,9 @@ function buildManagedFields(
     const liveEntry = entries.get(key);
     if (key !== writeRequest.self) {
       if (liveEntry !== undefined)
-        updatedEntries.push(ownedFields.set === liveEntry.fields ? liveEntry : { ...liveEntry, fields: ownedFields.set });
+        updatedEntries.push(
+          ownedFields.set === liveEntry.fields ? liveEntry : { ...liveEntry, fields: ownedFields.set },
+        );
       continue;
     }
     const fields = stripMeta(ownedFields.set);
@@ -78,11 +89,18 @@ function buildManagedFields(
 }
 
 /** Whether two managedFields lists are equal, ignoring timestamps. */
-export function equalManagedFields(newEntries: readonly ManagedFieldsEntry[], oldEntries: readonly ManagedFieldsEntry[]): boolean {
+export function equalManagedFields(
+  newEntries: readonly ManagedFieldsEntry[],
+  oldEntries: readonly ManagedFieldsEntry[],
+): boolean {
   if (newEntries.length !== oldEntries.length) return false;
   const previousById = new Map(oldEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
   return newEntries.every((entry) => {
     const previousEntry = previousById.get(serializeManagerIdentity(entry));
-    return previousEntry !== undefined && previousEntry.apiVersion === entry.apiVersion && equalSets(previousEntry.fields, entry.fields);
+    return (
+      previousEntry !== undefined &&
+      previousEntry.apiVersion === entry.apiVersion &&
+      equalSets(previousEntry.fields, entry.fields)
+    );
   });
 }

@@ -1,10 +1,20 @@
 /**
  * Normalizes a merged built-in object as a round trip through the API server's Go type does.
- * Invariant: null, empty lists and maps, and zero non-pointer scalars are written or omitted as in Go; null in a string map becomes "".
- * Quantities are canonicalized and base64 loses its line breaks. No defaults are added. Parts shared with `live` are already normalized.
- * Counterpart in Go: runtime `DefaultUnstructuredConverter` and the `json` tags of k8s.io/api.
+ * Invariant: null, empty lists and maps, and zero non-pointer scalars are written or omitted as in Go; null in a string
+ * map becomes "". Quantities are canonicalized and base64 loses its line breaks. No defaults are added. Parts shared
+ * with `live` are already normalized. Counterpart in Go: runtime `DefaultUnstructuredConverter` and the `json` tags of
+ * k8s.io/api.
  */
-import { isList, isMap, mapItems, mapValues, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
+import {
+  isList,
+  isMap,
+  mapItems,
+  mapValues,
+  type Value,
+  type ValueMap,
+  valueAt,
+  withEntry,
+} from "../fieldpath/value.ts";
 import { isBase64SchemaField } from "../schema/base64Fields.ts";
 import { type GoSerializationRules, getGoSerializationRules } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
@@ -14,7 +24,10 @@ import { isSameQuantity, roundUpToThousandths, toCanonicalQuantity } from "./qua
 
 interface NormalizationContext {
   readonly schema: Schema;
-  /** Whether the server's defaulting runs, which also rounds resource lists up to thousandths (`SetDefaults_ResourceList`). */
+  /**
+   * Whether the server's defaulting runs, which also rounds resource lists up to thousandths
+   * (`SetDefaults_ResourceList`).
+   */
   readonly isStored: boolean;
 }
 
@@ -35,7 +48,8 @@ export function normalizeCustomResourceMetadata(object: Value, live: Value, { sc
 
 function normalizeEmbeddedMetadata(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   if (value === live) return value;
-  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") return normalizeValue(value, live, ref, { schema, isStored: false });
+  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")
+    return normalizeValue(value, live, ref, { schema, isStored: false });
   const { map, list } = resolveTypeRef(schema, ref) ?? {};
   if (isList(value) && list !== undefined)
     return mapItems(value, (item) => normalizeEmbeddedMetadata(item, undefined, list.element, schema));
@@ -52,9 +66,15 @@ function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, con
   if (value === live) return value;
   if (ref.named === quantityTypeName) return canonicalizeQuantity(value, live);
   const { schema } = context;
-  const innerTypeName = value instanceof Map && ref.named !== undefined ? schemaUnionTypePattern.exec(ref.named)?.[1] : undefined;
+  const innerTypeName =
+    value instanceof Map && ref.named !== undefined ? schemaUnionTypePattern.exec(ref.named)?.[1] : undefined;
   if (innerTypeName !== undefined)
-    return normalizeValue(dropUnknownFields(value, live, { named: innerTypeName }, schema), live, { named: innerTypeName }, context);
+    return normalizeValue(
+      dropUnknownFields(value, live, { named: innerTypeName }, schema),
+      live,
+      { named: innerTypeName },
+      context,
+    );
   const atom = resolveTypeRef(schema, ref);
   // A type that also allows a scalar is raw content, which the server stores unchanged.
   if (atom === undefined || atom.scalar !== undefined) return value;
@@ -80,7 +100,8 @@ const schemaUnionTypePattern = /^(.*\.JSONSchemaProps)Or(?:Array|Bool)$/;
 /** The server decodes nested schemas separately and silently drops their unknown fields. */
 function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   const { map, list, scalar } = resolveTypeRef(schema, ref) ?? {};
-  if (isList(value) && list !== undefined) return mapItems(value, (item) => dropUnknownFields(item, undefined, list.element, schema));
+  if (isList(value) && list !== undefined)
+    return mapItems(value, (item) => dropUnknownFields(item, undefined, list.element, schema));
   if (!isMap(value) || map === undefined || scalar !== undefined) return value;
   const liveMap = isMap(live) ? live : undefined;
   return mapValues(value, (child, key) => {
@@ -93,7 +114,10 @@ function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, 
 
 /** Legacy annotations, since replaced by fields, that the server drops. Listed by the type that carries them. */
 const droppedLegacyAnnotations: readonly { readonly types: RegExp; readonly keyPattern: RegExp }[] = [
-  { types: /\.core\.v1\.(Pod|PodTemplateSpec)$/, keyPattern: /^pod\.(alpha|beta)\.kubernetes\.io\/init-container(s|-statuses)$/ },
+  {
+    types: /\.core\.v1\.(Pod|PodTemplateSpec)$/,
+    keyPattern: /^pod\.(alpha|beta)\.kubernetes\.io\/init-container(s|-statuses)$/,
+  },
   {
     types: /\.autoscaling\.v\d\.HorizontalPodAutoscaler$/,
     keyPattern: /^autoscaling\.alpha\.kubernetes\.io\/(behavior|conditions|current-metrics|metrics)$/,
@@ -106,7 +130,9 @@ function dropLegacyAnnotations(object: ValueMap, { named = "" }: TypeRef): Value
   if (!(metadata instanceof Map && annotations instanceof Map)) return object;
   const droppedKeyPattern = droppedLegacyAnnotations.find(({ types }) => types.test(named))?.keyPattern;
   const keptAnnotations = mapValues(annotations, (text, key) => (droppedKeyPattern?.test(key) ? undefined : text));
-  return keptAnnotations === annotations ? object : withEntry(object, "metadata", withEntry(metadata, "annotations", keptAnnotations));
+  return keptAnnotations === annotations
+    ? object
+    : withEntry(object, "metadata", withEntry(metadata, "annotations", keptAnnotations));
 }
 
 /** A Service keeps `sessionAffinityConfig` only while it has an affinity. Counterpart in Go: `SetDefaults_Service`. */
@@ -137,7 +163,13 @@ function normalizeBase64Field(value: Value, field: GoFieldEncoding | undefined):
   return value instanceof Map ? mapValues(value as ValueMap, (entry) => normalizeBase64Field(entry, undefined)) : value;
 }
 
-function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: MapType, context: NormalizationContext): ValueMap {
+function normalizeMap(
+  value: ValueMap,
+  live: Value | undefined,
+  ref: TypeRef,
+  map: MapType,
+  context: NormalizationContext,
+): ValueMap {
   const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
   const goFields = getGoSerializationRules(ref);
   return mapValues(value, (child, key) => {
@@ -152,7 +184,10 @@ function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, ma
   });
 }
 
-/** A CRD's schema can have a megabyte, and is normalized by the deployer and by the server, for each cluster that gets it. */
+/**
+ * A CRD's schema can have a megabyte, and is normalized by the deployer and by the server, for each cluster that gets
+ * it.
+ */
 function normalizeNewSchema(value: ValueMap, ref: TypeRef, context: NormalizationContext): Value {
   const known = normalizedSchemas.get(value);
   if (known?.schema === context.schema) return known.normalized;
@@ -163,9 +198,14 @@ function normalizeNewSchema(value: ValueMap, ref: TypeRef, context: Normalizatio
 
 const normalizedSchemas = new WeakMap<ValueMap, { readonly schema: Schema; readonly normalized: Value }>();
 
-/** Whether a struct's field is a `ResourceList` of core/v1. The schema has no name for that type: it is each map of quantities there. */
+/**
+ * Whether a struct's field is a `ResourceList` of core/v1. The schema has no name for that type: it is each map of
+ * quantities there.
+ */
 function isResourceList(struct: TypeRef, field: TypeRef): boolean {
-  return field.inlined?.map?.element?.named === quantityTypeName && struct.named?.startsWith("io.k8s.api.core.v1.") === true;
+  return (
+    field.inlined?.map?.element?.named === quantityTypeName && struct.named?.startsWith("io.k8s.api.core.v1.") === true
+  );
 }
 
 function roundResourceList(list: Value): Value {
@@ -175,13 +215,19 @@ function roundResourceList(list: Value): Value {
   );
 }
 
-/** How Go serializes a struct field. `valueIfUnset` is the value written for an unset field, or undefined if the field is omitted. */
+/**
+ * How Go serializes a struct field. `valueIfUnset` is the value written for an unset field, or undefined if the field
+ * is omitted.
+ */
 interface GoFieldEncoding {
   readonly valueIfUnset: Value | undefined;
   readonly omitsZeroValue: boolean;
 }
 
-function getGoFieldEncoding({ zeroValuesByField, omitEmptyFields }: GoSerializationRules, name: string): GoFieldEncoding {
+function getGoFieldEncoding(
+  { zeroValuesByField, omitEmptyFields }: GoSerializationRules,
+  name: string,
+): GoFieldEncoding {
   return { valueIfUnset: zeroValuesByField.get(name), omitsZeroValue: omitEmptyFields.has(name) };
 }
 
@@ -194,11 +240,14 @@ function normalizeMapEntry(
   field: GoFieldEncoding | undefined,
 ): Value | undefined {
   const atom = resolveTypeRef(context.schema, type);
-  if (field === undefined) return child === null && atom?.scalar === "string" ? "" : normalizeValue(child, live, type, context);
+  if (field === undefined)
+    return child === null && atom?.scalar === "string" ? "" : normalizeValue(child, live, type, context);
   if (child === null) return field.valueIfUnset;
   const normalizedValue = normalizeValue(child, live, type, context);
   if (field.omitsZeroValue && isGoZeroValue(normalizedValue)) return undefined;
-  return atom?.scalar === undefined && isEmptyCollection(normalizedValue, type, atom?.map) ? field.valueIfUnset : normalizedValue;
+  return atom?.scalar === undefined && isEmptyCollection(normalizedValue, type, atom?.map)
+    ? field.valueIfUnset
+    : normalizedValue;
 }
 
 function isGoZeroValue(value: Value): boolean {

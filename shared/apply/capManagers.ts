@@ -1,7 +1,7 @@
 /**
- * The API server keeps at most ten Update entries in managedFields, merging the oldest into one bucket entry per API version.
- * Invariant: entries of different versions never merge, so the limit can be exceeded. As in Go, an existing bucket absorbs all but the
- * oldest entry, and is itself deleted when the loop reaches it.
+ * The API server keeps at most ten Update entries in managedFields, merging the oldest into one bucket entry per API
+ * version. Invariant: entries of different versions never merge, so the limit can be exceeded. As in Go, an existing
+ * bucket absorbs all but the oldest entry, and is itself deleted when the loop reaches it.
  * Counterpart in Go: managedfields/internal capmanagers.go.
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
@@ -17,11 +17,14 @@ export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly Ma
   const entriesByIdentity = new Map(entries.map((entry) => [serializeManagerIdentity(entry), entry]));
   const updatesOldestFirst = entries
     .filter((entry) => entry.operation === "Update")
-    .sort((a, b) => compareEntriesOldestFirst(a, b) || compareUtf8Strings(serializeManagerIdentity(a), serializeManagerIdentity(b)));
+    .sort(
+      (a, b) =>
+        compareEntriesOldestFirst(a, b) || compareUtf8Strings(serializeManagerIdentity(a), serializeManagerIdentity(b)),
+    );
   let updateCount = updatesOldestFirst.length;
   /**
-   * The identity of the oldest entry of each API version. That entry becomes the bucket when a second entry must be merged, unless a bucket
-   * exists.
+   * The identity of the oldest entry of each API version. That entry becomes the bucket when a second entry must be
+   * merged, unless a bucket exists.
    */
   const firstKeyByVersion = new Map<string, string>();
   for (const { apiVersion, time, ...entry } of updatesOldestFirst) {
@@ -32,7 +35,12 @@ export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly Ma
       firstKeyByVersion.set(apiVersion, key);
       continue;
     }
-    const bucket: ManagerIdentity = { manager: ancientChangesManager, operation: "Update", apiVersion, subresource: "" };
+    const bucket: ManagerIdentity = {
+      manager: ancientChangesManager,
+      operation: "Update",
+      apiVersion,
+      subresource: "",
+    };
     const bucketKey = serializeManagerIdentity(bucket);
     const mergeSourceKey = entriesByIdentity.has(bucketKey) ? bucketKey : firstKey;
     const fields = union(entry.fields, entriesByIdentity.get(mergeSourceKey)?.fields ?? emptySet);

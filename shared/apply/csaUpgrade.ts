@@ -1,7 +1,7 @@
 /**
  * Migrates from client-side to server-side apply by converting Update entries into an Apply entry.
- * Invariant: the list is treated as a Go client treats it: unknown entry fields are dropped, and one unreadable entry invalidates the list.
- * As in Go, of a manager's several Update entries only the one at the applier's version is kept.
+ * Invariant: the list is treated as a Go client treats it: unknown entry fields are dropped, and one unreadable entry
+ * invalidates the list. As in Go, of a manager's several Update entries only the one at the applier's version is kept.
  * Counterpart in Go: client-go csaupgrade `UpgradeManagedFields`, `FindFieldsOwners`; Unstructured `GetManagedFields`.
  */
 import { printFieldsV1, readFieldsV1FromValue } from "../fieldpath/fieldsV1.ts";
@@ -16,7 +16,10 @@ export interface CsaUpgradeOptions {
   readonly subresource: string;
 }
 
-/** Returns the migrated list, no entries if a client could not read it, or a problem if an affected entry cannot be decoded. */
+/**
+ * Returns the migrated list, no entries if a client could not read it, or a problem if an affected entry cannot be
+ * decoded.
+ */
 export function upgradeManagedFields(
   managedFields: Value | undefined,
   { clientSideManagers, serverSideManager, subresource }: CsaUpgradeOptions,
@@ -26,7 +29,9 @@ export function upgradeManagedFields(
   let upgradedEntries = entries;
   for (const name of clientSideManagers) {
     const isUpdate = (entry: ValueMap): boolean => matchesManagerIdentity(entry, name, "Update", subresource);
-    const applyIndex = upgradedEntries.findIndex((entry) => matchesManagerIdentity(entry, serverSideManager, "Apply", subresource));
+    const applyIndex = upgradedEntries.findIndex((entry) =>
+      matchesManagerIdentity(entry, serverSideManager, "Apply", subresource),
+    );
     const targetIndex = applyIndex >= 0 ? applyIndex : upgradedEntries.findIndex(isUpdate);
     const targetEntry = upgradedEntries[targetIndex];
     if (targetEntry === undefined) continue;
@@ -35,8 +40,11 @@ export function upgradeManagedFields(
     const version = applyEntry.get("apiVersion");
     const updateEntry = entriesWithApply.find((entry) => isUpdate(entry) && entry.get("apiVersion") === version);
     const mergedEntry = mergeEntryFields(applyEntry, updateEntry);
-    if (mergedEntry === undefined) return { entries, problem: `the fields of ${name} or ${serverSideManager} cannot be decoded` };
-    upgradedEntries = entriesWithApply.map((entry) => (entry === applyEntry ? mergedEntry : entry)).filter((entry) => !isUpdate(entry));
+    if (mergedEntry === undefined)
+      return { entries, problem: `the fields of ${name} or ${serverSideManager} cannot be decoded` };
+    upgradedEntries = entriesWithApply
+      .map((entry) => (entry === applyEntry ? mergedEntry : entry))
+      .filter((entry) => !isUpdate(entry));
   }
   return { entries: upgradedEntries };
 }
@@ -59,7 +67,9 @@ function roundTripManagedFieldsEntry(item: Value): ValueMap | undefined {
   const time = normalizeTime(item.get("time") ?? null);
   if (time === undefined) return undefined;
   const fields = item.get("fieldsV1") ?? null;
-  return fields === null ? setStringField(entry, "time", time) : setStringField(entry, "time", time).set("fieldsV1", fields);
+  return fields === null
+    ? setStringField(entry, "time", time)
+    : setStringField(entry, "time", time).set("fieldsV1", fields);
 }
 
 const entryStringFieldNames = ["manager", "operation", "apiVersion", "fieldsType", "subresource"];
@@ -69,7 +79,10 @@ function setStringField(entry: ValueMap, name: string, text: string): Map<string
   return withEntry(entry, name, text || undefined);
 }
 
-/** Normalizes a timestamp to whole seconds in UTC. Returns "" for null or the zero time, and undefined if it is malformed. */
+/**
+ * Normalizes a timestamp to whole seconds in UTC. Returns "" for null or the zero time, and undefined if it is
+ * malformed.
+ */
 function normalizeTime(time: Value): string | undefined {
   if (time === null) return "";
   const match = typeof time === "string" ? rfc3339Pattern.exec(time) : null;
@@ -80,7 +93,12 @@ function normalizeTime(time: Value): string | undefined {
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
   const isInRange =
-    date.getUTCMonth() === month - 1 && hour < 24 && minute < 60 && second < 60 && Math.abs(offsetHours) <= 24 && offsetMinutes <= 60;
+    date.getUTCMonth() === month - 1 &&
+    hour < 24 &&
+    minute < 60 &&
+    second < 60 &&
+    Math.abs(offsetHours) <= 24 &&
+    offsetMinutes <= 60;
   if (!isInRange) return undefined;
   const sign = match[7]?.startsWith("-") === true ? -1 : 1;
   date.setUTCHours(hour - offsetHours, minute - sign * offsetMinutes, second);
@@ -93,7 +111,9 @@ const rfc3339Pattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,]\d+)?
 
 function matchesManagerIdentity(entry: ValueMap, manager: string, operation: string, subresource: string): boolean {
   const readText = (name: string): string => stringAt(entry, name) ?? "";
-  return readText("manager") === manager && readText("operation") === operation && readText("subresource") === subresource;
+  return (
+    readText("manager") === manager && readText("operation") === operation && readText("subresource") === subresource
+  );
 }
 
 /** Merges the fields of two entries. The target is re-encoded even if nothing is added. */

@@ -1,7 +1,7 @@
 /**
  * The configuration that a manager applied, read back from the live object.
- * Invariant: holds the manager's fields with their live values, and the object's identity fields; merge keys that the applier left to their
- * defaults stay left out.
+ * Invariant: holds the manager's fields with their live values, and the object's identity fields; merge keys that the
+ * applier left to their defaults stay left out.
  * Counterpart in Go: managedfields `ExtractInto`, with what the generated helpers add.
  */
 import { leaves } from "../fieldpath/set.ts";
@@ -13,8 +13,8 @@ import { withoutManagedFields } from "./liveObject.ts";
 import type { ObjectWithManagedFields } from "./model.ts";
 
 /**
- * Extracts the configuration that the manager applied to `subresource`. `value` is undefined if the manager has no Apply entry or the live
- * object is invalid.
+ * Extracts the configuration that the manager applied to `subresource`. `value` is undefined if the manager has no
+ * Apply entry or the live object is invalid.
  */
 export function extractAppliedConfiguration(
   live: ObjectWithManagedFields,
@@ -23,7 +23,8 @@ export function extractAppliedConfiguration(
   type: SchemaType,
 ): { readonly value: Value | undefined; readonly problems: readonly ValidationProblem[] } {
   const entry = live.managedFields.find(
-    (candidate) => candidate.operation === "Apply" && candidate.manager === manager && candidate.subresource === subresource,
+    (candidate) =>
+      candidate.operation === "Apply" && candidate.manager === manager && candidate.subresource === subresource,
   );
   if (entry === undefined) return { value: undefined, problems: [] };
   const object = withoutManagedFields(live.object);
@@ -36,7 +37,10 @@ function addIdentityFields(extractedFields: Value, object: Value): Value {
   const metadata = pickEntries(valueAt(object, "metadata"), ["name", "namespace"]);
   const fields = asMap(extractedFields);
   const mergedMetadata = new Map([...metadata, ...asMap(fields.get("metadata") ?? null)]);
-  return new Map([...pickEntries(object, ["apiVersion", "kind", "metadata"]), ...fields]).set("metadata", mergedMetadata);
+  return new Map([...pickEntries(object, ["apiVersion", "kind", "metadata"]), ...fields]).set(
+    "metadata",
+    mergedMetadata,
+  );
 }
 
 function pickEntries(map: Value | undefined, keys: readonly string[]): readonly (readonly [string, Value])[] {

@@ -1,6 +1,6 @@
 /**
- * Detects nulls that a custom resource's schema forbids. A map or list becomes null when its last field is pruned while the manifest still
- * has it as `{}`, and the API server's validation rejects that.
+ * Detects nulls that a custom resource's schema forbids. A map or list becomes null when its last field is pruned while
+ * the manifest still has it as `{}`, and the API server's validation rejects that.
  * Invariant: metadata, defaulted fields and untyped content are never reported.
  * Counterpart in Go: apiextensions-apiserver structural schema pruning of nulls, and its validation.
  */
@@ -62,10 +62,15 @@ function findForbiddenNull(
 }
 
 /** The type that a field must have, or undefined if null is allowed. */
-function findNonNullableTypeName(type: TypeRef, structField: StructField | undefined, atom: Atom | undefined): string | undefined {
+function findNonNullableTypeName(
+  type: TypeRef,
+  structField: StructField | undefined,
+  atom: Atom | undefined,
+): string | undefined {
   if (type.nullable === true || structField?.default !== undefined || atom === undefined) return undefined;
   if (atom.scalar === undefined && atom.list === undefined && atom.map !== undefined) return "object";
   if (atom.scalar === undefined && atom.map === undefined && atom.list !== undefined) return "array";
-  if (atom.map === undefined && atom.list === undefined && (atom.scalar === "string" || atom.scalar === "boolean")) return atom.scalar;
+  if (atom.map === undefined && atom.list === undefined && (atom.scalar === "string" || atom.scalar === "boolean"))
+    return atom.scalar;
   return undefined;
 }

@@ -34,7 +34,8 @@ export function findUnparsableValues(value: Value, type: SchemaType): readonly U
     value.forEach((child, name) => {
       const childType = getFieldType(type, name);
       if (childType === undefined) return;
-      for (const { path, reason } of findUnparsableValues(child, childType)) found.push({ path: [field(name), ...path], reason });
+      for (const { path, reason } of findUnparsableValues(child, childType))
+        found.push({ path: [field(name), ...path], reason });
     });
   const itemType = isList(value) ? getListItemType(type) : undefined;
   if (isList(value) && itemType !== undefined)
@@ -49,14 +50,19 @@ function validateQuantity(value: Value): string | undefined {
   if (typeof value === "number" || typeof value === "bigint") return undefined;
   const text = typeof value === "string" ? value.trim() : "?";
   const match = /^[+-]?\d*(?:\.\d*)?((?:[eEinumkKMGTP]+[-+]?|[-+])\d*)?$/.exec(text);
-  if (text === "" || match === null) return "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
-  return /^(?:[numkMGTPE]?|[KMGTPE]i|[eE][-+]?\d+)$/.test(match[1] ?? "") ? undefined : "unable to parse quantity's suffix";
+  if (text === "" || match === null)
+    return "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
+  return /^(?:[numkMGTPE]?|[KMGTPE]i|[eE][-+]?\d+)$/.test(match[1] ?? "")
+    ? undefined
+    : "unable to parse quantity's suffix";
 }
 
 function validateIntOrString(value: Value): string | undefined {
   if (typeof value === "string" || (typeof value === "number" && (value | 0) === value)) return undefined;
   const valueDescription =
-    typeof value === "number" || typeof value === "bigint" ? `number ${printJsonNumber(value)}` : getGoJsonTypeName(value);
+    typeof value === "number" || typeof value === "bigint"
+      ? `number ${printJsonNumber(value)}`
+      : getGoJsonTypeName(value);
   return `json: cannot unmarshal ${valueDescription} into Go value of type int32`;
 }
 
@@ -65,7 +71,8 @@ function createTimeValidator(fractionPart: readonly [string, RegExp]): (value: V
   const layoutParts = [...dateTimeLayoutParts, fractionPart, ["Z07:00", /^(?:Z|[+-]\d\d:\d\d)/]] as const;
   const layout = layoutParts.map(([text]) => text).join("");
   return (value) => {
-    if (typeof value !== "string") return `json: cannot unmarshal ${getGoJsonTypeName(value)} into Go value of type string`;
+    if (typeof value !== "string")
+      return `json: cannot unmarshal ${getGoJsonTypeName(value)} into Go value of type string`;
     let remainingText = value;
     for (const [text, pattern] of layoutParts) {
       const match = pattern.exec(remainingText);
@@ -73,13 +80,21 @@ function createTimeValidator(fractionPart: readonly [string, RegExp]): (value: V
         return `parsing time ${quoteAsGo(value)} as ${quoteAsGo(layout)}: cannot parse ${quoteAsGo(remainingText)} as ${quoteAsGo(text)}`;
       remainingText = remainingText.slice(match[0].length);
     }
-    return remainingText === "" ? undefined : `parsing time ${quoteAsGo(value)}: extra text: ${quoteAsGo(remainingText)}`;
+    return remainingText === ""
+      ? undefined
+      : `parsing time ${quoteAsGo(value)}: extra text: ${quoteAsGo(remainingText)}`;
   };
 }
 
 export function getGoJsonTypeName(value: Value): string {
   if (typeof value === "boolean") return "bool";
-  return typeof value === "object" ? (Array.isArray(value) ? "array" : "object") : typeof value === "string" ? "string" : "number";
+  return typeof value === "object"
+    ? Array.isArray(value)
+      ? "array"
+      : "object"
+    : typeof value === "string"
+      ? "string"
+      : "number";
 }
 
 const dateTimeLayoutParts: readonly (readonly [string, RegExp])[] = [

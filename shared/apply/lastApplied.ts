@@ -1,7 +1,7 @@
 /**
  * Handles the last-applied annotation, which the API server reads in a server-side apply by the manager `kubectl`.
- * Invariant: such an apply may take over the fields whose live values still match the annotation, and it rewrites the annotation if there
- * is one.
+ * Invariant: such an apply may take over the fields whose live values still match the annotation, and it rewrites the
+ * annotation if there is one.
  * Counterpart in Go: managedfields/internal lastappliedmanager.go, lastappliedupdater.go.
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
@@ -20,8 +20,8 @@ export const kubectlManager = "kubectl";
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
- * Returns the fields that an apply as `kubectl` may take from other managers without force; undefined if the last-applied annotation is
- * missing, invalid or for another apiVersion.
+ * Returns the fields that an apply as `kubectl` may take from other managers without force; undefined if the
+ * last-applied annotation is missing, invalid or for another apiVersion.
  */
 export function readLastAppliedFields(live: Value, apiVersion: string, type: SchemaType): FieldSet | undefined {
   const text = stringAt(live, "metadata", "annotations", lastAppliedAnnotation);
@@ -87,8 +87,8 @@ export function exceedsAnnotationSizeLimit(annotations: ReadonlyMap<string, stri
 }
 
 /**
- * JSON as Go's standard encoder prints it. Differs from `printJson` with `html` only in `1e-7` (there `1e-07`) and in the short escapes of
- * backspace and form feed.
+ * JSON as Go's standard encoder prints it. Differs from `printJson` with `html` only in `1e-7` (there `1e-07`) and in
+ * the short escapes of backspace and form feed.
  */
 function printAsGoEncodingJson(value: Value): string {
   if (value instanceof Map) {

@@ -1,6 +1,6 @@
 /**
- * Data derived from the live object, cached because the editor predicts on every keystroke while the object rarely changes.
- * Invariant: caches are keyed by the object, which is immutable.
+ * Data derived from the live object, cached because the editor predicts on every keystroke while the object rarely
+ * changes. Invariant: caches are keyed by the object, which is immutable.
  * No counterpart in Go: the server sees an object once.
  */
 
@@ -24,7 +24,11 @@ export function withoutManagedFields(object: Value): Value {
 export function validateLiveObject(object: Value, type: SchemaType): readonly ValidationProblem[] {
   if (!isMap(object)) return validate(object, type, { allowDuplicates: true });
   const cachedValidation = liveValidationCache.get(object);
-  if (cachedValidation !== undefined && cachedValidation.type.schema === type.schema && cachedValidation.type.type === type.type)
+  if (
+    cachedValidation !== undefined &&
+    cachedValidation.type.schema === type.schema &&
+    cachedValidation.type.type === type.type
+  )
     return cachedValidation.problems;
   const problems = validate(object, type, { allowDuplicates: true });
   liveValidationCache.set(object, { type, problems });
@@ -39,13 +43,17 @@ export function restoreResetFields(object: Value, live: Value, resetFields: Fiel
 }
 
 const withoutManagedFieldsCache = new WeakMap<ValueMap, ValueMap>();
-const liveValidationCache = new WeakMap<ValueMap, { readonly type: SchemaType; readonly problems: readonly ValidationProblem[] }>();
+const liveValidationCache = new WeakMap<
+  ValueMap,
+  { readonly type: SchemaType; readonly problems: readonly ValidationProblem[] }
+>();
 
 function restoreFieldAt(object: Value, live: Value | undefined, path: FieldPath): Value {
   const [element, ...remainingPath] = path;
   if (!isMap(object) || element?.kind !== "field") return object;
   const liveChild = valueAt(live, element.name);
   const child = object.get(element.name);
-  const restoredChild = remainingPath.length === 0 ? liveChild : child && restoreFieldAt(child, liveChild, remainingPath);
+  const restoredChild =
+    remainingPath.length === 0 ? liveChild : child && restoreFieldAt(child, liveChild, remainingPath);
   return restoredChild === child ? object : withEntry(object, element.name, restoredChild);
 }

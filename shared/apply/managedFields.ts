@@ -1,7 +1,7 @@
 /**
  * Decodes and encodes `metadata.managedFields`.
- * Invariant: undecodable entries are reported with the server's error text. If a manager has two entries, the later wins.
- * Counterpart in Go: managedfields/internal managedfields.go.
+ * Invariant: undecodable entries are reported with the server's error text. If a manager has two entries, the later
+ * wins. Counterpart in Go: managedfields/internal managedfields.go.
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { type PathElementCache, printFieldsV1, readFieldsV1FromValue } from "../fieldpath/fieldsV1.ts";
@@ -31,7 +31,9 @@ export function decodeManagedFields(object: Value): {
   return { entries: [...entriesByIdentity.values()], problems };
 }
 
-/** Encodes entries as the `metadata.managedFields` list, in the API server's order. Undefined if there are no entries. */
+/**
+ * Encodes entries as the `metadata.managedFields` list, in the API server's order. Undefined if there are no entries.
+ */
 export function encodeManagedFields(entries: readonly ManagedFieldsEntry[]): Value | undefined {
   return entries.length === 0 ? undefined : sortManagedFieldsEntries(entries).map(encodeEntry);
 }
@@ -48,7 +50,9 @@ export function sortManagedFieldsEntries(entries: readonly ManagedFieldsEntry[])
   );
 }
 
-/** Orders managedFields entries oldest first, in whole seconds. An entry without a timestamp counts as the Unix epoch. */
+/**
+ * Orders managedFields entries oldest first, in whole seconds. An entry without a timestamp counts as the Unix epoch.
+ */
 export function compareEntriesOldestFirst(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {
   return getUnixSeconds(a) - getUnixSeconds(b);
 }
@@ -67,7 +71,8 @@ function decodeEntry(rawEntry: Value, index: number, elementCache: PathElementCa
   if (fieldsType === "") return `missing fieldsType in managed fields entry ${index}`;
   if (fieldsType !== "FieldsV1") return `invalid fieldsType ${quoteAsGo(fieldsType)} in managed fields entry ${index}`;
   const fieldsV1 = valueAt(rawEntry, "fieldsV1");
-  const { set, problem } = fieldsV1 === undefined ? { set: emptySet, problem: undefined } : readFieldsV1FromValue(fieldsV1, elementCache);
+  const { set, problem } =
+    fieldsV1 === undefined ? { set: emptySet, problem: undefined } : readFieldsV1FromValue(fieldsV1, elementCache);
   const manager = stringAt(rawEntry, "manager") ?? "";
   if (problem !== undefined) return `error decoding versioned set from ${manager || "an unnamed manager"}: ${problem}`;
   return {
@@ -98,8 +103,8 @@ function encodeFieldsV1(set: FieldSet): Value {
 
 /**
  * The JSON key under which the API server tracks a manager. Apply entries omit the API version.
- * Invariant: two managedFields entries are the same manager exactly if their keys are equal, and conflicts are sorted by that string.
- * Counterpart in Go: managedfields `BuildManagerIdentifier`.
+ * Invariant: two managedFields entries are the same manager exactly if their keys are equal, and conflicts are sorted
+ * by that string. Counterpart in Go: managedfields `BuildManagerIdentifier`.
  */
 export function serializeManagerIdentity({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
   const version = operation === "Update" ? apiVersion : "";

@@ -7,11 +7,15 @@ import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 
-/** The identity under which the API server keeps a field set. Counterpart in Go: managedfields BuildManagerIdentifier. */
+/**
+ * The identity under which the API server keeps a field set. Counterpart in Go: managedfields BuildManagerIdentifier.
+ */
 export interface ManagerIdentity {
   readonly manager: string;
   readonly operation: "Apply" | "Update";
-  /** The API version at which the manager's field set was recorded. It is part of the identity only for Update entries. */
+  /**
+   * The API version at which the manager's field set was recorded. It is part of the identity only for Update entries.
+   */
   readonly apiVersion: string;
   /** The subresource that the manager wrote through, or "" for the main resource. */
   readonly subresource: string;
@@ -29,10 +33,14 @@ export interface ObjectWithManagedFields {
   readonly object: Value;
   readonly managedFields: readonly ManagedFieldsEntry[];
   /**
-   * One error for each managedFields entry that could not be decoded. If there is any, the API server refuses every apply to the object.
+   * One error for each managedFields entry that could not be decoded. If there is any, the API server refuses every
+   * apply to the object.
    */
   readonly problems: readonly string[];
-  /** The same object as served at the other API versions that its managedFields mention. Holds only the versions that were read. */
+  /**
+   * The same object as served at the other API versions that its managedFields mention. Holds only the versions that
+   * were read.
+   */
   readonly objectsByApiVersion?: ReadonlyMap<string, Value>;
 }
 
@@ -58,7 +66,9 @@ export interface ApplyRequest {
 }
 
 /** Whether a prediction is certain, or depends on information that only the API server has. */
-export type PredictionCertainty = { readonly kind: "certain" } | { readonly kind: "serverDecides"; readonly reason: string };
+export type PredictionCertainty =
+  | { readonly kind: "certain" }
+  | { readonly kind: "serverDecides"; readonly reason: string };
 
 /** A field that the apply would change but another field manager owns. */
 export interface Conflict {
@@ -76,8 +86,8 @@ export type ApplyOutcome =
       readonly managedFields: readonly ManagedFieldsEntry[];
     }
   /**
-   * An HTTP 409 conflict. `message` and the order of `conflicts` match the server's exactly. `predictWithForce` returns the outcome of the
-   * same apply with force.
+   * An HTTP 409 conflict. `message` and the order of `conflicts` match the server's exactly. `predictWithForce` returns
+   * the outcome of the same apply with force.
    */
   | {
       readonly verdict: "conflict";
@@ -86,7 +96,8 @@ export type ApplyOutcome =
       readonly predictWithForce: () => ApplyOutcome;
     }
   /**
-   * Refused for a reason other than ownership: typed validation, managedFields in the manifest, undecodable entries, stale resourceVersion.
+   * Refused for a reason other than ownership: typed validation, managedFields in the manifest, undecodable entries,
+   * stale resourceVersion.
    */
   | {
       readonly verdict: "refused";
@@ -97,7 +108,7 @@ export type ApplyOutcome =
       readonly isForbiddenNull?: true;
     }
   /**
-   * The outcome cannot be predicted, because of managedFields entries at another API version or a live object that does not fit the schema.
-   * `conflicts` lists the conflicts that are certain anyway.
+   * The outcome cannot be predicted, because of managedFields entries at another API version or a live object that does
+   * not fit the schema. `conflicts` lists the conflicts that are certain anyway.
    */
   | { readonly verdict: "undecided"; readonly reasons: readonly string[]; readonly conflicts: readonly Conflict[] };

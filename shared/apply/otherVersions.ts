@@ -1,8 +1,8 @@
 /**
- * Handles managers recorded at another API version. The server converts the object to check them, which is not possible here.
- * Invariant: a field counts as the same in both versions if both schemas name and merge it alike and, when the live object was read at
- * both, its values match. A manager is checked only if all its fields, or all fields that the write touches, are the same, which rules out
- * renamed fields. Everything else is left to the server.
+ * Handles managers recorded at another API version. The server converts the object to check them, which is not possible
+ * here. Invariant: a field counts as the same in both versions if both schemas name and merge it alike and, when the
+ * live object was read at both, its values match. A manager is checked only if all its fields, or all fields that the
+ * write touches, are the same, which rules out renamed fields. Everything else is left to the server.
  * Counterpart in Go: managedfields/internal versionconverter.go, which converts where we compare.
  */
 
@@ -17,7 +17,9 @@ import { validate } from "../typed/validate.ts";
 import type { ApplyRequest, ManagedFieldsEntry } from "./model.ts";
 import type { PreparedApply } from "./prepareApply.ts";
 
-/** Says why conflicts on these fields with a manager at another API version cannot be predicted; undefined if they can. */
+/**
+ * Says why conflicts on these fields with a manager at another API version cannot be predicted; undefined if they can.
+ */
 export function explainUncertaintyAcrossVersions(
   entry: ManagedFieldsEntry,
   touchedFields: FieldSet,
@@ -35,22 +37,32 @@ export function explainUncertaintyAcrossVersions(
   const atWriteVersion: ObjectAtVersion = { type: request.type, object: live };
   const atEntryVersion: ObjectAtVersion = { type, object: liveAtEntryVersion };
   const areSameAcrossVersions = (set: FieldSet, isSameIfAbsent: boolean): boolean =>
-    [...iteratePaths(set)].every((path) => isSameFieldAcrossVersions(path, atWriteVersion, atEntryVersion, isSameIfAbsent));
-  // A field that the write touches may not exist yet, so its absence is harmless. An owned field that is absent is not: the conversion
-  // could fill it from any other field.
-  if (areSameAcrossVersions(touchedFields, true) || areSameAcrossVersions(filter(entry.fields), false)) return undefined;
+    [...iteratePaths(set)].every((path) =>
+      isSameFieldAcrossVersions(path, atWriteVersion, atEntryVersion, isSameIfAbsent),
+    );
+  // A field that the write touches may not exist yet, so its absence is harmless. An owned field that is absent is not:
+  // the conversion could fill it from any other field.
+  if (areSameAcrossVersions(touchedFields, true) || areSameAcrossVersions(filter(entry.fields), false))
+    return undefined;
   return `${reasonPrefix}, which names some fields differently`;
 }
 
 /**
- * Whether the server may fail to convert a custom resource to another API version. Without a conversion webhook, it copies the object
- * unchanged and fails on fields that the other version lacks. A webhook is assumed if the object has content at the other version that it
- * lacks at the applied version.
+ * Whether the server may fail to convert a custom resource to another API version. Without a conversion webhook, it
+ * copies the object unchanged and fails on fields that the other version lacks. A webhook is assumed if the object has
+ * content at the other version that it lacks at the applied version.
  */
-function mayFailToConvert(live: Value, config: Value, otherType: SchemaType, liveAtOtherVersion: Value | undefined): boolean {
+function mayFailToConvert(
+  live: Value,
+  config: Value,
+  otherType: SchemaType,
+  liveAtOtherVersion: Value | undefined,
+): boolean {
   const isValid = (object: Value): boolean => validate(object, otherType, { allowDuplicates: true }).length === 0;
   if (isValid(live) && isValid(config)) return false;
-  const specAndStatusPairs = ["spec", "status"].map((name) => [valueAt(liveAtOtherVersion, name), valueAt(live, name)] as const);
+  const specAndStatusPairs = ["spec", "status"].map(
+    (name) => [valueAt(liveAtOtherVersion, name), valueAt(live, name)] as const,
+  );
   return specAndStatusPairs.every(
     ([otherVersionValue, liveValue]) => otherVersionValue === undefined || isSubsetOf(otherVersionValue, liveValue),
   );
@@ -68,17 +80,26 @@ function isSameFieldAcrossVersions(
   atEntryVersion: ObjectAtVersion,
   isSameIfAbsent: boolean,
 ): boolean {
-  let [writeType, entryType]: [SchemaType | undefined, SchemaType | undefined] = [atWriteVersion.type, atEntryVersion.type];
+  let [writeType, entryType]: [SchemaType | undefined, SchemaType | undefined] = [
+    atWriteVersion.type,
+    atEntryVersion.type,
+  ];
   if (!haveSameMergeSemantics(writeType, entryType)) return false;
   for (const element of path) {
-    [writeType, entryType] = [writeType && getChildType(writeType, element), entryType && getChildType(entryType, element)];
-    if (writeType === undefined || entryType === undefined || !haveSameMergeSemantics(writeType, entryType)) return false;
+    [writeType, entryType] = [
+      writeType && getChildType(writeType, element),
+      entryType && getChildType(entryType, element),
+    ];
+    if (writeType === undefined || entryType === undefined || !haveSameMergeSemantics(writeType, entryType))
+      return false;
   }
   if (atEntryVersion.object === undefined) return true;
   const writeValue = valueAtPath(atWriteVersion.object, path, atWriteVersion.type);
   const entryValue = valueAtPath(atEntryVersion.object, path, atEntryVersion.type);
   if (writeValue === undefined || entryValue === undefined) return writeValue === entryValue && isSameIfAbsent;
-  return isGranularContainer(writeValue, writeType) ? isGranularContainer(entryValue, entryType) : equalValues(writeValue, entryValue);
+  return isGranularContainer(writeValue, writeType)
+    ? isGranularContainer(entryValue, entryType)
+    : equalValues(writeValue, entryValue);
 }
 
 function haveSameMergeSemantics(type: SchemaType, otherType: SchemaType): boolean {
@@ -97,5 +118,8 @@ function haveSameMergeSemantics(type: SchemaType, otherType: SchemaType): boolea
 /** Whether the value is a granular container, whose fields or items have their own paths. */
 function isGranularContainer(value: Value, type: SchemaType): boolean {
   const atom = resolveSchemaType(type);
-  return (isMap(value) && atom?.map?.relationship !== "atomic") || (isList(value) && atom?.list?.relationship === "associative");
+  return (
+    (isMap(value) && atom?.map?.relationship !== "atomic") ||
+    (isList(value) && atom?.list?.relationship === "associative")
+  );
 }

@@ -1,9 +1,9 @@
 /**
  * What the API server would do with a server-side apply.
  *
- * Invariant: the verdict and the conflict message, including its order, match the server's; what needs a conversion between
- * versions, or a schema that fits the live object, is "undecided" and never guessed. Defaulting, admission and the kind's own
- * validation come after the merge and are not predicted.
+ * Invariant: the verdict and the conflict message, including its order, match the server's; what needs a conversion
+ * between versions, or a schema that fits the live object, is "undecided" and never guessed. Defaulting, admission and
+ * the kind's own validation come after the merge and are not predicted.
  * Counterpart in Go: the managedfields package's chain from FieldManager to StructuredMerge.
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
@@ -36,7 +36,9 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
   const preparedApply = prepareApply(request);
   const outcome = allowLastAppliedConflicts(request, preparedApply, apply(preparedApply.writeRequest, request.force));
   if (outcome.kind === "failed") return { verdict: "refused", code: 500, message: outcome.message };
-  const needsConversion = [...preparedApply.entries.values()].some((entry) => entry.apiVersion !== preparedApply.writeRequest.apiVersion);
+  const needsConversion = [...preparedApply.entries.values()].some(
+    (entry) => entry.apiVersion !== preparedApply.writeRequest.apiVersion,
+  );
   const decodeRefusal = preparedApply.isBuiltIn ? refuseUnparsableValue(request, needsConversion) : undefined;
   if (decodeRefusal !== undefined && needsConversion) return decodeRefusal;
   const conflicts = outcome.kind === "conflict" ? listConflicts(preparedApply, outcome.conflictsByManager) : [];
@@ -50,7 +52,9 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
   }
   const oldObject = preparedApply.writeRequest.live;
   const refuseNull = ({ object }: SuccessfulWrite): ApplyOutcome | undefined =>
-    preparedApply.isBuiltIn ? undefined : refuseForbiddenNull(restoreResetFields(object, oldObject, request.resetFields), oldObject, type);
+    preparedApply.isBuiltIn
+      ? undefined
+      : refuseForbiddenNull(restoreResetFields(object, oldObject, request.resetFields), oldObject, type);
   const toFinalOutcome = (writeResult: SuccessfulWrite): ApplyOutcome =>
     decodeRefusal ??
     refuseFailedPrecondition(request) ??
@@ -67,8 +71,8 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
 }
 
 /**
- * Drops the conflicts on fields that the last-applied annotation covers, if the field manager is `kubectl`. The server lets that manager
- * take over such fields without force.
+ * Drops the conflicts on fields that the last-applied annotation covers, if the field manager is `kubectl`. The server
+ * lets that manager take over such fields without force.
  */
 function allowLastAppliedConflicts(
   { live, manager, type }: ApplyRequest,

@@ -12,7 +12,13 @@ import { isInSameApiGroup, serializeManagerIdentity } from "./managedFields.ts";
 import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import { type FieldSetFilter, type OwnedSetsByManager, update, type VersionedSet, type WriteRequest } from "./updater.ts";
+import {
+  type FieldSetFilter,
+  type OwnedSetsByManager,
+  update,
+  type VersionedSet,
+  type WriteRequest,
+} from "./updater.ts";
 
 export interface PreparedApply {
   readonly writeRequest: WriteRequest;
@@ -28,7 +34,12 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
   const { config, type, typeAt, subresource } = request;
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const kind = stringAt(config, "kind") ?? "";
-  const applierIdentity: ManagerIdentity = { manager: request.manager || "unknown", operation: "Apply", apiVersion, subresource };
+  const applierIdentity: ManagerIdentity = {
+    manager: request.manager || "unknown",
+    operation: "Apply",
+    apiVersion,
+    subresource,
+  };
   const isBuiltIn = findBundledKind(apiVersion, kind) !== undefined;
   const live = request.live === undefined ? getGoZeroValue(type) : withoutManagedFields(request.live.object);
   const filter = createWritableFieldFilter(kind, subresource, request.resetFields);
@@ -44,8 +55,9 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
 }
 
 /**
- * Lists the managedFields entries that take part in the apply. Omits entries at API versions that the server no longer knows (unless they
- * already caused a refusal), and a built-in kind's entries from another API group (Events exist in two groups).
+ * Lists the managedFields entries that take part in the apply. Omits entries at API versions that the server no longer
+ * knows (unless they already caused a refusal), and a built-in kind's entries from another API group (Events exist in
+ * two groups).
  */
 function listEntriesAtKnownVersions(
   { live, versions }: ApplyRequest,
@@ -58,8 +70,8 @@ function listEntriesAtKnownVersions(
 }
 
 /**
- * The entry that the API server creates on the first apply to an object without managedFields. It owns all existing fields, except those
- * that a built-in Go type always writes.
+ * The entry that the API server creates on the first apply to an object without managedFields. It owns all existing
+ * fields, except those that a built-in Go type always writes.
  */
 function createBeforeFirstApplyEntry(
   { type, subresource, time }: ApplyRequest,
@@ -68,7 +80,15 @@ function createBeforeFirstApplyEntry(
   filter: FieldSetFilter,
 ): readonly ManagedFieldsEntry[] {
   const manager = "before-first-apply";
-  const outcome = update({ live: getGoZeroValue(type), object: live, type, apiVersion, owners: new Map(), self: manager, filter });
+  const outcome = update({
+    live: getGoZeroValue(type),
+    object: live,
+    type,
+    apiVersion,
+    owners: new Map(),
+    self: manager,
+    filter,
+  });
   const ownedFields = outcome.kind === "written" ? outcome.owners.get(manager)?.set : undefined;
   const fields = stripMeta(ownedFields ?? emptySet);
   return isEmpty(fields) ? [] : [{ manager, operation: "Update", apiVersion, subresource, time, fields }];

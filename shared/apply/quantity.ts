@@ -1,6 +1,6 @@
 /**
- * Parses and compares Kubernetes quantities ("1000m" equals "1"). The API server stores a canonical form, but detects conflicts by
- * comparing strings rather than numeric values.
+ * Parses and compares Kubernetes quantities ("1000m" equals "1"). The API server stores a canonical form, but detects
+ * conflicts by comparing strings rather than numeric values.
  * Counterpart in Go: apimachinery `resource.Quantity`.
  */
 
@@ -9,7 +9,10 @@ export function isSameQuantity(a: string, b: string): boolean {
   return compareQuantities(a, b) === 0;
 }
 
-/** Compares two quantities by value: negative if `a` is smaller, 0 if they are equal. Undefined if either is not a quantity. */
+/**
+ * Compares two quantities by value: negative if `a` is smaller, 0 if they are equal. Undefined if either is not a
+ * quantity.
+ */
 export function compareQuantities(a: string, b: string): number | undefined {
   const left = parseQuantity(a);
   const right = parseQuantity(b);
@@ -22,19 +25,24 @@ export function compareQuantities(a: string, b: string): number | undefined {
 }
 
 /**
- * The canonical form that the API server stores: "1" for "1000m", "1536Mi" for "1.5Gi". Binary suffixes stay binary. Undefined if the
- * quantity is invalid, would be rounded, or is too large for any suffix.
+ * The canonical form that the API server stores: "1" for "1000m", "1536Mi" for "1.5Gi". Binary suffixes stay binary.
+ * Undefined if the quantity is invalid, would be rounded, or is too large for any suffix.
  */
 export function toCanonicalQuantity(text: string): string | undefined {
   const quantity = parseQuantity(text);
   if (quantity === undefined || isQuantityKeptVerbatim(text)) return quantity && text;
   if (quantity.digits === 0n) return "0";
   const integerValue = toScaledInteger(quantity, 0);
-  if (/i$/.test(text) && (toScaledInteger({ ...quantity, digits: absBigInt(quantity.digits) }, -9) ?? 0n) >= maxBinaryNanoUnits)
+  if (
+    /i$/.test(text) &&
+    (toScaledInteger({ ...quantity, digits: absBigInt(quantity.digits) }, -9) ?? 0n) >= maxBinaryNanoUnits
+  )
     return undefined;
   if (/i$/.test(text) && integerValue !== undefined && absBigInt(integerValue) >= 1024n) {
     const { quotient, factorCount } = divideOutFactor(integerValue, 1024n);
-    const suffix = Object.keys(binaryExponentBySuffix).find((name) => binaryExponentBySuffix[name] === factorCount * 10);
+    const suffix = Object.keys(binaryExponentBySuffix).find(
+      (name) => binaryExponentBySuffix[name] === factorCount * 10,
+    );
     return factorCount === 0 ? `${quotient}` : suffix === undefined ? undefined : `${quotient}${suffix}`;
   }
   const nanoUnits = toScaledInteger(quantity, -9);
@@ -48,7 +56,10 @@ export function toCanonicalQuantity(text: string): string | undefined {
   return suffixExponent === 0 ? `${digits}` : suffix === undefined ? undefined : `${digits}${suffix}`;
 }
 
-/** Rounds a quantity away from zero to thousandths, or returns the text if that changes nothing. Counterpart in Go: `RoundUp(-3)`. */
+/**
+ * Rounds a quantity away from zero to thousandths, or returns the text if that changes nothing. Counterpart in Go:
+ * `RoundUp(-3)`.
+ */
 export function roundUpToThousandths(text: string): string {
   const quantity = parseQuantity(text);
   if (quantity === undefined || toScaledInteger(quantity, -3) !== undefined) return text;
@@ -78,8 +89,11 @@ function isQuantityKeptVerbatim(text: string): boolean {
   const digits = `${integerDigits === "" ? "0" : integerDigits}${fraction}`;
   const exponent2 = binaryExponentBySuffix[suffix];
   if (exponent2 !== undefined)
-    return fraction === "" && 14 - digits.length - Math.trunc((exponent2 * 3) / 10) >= 0 && (BigInt(digits) & 7n) !== 0n;
-  const scale = (exponentText === undefined ? (decimalExponentBySuffix[suffix] ?? 0) : Number(exponentText)) - fraction.length;
+    return (
+      fraction === "" && 14 - digits.length - Math.trunc((exponent2 * 3) / 10) >= 0 && (BigInt(digits) & 7n) !== 0n
+    );
+  const scale =
+    (exponentText === undefined ? (decimalExponentBySuffix[suffix] ?? 0) : Number(exponentText)) - fraction.length;
   return digits.length <= 18 && scale >= -9 && scale % 3 === 0 && !digits.endsWith("000") && !digits.startsWith("0");
 }
 
@@ -115,5 +129,15 @@ function parseQuantity(text: string): Quantity | undefined {
   return { digits, exponent10: suffixExponent - fraction.length, exponent2: binaryExponentBySuffix[suffix] ?? 0 };
 }
 
-const decimalExponentBySuffix: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
+const decimalExponentBySuffix: Readonly<Record<string, number>> = {
+  n: -9,
+  u: -6,
+  m: -3,
+  k: 3,
+  M: 6,
+  G: 9,
+  T: 12,
+  P: 15,
+  E: 18,
+};
 const binaryExponentBySuffix: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 };

@@ -1,7 +1,7 @@
 /**
  * Why the API server refuses an apply before it merges, or right after.
- * Invariant: status codes and messages match the server's, except for Go internals. Only the server's first error is returned.
- * Counterpart in Go: managedfields/internal structuredmerge.go, apiserver's patch handler.
+ * Invariant: status codes and messages match the server's, except for Go internals. Only the server's first error is
+ * returned. Counterpart in Go: managedfields/internal structuredmerge.go, apiserver's patch handler.
  */
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { has } from "../fieldpath/set.ts";
@@ -16,19 +16,23 @@ import type { ApplyOutcome, ApplyRequest } from "./model.ts";
 type ApplyRefusal = Extract<ApplyOutcome, { verdict: "refused" }>;
 
 /**
- * Returns the first error that the server would report before merging. It checks, in this order: undecodable managedFields entries,
- * managedFields in the manifest, schema errors, removed API versions.
+ * Returns the first error that the server would report before merging. It checks, in this order: undecodable
+ * managedFields entries, managedFields in the manifest, schema errors, removed API versions.
  */
 export function findRefusalBeforeMerge(request: ApplyRequest): ApplyRefusal | undefined {
   const { live, config, type } = request;
   const [decodeError] = live?.problems ?? [];
   if (decodeError !== undefined) return createRefusal(500, `failed to decode managed fields: ${decodeError}`);
-  if (isList(valueAt(config, "metadata", "managedFields"))) return createRefusal(400, "metadata.managedFields must be nil");
+  if (isList(valueAt(config, "metadata", "managedFields")))
+    return createRefusal(400, "metadata.managedFields must be nil");
   const problems = validate(config, type, { allowDuplicates: false });
   const [firstProblem] = problems;
   if (firstProblem !== undefined) {
     return {
-      ...createRefusal(500, `failed to create typed patch object (${formatObjectIdentity(request)}): ${printValidationProblems(problems)}`),
+      ...createRefusal(
+        500,
+        `failed to create typed patch object (${formatObjectIdentity(request)}): ${printValidationProblems(problems)}`,
+      ),
       path: firstProblem.path,
     };
   }
@@ -36,8 +40,8 @@ export function findRefusalBeforeMerge(request: ApplyRequest): ApplyRefusal | un
 }
 
 /**
- * Rejects a manifest value that cannot be decoded into the built-in kind's Go type. If managedFields entries at another API version force a
- * conversion, the server reports this error before it checks for conflicts.
+ * Rejects a manifest value that cannot be decoded into the built-in kind's Go type. If managedFields entries at another
+ * API version force a conversion, the server reports this error before it checks for conflicts.
  */
 export function refuseUnparsableValue(request: ApplyRequest, needsConversion: boolean): ApplyRefusal | undefined {
   const [unreadableValue] = findUnparsableValues(request.config, request.type);
@@ -65,8 +69,12 @@ export function refuseFailedPrecondition({
   if (resourceVersion !== "" && resourceVersion !== stringAt(live.object, "metadata", "resourceVersion")) {
     return createRefusal(409, formatPreconditionError(objectRef, objectModifiedMessage));
   }
-  if (uid === "" || uid === stringAt(live.object, "metadata", "uid") || has(resetFields, fieldPath("metadata"))) return undefined;
-  return createRefusal(422, formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`));
+  if (uid === "" || uid === stringAt(live.object, "metadata", "uid") || has(resetFields, fieldPath("metadata")))
+    return undefined;
+  return createRefusal(
+    422,
+    formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`),
+  );
 }
 
 /** The server's error message for an object that fails validation. */
@@ -77,7 +85,8 @@ export function formatInvalidObjectError(object: Value, reasons: string): string
 }
 
 /** The server's error message for a stale resourceVersion. */
-export const objectModifiedMessage = "the object has been modified; please apply your changes to the latest version and try again";
+export const objectModifiedMessage =
+  "the object has been modified; please apply your changes to the latest version and try again";
 
 interface ObjectRef {
   readonly apiVersion: string;
@@ -99,20 +108,27 @@ function formatGroupSuffix(apiVersion: string): string {
   return apiVersion.includes("/") ? `.${apiVersion.slice(0, apiVersion.indexOf("/"))}` : "";
 }
 
-/** Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed versions. */
+/**
+ * Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed
+ * versions.
+ */
 function refuseFailedVersionConversion({ live, config, type, versions }: ApplyRequest): ApplyRefusal | undefined {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const isBuiltIn = findBundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
   // The server silently drops a built-in kind's entries from another API group.
   const otherVersionEntries =
-    live?.managedFields.filter((entry) => entry.apiVersion !== apiVersion && (!isBuiltIn || isInSameApiGroup(entry, apiVersion))) ?? [];
+    live?.managedFields.filter(
+      (entry) => entry.apiVersion !== apiVersion && (!isBuiltIn || isInSameApiGroup(entry, apiVersion)),
+    ) ?? [];
   if (live === undefined || otherVersionEntries.length === 0) return undefined;
   const removedVersionEntry = otherVersionEntries.find((entry) => versions?.includes(entry.apiVersion) === false);
   if (removedVersionEntry !== undefined && !isBuiltIn) {
     return createRefusal(500, `request to convert CR to an invalid group/version: ${removedVersionEntry.apiVersion}`);
   }
   const problems = validate(withoutManagedFields(live.object), type, { allowDuplicates: false });
-  return problems.length === 0 ? undefined : createRefusal(500, `failed to convert the live object: ${printValidationProblems(problems)}`);
+  return problems.length === 0
+    ? undefined
+    : createRefusal(500, `failed to convert the live object: ${printValidationProblems(problems)}`);
 }
 
 function formatObjectIdentity({ config }: ApplyRequest): string {

@@ -1,7 +1,7 @@
 /**
  * Converts managedFields between an object and its `/scale` subresource.
- * Invariant: a Scale has one ownable field, owned by the managers of the parent's replicas. The parent's other fields never change owner.
- * Counterpart in Go: managedfields `ScaleHandler`.
+ * Invariant: a Scale has one ownable field, owned by the managers of the parent's replicas. The parent's other fields
+ * never change owner. Counterpart in Go: managedfields `ScaleHandler`.
  */
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { createFieldSet, difference, type FieldSet, has, isEmpty } from "../fieldpath/set.ts";
@@ -9,8 +9,8 @@ import { serializeManagerIdentity } from "./managedFields.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
 /**
- * The path of the replicas field in each API version of the scaled resource. Null if a version has no such field; a missing version is
- * unknown.
+ * The path of the replicas field in each API version of the scaled resource. Null if a version has no such field; a
+ * missing version is unknown.
  */
 export type ReplicasPathByVersion = ReadonlyMap<string, FieldPath | null>;
 
@@ -32,8 +32,9 @@ export function toScaleManagedFields(
 }
 
 /**
- * Merges the Scale's managedFields back into the parent's after a write at `parentVersion`. Managers are matched by full identity, so an
- * Update entry, whose API version differs on the two sides, is always replaced by one without a timestamp.
+ * Merges the Scale's managedFields back into the parent's after a write at `parentVersion`. Managers are matched by
+ * full identity, so an Update entry, whose API version differs on the two sides, is always replaced by one without a
+ * timestamp.
  */
 export function fromScaleManagedFields(
   parentEntries: readonly ManagedFieldsEntry[],

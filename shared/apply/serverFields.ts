@@ -1,6 +1,6 @@
 /**
- * Fields other than defaults that the API server sets on each update of some kinds: derived fields, and those only it may change.
- * Counterpart in Go: the registries' `PrepareForUpdate` and the conversions of core/v1 and apps/v1.
+ * Fields other than defaults that the API server sets on each update of some kinds: derived fields, and those only it
+ * may change. Counterpart in Go: the registries' `PrepareForUpdate` and the conversions of core/v1 and apps/v1.
  */
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { withServerSetServiceFields } from "./serviceFields.ts";
@@ -21,14 +21,18 @@ const serverFieldSettersByKind: ReadonlyMap<string, (object: ValueMap, live: Val
   ["apps/v1 DaemonSet", keepTemplateGeneration],
 ]);
 
-/** Returns a function that restores the spec fields that the server derives from other fields. `deriveFields` computes their values. */
+/**
+ * Returns a function that restores the spec fields that the server derives from other fields. `deriveFields` computes
+ * their values.
+ */
 function createDerivedFieldRestorer(deriveFields: (spec: ValueMap) => Readonly<Record<string, Value | undefined>>) {
   return (object: ValueMap, live: ValueMap): ValueMap => {
     const spec = object.get("spec");
     if (!isMap(spec)) return object;
     const storedSpec = new Map(spec);
     for (const [name, derivedValue] of Object.entries(deriveFields(spec)))
-      if (derivedValue !== undefined && !spec.has(name) && valueAt(live, "spec", name) !== undefined) storedSpec.set(name, derivedValue);
+      if (derivedValue !== undefined && !spec.has(name) && valueAt(live, "spec", name) !== undefined)
+        storedSpec.set(name, derivedValue);
     return storedSpec.size === spec.size ? object : new Map(object).set("spec", storedSpec);
   };
 }
@@ -37,7 +41,10 @@ function createDerivedFieldRestorer(deriveFields: (spec: ValueMap) => Readonly<R
 function derivePodCidrs(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
   const podCidr = spec.get("podCIDR");
   const podCidrs = spec.get("podCIDRs");
-  return { podCIDR: isList(podCidrs) ? podCidrs[0] : undefined, podCIDRs: podCidr === undefined ? undefined : [podCidr] };
+  return {
+    podCIDR: isList(podCidrs) ? podCidrs[0] : undefined,
+    podCIDRs: podCidr === undefined ? undefined : [podCidr],
+  };
 }
 
 /** `dataSource` and `dataSourceRef` mirror each other, unless the source is in another namespace. */
@@ -50,10 +57,17 @@ function deriveDataSources(spec: ValueMap): Readonly<Record<string, Value | unde
 function keepTemplateGeneration(object: ValueMap, live: ValueMap): ValueMap {
   const metadata = object.get("metadata");
   const liveGeneration = valueAt(live, "metadata", "annotations", templateGenerationAnnotation);
-  if (!isMap(metadata) || liveGeneration === undefined || valueAt(metadata, "annotations", templateGenerationAnnotation) === liveGeneration)
+  if (
+    !isMap(metadata) ||
+    liveGeneration === undefined ||
+    valueAt(metadata, "annotations", templateGenerationAnnotation) === liveGeneration
+  )
     return object;
   const annotations = metadata.get("annotations");
-  const updatedAnnotations = new Map(isMap(annotations) ? annotations : []).set(templateGenerationAnnotation, liveGeneration);
+  const updatedAnnotations = new Map(isMap(annotations) ? annotations : []).set(
+    templateGenerationAnnotation,
+    liveGeneration,
+  );
   return new Map(object).set("metadata", new Map(metadata).set("annotations", updatedAnnotations));
 }
 

@@ -1,6 +1,6 @@
 /**
- * The API server's own changes to an updated Service: it keeps allocated values that the write omits, and drops fields that the new type
- * does not use unless the write changes them.
+ * The API server's own changes to an updated Service: it keeps allocated values that the write omits, and drops fields
+ * that the new type does not use unless the write changes them.
  * Counterpart in Go: registry core/service, `patchAllocatedValues` and `dropTypeDependentFields`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -28,7 +28,8 @@ function patchAllocatedValues(spec: Map<string, Value>, oldSpec: ValueMap): void
       if (oldValue !== undefined && isBlank(spec.get(name))) spec.set(name, oldValue);
     }
   };
-  if (needsClusterIp(oldSpec) && needsClusterIp(spec)) keepOldIfUnset("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
+  if (needsClusterIp(oldSpec) && needsClusterIp(spec))
+    keepOldIfUnset("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
   if (allocatesNodePorts(oldSpec) && allocatesNodePorts(spec)) keepAllocatedNodePorts(spec, listPorts(oldSpec));
   if (needsHealthCheckNodePort(oldSpec) && needsHealthCheckNodePort(spec)) keepOldIfUnset("healthCheckNodePort");
 }
@@ -61,7 +62,8 @@ function dropTypeDependentFields(spec: Map<string, Value>, oldSpec: ValueMap): v
   if (supportsNodePorts(oldSpec) && !supportsNodePorts(spec)) {
     const oldNodePorts = new Set([undefined, ...listPorts(oldSpec).map(getNodePort)]);
     const ports = listPorts(spec);
-    if (ports.length > 0 && ports.every((port) => oldNodePorts.has(getNodePort(port)))) spec.set("ports", ports.map(withoutNodePort));
+    if (ports.length > 0 && ports.every((port) => oldNodePorts.has(getNodePort(port))))
+      spec.set("ports", ports.map(withoutNodePort));
   }
   if (needsHealthCheckNodePort(oldSpec) && !needsHealthCheckNodePort(spec)) dropIfUnchanged("healthCheckNodePort");
   if (getServiceType(oldSpec) === "LoadBalancer" && getServiceType(spec) !== "LoadBalancer") {
@@ -85,7 +87,8 @@ function supportsNodePorts(spec: ValueMap): boolean {
 
 function allocatesNodePorts(spec: ValueMap): boolean {
   return (
-    getServiceType(spec) === "NodePort" || (getServiceType(spec) === "LoadBalancer" && spec.get("allocateLoadBalancerNodePorts") !== false)
+    getServiceType(spec) === "NodePort" ||
+    (getServiceType(spec) === "LoadBalancer" && spec.get("allocateLoadBalancerNodePorts") !== false)
   );
 }
 

@@ -1,4 +1,7 @@
-/** Which kinds can be updated without a resourceVersion. Counterpart in Go: `AllowUnconditionalUpdate` of each registry strategy. */
+/**
+ * Which kinds can be updated without a resourceVersion. Counterpart in Go: `AllowUnconditionalUpdate` of each registry
+ * strategy.
+ */
 import { findBundledKind } from "../schema/bundled.ts";
 
 export function requiresResourceVersion(apiVersion: string, kind: string): boolean {

@@ -1,8 +1,8 @@
 /**
  * The core of server-side apply: computes an object and its field ownership after a write.
- * Invariant: a manager owns what it applied or what its updates changed. A write conflicts if it changes or adds a field whose exact path
- * another manager owns; a forced write takes the field over. Removals never conflict. Fields outside the filter are neither owned nor
- * compared. All values match `type`, and inputs are never mutated.
+ * Invariant: a manager owns what it applied or what its updates changed. A write conflicts if it changes or adds a
+ * field whose exact path another manager owns; a forced write takes the field over. Removals never conflict. Fields
+ * outside the filter are neither owned nor compared. All values match `type`, and inputs are never mutated.
  * Counterpart in Go: merge `Updater` (update.go).
  */
 
@@ -77,11 +77,18 @@ export function apply(write: WriteRequest, force: boolean): WriteOutcome {
   const appliedFields = filter(computeFieldSet(config, type));
   const previousApply = ownersOrError.get(self);
   const owners = new Map(ownersOrError).set(self, { set: appliedFields, apiVersion, isApplied: true });
-  const object = previousApply === undefined ? mergedObject : prune(mergedObject, previousApply, appliedFields, owners.values(), type);
+  const object =
+    previousApply === undefined
+      ? mergedObject
+      : prune(mergedObject, previousApply, appliedFields, owners.values(), type);
 
   const comparison = compare(live, object, type);
   if (!comparison.isValid) return { kind: "failed", message: formatComparisonError(live, object, type) };
-  const { conflictsByManager, touchedFields, computeNewOwners } = resolveOwnership(filterComparison(comparison, filter), owners, self);
+  const { conflictsByManager, touchedFields, computeNewOwners } = resolveOwnership(
+    filterComparison(comparison, filter),
+    owners,
+    self,
+  );
   const writeWithForce = (): SuccessfulWrite => ({
     kind: "written",
     object,
@@ -101,10 +108,16 @@ export function update(write: WriteRequest): WriteOutcome {
   if (typeof ownersOrError === "string") return { kind: "failed", message: ownersOrError };
   const comparison = compare(live, object, type);
   if (!comparison.isValid) return { kind: "failed", message: formatComparisonError(live, object, type) };
-  const { touchedFields, computeNewOwners } = resolveOwnership(filterComparison(comparison, filter), ownersOrError, self);
+  const { touchedFields, computeNewOwners } = resolveOwnership(
+    filterComparison(comparison, filter),
+    ownersOrError,
+    self,
+  );
   const owners = new Map(computeNewOwners());
   const previousFields = owners.get(self)?.set ?? emptySet;
-  const set = filter(union(difference(previousFields, comparison.removed), union(comparison.modified, comparison.added)));
+  const set = filter(
+    union(difference(previousFields, comparison.removed), union(comparison.modified, comparison.added)),
+  );
   if (isEmpty(set)) owners.delete(self);
   else owners.set(self, { set, apiVersion, isApplied: false });
   return { kind: "written", owners, touchedFields, object, unchanged: equalValues(live, object) };
@@ -118,7 +131,11 @@ interface OwnershipResult {
 }
 
 /** Computes a change's conflicts with other managers, and the resulting ownership. */
-function resolveOwnership({ removed, modified, added }: Comparison, owners: OwnedSetsByManager, writerKey: string): OwnershipResult {
+function resolveOwnership(
+  { removed, modified, added }: Comparison,
+  owners: OwnedSetsByManager,
+  writerKey: string,
+): OwnershipResult {
   const changedFields = union(modified, added);
   const conflicts = new Map<string, FieldSet>();
   for (const [key, { set }] of owners) {
@@ -129,7 +146,10 @@ function resolveOwnership({ removed, modified, added }: Comparison, owners: Owne
   const computeNewOwners = (): OwnedSetsByManager => {
     const remainingOwners = new Map<string, VersionedSet>();
     for (const [key, ownedSet] of owners) {
-      const set = key === writerKey ? ownedSet.set : difference(difference(ownedSet.set, conflicts.get(key) ?? emptySet), removed);
+      const set =
+        key === writerKey
+          ? ownedSet.set
+          : difference(difference(ownedSet.set, conflicts.get(key) ?? emptySet), removed);
       if (!isEmpty(set)) remainingOwners.set(key, set === ownedSet.set ? ownedSet : { ...ownedSet, set });
     }
     return remainingOwners;
@@ -141,7 +161,10 @@ function filterComparison({ removed, modified, added, isValid }: Comparison, fil
   return { removed: filter(removed), modified: filter(modified), added: filter(added), isValid };
 }
 
-/** Builds the error message for two objects that cannot be compared. This can happen when pruning empties a list item to null. */
+/**
+ * Builds the error message for two objects that cannot be compared. This can happen when pruning empties a list item to
+ * null.
+ */
 function formatComparisonError(live: Value, object: Value, type: SchemaType): string {
   const problems = [live, object].flatMap((value) => validate(value, type, { allowDuplicates: true }));
   return `failed to compare objects: ${problems.length > 0 ? printValidationProblems(problems) : "a list's items cannot be told apart"}`;
@@ -169,9 +192,9 @@ function reconcileOwnersWithSchema({ owners, type, apiVersion, typeAt }: WriteRe
 }
 
 /**
- * Removes the fields that the applier dropped and no other manager owns. `previousApply` holds the applier's old fields; `owners` already
- * has its new ones. A list item or free-form map key is removed with its descendants; a declared struct stays while any of its fields is
- * owned.
+ * Removes the fields that the applier dropped and no other manager owns. `previousApply` holds the applier's old
+ * fields; `owners` already has its new ones. A list item or free-form map key is removed with its descendants; a
+ * declared struct stays while any of its fields is owned.
  * Counterpart in Go: merge `Updater.prune`, addBackOwnedItems, addBackDanglingItems.
  */
 function prune(
@@ -191,17 +214,26 @@ function prune(
     const missingFields = difference(subtreeFields, toNamedFieldSet(prunedSubtree));
     prunedSubtree = removeItems(
       droppedSubtree,
-      sets.reduce((unownedFields, ownedFields) => differenceWithNamedFields(unownedFields, ownedFields, type), missingFields),
+      sets.reduce(
+        (unownedFields, ownedFields) => differenceWithNamedFields(unownedFields, ownedFields, type),
+        missingFields,
+      ),
       type,
     );
   }
   const prunedFields = difference(subtreeFields, toNamedFieldSet(prunedSubtree));
-  return removeItems(mergedObject, difference(prunedFields, differenceWithNamedFields(prunedFields, previousApply.set, type)), type);
+  return removeItems(
+    mergedObject,
+    difference(prunedFields, differenceWithNamedFields(prunedFields, previousApply.set, type)),
+    type,
+  );
 }
 
 /** Groups the managers' sets by API version, starting with that of the previous apply. */
 function groupSetsByVersion(owners: Iterable<VersionedSet>, firstVersion: string): readonly (readonly FieldSet[])[] {
   const setsByVersion = groupBy([...owners], ({ apiVersion }) => apiVersion);
-  const versions = [...setsByVersion].sort(([a], [b]) => (a === firstVersion ? -1 : b === firstVersion ? 1 : compareUtf8Strings(a, b)));
+  const versions = [...setsByVersion].sort(([a], [b]) =>
+    a === firstVersion ? -1 : b === firstVersion ? 1 : compareUtf8Strings(a, b),
+  );
   return versions.map(([, sets]) => sets.map(({ set }) => set));
 }

@@ -1,15 +1,18 @@
 import { binarySearch } from "../util/collections.ts";
 
 /**
- * Exact reimplementations of Go's two sort algorithms. With an inconsistent comparator the result depends on the algorithm: kubectl sorts
- * lists with duplicate merge keys, and the server sorts partially ordered lists.
+ * Exact reimplementations of Go's two sort algorithms. With an inconsistent comparator the result depends on the
+ * algorithm: kubectl sorts lists with duplicate merge keys, and the server sorts partially ordered lists.
  * Counterpart in Go: the package `sort`, whose `Sort` and `Stable` these are.
  */
 
 /** A less-than comparator that may be inconsistent: it can be true in both directions. */
 type LessThan<T> = (a: T, b: T) => boolean;
 
-/** Sorts like `sort.Sort`. Requires `less` to be true for equal items, so that Go's all-equal partition case never occurs. */
+/**
+ * Sorts like `sort.Sort`. Requires `less` to be true for equal items, so that Go's all-equal partition case never
+ * occurs.
+ */
 export function sortLikeGoSort<T>(items: T[], less: LessThan<T>): void {
   quickSort(items, 0, items.length, 32 - Math.clz32(items.length), less);
 }
@@ -17,7 +20,8 @@ export function sortLikeGoSort<T>(items: T[], less: LessThan<T>): void {
 /** Sorts as `sort.SliceStable`. */
 export function sortLikeGoSliceStable<T>(items: T[], less: LessThan<T>): void {
   let blockSize = 20;
-  for (let from = 0; from < items.length; from += blockSize) insertionSort(items, from, Math.min(from + blockSize, items.length), less);
+  for (let from = 0; from < items.length; from += blockSize)
+    insertionSort(items, from, Math.min(from + blockSize, items.length), less);
   for (; blockSize < items.length; blockSize *= 2) {
     for (let from = 0; from + blockSize < items.length; from += 2 * blockSize) {
       mergeAdjacentRanges(items, from, from + blockSize, Math.min(from + 2 * blockSize, items.length), less);
@@ -117,7 +121,8 @@ function choosePivot<T>(items: T[], from: number, length: number, less: LessThan
   };
   const quarter = Math.floor(length / 4);
   const candidates = [1, 2, 3].map((quartile) => from + quarter * quartile);
-  const [a = 0, b = 0, c = 0] = length < 50 ? candidates : candidates.map((index) => getMedianIndex(index - 1, index, index + 1));
+  const [a = 0, b = 0, c = 0] =
+    length < 50 ? candidates : candidates.map((index) => getMedianIndex(index - 1, index, index + 1));
   const pivot = getMedianIndex(a, b, c);
   return { pivot, swaps };
 }

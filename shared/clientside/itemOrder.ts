@@ -18,8 +18,8 @@ export interface ListItemIdentity {
 }
 
 /**
- * Orders a merged list. Items in the patch follow the patch's order and the rest follow the live order. The two are interleaved: a
- * live-only item comes first only if it did in the live list.
+ * Orders a merged list. Items in the patch follow the patch's order and the rest follow the live order. The two are
+ * interleaved: a live-only item comes first only if it did in the live list.
  */
 export function orderMergedItems(
   walk: PatchTraversal,
@@ -36,7 +36,8 @@ export function orderMergedItems(
   }
   const patchItems: Value[] = [];
   const liveOnlyItems: Value[] = [];
-  for (const item of mergedItems) (orderedKeys.has(getItemKey(walk, item, mergeKey)) ? patchItems : liveOnlyItems).push(item);
+  for (const item of mergedItems)
+    (orderedKeys.has(getItemKey(walk, item, mergeKey)) ? patchItems : liveOnlyItems).push(item);
   const sortedLiveOnlyItems = sortItemsByOrderList(walk, liveOnlyItems, liveItems, identity);
   const sortedPatchItems = sortItemsByOrderList(walk, patchItems, patchOrder, identity);
   if (sortedLiveOnlyItems.length === 0) return sortedPatchItems;
@@ -50,11 +51,19 @@ export function getItemKey(walk: PatchTraversal, item: Value, mergeKey: string):
 }
 
 /** Sorts items by their position in the list `order`. Items with a `$patch: delete` directive come last. */
-export function sortItemsByOrderList(walk: PatchTraversal, items: ValueList, order: ValueList, identity: ListItemIdentity): ValueList {
-  if (identity.itemsAreMaps) for (const list of [items, order]) for (const item of list) requireMergeKey(walk, item, identity.mergeKey);
-  const isDeletion = (item: Value): boolean => identity.itemsAreMaps && isMap(item) && item.get(patchDirectiveKey) === "delete";
+export function sortItemsByOrderList(
+  walk: PatchTraversal,
+  items: ValueList,
+  order: ValueList,
+  identity: ListItemIdentity,
+): ValueList {
+  if (identity.itemsAreMaps)
+    for (const list of [items, order]) for (const item of list) requireMergeKey(walk, item, identity.mergeKey);
+  const isDeletion = (item: Value): boolean =>
+    identity.itemsAreMaps && isMap(item) && item.get(patchDirectiveKey) === "delete";
   const keptItems = items.filter((item) => !isDeletion(item));
-  if (keptItems.length < 2) return keptItems.length === items.length ? items : [...keptItems, ...items.filter(isDeletion)];
+  if (keptItems.length < 2)
+    return keptItems.length === items.length ? items : [...keptItems, ...items.filter(isDeletion)];
   const getIndex = createIndexLookup(walk, order, identity);
   const indexedItems = keptItems.map((item) => ({ item, index: getIndex(item) }));
   if (indexedItems.every(({ index }) => index >= 0)) indexedItems.sort((a, b) => a.index - b.index);
@@ -67,7 +76,11 @@ export function sortItemsByOrderList(walk: PatchTraversal, items: ValueList, ord
 type ItemIndexLookup = (item: Value) => number;
 
 /** Builds a lookup for the first index of an item's key in a list; −1 if absent. */
-function createIndexLookup(walk: PatchTraversal, list: ValueList, { itemsAreMaps, mergeKey }: ListItemIdentity): ItemIndexLookup {
+function createIndexLookup(
+  walk: PatchTraversal,
+  list: ValueList,
+  { itemsAreMaps, mergeKey }: ListItemIdentity,
+): ItemIndexLookup {
   const getKey = (item: Value): Value => (itemsAreMaps ? ((isMap(item) ? item.get(mergeKey) : null) ?? null) : item);
   const firstIndexByKey = new Map<Value, number>();
   for (const [index, item] of list.entries()) {
@@ -77,7 +90,11 @@ function createIndexLookup(walk: PatchTraversal, list: ValueList, { itemsAreMaps
   return (item) => findByMergeKey(walk, firstIndexByKey, getKey(item)) ?? -1;
 }
 
-function interleaveLiveAndPatchItems(liveOnlyItems: ValueList, patchItems: ValueList, getIndex: ItemIndexLookup): ValueList {
+function interleaveLiveAndPatchItems(
+  liveOnlyItems: ValueList,
+  patchItems: ValueList,
+  getIndex: ItemIndexLookup,
+): ValueList {
   const result: Value[] = [];
   let i = 0;
   let j = 0;
@@ -85,7 +102,9 @@ function interleaveLiveAndPatchItems(liveOnlyItems: ValueList, patchItems: Value
     const liveOnlyItemIndex = getIndex(liveOnlyItems[i] as Value);
     const patchItemIndex = getIndex(patchItems[j] as Value);
     result.push(
-      (liveOnlyItemIndex >= 0 && patchItemIndex >= 0 && liveOnlyItemIndex < patchItemIndex ? liveOnlyItems[i++] : patchItems[j++]) as Value,
+      (liveOnlyItemIndex >= 0 && patchItemIndex >= 0 && liveOnlyItemIndex < patchItemIndex
+        ? liveOnlyItems[i++]
+        : patchItems[j++]) as Value,
     );
   }
   return result.concat(liveOnlyItems.slice(i), patchItems.slice(j));

@@ -1,6 +1,6 @@
 /**
- * Creates the JSON merge patch that `kubectl apply` sends for a custom resource, and applies merge patches as the server does.
- * Invariant: lists are replaced as a whole; a patch is computed in float64, as kubectl does.
+ * Creates the JSON merge patch that `kubectl apply` sends for a custom resource, and applies merge patches as the
+ * server does. Invariant: lists are replaced as a whole; a patch is computed in float64, as kubectl does.
  * Counterpart in Go: apimachinery's jsonmergepatch, json-patch merge.go.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -17,13 +17,17 @@ export function applyJsonMergePatch(current: ValueMap, patch: ValueMap): ValueMa
     const currentValue = result.get(key);
     if (patchValue === null) result.delete(key);
     // A list that replaces a map keeps its nulls, unlike any other new value.
-    else if (isMap(currentValue)) result.set(key, isMap(patchValue) ? applyJsonMergePatch(currentValue, patchValue) : patchValue);
+    else if (isMap(currentValue))
+      result.set(key, isMap(patchValue) ? applyJsonMergePatch(currentValue, patchValue) : patchValue);
     else result.set(key, withoutNulls(patchValue));
   }
   return result;
 }
 
-/** Recursively removes map entries whose value is null, as kubectl also does when it creates an object. Null list items stay. */
+/**
+ * Recursively removes map entries whose value is null, as kubectl also does when it creates an object. Null list items
+ * stay.
+ */
 export function withoutNulls(value: Value): Value {
   if (isList(value)) return value.map(withoutNulls);
   if (!isMap(value)) return value;
@@ -39,7 +43,9 @@ export function createJsonMergePatch({ original, modified, current }: ThreeWayDi
   );
   const changedIdentityPath = objectIdentityPaths.find((path) => valueAt(patch, ...path) !== undefined);
   if (changedIdentityPath === undefined) return { value: patch };
-  return { problem: { path: fieldPath(...changedIdentityPath), message: `precondition failed for: ${formatAsGoValue(patch)}` } };
+  return {
+    problem: { path: fieldPath(...changedIdentityPath), message: `precondition failed for: ${formatAsGoValue(patch)}` },
+  };
 }
 
 /** Identity fields that an apply must not change. */

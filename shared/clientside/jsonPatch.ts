@@ -1,7 +1,7 @@
 /**
- * JSON patches (RFC 6902), as `kubectl patch --type=json` sends them: a list of operations, which all succeed, or nothing changes.
- * Invariant: accepts what the server accepts, even beyond the RFC: `-1` is the last item, and replacing a missing key adds it.
- * Counterpart in Go: json-patch patch.go, apiserver's patch handler.
+ * JSON patches (RFC 6902), as `kubectl patch --type=json` sends them: a list of operations, which all succeed, or
+ * nothing changes. Invariant: accepts what the server accepts, even beyond the RFC: `-1` is the last item, and
+ * replacing a missing key adds it. Counterpart in Go: json-patch patch.go, apiserver's patch handler.
  */
 import { getGoJsonTypeName } from "../apply/goValues.ts";
 import { equalValues } from "../fieldpath/compare.ts";
@@ -17,7 +17,10 @@ export interface PatchRefusal {
 }
 
 /** Applies a JSON patch. Returns the patched object, or the error with which the server would reject the patch. */
-export function applyJsonPatch(object: Value, patch: Value): { readonly value: Value } | { readonly refusal: PatchRefusal } {
+export function applyJsonPatch(
+  object: Value,
+  patch: Value,
+): { readonly value: Value } | { readonly refusal: PatchRefusal } {
   const shapeProblem = findPatchDecodeError(patch);
   if (shapeProblem !== undefined)
     return { refusal: { code: 400, message: `error decoding patch: json: cannot unmarshal ${shapeProblem}` } };
@@ -93,7 +96,9 @@ function applyOperation(state: JsonPatchState, operation: Value): string | undef
       if (exceedsMaxNestingDepth(sourceValue)) return tooDeepMessage;
       state.copiedBytes += utf8Length(printJson(sourceValue, { html: true }));
       if (state.copiedBytes > maxCopiedBytes) return "copies may add 3 MiB";
-      return insertAtPointerTarget(resolvePointer(state, path), deepCopy(sourceValue)) ? undefined : describeFailedAdd(path);
+      return insertAtPointerTarget(resolvePointer(state, path), deepCopy(sourceValue))
+        ? undefined
+        : describeFailedAdd(path);
     }
     default:
       return `"${operationName}" is no operation`;
@@ -108,12 +113,15 @@ function describeFailedAdd(path: string): string {
   return `nothing can be added at ${path === "" ? "an empty path" : path}`;
 }
 
-/** Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied. */
+/**
+ * Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied.
+ */
 function resolvePointer({ rootWrapperMap }: JsonPatchState, path: string): JsonPointerTarget | undefined {
   const segments = splitJsonPointer(path);
   const lastSegment = segments.pop();
   let parent = rootWrapperMap.get("");
-  for (const segment of segments) parent = isContainer(parent) ? readPointerTarget({ parent, keyOrIndex: segment }) : undefined;
+  for (const segment of segments)
+    parent = isContainer(parent) ? readPointerTarget({ parent, keyOrIndex: segment }) : undefined;
   return lastSegment !== undefined && isContainer(parent) ? { parent, keyOrIndex: lastSegment } : undefined;
 }
 
@@ -128,7 +136,10 @@ function readPointerTarget(target: JsonPointerTarget | undefined): MutableValue 
   return isList(parent) ? parent[parseListIndex(keyOrIndex, parent.length)] : (parent.get(keyOrIndex) ?? null);
 }
 
-/** Adds a value at the pointer's target. Returns whether it succeeded, as do `removePointerTarget` and `replacePointerTarget`. */
+/**
+ * Adds a value at the pointer's target. Returns whether it succeeded, as do `removePointerTarget` and
+ * `replacePointerTarget`.
+ */
 function insertAtPointerTarget(target: JsonPointerTarget | undefined, value: MutableValue): boolean {
   if (target === undefined) return false;
   const { parent, keyOrIndex } = target;
@@ -144,7 +155,9 @@ function insertAtPointerTarget(target: JsonPointerTarget | undefined, value: Mut
 function removePointerTarget(target: JsonPointerTarget | undefined): boolean {
   if (target === undefined || readPointerTarget(target) === undefined) return false;
   const { parent, keyOrIndex } = target;
-  return isList(parent) ? parent.splice(parseListIndex(keyOrIndex, parent.length), 1).length > 0 : parent.delete(keyOrIndex);
+  return isList(parent)
+    ? parent.splice(parseListIndex(keyOrIndex, parent.length), 1).length > 0
+    : parent.delete(keyOrIndex);
 }
 
 function replacePointerTarget(target: JsonPointerTarget | undefined, value: MutableValue): boolean {
@@ -183,7 +196,8 @@ function exceedsMaxNestingDepth(value: Value): boolean {
 /** Go's error message if the patch cannot be decoded as a list of operations. */
 function findPatchDecodeError(patch: Value): string | undefined {
   const describeMismatch = (value: Value, type: string): string => `${getGoJsonTypeName(value)} into Go ${type}`;
-  if (!isList(patch)) return patch === null ? undefined : describeMismatch(patch, "value of type []handlers.jsonPatchOp");
+  if (!isList(patch))
+    return patch === null ? undefined : describeMismatch(patch, "value of type []handlers.jsonPatchOp");
   for (const operation of patch) {
     if (operation === null) continue;
     if (!isMap(operation)) return describeMismatch(operation, "value of type handlers.jsonPatchOp");

@@ -22,11 +22,17 @@ export function withLastApplied(manifest: Value): Value {
   return withAnnotations(manifest, annotations.set(lastAppliedAnnotation, text));
 }
 
-/** The server's error for oversized annotations. A 256 KiB manifest exceeds the limit through its last-applied annotation. */
+/**
+ * The server's error for oversized annotations. A 256 KiB manifest exceeds the limit through its last-applied
+ * annotation.
+ */
 export function refuseOversizedAnnotations(object: Value): string | undefined {
   const annotations = readAnnotations(object);
   if (annotations === undefined || !exceedsAnnotationSizeLimit(annotations)) return undefined;
-  return formatInvalidObjectError(object, `metadata.annotations: Too long: may not be more than ${maxAnnotationBytes} bytes`);
+  return formatInvalidObjectError(
+    object,
+    `metadata.annotations: Too long: may not be more than ${maxAnnotationBytes} bytes`,
+  );
 }
 
 /** Parses the last-applied annotation, if any. A malformed one breaks every client-side apply until it is removed. */

@@ -1,7 +1,7 @@
 /**
  * Helpers for creating and applying strategic merge patches: patch strategies, error messages and directive keys.
- * Invariant: only `failPatch`, `abortAsUnpredictable` and `rethrowPatchProblem` throw, and `catchPatchFailure` turns the exception into a problem.
- * Counterpart in Go: strategicpatch meta.go, mergepatch errors.go.
+ * Invariant: only `failPatch`, `abortAsUnpredictable` and `rethrowPatchProblem` throw, and `catchPatchFailure` turns
+ * the exception into a problem. Counterpart in Go: strategicpatch meta.go, mergepatch errors.go.
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { createKeyedItemElement, type FieldPath, field, type MergeKeyField } from "../fieldpath/pathElement.ts";
@@ -20,8 +20,8 @@ export interface PatchProblem {
   /** The field or item in which the problem was found. */
   readonly path: FieldPath;
   /**
-   * The error text of kubectl or the API server, which may quote field values. If there are several problems, the real tool may report a
-   * different one.
+   * The error text of kubectl or the API server, which may quote field values. If there are several problems, the real
+   * tool may report a different one.
    */
   readonly message: string;
   /** Set if Kubernetes' code panics or is nondeterministic here, so the result cannot be predicted. */
@@ -83,8 +83,8 @@ function toFieldPath(steps: PatchTraversal["steps"]): FieldPath {
 }
 
 /**
- * A field's strategic merge patch strategy. A list is merged if the name is `merge`, and replaced otherwise. A map is replaced if the name
- * is `replace`, and merged field by field otherwise.
+ * A field's strategic merge patch strategy. A list is merged if the name is `merge`, and replaced otherwise. A map is
+ * replaced if the name is `replace`, and merged field by field otherwise.
  */
 export interface PatchStrategy {
   readonly name: string;
@@ -121,7 +121,8 @@ export function getPatchStrategy(walk: PatchTraversal, patchMeta: PatchMeta | un
   if (strategyTag === "retainKeys") return { name: "", retainKeys: true };
   if (!strategyTag.includes(",")) return { name: strategyTag, retainKeys: false };
   const names = strategyTag.split(",");
-  if (names.length > 2 || !names.includes("retainKeys")) failPatch(walk, `unexpected patch strategy: ${formatAsGoValue(names)}`);
+  if (names.length > 2 || !names.includes("retainKeys"))
+    failPatch(walk, `unexpected patch strategy: ${formatAsGoValue(names)}`);
   return { name: names.find((name) => name !== "retainKeys") ?? "retainKeys", retainKeys: true };
 }
 
@@ -164,7 +165,8 @@ export function requireUniformItemType(walk: PatchTraversal, ...lists: readonly 
         if (item === null) abortAsUnpredictable(walk, "a list that begins with null");
         if (type === goListTypeName) failPatch(walk, "lists of lists are not supported");
         commonType = type;
-      } else if (type !== commonType) failPatch(walk, `list element types are not identical: ${formatAsGoValue(lists)}`);
+      } else if (type !== commonType)
+        failPatch(walk, `list element types are not identical: ${formatAsGoValue(lists)}`);
     }
   }
   return commonType ?? failPatch(walk, "no elements in any of the given slices");
@@ -174,17 +176,26 @@ export function requireUniformItemType(walk: PatchTraversal, ...lists: readonly 
 export function requireMergeKey(walk: PatchTraversal, item: Value, mergeKey: string): Value {
   if (!isMap(item)) return failPatch(walk, `expected a ${goMapTypeName}, but received a ${getGoTypeName(item)}`);
   const key = item.get(mergeKey);
-  return key === undefined ? failPatch(walk, `map: ${formatAsGoValue(item)} does not contain declared merge key: ${mergeKey}`) : key;
+  return key === undefined
+    ? failPatch(walk, `map: ${formatAsGoValue(item)} does not contain declared merge key: ${mergeKey}`)
+    : key;
 }
 
-/** Whether two merge key values identify the same list item. Aborts if both are maps or both are lists, which Go cannot compare. */
+/**
+ * Whether two merge key values identify the same list item. Aborts if both are maps or both are lists, which Go cannot
+ * compare.
+ */
 export function isSameMergeKey(walk: PatchTraversal, a: Value | undefined, b: Value | undefined): boolean {
   if ((isMap(a) && isMap(b)) || (isList(a) && isList(b))) abortAsUnpredictable(walk, incomparableKeyMessage);
   return a === b;
 }
 
 /** Looks up a key, emulating Go's linear search, which panics on incomparable keys. */
-export function findByMergeKey<T>(walk: PatchTraversal, entries: ReadonlyMap<Value | undefined, T>, key: Value): T | undefined {
+export function findByMergeKey<T>(
+  walk: PatchTraversal,
+  entries: ReadonlyMap<Value | undefined, T>,
+  key: Value,
+): T | undefined {
   if (isMap(key) || isList(key)) for (const entryKey of entries.keys()) isSameMergeKey(walk, key, entryKey);
   return entries.get(key);
 }
@@ -201,6 +212,8 @@ export function isListMergedByPatch(type: SchemaType, path: FieldPath): boolean 
   const parentType = typeAtPath(type, path.slice(0, -1));
   const lastElement = path.at(-1);
   const listField =
-    parentType && lastElement?.kind === "field" ? resolveSchemaType(parentType)?.map?.fields.get(lastElement.name) : undefined;
+    parentType && lastElement?.kind === "field"
+      ? resolveSchemaType(parentType)?.map?.fields.get(lastElement.name)
+      : undefined;
   return listField?.patch?.strategy?.includes("merge") === true;
 }

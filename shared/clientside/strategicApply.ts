@@ -5,7 +5,17 @@
  */
 
 import { equalValues } from "../fieldpath/compare.ts";
-import { isList, isMap, mapItems, mapValues, type Value, type ValueList, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
+import {
+  isList,
+  isMap,
+  mapItems,
+  mapValues,
+  type Value,
+  type ValueList,
+  type ValueMap,
+  valueAt,
+  withEntry,
+} from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
 import { groupBy } from "../util/collections.ts";
 import { dedupeScalarsInPlace, getItemKey, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
@@ -38,7 +48,13 @@ import {
 /** Applies a strategic merge patch and returns the patched object. */
 export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema, type }: SchemaType): PatchResult {
   return catchPatchFailure(() => {
-    const walk: MergeTraversal = { schema, steps: [], isMergingPatches: false, bothOrdersDepth: 0, orderDependentLists: [] };
+    const walk: MergeTraversal = {
+      schema,
+      steps: [],
+      isMergingPatches: false,
+      bothOrdersDepth: 0,
+      orderDependentLists: [],
+    };
     const patchedObject = mergeMap(walk, current, patch, type);
     const [ambiguousLocation] = walk.orderDependentLists;
     return ambiguousLocation === undefined
@@ -48,8 +64,19 @@ export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema
 }
 
 /** Combines two patches into one that has the effect of applying them in sequence. */
-export function mergePatches({ schema }: PatchTraversal, firstPatch: ValueMap, secondPatch: ValueMap, type: TypeRef): ValueMap {
-  const walk: MergeTraversal = { schema, steps: [], isMergingPatches: true, bothOrdersDepth: 0, orderDependentLists: [] };
+export function mergePatches(
+  { schema }: PatchTraversal,
+  firstPatch: ValueMap,
+  secondPatch: ValueMap,
+  type: TypeRef,
+): ValueMap {
+  const walk: MergeTraversal = {
+    schema,
+    steps: [],
+    isMergingPatches: true,
+    bothOrdersDepth: 0,
+    orderDependentLists: [],
+  };
   return mergeMap(walk, firstPatch, secondPatch, type);
 }
 
@@ -57,11 +84,14 @@ interface MergeTraversal extends PatchTraversal {
   /** Whether two patches are being combined, in which case directives are kept. */
   readonly isMergingPatches: boolean;
   /**
-   * Go may apply a list's changes and deletions in either order, so both orders are tried. This counts the enclosing lists for which that
-   * is in progress.
+   * Go may apply a list's changes and deletions in either order, so both orders are tried. This counts the enclosing
+   * lists for which that is in progress.
    */
   readonly bothOrdersDepth: number;
-  /** The lists whose result depends on whether Go applies changes or deletions first. A definite error elsewhere takes precedence. */
+  /**
+   * The lists whose result depends on whether Go applies changes or deletions first. A definite error elsewhere takes
+   * precedence.
+   */
   readonly orderDependentLists: PatchTraversal[];
 }
 
@@ -78,14 +108,17 @@ function mergeMap(walk: MergeTraversal, current: ValueMap, patch: ValueMap, type
       if (walk.isMergingPatches && key.startsWith(deleteDirectivePrefix)) mergedMap.set(key, value);
       continue;
     }
-    // A list that also has a `$deleteFromPrimitiveList` directive is merged in the next loop instead. An empty key never names a list.
+    // A list that also has a `$deleteFromPrimitiveList` directive is merged in the next loop instead. An empty key
+    // never names a list.
     const hasNoDeletions = walk.isMergingPatches || key === "" || !patch.has(`${deleteDirectivePrefix}/${key}`);
     if (hasNoDeletions) setOrDelete(mergedMap, key, mergeField(walk, mergedMap.get(key), key, value, type));
   }
   if (walk.isMergingPatches) return mergedMap;
   for (const [key, value] of remainingEntries) {
     if (!key.startsWith(deleteDirectivePrefix)) continue;
-    const name = (getDirectiveListName(key, deleteDirectivePrefix) ?? failPatch(walk, "invalid patch format of primitive list")) || key;
+    const name =
+      (getDirectiveListName(key, deleteDirectivePrefix) ?? failPatch(walk, "invalid patch format of primitive list")) ||
+      key;
     const changes = orderedListNames.has(name) || isDirectiveKey(name) ? undefined : patch.get(name);
     setOrDelete(mergedMap, name, applyDeleteFromPrimitiveList(walk, mergedMap.get(name), name, value, changes, type));
   }
@@ -100,7 +133,12 @@ function applyMapPatchDirective(walk: MergeTraversal, directive: Value, patch: V
   return withEntry(patch, patchDirectiveKey, undefined);
 }
 
-function applyRetainKeysDirective(walk: MergeTraversal, mergedMap: Map<string, Value>, patch: ValueMap, retainedKeys: Value): void {
+function applyRetainKeysDirective(
+  walk: MergeTraversal,
+  mergedMap: Map<string, Value>,
+  patch: ValueMap,
+  retainedKeys: Value,
+): void {
   if (walk.isMergingPatches) {
     const existingRetainedKeys = mergedMap.get(retainKeysDirectiveKey);
     if (existingRetainedKeys !== undefined && !equalValues(existingRetainedKeys, retainedKeys)) {
@@ -122,7 +160,12 @@ function applyRetainKeysDirective(walk: MergeTraversal, mergedMap: Map<string, V
 }
 
 /** Merges the lists that have a `$setElementOrder` directive in the patch, and returns their field names. */
-function mergeOrderedLists(walk: MergeTraversal, mergedMap: Map<string, Value>, patch: ValueMap, type: TypeRef): ReadonlySet<string> {
+function mergeOrderedLists(
+  walk: MergeTraversal,
+  mergedMap: Map<string, Value>,
+  patch: ValueMap,
+  type: TypeRef,
+): ReadonlySet<string> {
   const orderedListNames = new Set<string>();
   for (const [key, order] of patch) {
     if (!key.startsWith(orderDirectivePrefix)) continue;
@@ -135,7 +178,13 @@ function mergeOrderedLists(walk: MergeTraversal, mergedMap: Map<string, Value>, 
     const orderItems = requireList(walk, order);
     const name = getDirectiveListName(key, orderDirectivePrefix) ?? failPatch(walk, invalidFormatMessage);
     walk.steps.push(name);
-    const list = mergeOrderedList(walk, mergedMap.get(name), patch.get(name), orderItems, requireDeclaredField(walk, type, name));
+    const list = mergeOrderedList(
+      walk,
+      mergedMap.get(name),
+      patch.get(name),
+      orderItems,
+      requireDeclaredField(walk, type, name),
+    );
     walk.steps.pop();
     if (list === undefined) continue;
     mergedMap.set(name, list);
@@ -173,10 +222,11 @@ function validateSetElementOrder(walk: MergeTraversal, changes: ValueList, order
   if (changes.length === 0 || order.length === 0) return;
   let index = 0;
   for (const item of changes) {
-    if (mergeKey !== "" && !isMap(item)) failPatch(walk, `expected a ${goMapTypeName}, but received a ${getGoTypeName(item)}`);
+    if (mergeKey !== "" && !isMap(item))
+      failPatch(walk, `expected a ${goMapTypeName}, but received a ${getGoTypeName(item)}`);
     const directive = isMap(item) ? item.get(patchDirectiveKey) : undefined;
-    // An item with a directive other than `$patch: delete` is skipped only while `$setElementOrder` entries remain. After that, it counts
-    // as missing from the order.
+    // An item with a directive other than `$patch: delete` is skipped only while `$setElementOrder` entries remain.
+    // After that, it counts as missing from the order.
     if ((mergeKey !== "" && directive === "delete") || (directive !== undefined && index < order.length)) continue;
     while (
       index < order.length &&
@@ -194,7 +244,8 @@ function validateSetElementOrder(walk: MergeTraversal, changes: ValueList, order
 
 function isDirectiveKey(key: string): boolean {
   return (
-    key.startsWith("$") && (key === retainKeysDirectiveKey || key.startsWith(deleteDirectivePrefix) || key.startsWith(orderDirectivePrefix))
+    key.startsWith("$") &&
+    (key === retainKeysDirectiveKey || key.startsWith(deleteDirectivePrefix) || key.startsWith(orderDirectivePrefix))
   );
 }
 
@@ -204,12 +255,14 @@ function getDirectiveListName(key: string, prefix: string): string | undefined {
 }
 
 function requireList(walk: MergeTraversal, value: Value): ValueList {
-  return isList(value) ? value : failPatch(walk, `expected a ${goListTypeName}, but received a ${getGoTypeName(value)}`);
+  return isList(value)
+    ? value
+    : failPatch(walk, `expected a ${goListTypeName}, but received a ${getGoTypeName(value)}`);
 }
 
 /**
- * Applies a `$deleteFromPrimitiveList` directive. If the patch also changes the list, Go may apply the deletions and the changes in either
- * order, so both are tried.
+ * Applies a `$deleteFromPrimitiveList` directive. If the patch also changes the list, Go may apply the deletions and
+ * the changes in either order, so both are tried.
  */
 function applyDeleteFromPrimitiveList(
   walk: MergeTraversal,
@@ -228,21 +281,43 @@ function applyDeleteFromPrimitiveList(
   const mergeInOrder = (deletesFirst: boolean): ValueOrProblem<Value | undefined> =>
     catchPatchFailure(() => {
       const nestedWalk = { ...walk, steps: [...walk.steps], bothOrdersDepth: walk.bothOrdersDepth + 1 };
-      const intermediateList = mergeField(nestedWalk, list, name, deletesFirst ? itemsToDelete : changes, type, deletesFirst);
-      return mergeField(nestedWalk, intermediateList, name, deletesFirst ? changes : itemsToDelete, type, !deletesFirst);
+      const intermediateList = mergeField(
+        nestedWalk,
+        list,
+        name,
+        deletesFirst ? itemsToDelete : changes,
+        type,
+        deletesFirst,
+      );
+      return mergeField(
+        nestedWalk,
+        intermediateList,
+        name,
+        deletesFirst ? changes : itemsToDelete,
+        type,
+        !deletesFirst,
+      );
     });
   const changesFirstResult = mergeInOrder(false);
   const deletesFirstResult = mergeInOrder(true);
-  if ("problem" in changesFirstResult && "problem" in deletesFirstResult) return rethrowPatchProblem(changesFirstResult.problem);
+  if ("problem" in changesFirstResult && "problem" in deletesFirstResult)
+    return rethrowPatchProblem(changesFirstResult.problem);
   const [changesFirstList, deletesFirstList] = [changesFirstResult, deletesFirstResult].map((result) =>
     "value" in result ? (result.value ?? null) : undefined,
   );
-  if (changesFirstList === undefined || deletesFirstList === undefined || !equalValues(changesFirstList, deletesFirstList))
+  if (
+    changesFirstList === undefined ||
+    deletesFirstList === undefined ||
+    !equalValues(changesFirstList, deletesFirstList)
+  )
     walk.orderDependentLists.push(location);
   return changesFirstList ?? undefined;
 }
 
-/** The maximum nesting of lists that are merged in both orders (changes first, deletions first). Each level doubles the running time. */
+/**
+ * The maximum nesting of lists that are merged in both orders (changes first, deletions first). Each level doubles the
+ * running time.
+ */
 const maxOrderDependentListDepth = 3;
 
 function setOrDelete(map: Map<string, Value>, key: string, value: Value | undefined): void {
@@ -251,7 +326,8 @@ function setOrDelete(map: Map<string, Value>, key: string, value: Value | undefi
 }
 
 /**
- * Returns a field's value after the patch, or undefined if the field is removed. With `isDeletionList`, `patch` lists the items to delete.
+ * Returns a field's value after the patch, or undefined if the field is removed. With `isDeletionList`, `patch` lists
+ * the items to delete.
  */
 function mergeField(
   walk: MergeTraversal,
@@ -264,7 +340,8 @@ function mergeField(
   if (patch === null) return walk.isMergingPatches ? null : undefined;
   const dropNulls = !walk.isMergingPatches;
   if (currentValue === undefined) return isDeletionList ? undefined : stripDirectives(patch, dropNulls);
-  if (getGoTypeName(currentValue) !== getGoTypeName(patch)) return isDeletionList ? currentValue : stripDirectives(patch, dropNulls);
+  if (getGoTypeName(currentValue) !== getGoTypeName(patch))
+    return isDeletionList ? currentValue : stripDirectives(patch, dropNulls);
   if (!isMap(patch) && !isList(patch)) return patch;
   walk.steps.push(name);
   const field = requireDeclaredField(walk, type, name);
@@ -273,13 +350,18 @@ function mergeField(
   if (isMap(currentValue) && isMap(patch)) {
     if (strategy !== "replace") mergedValue = mergeMap(walk, currentValue, patch, field.type);
   } else if (isList(currentValue) && isList(patch) && (strategy === "merge" || isDeletionList)) {
-    mergedValue = isDeletionList ? applyDeletionList(walk, currentValue, patch, field) : mergeList(walk, currentValue, patch, field).merged;
+    mergedValue = isDeletionList
+      ? applyDeletionList(walk, currentValue, patch, field)
+      : mergeList(walk, currentValue, patch, field).merged;
   }
   walk.steps.pop();
   return mergedValue;
 }
 
-/** Strips patch directives from a new value, and also nulls if `dropNulls` is set, as the server does. Undefined if nothing remains. */
+/**
+ * Strips patch directives from a new value, and also nulls if `dropNulls` is set, as the server does. Undefined if
+ * nothing remains.
+ */
 function stripDirectives(value: Value, dropNulls: boolean): Value | undefined {
   if (isList(value)) return mapItems(value, (item) => stripDirectives(item, dropNulls));
   if (!isMap(value)) return value;
@@ -288,10 +370,16 @@ function stripDirectives(value: Value, dropNulls: boolean): Value | undefined {
   return mapValues(value, (child) => (child === null && dropNulls ? undefined : stripDirectives(child, dropNulls)));
 }
 
-function applyDeletionList(walk: MergeTraversal, list: ValueList, itemsToDelete: ValueList, field: StructField): ValueList {
+function applyDeletionList(
+  walk: MergeTraversal,
+  list: ValueList,
+  itemsToDelete: ValueList,
+  field: StructField,
+): ValueList {
   if (list.length === 0 && itemsToDelete.length === 0) return list;
   // Go merges maps in a deletion list instead of deleting them.
-  if (requireUniformItemType(walk, list, itemsToDelete) === goMapTypeName) return mergeList(walk, list, itemsToDelete, field).merged;
+  if (requireUniformItemType(walk, list, itemsToDelete) === goMapTypeName)
+    return mergeList(walk, list, itemsToDelete, field).merged;
   const deletionSet = new Set(itemsToDelete);
   return list.filter((item) => !deletionSet.has(item));
 }
@@ -309,7 +397,12 @@ function mergeList(walk: MergeTraversal, currentItems: ValueList, patch: ValueLi
     : mergeScalarLists(walk, currentItems, patch, { itemsAreMaps: false, mergeKey: field.patch?.mergeKey ?? "" });
 }
 
-function mergeScalarLists(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, identity: ListItemIdentity): MergedList {
+function mergeScalarLists(
+  walk: MergeTraversal,
+  currentItems: ValueList,
+  patch: ValueList,
+  identity: ListItemIdentity,
+): MergedList {
   const combinedItems = [...currentItems, ...patch];
   const distinctCount = dedupeScalarsInPlace(combinedItems);
   // If the live slice has enough capacity, Go's append shares its array and modifies it in place.
@@ -321,12 +414,18 @@ function mergeScalarLists(walk: MergeTraversal, currentItems: ValueList, patch: 
 /** The capacities of a Go slice that grows by single appends. */
 const goSliceCapacities: readonly number[] = [1, 2, 4, 8, 16, 32, 71, 143, 303, 591, 1023];
 
-function mergeKeyedItems(walk: MergeTraversal, currentItems: ValueList, patch: readonly ValueMap[], field: StructField): MergedList {
+function mergeKeyedItems(
+  walk: MergeTraversal,
+  currentItems: ValueList,
+  patch: readonly ValueMap[],
+  field: StructField,
+): MergedList {
   const mergeKey = field.patch?.mergeKey || failPatch(walk, "cannot merge lists without merge key for struct");
   const identity = { itemsAreMaps: true, mergeKey };
   const { deletedKeys, replacesList, changes } = splitChangesFromDirectives(walk, patch, mergeKey);
   const { rest, vacated } = deleteItemsByKey(walk, currentItems, deletedKeys, mergeKey);
-  if (replacesList) return { merged: orderMergedItems(walk, changes, [], changes, identity), live: [...rest, ...vacated] };
+  if (replacesList)
+    return { merged: orderMergedItems(walk, changes, [], changes, identity), live: [...rest, ...vacated] };
   const firstIndexByKey = new Map<Value, number>();
   const recordIndex = (item: Value, index: number): void => {
     const key = isMap(item) ? item.get(mergeKey) : undefined;
@@ -371,8 +470,8 @@ function splitChangesFromDirectives(
 }
 
 /**
- * Deletes the list items with the given merge keys. Also returns the slots that this vacates in Go's backing array, each of which still
- * holds the item that was last in the list at that deletion.
+ * Deletes the list items with the given merge keys. Also returns the slots that this vacates in Go's backing array,
+ * each of which still holds the item that was last in the list at that deletion.
  */
 function deleteItemsByKey(
   walk: MergeTraversal,

@@ -1,6 +1,6 @@
 /**
- * Creates the strategic merge patch that `kubectl apply` sends for a built-in kind: additions and changes relative to the live object, and
- * deletions relative to the last-applied configuration.
+ * Creates the strategic merge patch that `kubectl apply` sends for a built-in kind: additions and changes relative to
+ * the live object, and deletions relative to the last-applied configuration.
  * Counterpart in Go: strategicpatch `CreateThreeWayMergePatch`, `diffMaps`, `diffLists`.
  */
 import { compareUtf8Strings, equalValues } from "../fieldpath/compare.ts";
@@ -40,11 +40,26 @@ export interface ThreeWayDiffInputs {
 }
 
 /** Creates a three-way strategic merge patch. */
-export function createStrategicPatch({ original, modified, current }: ThreeWayDiffInputs, { schema, type }: SchemaType): PatchResult {
+export function createStrategicPatch(
+  { original, modified, current }: ThreeWayDiffInputs,
+  { schema, type }: SchemaType,
+): PatchResult {
   return catchPatchFailure(() => {
     const walk = { schema, steps: [], includeListOrder: true };
-    const changes = diffMaps({ ...walk, includeChanges: true, includeDeletions: false }, current, modified, type, false);
-    const deletions = diffMaps({ ...walk, includeChanges: false, includeDeletions: true }, original, modified, type, false);
+    const changes = diffMaps(
+      { ...walk, includeChanges: true, includeDeletions: false },
+      current,
+      modified,
+      type,
+      false,
+    );
+    const deletions = diffMaps(
+      { ...walk, includeChanges: false, includeDeletions: true },
+      original,
+      modified,
+      type,
+      false,
+    );
     return mergePatches({ schema, steps: [] }, deletions, changes, type);
   });
 }
@@ -59,14 +74,21 @@ export interface DiffTraversal extends PatchTraversal {
 }
 
 /** Creates the patch that turns `oldMap` into `newMap`; empty if they match. */
-export function diffMaps(walk: DiffTraversal, oldMap: ValueMap, newMap: ValueMap, type: TypeRef, retainKeys: boolean): Map<string, Value> {
+export function diffMaps(
+  walk: DiffTraversal,
+  oldMap: ValueMap,
+  newMap: ValueMap,
+  type: TypeRef,
+  retainKeys: boolean,
+): Map<string, Value> {
   const patch = new Map<string, Value>();
   for (const [key, value] of newMap) {
     const oldValue = oldMap.get(key);
     if (oldValue === undefined) {
       if (walk.includeChanges) patch.set(key, value);
     } else if (key === patchDirectiveKey) {
-      if (typeof oldValue !== "string" || typeof value !== "string") failPatch(walk, `invalid value for special key: ${patchDirectiveKey}`);
+      if (typeof oldValue !== "string" || typeof value !== "string")
+        failPatch(walk, `invalid value for special key: ${patchDirectiveKey}`);
       if (oldValue !== value) patch.set(key, value);
     } else if ((isMap(oldValue) && isMap(value)) || (isList(oldValue) && isList(value))) {
       walk.steps.push(key);
@@ -83,10 +105,18 @@ export function diffMaps(walk: DiffTraversal, oldMap: ValueMap, newMap: ValueMap
 function addRetainKeysDirective(patch: Map<string, Value>, oldMap: ValueMap, newMap: ValueMap): void {
   const retainedKeys = [...newMap].filter(([, value]) => value !== null).map(([key]) => key);
   const removesField = [...oldMap].some(([key, value]) => value !== null && !newMap.has(key));
-  if (retainedKeys.length > 0 && (patch.size > 0 || removesField)) patch.set(retainKeysDirectiveKey, retainedKeys.sort(compareUtf8Strings));
+  if (retainedKeys.length > 0 && (patch.size > 0 || removesField))
+    patch.set(retainKeysDirectiveKey, retainedKeys.sort(compareUtf8Strings));
 }
 
-function diffField(walk: DiffTraversal, oldValue: Value, newValue: Value, key: string, patch: Map<string, Value>, type: TypeRef): void {
+function diffField(
+  walk: DiffTraversal,
+  oldValue: Value,
+  newValue: Value,
+  key: string,
+  patch: Map<string, Value>,
+  type: TypeRef,
+): void {
   const field = findDeclaredField(walk, type, key);
   if (field === undefined) {
     if (!equalValues(oldValue, newValue)) failOnUndeclaredField(walk, type, key);
@@ -109,8 +139,14 @@ function diffField(walk: DiffTraversal, oldValue: Value, newValue: Value, key: s
 }
 
 /** The diff of a merged list: changes, scalars to delete, and item order. */
-function diffMergedList(walk: DiffTraversal, oldItems: ValueList, newItems: ValueList, field: StructField): ListChanges {
-  if (oldItems.length === 0) return { changes: walk.includeChanges ? newItems : [], deletedScalars: [], elementOrder: [] };
+function diffMergedList(
+  walk: DiffTraversal,
+  oldItems: ValueList,
+  newItems: ValueList,
+  field: StructField,
+): ListChanges {
+  if (oldItems.length === 0)
+    return { changes: walk.includeChanges ? newItems : [], deletedScalars: [], elementOrder: [] };
   return requireUniformItemType(walk, oldItems, newItems) === goMapTypeName
     ? diffKeyedItems(walk, oldItems as MapList, newItems as MapList, field)
     : diffScalarLists(walk, oldItems, newItems);
@@ -135,9 +171,11 @@ function diffScalarLists(walk: DiffTraversal, oldItems: ValueList, newItems: Val
   });
   deletedItems.length = dedupeScalarsInPlace(deletedItems);
   // Go compares the old list after sorting it, so an unsorted list counts as changed.
-  const listsDiffer = oldItems.length !== newItems.length || sortedOldItems.some(({ item }, index) => item !== newItems[index]);
+  const listsDiffer =
+    oldItems.length !== newItems.length || sortedOldItems.some(({ item }, index) => item !== newItems[index]);
   const needsOrderDirective =
-    walk.includeListOrder && ((walk.includeDeletions && deletedItems.length > 0) || (walk.includeChanges && listsDiffer));
+    walk.includeListOrder &&
+    ((walk.includeDeletions && deletedItems.length > 0) || (walk.includeChanges && listsDiffer));
   return {
     changes: sortItemsByOrderList(walk, addedItems, newItems, { itemsAreMaps: false, mergeKey: "" }),
     deletedScalars: deletedItems,
@@ -155,7 +193,8 @@ function diffKeyedItems(walk: DiffTraversal, oldItems: MapList, newItems: MapLis
   const deleteDirectives: Value[] = [];
   pairByKeyText(sortByKeyText(oldItems, printKey), sortByKeyText(newItems, printKey), (oldItem, newItem) => {
     if (newItem === undefined) {
-      if (oldItem !== undefined && walk.includeDeletions) deleteDirectives.push(keepOnlyKey(oldItem).set(patchDirectiveKey, "delete"));
+      if (oldItem !== undefined && walk.includeDeletions)
+        deleteDirectives.push(keepOnlyKey(oldItem).set(patchDirectiveKey, "delete"));
     } else if (oldItem === undefined) {
       if (walk.includeChanges) changedItems.push(newItem);
     } else {
@@ -166,7 +205,10 @@ function diffKeyedItems(walk: DiffTraversal, oldItems: MapList, newItems: MapLis
       if (patch.size > 0) changedItems.push(patch.set(mergeKey, key));
     }
   });
-  const changes = [...sortItemsByOrderList(walk, changedItems, newItems, { itemsAreMaps: true, mergeKey }), ...deleteDirectives];
+  const changes = [
+    ...sortItemsByOrderList(walk, changedItems, newItems, { itemsAreMaps: true, mergeKey }),
+    ...deleteDirectives,
+  ];
   const isSameOrder =
     oldItems.length === newItems.length &&
     newItems.every((item, index) => isSameMergeKey(walk, item.get(mergeKey), oldItems[index]?.get(mergeKey)));
@@ -180,11 +222,16 @@ interface ItemWithKeyText<T> {
 }
 
 /** Walks two sorted lists, pairing items with the same printed key. The side that lacks a key is undefined. */
-function pairByKeyText<T>(left: readonly ItemWithKeyText<T>[], right: readonly ItemWithKeyText<T>[], visit: (a?: T, b?: T) => void): void {
+function pairByKeyText<T>(
+  left: readonly ItemWithKeyText<T>[],
+  right: readonly ItemWithKeyText<T>[],
+  visit: (a?: T, b?: T) => void,
+): void {
   for (let i = 0, j = 0; i < left.length || j < right.length; ) {
     const leftEntry = left[i];
     const rightEntry = right[j];
-    const order = leftEntry === undefined ? 1 : rightEntry === undefined ? -1 : compareUtf8Strings(leftEntry.text, rightEntry.text);
+    const order =
+      leftEntry === undefined ? 1 : rightEntry === undefined ? -1 : compareUtf8Strings(leftEntry.text, rightEntry.text);
     visit(order <= 0 ? leftEntry?.item : undefined, order >= 0 ? rightEntry?.item : undefined);
     if (order <= 0) i++;
     if (order >= 0) j++;
@@ -192,7 +239,10 @@ function pairByKeyText<T>(left: readonly ItemWithKeyText<T>[], right: readonly I
 }
 
 /** Sorts items by their printed key. */
-function sortByKeyText<T extends Value>(items: readonly T[], printKey: (item: T) => string): readonly ItemWithKeyText<T>[] {
+function sortByKeyText<T extends Value>(
+  items: readonly T[],
+  printKey: (item: T) => string,
+): readonly ItemWithKeyText<T>[] {
   const keyedItems = items.map((item) => ({ item, text: printKey(item) }));
   if (areKeysStrictlyAscending(keyedItems)) return keyedItems;
   const sortedItems = [...keyedItems].sort((a, b) => compareUtf8Strings(a.text, b.text));
@@ -203,5 +253,7 @@ function sortByKeyText<T extends Value>(items: readonly T[], printKey: (item: T)
 
 /** Whether the printed keys are strictly ascending. */
 function areKeysStrictlyAscending(items: readonly ItemWithKeyText<Value>[]): boolean {
-  return items.every(({ text }, index) => index === 0 || compareUtf8Strings((items[index - 1] as ItemWithKeyText<Value>).text, text) < 0);
+  return items.every(
+    ({ text }, index) => index === 0 || compareUtf8Strings((items[index - 1] as ItemWithKeyText<Value>).text, text) < 0,
+  );
 }

@@ -7,7 +7,9 @@
 import { compareLists } from "../util/collections.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "./value.ts";
 
-/** Compares two values for sorting. Values of different types are ordered number < string < boolean < list < map < null. */
+/**
+ * Compares two values for sorting. Values of different types are ordered number < string < boolean < list < map < null.
+ */
 export function compareValues(a: Value, b: Value): number {
   if (typeof a === "string" && typeof b === "string") return compareUtf8Strings(a, b);
   if (a === b) return 0;
@@ -32,7 +34,9 @@ export function compareValues(a: Value, b: Value): number {
 export function equalValues(a: Value, b: Value): boolean {
   if (a === b) return true;
   if (Array.isArray(a)) {
-    return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalValues(item, (b as ValueList)[i] as Value));
+    return (
+      Array.isArray(b) && a.length === b.length && a.every((item, i) => equalValues(item, (b as ValueList)[i] as Value))
+    );
   }
   if (a instanceof Map) {
     if (!(b instanceof Map) || a.size !== b.size) return false;
@@ -45,7 +49,10 @@ export function equalValues(a: Value, b: Value): boolean {
   return typeof a === "bigint" || typeof b === "bigint" ? compareValues(a, b) === 0 : false;
 }
 
-/** Compares two strings by their UTF-8 bytes. This differs from JavaScript's `<` for characters outside the Basic Multilingual Plane. */
+/**
+ * Compares two strings by their UTF-8 bytes. This differs from JavaScript's `<` for characters outside the Basic
+ * Multilingual Plane.
+ */
 export function compareUtf8Strings(a: string, b: string): number {
   if (a === b) return 0;
   const length = Math.min(a.length, b.length);
@@ -53,7 +60,9 @@ export function compareUtf8Strings(a: string, b: string): number {
     const codeUnitA = a.charCodeAt(i);
     const codeUnitB = b.charCodeAt(i);
     if (codeUnitA !== codeUnitB)
-      return codeUnitA >= 0xd800 && codeUnitB >= 0xd800 ? toCodePointOrder(codeUnitA) - toCodePointOrder(codeUnitB) : codeUnitA - codeUnitB;
+      return codeUnitA >= 0xd800 && codeUnitB >= 0xd800
+        ? toCodePointOrder(codeUnitA) - toCodePointOrder(codeUnitB)
+        : codeUnitA - codeUnitB;
   }
   return a.length - b.length;
 }
@@ -84,7 +93,9 @@ function compareNumbers(a: number | bigint, b: number | bigint): number {
   return floatA < floatB ? -1 : floatA > floatB ? 1 : 0;
 }
 
-/** Compares two maps entry by entry, in key order. At the first differing key, the map with the smaller key sorts first. */
+/**
+ * Compares two maps entry by entry, in key order. At the first differing key, the map with the smaller key sorts first.
+ */
 function compareMaps(a: ValueMap, b: ValueMap): number {
   const compareEntries = (keyA: string, keyB: string): number =>
     compareUtf8Strings(keyA, keyB) || compareValues(a.get(keyA) as Value, b.get(keyB) as Value);
@@ -92,12 +103,13 @@ function compareMaps(a: ValueMap, b: ValueMap): number {
 }
 
 /**
- * Whether `whole` has every field of `part` with the same value, as a live object has after the server added its defaults. Lists must have
- * the same length, and are compared item by item.
+ * Whether `whole` has every field of `part` with the same value, as a live object has after the server added its
+ * defaults. Lists must have the same length, and are compared item by item.
  */
 export function isSubsetOf(part: Value, whole: Value | undefined): boolean {
   if (isMap(part) && isMap(whole)) return [...part].every(([key, field]) => isSubsetOf(field, whole.get(key)));
-  if (isList(part) && isList(whole)) return part.length === whole.length && part.every((item, index) => isSubsetOf(item, whole[index]));
+  if (isList(part) && isList(whole))
+    return part.length === whole.length && part.every((item, index) => isSubsetOf(item, whole[index]));
   return whole !== undefined && equalValues(part, whole);
 }
 

@@ -1,7 +1,8 @@
 /**
  * Parses and prints FieldsV1, the JSON form of a field set in `metadata.managedFields`.
- * Invariant: reading never throws and is as lenient as the API server: order is free, unknown one-letter kinds of element are skipped with
- * everything below, `null` stands for `{}`. Writing is canonical: elements in order, `.` first, no white space.
+ * Invariant: reading never throws and is as lenient as the API server: order is free, unknown one-letter kinds of
+ * element are skipped with everything below, `null` stands for `{}`. Writing is canonical: elements in order, `.`
+ * first, no white space.
  * Counterpart in Go: fieldpath `Set.FromJSON`, `Set.ToJSON` (serialize.go).
  */
 import { memoize } from "../util/collections.ts";
@@ -84,5 +85,10 @@ function printFieldsV1Entries({ members, children }: FieldSet): string {
   return entries.map(({ element, content }) => `${printFieldsV1Key(element)}:{${content}}`).join(",");
 }
 
-/** Prints a path element as a FieldsV1 key. Memoized, because parsed sets share their elements and most are printed again unchanged. */
-const printFieldsV1Key = memoize((element: PathElement): string => printJsonString(serializePathElement(element), false));
+/**
+ * Prints a path element as a FieldsV1 key. Memoized, because parsed sets share their elements and most are printed
+ * again unchanged.
+ */
+const printFieldsV1Key = memoize((element: PathElement): string =>
+  printJsonString(serializePathElement(element), false),
+);

@@ -12,7 +12,10 @@ export interface ParsedJson {
   readonly problem?: string;
 }
 
-/** Parses JSON, returning null and a problem if it is invalid. Pass the string mode "copies" if any part of the value outlives the text. */
+/**
+ * Parses JSON, returning null and a problem if it is invalid. Pass the string mode "copies" if any part of the value
+ * outlives the text.
+ */
 export function parseJson(text: string, stringMode: StringMode = "slices", maxValues?: number): ParsedJson {
   return readJson(new JsonReader(text, "exact", stringMode, maxValues), (reader) => reader.readValue());
 }
@@ -39,7 +42,10 @@ export function printJsonString(text: string, escapeHtml: boolean): string {
   return `"${text.replace(escapeHtml ? htmlEscapePattern : escapePattern, getJsonEscapeSequence)}"`;
 }
 
-/** Formats a number as Go's JSON encoders do. Unlike in JavaScript, a negative exponent has at least two digits and -0 keeps its sign. */
+/**
+ * Formats a number as Go's JSON encoders do. Unlike in JavaScript, a negative exponent has at least two digits and -0
+ * keeps its sign.
+ */
 export function printJsonNumber(number: number | bigint): string {
   if (typeof number === "bigint") return number.toString();
   if (Object.is(number, -0)) return "-0";
@@ -84,7 +90,10 @@ export function sortKeysRecursively(value: Value): Value {
   return isList(value) ? mapItems(value, sortKeysRecursively) : value;
 }
 
-/** Returns the map with its entries sorted by key. A map that is already sorted, as in API server responses, is not copied. */
+/**
+ * Returns the map with its entries sorted by key. A map that is already sorted, as in API server responses, is not
+ * copied.
+ */
 function sortByKey(map: ValueMap): ValueMap {
   let previousKey: string | undefined;
   for (const key of map.keys()) {
@@ -98,7 +107,13 @@ function sortByKey(map: ValueMap): ValueMap {
 /** `[^ -\uffff]` stands for the control characters. */
 const escapePattern = /["\\]|[^ -\uffff]/g;
 const htmlEscapePattern = /["\\<>&\u2028\u2029]|[^ -\uffff]/g;
-const shortEscapes: Readonly<Record<string, string>> = { '"': '\\"', "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t" };
+const shortEscapes: Readonly<Record<string, string>> = {
+  '"': '\\"',
+  "\\": "\\\\",
+  "\n": "\\n",
+  "\r": "\\r",
+  "\t": "\\t",
+};
 
 function getJsonEscapeSequence(character: string): string {
   return shortEscapes[character] ?? toUnicodeEscape(character);

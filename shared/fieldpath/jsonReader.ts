@@ -1,7 +1,8 @@
 /**
- * A strict JSON pull parser. It can skip a value unparsed, and read an object key by key, so that a repeated key is not lost.
- * Invariant: the parser throws only JsonError, which every public function of the fieldpath module returns as a problem.
- * Counterpart in Go: json-iterator, with which structured-merge-diff reads FieldsV1; encoding/json for everything else.
+ * A strict JSON pull parser. It can skip a value unparsed, and read an object key by key, so that a repeated key is not
+ * lost. Invariant: the parser throws only JsonError, which every public function of the fieldpath module returns as a
+ * problem. Counterpart in Go: json-iterator, with which structured-merge-diff reads FieldsV1; encoding/json for
+ * everything else.
  */
 import { internKey } from "./internKey.ts";
 import { maxNestingDepth, type Value, type ValueList, type ValueMap } from "./value.ts";
@@ -10,8 +11,8 @@ import { maxNestingDepth, type Value, type ValueList, type ValueMap } from "./va
 export class JsonError extends Error {}
 
 /**
- * The error message for JSON with too many values. Their number is limited because a tiny value takes a hundred times its text size in
- * memory.
+ * The error message for JSON with too many values. Their number is limited because a tiny value takes a hundred times
+ * its text size in memory.
  */
 export const tooManyValuesMessage = "more values than are read";
 
@@ -20,12 +21,15 @@ export function truncateForMessage(text: string): string {
   return text.length > 80 ? `${text.slice(0, 60)}…` : text;
 }
 
-/** How numbers are read: `exact` keeps int64 apart from float64; `float` makes all of them float64, as a decoded FieldsV1 has them. */
+/**
+ * How numbers are read: `exact` keeps int64 apart from float64; `float` makes all of them float64, as a decoded
+ * FieldsV1 has them.
+ */
 export type NumberMode = "exact" | "float";
 
 /**
- * How strings are read: `slices` are substrings, which keep the whole input text in memory; `copies` are independent of it, but a little
- * slower.
+ * How strings are read: `slices` are substrings, which keep the whole input text in memory; `copies` are independent of
+ * it, but a little slower.
  */
 export type StringMode = "slices" | "copies";
 
@@ -40,7 +44,12 @@ export class JsonReader {
   /** The cached offset of the next backslash or control character; stale once the reader has passed it. */
   #nextSpecialCharOffset = -1;
 
-  constructor(text: string, numberMode: NumberMode, stringMode: StringMode = "slices", maxValues: number = Number.POSITIVE_INFINITY) {
+  constructor(
+    text: string,
+    numberMode: NumberMode,
+    stringMode: StringMode = "slices",
+    maxValues: number = Number.POSITIVE_INFINITY,
+  ) {
     // Lone surrogates become U+FFFD, as in Go.
     this.#text = text.toWellFormed();
     this.#numberMode = numberMode;
@@ -133,7 +142,8 @@ export class JsonReader {
 
   /** Throws unless only whitespace remains in the input. */
   expectEnd(): void {
-    if (!Number.isNaN(this.#peekCharCode())) throw new JsonError(`unexpected data after the JSON value at offset ${this.#offset}`);
+    if (!Number.isNaN(this.#peekCharCode()))
+      throw new JsonError(`unexpected data after the JSON value at offset ${this.#offset}`);
   }
 
   /** Skips whitespace and returns the next character's code without consuming it; NaN at the end of the input. */
@@ -173,7 +183,8 @@ export class JsonReader {
 
   #enterCollection(bracket: number): void {
     this.#expectChar(bracket);
-    if (++this.#depth > maxNestingDepth) throw new JsonError(`nested deeper than ${maxNestingDepth} levels at offset ${this.#offset}`);
+    if (++this.#depth > maxNestingDepth)
+      throw new JsonError(`nested deeper than ${maxNestingDepth} levels at offset ${this.#offset}`);
   }
 
   /** Consumes `,` or the closing bracket, and returns whether another entry follows. */
@@ -224,7 +235,9 @@ export class JsonReader {
         this.#offset = i + 1;
         const quotedText = text.slice(start - 1, i + 1);
         return this.#unescape(
-          hasControlChars ? quotedText.replace(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1)) : quotedText,
+          hasControlChars
+            ? quotedText.replace(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1))
+            : quotedText,
         );
       }
       // json-iterator, which reads FieldsV1 in Go, looks for raw control characters only up to the first escape.
@@ -241,7 +254,10 @@ export class JsonReader {
   }
 
   #unescape(quotedText: string): string {
-    const text = this.#numberMode === "float" && /\\ud[89a-f]/i.test(quotedText) ? replaceBrokenSurrogates(quotedText) : quotedText;
+    const text =
+      this.#numberMode === "float" && /\\ud[89a-f]/i.test(quotedText)
+        ? replaceBrokenSurrogates(quotedText)
+        : quotedText;
     try {
       return (JSON.parse(text) as string).toWellFormed();
     } catch {
@@ -274,8 +290,8 @@ export class JsonReader {
 const minSlicedStringLength = 13;
 
 /**
- * Replaces invalid surrogate escapes with U+FFFD as Go's json-iterator does: it consumes a surrogate together with the following escape,
- * even if they are not a valid pair.
+ * Replaces invalid surrogate escapes with U+FFFD as Go's json-iterator does: it consumes a surrogate together with the
+ * following escape, even if they are not a valid pair.
  */
 function replaceBrokenSurrogates(quotedText: string): string {
   return quotedText.replace(escapePattern, (escapeText: string, firstHex: string | undefined, secondHex: string) => {
@@ -284,7 +300,10 @@ function replaceBrokenSurrogates(quotedText: string): string {
   });
 }
 
-/** Skips up to a bracket or a string with an escape. The repetition is bounded because each one takes stack in the regex engine. */
+/**
+ * Skips up to a bracket or a string with an escape. The repetition is bounded because each one takes stack in the regex
+ * engine.
+ */
 const skipToBracketPattern = /(?:[^"[\]{}]+|"[^"\\]*"){0,64}/y;
 const controlCharPattern = /[^ -\uffff]/;
 const escapePattern = /\\(?:u(d[89a-f][\da-f]{2})\\u([\da-f]{4})|.)/gis;

@@ -12,8 +12,8 @@ import { JsonError, JsonReader, truncateForMessage } from "./jsonReader.ts";
 import type { Value } from "./value.ts";
 
 /**
- * One step of a field path. `decoded` is set on elements read from FieldsV1, whose numbers are floats and print as floats. Comparison
- * ignores it.
+ * One step of a field path. `decoded` is set on elements read from FieldsV1, whose numbers are floats and print as
+ * floats. Comparison ignores it.
  */
 export type PathElement =
   | { readonly kind: "field"; readonly name: string }
@@ -64,7 +64,10 @@ export function equalPaths(a: FieldPath, b: FieldPath): boolean {
 
 /** Whether `path` is `ancestor` or lies below it. */
 export function isAtOrBelow(path: FieldPath, ancestor: FieldPath): boolean {
-  return path.length >= ancestor.length && ancestor.every((element, i) => comparePathElements(element, path[i] as PathElement) === 0);
+  return (
+    path.length >= ancestor.length &&
+    ancestor.every((element, i) => comparePathElements(element, path[i] as PathElement) === 0)
+  );
 }
 
 /** Whether one of the paths is the other or lies below it. */
@@ -86,9 +89,13 @@ export function serializePathElement(element: PathElement): string {
   }
 }
 
-/** Parses a FieldsV1 key. Returns a problem if it is malformed, and nothing for an unknown kind that a later version may have added. */
+/**
+ * Parses a FieldsV1 key. Returns a problem if it is malformed, and nothing for an unknown kind that a later version may
+ * have added.
+ */
 export function parsePathElement(text: string): { readonly element?: PathElement; readonly problem?: string } {
-  if (text.length < 2) return { problem: `path element ${JSON.stringify(truncateForMessage(text))} is shorter than two characters` };
+  if (text.length < 2)
+    return { problem: `path element ${JSON.stringify(truncateForMessage(text))} is shorter than two characters` };
   if (text.charCodeAt(0) >= 0x80 || text.charCodeAt(1) !== 0x3a)
     return { problem: `path element ${JSON.stringify(truncateForMessage(text))} has no colon as its second byte` };
   const payload = text.slice(2);
@@ -147,7 +154,8 @@ function parseJsonElement(
 function readMergeKeys(reader: JsonReader): readonly MergeKeyField[] {
   const keys: MergeKeyField[] = [];
   if (reader.skipNull()) return keys;
-  for (let name = reader.readFirstKey(); name !== undefined; name = reader.readNextKey()) keys.push({ name, value: reader.readValue() });
+  for (let name = reader.readFirstKey(); name !== undefined; name = reader.readNextKey())
+    keys.push({ name, value: reader.readValue() });
   return sortMergeKeys(keys);
 }
 
@@ -163,5 +171,9 @@ function parseIndexElement(text: string): { readonly element?: PathElement; read
 /** Whether the path ends in one of the keys that identify its list item. */
 export function endsInMergeKey(path: FieldPath): boolean {
   const [itemElement, lastElement] = path.slice(-2);
-  return itemElement?.kind === "key" && lastElement?.kind === "field" && itemElement.keys.some((key) => key.name === lastElement.name);
+  return (
+    itemElement?.kind === "key" &&
+    lastElement?.kind === "field" &&
+    itemElement.keys.some((key) => key.name === lastElement.name)
+  );
 }

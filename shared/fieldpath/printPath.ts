@@ -1,7 +1,7 @@
 /**
  * The text of a path as Kubernetes prints it in messages: `.spec.ports[port=80,protocol="TCP"].name`.
- * Invariant: equal, byte for byte, to what kubectl shows. Names are raw; strings are quoted as by Go's `%q`; a float prints
- * as by Go's `%v`, and every number read from FieldsV1 is a float (so port 1000000 prints `1e+06`).
+ * Invariant: equal, byte for byte, to what kubectl shows. Names are raw; strings are quoted as by Go's `%q`; a float
+ * prints as by Go's `%v`, and every number read from FieldsV1 is a float (so port 1000000 prints `1e+06`).
  * Counterpart in Go: fieldpath `Path.String`, value `ToString`.
  */
 import { compareUtf8Strings } from "./compare.ts";
@@ -29,7 +29,10 @@ export function printPathElement(element: PathElement): string {
   }
 }
 
-/** Prints a value as it appears in a field path. Set `printsAsFloat` for values from FieldsV1, whose numbers are all floats. */
+/**
+ * Prints a value as it appears in a field path. Set `printsAsFloat` for values from FieldsV1, whose numbers are all
+ * floats.
+ */
 export function printValueInPath(value: Value, printsAsFloat: boolean): string {
   switch (typeof value) {
     case "string":
@@ -63,7 +66,10 @@ const postUnicode15Ranges =
   "2cea2-2cead 2ebf0-2ee5d 323b0-33479";
 
 const postUnicode15CharClass = postUnicode15Ranges.replace(/[\da-f]+/g, "\\u{$&}");
-const needsEscapePattern = new RegExp(`["\\\\${postUnicode15CharClass.replaceAll(" ", "")}]|[^\\p{L}\\p{M}\\p{N}\\p{P}\\p{S} ]`, "gu");
+const needsEscapePattern = new RegExp(
+  `["\\\\${postUnicode15CharClass.replaceAll(" ", "")}]|[^\\p{L}\\p{M}\\p{N}\\p{P}\\p{S} ]`,
+  "gu",
+);
 
 const shortEscapes: ReadonlyMap<string, string> = new Map([
   ['"', '\\"'],
@@ -85,7 +91,9 @@ function escapeCharacter(character: string): string {
   return code > 0xffff ? `\\U${code.toString(16).padStart(8, "0")}` : `\\u${code.toString(16).padStart(4, "0")}`;
 }
 
-/** Go's `%v` of a float64: shortest digits, exponent form below 1e-4 and from 1e6 (unlike JSON, which switches at 1e21). */
+/**
+ * Go's `%v` of a float64: shortest digits, exponent form below 1e-4 and from 1e6 (unlike JSON, which switches at 1e21).
+ */
 function printFloatAsGo(number: number): string {
   if (number === 0) return Object.is(number, -0) ? "-0" : "0";
   const [mantissa = "", exponentText = "0"] = number.toExponential().split("e");

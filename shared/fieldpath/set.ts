@@ -1,7 +1,7 @@
 /**
  * Sets of field paths, and set operations on them.
- * A set is a tree. A node's `members` are the path elements that are themselves in the set; its `children` are the elements that have
- * descendants in the set. A path and its descendants are members independently of each other.
+ * A set is a tree. A node's `members` are the path elements that are themselves in the set; its `children` are the
+ * elements that have descendants in the set. A path and its descendants are members independently of each other.
  * Invariant: members and children are sorted and have no duplicates; no child set is empty. Sets are immutable.
  * Counterpart in Go: fieldpath `Set`.
  */
@@ -29,7 +29,10 @@ export function createFieldSet(...paths: readonly FieldPath[]): FieldSet {
 export function fieldSetFromPaths(paths: readonly FieldPath[]): FieldSet {
   // Splitting the paths in half and uniting the results keeps the cost at O(n log n).
   if (paths.length > 1)
-    return union(fieldSetFromPaths(paths.slice(0, paths.length >> 1)), fieldSetFromPaths(paths.slice(paths.length >> 1)));
+    return union(
+      fieldSetFromPaths(paths.slice(0, paths.length >> 1)),
+      fieldSetFromPaths(paths.slice(paths.length >> 1)),
+    );
   const [path = []] = paths;
   return path.length === 0 ? emptySet : createSinglePathSet(path, 0);
 }
@@ -73,7 +76,10 @@ export function subsetAt(set: FieldSet, path: FieldPath): FieldSet | undefined {
   return node;
 }
 
-/** Yields every path in the set, a node's members before their descendants. The API server lists conflicts in this order. */
+/**
+ * Yields every path in the set, a node's members before their descendants. The API server lists conflicts in this
+ * order.
+ */
 export function* iteratePaths(set: FieldSet, prefix: FieldPath = []): Generator<FieldPath, void, undefined> {
   for (const member of set.members) yield [...prefix, member];
   for (const child of set.children) yield* iteratePaths(child.set, [...prefix, child.element]);
@@ -89,7 +95,9 @@ export function leaves(set: FieldSet): FieldSet {
 
 /** Lists the paths that have no ancestor in the set. */
 export function listTopmostPaths(set: FieldSet): readonly FieldPath[] {
-  return [...iteratePaths(set)].filter((path) => !path.some((_, length) => length > 0 && has(set, path.slice(0, length))));
+  return [...iteratePaths(set)].filter(
+    (path) => !path.some((_, length) => length > 0 && has(set, path.slice(0, length))),
+  );
 }
 
 /** The union of two sets. For equal members the right one is kept, which matters because 0 and −0 print differently. */
@@ -132,7 +140,8 @@ export function recursiveDifference(a: FieldSet, b: FieldSet): FieldSet {
   const children = replaceCommonItems(a.children, b.children, getChildElement, (left, right) =>
     withChildSet(left, recursiveDifference(left.set, right.set)),
   );
-  const remainingChildren = b.members.length === 0 ? children : children.filter(({ element }) => !hasMember(b, element));
+  const remainingChildren =
+    b.members.length === 0 ? children : children.filter(({ element }) => !hasMember(b, element));
   return members === a.members && remainingChildren === a.children ? a : { members, children: remainingChildren };
 }
 

@@ -1,7 +1,7 @@
 /**
  * Builds one node of a field set from path elements in any order.
- * Invariant: the built set is sorted, and has no duplicate elements or empty children. As when FieldsV1 is read, duplicates keep the first
- * element (0 and −0 are equal but print differently) and the last subtree.
+ * Invariant: the built set is sorted, and has no duplicate elements or empty children. As when FieldsV1 is read,
+ * duplicates keep the first element (0 and −0 are equal but print differently) and the last subtree.
  * Counterpart in Go: fieldpath `PathElementSet.Insert`, `SetNodeMap.Descend`.
  */
 
@@ -42,7 +42,11 @@ export class FieldSetBuilder {
 const keepLaterSubset = ({ element }: FieldSetChild, { set }: FieldSetChild): FieldSetChild => ({ element, set });
 
 /** Sorts items by path element, combining those with equal elements through `mergeDuplicates`. */
-function sortAndDeduplicate<T>(items: T[], getElement: (item: T) => PathElement, mergeDuplicates: (first: T, later: T) => T): readonly T[] {
+function sortAndDeduplicate<T>(
+  items: T[],
+  getElement: (item: T) => PathElement,
+  mergeDuplicates: (first: T, later: T) => T,
+): readonly T[] {
   const compare = (a: T, b: T): number => comparePathElements(getElement(a), getElement(b));
   const uniqueItems: T[] = [];
   for (const item of items.sort(compare)) {

@@ -9,7 +9,11 @@ import { comparePathElements, type PathElement } from "./pathElement.ts";
 type PathElementGetter<T> = (item: T) => PathElement;
 
 /** Finds the item with this path element by binary search. */
-export function findByPathElement<T>(list: readonly T[], getElement: PathElementGetter<T>, element: PathElement): T | undefined {
+export function findByPathElement<T>(
+  list: readonly T[],
+  getElement: PathElementGetter<T>,
+  element: PathElement,
+): T | undefined {
   const item = list[binarySearch(list, getElement, element, 0, list.length)];
   return item !== undefined && comparePathElements(getElement(item), element) === 0 ? item : undefined;
 }
@@ -54,7 +58,10 @@ export function intersectSorted<T>(
   return commonItems;
 }
 
-/** Maps the items of `a` that are also in `b` through `combine`, dropping undefined results. Returns `a` itself if nothing changes. */
+/**
+ * Maps the items of `a` that are also in `b` through `combine`, dropping undefined results. Returns `a` itself if
+ * nothing changes.
+ */
 export function replaceCommonItems<T>(
   a: readonly T[],
   b: readonly T[],
@@ -96,10 +103,19 @@ function forEachCommonElement<T>(
 }
 
 /** Galloping search for the first index from `from` whose element is not smaller. */
-function gallopingSearch<T>(list: readonly T[], getElement: PathElementGetter<T>, element: PathElement, from: number): number {
+function gallopingSearch<T>(
+  list: readonly T[],
+  getElement: PathElementGetter<T>,
+  element: PathElement,
+  from: number,
+): number {
   let low = from;
   let step = 1;
-  for (let index = from; index < list.length && comparePathElements(getElement(list[index] as T), element) < 0; index += step) {
+  for (
+    let index = from;
+    index < list.length && comparePathElements(getElement(list[index] as T), element) < 0;
+    index += step
+  ) {
     low = index + 1;
     step *= 2;
   }
@@ -107,7 +123,13 @@ function gallopingSearch<T>(list: readonly T[], getElement: PathElementGetter<T>
 }
 
 /** Binary search for the first index in `low` … `high` whose element is not smaller; `high` if there is none. */
-function binarySearch<T>(list: readonly T[], getElement: PathElementGetter<T>, element: PathElement, low: number, high: number): number {
+function binarySearch<T>(
+  list: readonly T[],
+  getElement: PathElementGetter<T>,
+  element: PathElement,
+  low: number,
+  high: number,
+): number {
   let start = low;
   let end = high;
   while (start < end) {

@@ -46,12 +46,15 @@ export function stringsAt(value: Value | undefined, ...keys: readonly string[]):
 }
 
 /**
- * The nesting limit; deeper input is reported as a problem. Real manifests are shallower, and every traversal to this depth fits in a 400
- * kB stack.
+ * The nesting limit; deeper input is reported as a problem. Real manifests are shallower, and every traversal to this
+ * depth fits in a 400 kB stack.
  */
 export const maxNestingDepth = 256;
 
-/** Converts plain JSON data to a Value. Only for literals and bundled tables, whose keys and numbers are known to be safe. */
+/**
+ * Converts plain JSON data to a Value. Only for literals and bundled tables, whose keys and numbers are known to be
+ * safe.
+ */
 export function fromPlainJson(plainJson: unknown): Value {
   if (Array.isArray(plainJson)) return plainJson.map(fromPlainJson);
   if (typeof plainJson !== "object" || plainJson === null) return plainJson as Value;

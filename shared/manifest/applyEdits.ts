@@ -24,7 +24,8 @@ export function computeSpanningEdit(oldText: string, editedText: string): TextEd
   let commonSuffixLength = 0;
   while (
     commonSuffixLength < shorterLength - start &&
-    oldText.charCodeAt(oldText.length - 1 - commonSuffixLength) === editedText.charCodeAt(editedText.length - 1 - commonSuffixLength)
+    oldText.charCodeAt(oldText.length - 1 - commonSuffixLength) ===
+      editedText.charCodeAt(editedText.length - 1 - commonSuffixLength)
   )
     commonSuffixLength++;
   return {

@@ -1,6 +1,6 @@
 /**
- * A quick heuristic for whether a text contains Kubernetes objects. It avoids starting any work for values files, workflows, Compose files
- * and local tool configuration that only looks like an object.
+ * A quick heuristic for whether a text contains Kubernetes objects. It avoids starting any work for values files,
+ * workflows, Compose files and local tool configuration that only looks like an object.
  */
 
 /** API groups of tool configuration, which no cluster serves. */
@@ -43,7 +43,9 @@ export function couldBeManifest(text: string): boolean {
     .map(stripLeadingCommentsAndIndent)
     .some((document) => {
       const keyPatterns = document.startsWith("{") ? flowStyleTypeMetaPatterns : blockStyleTypeMetaPatterns;
-      const [apiVersion, kind] = [keyPatterns.apiVersion, keyPatterns.kind].map((pattern) => pattern.exec(document)?.[1]);
+      const [apiVersion, kind] = [keyPatterns.apiVersion, keyPatterns.kind].map(
+        (pattern) => pattern.exec(document)?.[1],
+      );
       return apiVersion !== undefined && kind !== undefined && !isLocalToolConfig(apiVersion, kind);
     });
 }

@@ -16,9 +16,15 @@ export interface DocumentText {
   readonly text: string;
 }
 
-/** Splits a text as kubectl does, at every line that starts with `---`, whatever follows. An empty text has no documents. */
+/**
+ * Splits a text as kubectl does, at every line that starts with `---`, whatever follows. An empty text has no
+ * documents.
+ */
 export function splitDocuments(text: string): DocumentText[] {
-  return findDocumentStarts(text).map((start, index, starts) => ({ start, text: text.slice(start, starts[index + 1]) }));
+  return findDocumentStarts(text).map((start, index, starts) => ({
+    start,
+    text: text.slice(start, starts[index + 1]),
+  }));
 }
 
 /** The start offset of each document. */
@@ -33,7 +39,10 @@ export function findDocumentStarts(text: string): number[] {
   return starts;
 }
 
-/** Copies a document, or a part of one, that must not keep its whole file in memory. Concatenating and slicing again forces a copy. */
+/**
+ * Copies a document, or a part of one, that must not keep its whole file in memory. Concatenating and slicing again
+ * forces a copy.
+ */
 export function copyText(slice: string): string {
   return ` ${slice}`.slice(1);
 }
@@ -50,21 +59,34 @@ export interface DocumentSyntaxTrees {
 }
 
 /**
- * Parses a document, treating its last line as terminated. `withSeparator`: kubectl also parses the leading separator line as YAML, which
- * matters only for `---#comment`.
+ * Parses a document, treating its last line as terminated. `withSeparator`: kubectl also parses the leading separator
+ * line as YAML, which matters only for `---#comment`.
  */
 export function parseDocumentTrees(text: string, withSeparator = false): DocumentSyntaxTrees {
   if (looksLikeJson(text)) {
     const jsonResult = readJsonStream(text);
-    if (jsonResult.roots.length > 1 || (jsonResult.roots.length === 1 && jsonResult.error === undefined)) return jsonResult;
+    if (jsonResult.roots.length > 1 || (jsonResult.roots.length === 1 && jsonResult.error === undefined))
+      return jsonResult;
   }
   const separator = findSeparatorLine(text);
   if (separator.problem !== undefined)
-    return { roots: [], error: separator.problem, parseEndOffset: separator.end, isJson: false, hasTemplateSyntax: false };
+    return {
+      roots: [],
+      error: separator.problem,
+      parseEndOffset: separator.end,
+      isJson: false,
+      hasTemplateSyntax: false,
+    };
   const bodyStart = withSeparator ? 0 : separator.end;
   const parseStart = text.charCodeAt(bodyStart) === 0xfeff ? bodyStart + 1 : bodyStart;
   const { root, error, end, sawTemplateExpression } = parseYaml(/[\r\n]$/.test(text) ? text : `${text}\n`, parseStart);
-  return { roots: root === undefined ? [] : [root], error, parseEndOffset: end, isJson: false, hasTemplateSyntax: sawTemplateExpression };
+  return {
+    roots: root === undefined ? [] : [root],
+    error,
+    parseEndOffset: end,
+    isJson: false,
+    hasTemplateSyntax: sawTemplateExpression,
+  };
 }
 
 export interface EvaluatedTree {
@@ -74,7 +96,10 @@ export interface EvaluatedTree {
 }
 
 /** Evaluates a document's trees. Returns the error instead if the parse or the evaluation fails. */
-export function evaluateTrees({ roots, error }: Pick<DocumentSyntaxTrees, "roots" | "error">): readonly EvaluatedTree[] | YamlError {
+export function evaluateTrees({
+  roots,
+  error,
+}: Pick<DocumentSyntaxTrees, "roots" | "error">): readonly EvaluatedTree[] | YamlError {
   try {
     return error ?? roots.map((node) => ({ node, ...evaluateYaml(node) }));
   } catch (thrownError) {
@@ -90,7 +115,8 @@ export function readJsonStream(text: string): DocumentSyntaxTrees {
   try {
     for (;;) {
       const { root, end: valueEnd } = parseJsonTree(text, end);
-      if (root === undefined) return { roots, error: undefined, parseEndOffset: valueEnd, isJson: true, hasTemplateSyntax: false };
+      if (root === undefined)
+        return { roots, error: undefined, parseEndOffset: valueEnd, isJson: true, hasTemplateSyntax: false };
       roots.push(root);
       end = valueEnd;
     }
@@ -100,7 +126,10 @@ export function readJsonStream(text: string): DocumentSyntaxTrees {
   }
 }
 
-/** Finds the end of a leading `---` line (0 if there is none). Reports a problem if anything but a comment follows the dashes. */
+/**
+ * Finds the end of a leading `---` line (0 if there is none). Reports a problem if anything but a comment follows the
+ * dashes.
+ */
 export function findSeparatorLine(text: string): { readonly end: number; readonly problem: YamlError | undefined } {
   if (!text.startsWith("---")) return { end: 0, problem: undefined };
   const lineFeedOffset = text.indexOf("\n");
@@ -111,7 +140,12 @@ export function findSeparatorLine(text: string): { readonly end: number; readonl
   while (!nonBlankPattern.test(text.charAt(lastNonBlankOffset))) lastNonBlankOffset--;
   return {
     end,
-    problem: new YamlError("syntax", "only a comment may follow --- on its line: kubectl refuses the file", start, lastNonBlankOffset + 1),
+    problem: new YamlError(
+      "syntax",
+      "only a comment may follow --- on its line: kubectl refuses the file",
+      start,
+      lastNonBlankOffset + 1,
+    ),
   };
 }
 

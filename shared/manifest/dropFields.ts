@@ -1,8 +1,8 @@
 /**
  * Removes fields from a manifest's text.
- * Invariants: the result parses to the old value minus these fields and any emptied parents. All occurrences of a duplicated field are
- * removed. Text shared through an anchor is never edited. Other lines are unchanged, except for a comma that would become trailing.
- * Comments on removed lines, or indented below a removed entry, are removed too.
+ * Invariants: the result parses to the old value minus these fields and any emptied parents. All occurrences of a
+ * duplicated field are removed. Text shared through an anchor is never edited. Other lines are unchanged, except for a
+ * comma that would become trailing. Comments on removed lines, or indented below a removed entry, are removed too.
  */
 
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -44,7 +44,8 @@ export function computeRemovalEdits(
   const refusedRemovals: { readonly path: FieldPath; readonly reason: string }[] = [];
   for (const removal of removals) {
     try {
-      for (const occurrence of listOccurrencesToRemove(root, removal, type)) removeOccurrence(occurrence, removedEntries);
+      for (const occurrence of listOccurrencesToRemove(root, removal, type))
+        removeOccurrence(occurrence, removedEntries);
       removedEntries.commit();
     } catch (error) {
       if (!(error instanceof RemovalRefusedError)) throw error;
@@ -82,7 +83,8 @@ class RemovedEntryTracker {
   }
 
   rollBack(): void {
-    for (const { container, entry } of this.#uncommittedEntries.splice(0)) this.entriesByContainer.get(container)?.delete(entry);
+    for (const { container, entry } of this.#uncommittedEntries.splice(0))
+      this.entriesByContainer.get(container)?.delete(entry);
   }
 }
 
@@ -90,14 +92,19 @@ class RemovedEntryTracker {
 class RemovalRefusedError extends Error {}
 
 /**
- * Lists the occurrences of a field that a removal selects. If a parent key is duplicated, only those under the parent that takes effect
- * count.
+ * Lists the occurrences of a field that a removal selects. If a parent key is duplicated, only those under the parent
+ * that takes effect count.
  */
-function listOccurrencesToRemove(root: YamlNode, { path, nth }: FieldRemoval, type: SchemaType): readonly FieldOccurrence[] {
+function listOccurrencesToRemove(
+  root: YamlNode,
+  { path, nth }: FieldRemoval,
+  type: SchemaType,
+): readonly FieldOccurrence[] {
   const occurrences = findFieldOccurrences(root, path, type).filter(({ parent }) => parent?.effective !== false);
   const indirection = occurrences.find((occurrence) => occurrence.indirection !== undefined)?.indirection;
   if (indirection?.kind === "merge") throw new RemovalRefusedError("it comes through a merge key (<<)");
-  if (indirection !== undefined) throw new RemovalRefusedError(`it comes from the anchor &${indirection.referenceNode.name}`);
+  if (indirection !== undefined)
+    throw new RemovalRefusedError(`it comes from the anchor &${indirection.referenceNode.name}`);
   const countsByContainer = new Map<CollectionNode, number>();
   const selectedOccurrences = occurrences.filter(({ container }) => {
     const index = countsByContainer.get(container) ?? 0;
@@ -115,12 +122,17 @@ function removeOccurrence(occurrence: FieldOccurrence, removedEntries: RemovedEn
     if (currentOccurrence.parent === undefined) throw new RemovalRefusedError("nothing of the object would be left");
     currentOccurrence = currentOccurrence.parent;
     const { container, entry } = currentOccurrence;
-    const entries = container.kind === "map" ? findKeyEntries(container, entry.name ?? "").map((match) => match.entry) : [entry];
+    const entries =
+      container.kind === "map" ? findKeyEntries(container, entry.name ?? "").map((match) => match.entry) : [entry];
     removeEntries(currentOccurrence, entries, removedEntries);
   }
 }
 
-function removeEntries(occurrence: FieldOccurrence, entries: readonly CollectionEntry[], removedEntries: RemovedEntryTracker): void {
+function removeEntries(
+  occurrence: FieldOccurrence,
+  entries: readonly CollectionEntry[],
+  removedEntries: RemovedEntryTracker,
+): void {
   const { container, entry } = occurrence;
   for (let ancestor: FieldOccurrence | undefined = occurrence; ancestor !== undefined; ancestor = ancestor.parent) {
     const { uses, anchor } = ancestor.container;
@@ -139,7 +151,9 @@ function removeEntries(occurrence: FieldOccurrence, entries: readonly Collection
 function findAnchorUsedOutsideEntry(entry: CollectionEntry): string | undefined {
   const isOutside = (use: YamlNode): boolean => use.start < entry.start || use.end > entry.value.end;
   const listNodes = ({ key, value }: CollectionEntry): readonly YamlNode[] =>
-    [key ?? [], value].flat().flatMap((node) => ("entries" in node ? [node, ...node.entries.flatMap(listNodes)] : node));
+    [key ?? [], value]
+      .flat()
+      .flatMap((node) => ("entries" in node ? [node, ...node.entries.flatMap(listNodes)] : node));
   return listNodes(entry).find(({ uses }) => uses.some(isOutside))?.anchor;
 }
 
@@ -158,17 +172,27 @@ function buildRemovalEdits(text: string, root: YamlNode, { entriesByContainer }:
 }
 
 /** Builds the text edits that delete some, but not all entries of one collection. */
-export function buildEntryRemovalEdits(text: string, node: CollectionNode, entries: ReadonlySet<CollectionEntry>): readonly TextEdit[] {
+export function buildEntryRemovalEdits(
+  text: string,
+  node: CollectionNode,
+  entries: ReadonlySet<CollectionEntry>,
+): readonly TextEdit[] {
   const removedEntries = new RemovedEntryTracker();
   for (const entry of entries) removedEntries.add(node, entry);
-  return entries.size === 0 || entries.size === node.entries.length ? [] : buildRemovalEdits(text, node, removedEntries);
+  return entries.size === 0 || entries.size === node.entries.length
+    ? []
+    : buildRemovalEdits(text, node, removedEntries);
 }
 
 /**
- * The text ranges to delete from a block-style collection. Each entry has its own lines, except a first entry that follows its parent's
- * dash.
+ * The text ranges to delete from a block-style collection. Each entry has its own lines, except a first entry that
+ * follows its parent's dash.
  */
-function listBlockStyleDeletionRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
+function listBlockStyleDeletionRanges(
+  text: string,
+  { entries }: CollectionNode,
+  removedEntries: ReadonlySet<CollectionEntry>,
+): Range[] {
   const ranges: Range[] = [];
   for (const [index, entry] of entries.entries()) {
     if (!removedEntries.has(entry)) continue;
@@ -179,7 +203,9 @@ function listBlockStyleDeletionRanges(text: string, { entries }: CollectionNode,
       ranges.push({ start: lineStart, end });
       continue;
     }
-    const nextKeptEntry = entries.slice(index + 1).find((candidate) => !removedEntries.has(candidate)) as CollectionEntry;
+    const nextKeptEntry = entries
+      .slice(index + 1)
+      .find((candidate) => !removedEntries.has(candidate)) as CollectionEntry;
     const entriesBetween = entries.slice(index + 1).filter((candidate) => candidate.start < nextKeptEntry.start);
     const canMoveNextEntryUp = isBlankText(sliceWithoutEntries(text, end, nextKeptEntry.start, entriesBetween));
     if (canMoveNextEntryUp) ranges.push({ start: entry.start, end: nextKeptEntry.start });
@@ -188,8 +214,15 @@ function listBlockStyleDeletionRanges(text: string, { entries }: CollectionNode,
   return ranges;
 }
 
-/** The text ranges to delete from a flow-style collection, so that exactly the commas between the remaining entries stay. */
-function listFlowStyleDeletionRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
+/**
+ * The text ranges to delete from a flow-style collection, so that exactly the commas between the remaining entries
+ * stay.
+ */
+function listFlowStyleDeletionRanges(
+  text: string,
+  { entries }: CollectionNode,
+  removedEntries: ReadonlySet<CollectionEntry>,
+): Range[] {
   const ranges: Range[] = [];
   const lastKeptIndex = entries.findLastIndex((entry) => !removedEntries.has(entry));
   for (const [index, entry] of entries.entries()) {
@@ -197,7 +230,10 @@ function listFlowStyleDeletionRanges(text: string, { entries }: CollectionNode, 
     const end = entry.commaOffset === undefined ? getEntryRange(entry).end : entry.commaOffset + 1;
     const lineStart = startOfLine(text, entry.start);
     const nextEntry = entries[index + 1];
-    if (isBlankText(text.slice(lineStart, entry.start)) && /^[ \t]*(?:#.*)?$/.test(text.slice(end, endOfLine(text, end)))) {
+    if (
+      isBlankText(text.slice(lineStart, entry.start)) &&
+      /^[ \t]*(?:#.*)?$/.test(text.slice(end, endOfLine(text, end)))
+    ) {
       ranges.push({ start: lineStart, end: findNextLineStart(text, end) });
     } else if (nextEntry !== undefined) {
       ranges.push({ start: entry.start, end: isBlankText(text.slice(end, nextEntry.start)) ? nextEntry.start : end });
@@ -211,7 +247,8 @@ function listFlowStyleDeletionRanges(text: string, { entries }: CollectionNode, 
   const hadTrailingComma = entries.at(-1)?.commaOffset !== undefined;
   const gap = text.slice(lastKeptEntry.commaOffset + 1, firstTrailingRemoved.start);
   const canRemoveGap =
-    isBlankText(gap) && !ranges.some((range) => range.start > (lastKeptEntry.commaOffset ?? 0) && range.start < firstTrailingRemoved.start);
+    isBlankText(gap) &&
+    !ranges.some((range) => range.start > (lastKeptEntry.commaOffset ?? 0) && range.start < firstTrailingRemoved.start);
   const removalStart = hadTrailingComma ? lastKeptEntry.commaOffset + 1 : lastKeptEntry.commaOffset;
   ranges.push({ start: removalStart, end: canRemoveGap ? firstTrailingRemoved.start : lastKeptEntry.commaOffset + 1 });
   return ranges;
@@ -228,7 +265,9 @@ function mergeRanges(ranges: readonly Range[]): Range[] {
   return result;
 }
 
-/** If a deletion removes the last line of a text that has no final newline, extends it over the preceding line break. */
+/**
+ * If a deletion removes the last line of a text that has no final newline, extends it over the preceding line break.
+ */
 function preserveMissingFinalNewline(text: string, { start, end }: Range): Range {
   const removesLastLine = end === text.length && !text.endsWith("\n") && start === startOfLine(text, start);
   return removesLastLine ? { start: start - getLineBreakLengthBefore(text, start), end } : { start, end };

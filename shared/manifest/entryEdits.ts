@@ -29,8 +29,9 @@ export function hasEntries(node: YamlNode): node is CollectionNode {
 }
 
 /**
- * One round of edits. The caller parses the text again and repeats this until it has the value, so that no edits overlap: a collection
- * first changes its children, then gains entries, and then loses entries. Undefined if the node must be replaced as a whole.
+ * One round of edits. The caller parses the text again and repeats this until it has the value, so that no edits
+ * overlap: a collection first changes its children, then gains entries, and then loses entries. Undefined if the node
+ * must be replaced as a whole.
  */
 export function listNextEdits(source: EditedSource, node: YamlNode, wanted: Value): readonly TextEdit[] | undefined {
   if (!hasEntries(node)) return undefined;
@@ -51,7 +52,9 @@ function listMapEdits(source: EditedSource, map: MapNode, wanted: ValueMap): rea
   });
   if (differences.some(([name]) => entriesByName.has(name))) return changes;
   if (differences.length > 0)
-    return differences.flatMap(([name, value]) => buildAppendEntryEdit(source, map, [field(name)], asPrintable(source, value)) ?? []);
+    return differences.flatMap(
+      ([name, value]) => buildAppendEntryEdit(source, map, [field(name)], asPrintable(source, value)) ?? [],
+    );
   const removedEntries = map.entries.filter(({ name }) => name !== undefined && !wanted.has(name));
   return buildEntryRemovalEdits(source.text, map, new Set(removedEntries));
 }
@@ -65,11 +68,17 @@ function listItemEdits(source: EditedSource, list: ListNode, wanted: ValueList):
   if (changes.length > 0) return changes;
   if (equalValues(items, wanted.slice(0, items.length))) {
     const path = [{ kind: "index", index: items.length } as const];
-    return wanted.slice(items.length).flatMap((item) => buildAppendEntryEdit(source, list, path, asPrintable(source, item)) ?? []);
+    return wanted
+      .slice(items.length)
+      .flatMap((item) => buildAppendEntryEdit(source, list, path, asPrintable(source, item)) ?? []);
   }
   const removedIndexes = findExtraItems(items, wanted);
   if (removedIndexes !== undefined)
-    return buildEntryRemovalEdits(source.text, list, new Set(list.entries.filter((_, index) => removedIndexes.includes(index))));
+    return buildEntryRemovalEdits(
+      source.text,
+      list,
+      new Set(list.entries.filter((_, index) => removedIndexes.includes(index))),
+    );
   const edit = buildListRewriteEdit(source, list, wanted);
   if (edit !== undefined) return [edit];
   // Reprinting the list would lose its comments.
@@ -89,7 +98,10 @@ export function findExtraItems(longer: ValueList, shorter: ValueList): readonly 
 /** Items are paired in quadratic time. */
 const maxPairedItems = 500;
 
-/** Finds the items that become another value, as opposed to those that go. Each pair has the item's index and its new value. */
+/**
+ * Finds the items that become another value, as opposed to those that go. Each pair has the item's index and its new
+ * value.
+ */
 export function pairChangedItems(items: ValueList, wanted: ValueList): readonly (readonly [number, Value])[] {
   if (Math.max(items.length, wanted.length) > maxPairedItems) return [];
   const oldItems = new Map(items.entries());
@@ -116,27 +128,46 @@ function rateLikeness(item: Value, other: Value, isInSamePlace: boolean): number
   return 2 * equalEntries.length + Number(isInSamePlace);
 }
 
-function editEntry(source: EditedSource, parent: CollectionNode, entry: CollectionEntry, value: Value): readonly TextEdit[] {
+function editEntry(
+  source: EditedSource,
+  parent: CollectionNode,
+  entry: CollectionEntry,
+  value: Value,
+): readonly TextEdit[] {
   if (entry.value.uses.length > 0) return [];
   return listNextEdits(source, entry.value, value) ?? replaceValue(source, parent, entry, value);
 }
 
 /** Replaces an entry's value as a whole. A trailing comment stays on the key's line. */
-function replaceValue(source: EditedSource, parent: CollectionNode, entry: CollectionEntry, value: Value): readonly TextEdit[] {
+function replaceValue(
+  source: EditedSource,
+  parent: CollectionNode,
+  entry: CollectionEntry,
+  value: Value,
+): readonly TextEdit[] {
   const { text } = source;
   const { start, key, name = "", value: oldNode } = entry;
   const isBlock = source.allowsBlocks && !parent.flow && (isCollection(value) || String(value).includes("\n"));
   const keepsQuotes =
-    oldNode.kind === "scalar" && ["single", "double"].includes(oldNode.style) && !isCollection(value) && !isJsonText(text);
+    oldNode.kind === "scalar" &&
+    ["single", "double"].includes(oldNode.style) &&
+    !isCollection(value) &&
+    !isJsonText(text);
   const inlineText = keepsQuotes ? printInQuoteStyle(oldNode.style, value) : printFlowOrJson(text, undefined, value);
   const end = start + text.slice(start, Math.max(oldNode.end, (key?.end ?? start) + 1)).trimEnd().length;
   if (key === undefined && parent.flow) return [{ range: oldNode, newText: inlineText }];
-  if (!isBlock) return [{ range: { start: key?.end ?? start + 1, end }, newText: `${key === undefined ? "" : ":"} ${inlineText}` }];
+  if (!isBlock)
+    return [{ range: { start: key?.end ?? start + 1, end }, newText: `${key === undefined ? "" : ":"} ${inlineText}` }];
   const block = key === undefined ? [value] : new Map([[name, value]]);
   const lines = printIndentedBlock(source, block, start - startOfLine(text, start)).trimStart();
   const firstLineEnd = endOfLine(lines, 0);
   const lineEnd = endOfLine(text, end);
-  return [{ range: { start, end: lineEnd }, newText: lines.slice(0, firstLineEnd) + text.slice(end, lineEnd) + lines.slice(firstLineEnd) }];
+  return [
+    {
+      range: { start, end: lineEnd },
+      newText: lines.slice(0, firstLineEnd) + text.slice(end, lineEnd) + lines.slice(firstLineEnd),
+    },
+  ];
 }
 
 /** Without blocks, a new entry is added empty, and the next round writes its value on one line. */

@@ -1,4 +1,7 @@
-/** Why something was not checked. The names are public: JSON reports print them, and users list them to put a cause out of scope. */
+/**
+ * Why something was not checked. The names are public: JSON reports print them, and users list them to put a cause out
+ * of scope.
+ */
 const gapCauses = [
   /** The file is encrypted with SOPS or git-crypt. */
   "encrypted",

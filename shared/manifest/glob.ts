@@ -1,7 +1,7 @@
 /**
- * An editor-style glob: `**` matches any folders, `*` and `?` match within a name, `{a,b}` lists alternatives. Paths use forward slashes.
- * Implemented here because `path.matchesGlob` is experimental in the oldest supported Node, and an untrusted glob compiled to a regular
- * expression could backtrack catastrophically.
+ * An editor-style glob: `**` matches any folders, `*` and `?` match within a name, `{a,b}` lists alternatives. Paths
+ * use forward slashes. Implemented here because `path.matchesGlob` is experimental in the oldest supported Node, and an
+ * untrusted glob compiled to a regular expression could backtrack catastrophically.
  * Invariant: matching takes O(glob length × path length) time.
  */
 
@@ -14,10 +14,15 @@ export interface Glob {
 const maxGlobLength = 1_000;
 const maxBraceAlternatives = 100;
 
-/** Returns the reason if a glob exceeds the limits and so matches nothing. The reason is phrased to follow the glob in a message. */
+/**
+ * Returns the reason if a glob exceeds the limits and so matches nothing. The reason is phrased to follow the glob in a
+ * message.
+ */
 export function findGlobLimitError(glob: string): string | undefined {
   if (glob.length > maxGlobLength) return `is longer than ${maxGlobLength} characters`;
-  return expandBraces(glob).length > maxBraceAlternatives ? `has more than ${maxBraceAlternatives} alternatives` : undefined;
+  return expandBraces(glob).length > maxBraceAlternatives
+    ? `has more than ${maxBraceAlternatives} alternatives`
+    : undefined;
 }
 
 export function parseGlob(glob: string): Glob {
@@ -31,7 +36,9 @@ export function parseGlob(glob: string): Glob {
         // A search tests every file of a repository, and most differ in their last characters.
         if (!path.endsWith(literalEndings[index] ?? "")) return false;
         const prefix = plainPrefixes[index];
-        return prefix === undefined ? matchesWildcards(globSegments, path.split("/"), "**", matchesPathSegment) : path.startsWith(prefix);
+        return prefix === undefined
+          ? matchesWildcards(globSegments, path.split("/"), "**", matchesPathSegment)
+          : path.startsWith(prefix);
       }),
   };
 }
@@ -52,12 +59,18 @@ export function getGlobBaseFolder(glob: string): string {
 
 function matchesPathSegment(pattern: string, name: string): boolean {
   return (
-    pattern === name || matchesWildcards(pattern, name, "*", (patternChar, character) => patternChar === "?" || patternChar === character)
+    pattern === name ||
+    matchesWildcards(pattern, name, "*", (patternChar, character) => patternChar === "?" || patternChar === character)
   );
 }
 
 /** Wildcard matching that backtracks only to the most recent star, which is sufficient. */
-function matchesWildcards<T>(pattern: ArrayLike<T>, items: ArrayLike<T>, star: T, isMatch: (patternItem: T, item: T) => boolean): boolean {
+function matchesWildcards<T>(
+  pattern: ArrayLike<T>,
+  items: ArrayLike<T>,
+  star: T,
+  isMatch: (patternItem: T, item: T) => boolean,
+): boolean {
   let patternIndex = 0;
   let itemIndex = 0;
   let patternIndexAfterStar = -1;
@@ -97,7 +110,9 @@ function expandBalancedBraces(glob: string): readonly string[] {
   }
   const choices = delimiterIndexes
     .slice(1)
-    .flatMap((delimiterIndex, index) => expandBalancedBraces(glob.slice((delimiterIndexes[index] ?? 0) + 1, delimiterIndex)));
+    .flatMap((delimiterIndex, index) =>
+      expandBalancedBraces(glob.slice((delimiterIndexes[index] ?? 0) + 1, delimiterIndex)),
+    );
   const suffixes = expandBalancedBraces(glob.slice((delimiterIndexes.at(-1) ?? 0) + 1));
   return choices
     .flatMap((choice) => suffixes.map((suffix) => glob.slice(0, openBraceIndex) + choice + suffix))

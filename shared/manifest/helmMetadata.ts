@@ -24,7 +24,9 @@ export function readChartLabel(object: Value): string | undefined {
 /** Splits a chart label, which has `_` for a version's `+`. */
 export function parseChartLabel(label = ""): { readonly name?: string; readonly version?: string } {
   const separatorIndex = label.search(/-v?\d+\.\d/);
-  return separatorIndex < 0 ? {} : { name: label.slice(0, separatorIndex), version: label.slice(separatorIndex + 1).replace("_", "+") };
+  return separatorIndex < 0
+    ? {}
+    : { name: label.slice(0, separatorIndex), version: label.slice(separatorIndex + 1).replace("_", "+") };
 }
 
 /** The events on which Helm runs an object, such as "pre-install,pre-upgrade"; undefined if it is no hook. */

@@ -29,10 +29,15 @@ export function findKeyPathAtOffset(node: YamlNode, offset: number): KeyPath {
   if (!("entries" in node) || node.start >= offset) return [];
   const index = node.entries.findLastIndex(({ value }) => value.start <= offset && offset <= value.end);
   const entry = node.entries[index];
-  return entry === undefined ? [] : [node.kind === "map" ? (entry.name ?? "") : index, ...findKeyPathAtOffset(entry.value, offset)];
+  return entry === undefined
+    ? []
+    : [node.kind === "map" ? (entry.name ?? "") : index, ...findKeyPathAtOffset(entry.value, offset)];
 }
 
-/** Returns the file's text without a value of the document at `offset`, its own comment, and the parents that this empties. */
+/**
+ * Returns the file's text without a value of the document at `offset`, its own comment, and the parents that this
+ * empties.
+ */
 export function removeValueFromYamlText(fileText: string, offset: number, keys: KeyPath): string | undefined {
   const yamlDocument = parseYamlDocumentAt(fileText, offset);
   if (yamlDocument?.root?.kind !== "map") return undefined;
@@ -42,6 +47,9 @@ export function removeValueFromYamlText(fileText: string, offset: number, keys: 
   );
   const { edits, refused } = computeRemovalEdits({ source: { text, root } }, [{ path }], deducedType);
   if (refused.length > 0) return undefined;
-  const widenedEdits = edits.map((edit) => ({ ...edit, range: includeOwnComment(text, edit.range, String(keys.at(-1))) }));
+  const widenedEdits = edits.map((edit) => ({
+    ...edit,
+    range: includeOwnComment(text, edit.range, String(keys.at(-1))),
+  }));
   return fileText.slice(0, start) + applyEdits(text, widenedEdits) + fileText.slice(start + text.length);
 }

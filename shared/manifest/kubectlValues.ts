@@ -46,8 +46,8 @@ export function readDocumentsAsKubectl(text: string): KubectlDocuments {
 }
 
 /**
- * Lists the Kubernetes objects of one YAML document: the document itself, or the items of a List. Items of a typed list inherit its kind
- * and apiVersion.
+ * Lists the Kubernetes objects of one YAML document: the document itself, or the items of a List. Items of a typed list
+ * inherit its kind and apiVersion.
  */
 export function listDocumentObjects(value: Value): { readonly objects: readonly Value[]; readonly error?: string } {
   if (!(value instanceof Map)) return { objects: [], error: "a document must be a map with apiVersion and kind" };
@@ -86,10 +86,12 @@ export function inheritTypeMetaFromList(item: Value, kind: string, apiVersion: s
 }
 
 /**
- * A text that starts as JSON is read as a stream of JSON values. If the first or second value is invalid, the rest is YAML; after two
- * values there is no fallback to YAML.
+ * A text that starts as JSON is read as a stream of JSON values. If the first or second value is invalid, the rest is
+ * YAML; after two values there is no fallback to YAML.
  */
-function* parseYamlOrJsonStream(text: string): Generator<Pick<DocumentSyntaxTrees, "roots" | "error">, void, undefined> {
+function* parseYamlOrJsonStream(
+  text: string,
+): Generator<Pick<DocumentSyntaxTrees, "roots" | "error">, void, undefined> {
   let yamlText = text;
   if (looksLikeJson(text)) {
     const json = readJsonStream(text);
@@ -97,7 +99,8 @@ function* parseYamlOrJsonStream(text: string): Generator<Pick<DocumentSyntaxTree
     if (json.roots.length === 1) yield { roots: json.roots, error: undefined };
     yamlText = text.slice(json.parseEndOffset).replace(/^(?:[^\S\n\ufeff]|\x85)*\n?/, "");
   }
-  // kubectl consumes a `---` line only if it ends a document. If no content precedes it, the line stays in the next document's text.
+  // kubectl consumes a `---` line only if it ends a document. If no content precedes it, the line stays in the next
+  // document's text.
   let hasPendingContent = false;
   for (const { text: document } of splitDocuments(yamlText)) {
     const keepsSeparator: boolean = document.startsWith("---") && !hasPendingContent;
@@ -113,15 +116,25 @@ interface MetadataProblem {
 }
 
 /**
- * The first field for which kubectl refuses an object before it sends anything: it decodes apiVersion, kind and metadata into typed fields. Null
- * and unknown fields pass. Counterpart in Go: cli-runtime's metadataValidatingDecoder with metav1.ObjectMeta.
+ * The first field for which kubectl refuses an object before it sends anything: it decodes apiVersion, kind and
+ * metadata into typed fields. Null and unknown fields pass. Counterpart in Go: cli-runtime's metadataValidatingDecoder
+ * with metav1.ObjectMeta.
  */
 export function findMetadataTypeError(object: Value): MetadataProblem | undefined {
   return findShapeMismatch(object, typeAndObjectMetaShape);
 }
 
-/** A scalar's type, a list with the shape of its items, or a map with the shapes of its fields. The key `*` stands for any other. */
-type ExpectedJsonShape = "string" | "boolean" | "integer" | "time" | [ExpectedJsonShape] | { readonly [key: string]: ExpectedJsonShape };
+/**
+ * A scalar's type, a list with the shape of its items, or a map with the shapes of its fields. The key `*` stands for
+ * any other.
+ */
+type ExpectedJsonShape =
+  | "string"
+  | "boolean"
+  | "integer"
+  | "time"
+  | [ExpectedJsonShape]
+  | { readonly [key: string]: ExpectedJsonShape };
 
 const typeAndObjectMetaShape: ExpectedJsonShape = {
   apiVersion: "string",
@@ -140,11 +153,25 @@ const typeAndObjectMetaShape: ExpectedJsonShape = {
     labels: { "*": "string" },
     annotations: { "*": "string" },
     ownerReferences: [
-      { apiVersion: "string", kind: "string", name: "string", uid: "string", controller: "boolean", blockOwnerDeletion: "boolean" },
+      {
+        apiVersion: "string",
+        kind: "string",
+        name: "string",
+        uid: "string",
+        controller: "boolean",
+        blockOwnerDeletion: "boolean",
+      },
     ],
     finalizers: ["string"],
     managedFields: [
-      { manager: "string", operation: "string", apiVersion: "string", time: "time", fieldsType: "string", subresource: "string" },
+      {
+        manager: "string",
+        operation: "string",
+        apiVersion: "string",
+        time: "time",
+        fieldsType: "string",
+        subresource: "string",
+      },
     ],
   },
 };
@@ -178,8 +205,10 @@ const descriptionsByScalarType = {
 };
 
 function matchesScalarType(value: Value, scalarType: "string" | "boolean" | "integer" | "time"): boolean {
-  if (scalarType === "integer") return typeof value === "bigint" || (typeof value === "number" && Number.isSafeInteger(value));
-  if (scalarType === "time") return typeof value === "string" && rfc3339Pattern.test(value) && !Number.isNaN(Date.parse(value));
+  if (scalarType === "integer")
+    return typeof value === "bigint" || (typeof value === "number" && Number.isSafeInteger(value));
+  if (scalarType === "time")
+    return typeof value === "string" && rfc3339Pattern.test(value) && !Number.isNaN(Date.parse(value));
   return typeof value === scalarType;
 }
 

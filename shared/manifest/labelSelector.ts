@@ -1,4 +1,7 @@
-/** Label selectors in their text form, such as `app=web,tier notin (db)`. Counterpart in Go: apimachinery's `labels.Parse`. */
+/**
+ * Label selectors in their text form, such as `app=web,tier notin (db)`. Counterpart in Go: apimachinery's
+ * `labels.Parse`.
+ */
 import { stringAt, type Value } from "../fieldpath/value.ts";
 
 /** Checks the syntax, but not the lengths of keys and values. */
@@ -8,9 +11,13 @@ export function isValidLabelSelector(selector: string): boolean {
   return isCovered && requirements.every((requirement) => requirementPattern.test(requirement));
 }
 
-const requirementPattern = /^(?:!\s*[\w./-]+|[\w./-]+(?:\s*(?:==?|!=|[<>])\s*[\w.-]*|\s+(?:in|notin)\s*\([\w\s.,-]*\))?)$/;
+const requirementPattern =
+  /^(?:!\s*[\w./-]+|[\w./-]+(?:\s*(?:==?|!=|[<>])\s*[\w.-]*|\s+(?:in|notin)\s*\([\w\s.,-]*\))?)$/;
 
-/** Whether the object's labels match; undefined if a requirement cannot be evaluated. An empty selector matches every object. */
+/**
+ * Whether the object's labels match; undefined if a requirement cannot be evaluated. An empty selector matches every
+ * object.
+ */
 export function matchesLabelSelector(selector: string, object: Value): boolean | undefined {
   const results = listRequirements(selector).map((requirement) =>
     matchesSelectorRequirement(requirement.replace(/^!\s+/, "!"), (key) => stringAt(object, "metadata", "labels", key)),
@@ -30,7 +37,10 @@ export function splitSelectorRequirements(selector: string): readonly string[] {
 }
 
 /** Undefined if the requirement does not parse, or compares numbers. */
-export function matchesSelectorRequirement(requirement: string, getValue: (key: string) => string | undefined): boolean | undefined {
+export function matchesSelectorRequirement(
+  requirement: string,
+  getValue: (key: string) => string | undefined,
+): boolean | undefined {
   const [keyPrefix, negation, key = ""] = /^(!?)([\w./-]+)\s*/.exec(requirement) ?? [];
   if (keyPrefix === undefined) return undefined;
   const operatorAndValues = requirement.slice(keyPrefix.length);

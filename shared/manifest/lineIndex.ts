@@ -1,7 +1,7 @@
 import { binarySearch } from "../util/collections.ts";
 /**
- * A zero-based line and column. Columns count UTF-16 code units, as in JavaScript and LSP. Lines end with LF, CRLF or a lone CR. Offsets
- * outside the text are clamped.
+ * A zero-based line and column. Columns count UTF-16 code units, as in JavaScript and LSP. Lines end with LF, CRLF or a
+ * lone CR. Offsets outside the text are clamped.
  */
 export interface Position {
   readonly line: number;
@@ -29,7 +29,8 @@ export function createLineIndex(text: string): LineIndex {
     lineCount: lineStartOffsets.length,
     positionAt: (offset) => {
       const clampedOffset = Math.min(Math.max(offset, 0), text.length);
-      const line = binarySearch(1, lineStartOffsets.length, (index) => (lineStartOffsets[index] ?? 0) > clampedOffset) - 1;
+      const line =
+        binarySearch(1, lineStartOffsets.length, (index) => (lineStartOffsets[index] ?? 0) > clampedOffset) - 1;
       return { line, column: clampedOffset - (lineStartOffsets[line] ?? 0) };
     },
     offsetAt: ({ line, column }) => {
@@ -37,7 +38,8 @@ export function createLineIndex(text: string): LineIndex {
       const start = lineStartOffsets[line];
       return start === undefined ? text.length : Math.min(start + Math.max(column, 0), getLineEnd(line));
     },
-    lineText: (line) => (lineStartOffsets[line] === undefined ? "" : text.slice(lineStartOffsets[line], getLineEnd(line))),
+    lineText: (line) =>
+      lineStartOffsets[line] === undefined ? "" : text.slice(lineStartOffsets[line], getLineEnd(line)),
   };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Maps between field paths and text locations. A path has several locations if a key or list item is duplicated, or a merge key (`<<`) also
- * sets it. Later map entries win, and merged entries count at the position of the `<<`.
+ * Maps between field paths and text locations. A path has several locations if a key or list item is duplicated, or a
+ * merge key (`<<`) also sets it. Later map entries win, and merged entries count at the position of the `<<`.
  * Invariant: results depend only on the text and the schema.
  */
 
@@ -26,15 +26,33 @@ import type { FieldLocation, ManifestObject, Range } from "./model.ts";
 type ObjectSource = Pick<ManifestObject, "source">;
 
 /** The locations of a path in text order; empty if it is absent. `[]` is the object itself. */
-export function findFieldLocations({ source: { root } }: ObjectSource, path: FieldPath, type: SchemaType): readonly FieldLocation[] {
+export function findFieldLocations(
+  { source: { root } }: ObjectSource,
+  path: FieldPath,
+  type: SchemaType,
+): readonly FieldLocation[] {
   if (path.length === 0) {
     const range = getRange(root);
-    return [{ path, ordinal: 0, key: undefined, value: range, entry: range, indirection: undefined, anchor: undefined, effective: true }];
+    return [
+      {
+        path,
+        ordinal: 0,
+        key: undefined,
+        value: range,
+        entry: range,
+        indirection: undefined,
+        anchor: undefined,
+        effective: true,
+      },
+    ];
   }
   const cachedLookup = lastLookupByRoot.get(root);
-  if (cachedLookup !== undefined && cachedLookup.type === type && equalPaths(cachedLookup.path, path)) return cachedLookup.locations;
+  if (cachedLookup !== undefined && cachedLookup.type === type && equalPaths(cachedLookup.path, path))
+    return cachedLookup.locations;
   const locations = findFieldOccurrences(root, path, type).map((occurrence) => toLocation(path, occurrence));
-  const orderedLocations = locations.sort((a, b) => a.value.start - b.value.start).map((location, ordinal) => ({ ...location, ordinal }));
+  const orderedLocations = locations
+    .sort((a, b) => a.value.start - b.value.start)
+    .map((location, ordinal) => ({ ...location, ordinal }));
   lastLookupByRoot.set(root, { path, type, locations: orderedLocations });
   return orderedLocations;
 }
@@ -53,21 +71,28 @@ export interface PathAtOffset {
 }
 
 /**
- * The path at an offset on a key, value, anchor, dash or bracket, but not in whitespace or comments between entries. An alias resolves to
- * the field that uses it; `<<` and its value resolve to the enclosing map.
+ * The path at an offset on a key, value, anchor, dash or bracket, but not in whitespace or comments between entries. An
+ * alias resolves to the field that uses it; `<<` and its value resolve to the enclosing map.
  */
 export function fieldPathAtOffset(object: ObjectSource, offset: number, type: SchemaType): PathAtOffset | undefined {
   const pathAndPart = findPathInNode(object.source.root, offset, [], type);
   if (pathAndPart === undefined) return undefined;
-  const ordinal = findFieldLocations(object, pathAndPart.path, type).findIndex(({ entry }) => entry.start <= offset && offset <= entry.end);
+  const ordinal = findFieldLocations(object, pathAndPart.path, type).findIndex(
+    ({ entry }) => entry.start <= offset && offset <= entry.end,
+  );
   return { ...pathAndPart, ordinal: Math.max(ordinal, 0) };
 }
 
 /**
- * The other fields that reuse the anchored text at an offset through aliases or merge keys. `path`: the field at the offset itself. Merged
- * keys that are overridden are excluded.
+ * The other fields that reuse the anchored text at an offset through aliases or merge keys. `path`: the field at the
+ * offset itself. Merged keys that are overridden are excluded.
  */
-export function findAliasUsesAt(object: ObjectSource, offset: number, path: FieldPath, type: SchemaType): readonly FieldPath[] {
+export function findAliasUsesAt(
+  object: ObjectSource,
+  offset: number,
+  path: FieldPath,
+  type: SchemaType,
+): readonly FieldPath[] {
   const anchoredNode = findAnchoredNode(object.source.root, offset);
   const anchorPath = anchoredNode && fieldPathAtOffset(object, anchoredNode.start, type)?.path;
   if (anchoredNode === undefined || anchorPath === undefined || anchorPath.length > path.length) return [];
@@ -76,36 +101,49 @@ export function findAliasUsesAt(object: ObjectSource, offset: number, path: Fiel
     const aliasPath = fieldPathAtOffset(object, alias.start, type)?.path;
     if (aliasPath === undefined || relativePath.length === 0) return aliasPath === undefined ? [] : [aliasPath];
     const aliasedPath = [...aliasPath, ...relativePath];
-    return findFieldLocations(object, aliasedPath, type).some(({ effective, indirection }) => effective && indirection !== undefined)
+    return findFieldLocations(object, aliasedPath, type).some(
+      ({ effective, indirection }) => effective && indirection !== undefined,
+    )
       ? [aliasedPath]
       : [];
   });
 }
 
 /**
- * The YAML node that provides a path's value. `shared` is true if an alias or merge key reuses it, so that editing it would change other
- * fields too.
+ * The YAML node that provides a path's value. `shared` is true if an alias or merge key reuses it, so that editing it
+ * would change other fields too.
  */
 export interface YamlNodeAtPath<N = ScalarNode | CollectionNode> {
   readonly node: N;
   readonly isSharedByAnchor: boolean;
 }
 
-/** The scalar node at a path, whose quoting determines how kubectl parses it. A tag or anchor also makes it `shared`. */
-export function scalarAt(object: ObjectSource, path: FieldPath, type: SchemaType): YamlNodeAtPath<ScalarNode> | undefined {
+/**
+ * The scalar node at a path, whose quoting determines how kubectl parses it. A tag or anchor also makes it `shared`.
+ */
+export function scalarAt(
+  object: ObjectSource,
+  path: FieldPath,
+  type: SchemaType,
+): YamlNodeAtPath<ScalarNode> | undefined {
   const { node, isSharedByAnchor } = nodeAt(object, path, type) ?? {};
   if (node?.kind !== "scalar") return undefined;
   return { node, isSharedByAnchor: isSharedByAnchor === true || node.anchor !== undefined || node.tag !== undefined };
 }
 
 /** The YAML node at a path, with aliases resolved; undefined if the manifest does not have the field. */
-export function nodeAt({ source: { root } }: ObjectSource, path: FieldPath, type: SchemaType): YamlNodeAtPath | undefined {
+export function nodeAt(
+  { source: { root } }: ObjectSource,
+  path: FieldPath,
+  type: SchemaType,
+): YamlNodeAtPath | undefined {
   const occurrence = findFieldOccurrences(root, path, type).find(({ effective }) => effective);
   if (occurrence === undefined && path.length > 0) return undefined;
   const unresolvedNode = occurrence?.entry.value ?? root;
   const node = resolveAlias(unresolvedNode);
   let shared = unresolvedNode.kind === "alias" || occurrence?.indirection !== undefined || node.uses.length > 0;
-  for (let ancestor = occurrence; ancestor !== undefined; ancestor = ancestor.parent) shared ||= ancestor.container.uses.length > 0;
+  for (let ancestor = occurrence; ancestor !== undefined; ancestor = ancestor.parent)
+    shared ||= ancestor.container.uses.length > 0;
   return { node, isSharedByAnchor: shared };
 }
 
@@ -137,7 +175,8 @@ export function findFieldOccurrences(root: YamlNode, path: FieldPath, type: Sche
     const element = path[depth] as PathElement;
     const container = resolveAlias(node);
     if (container.kind === "scalar") return;
-    const outerIndirection = parentOccurrence?.indirection ?? (node.kind === "alias" ? { kind: "alias", referenceNode: node } : undefined);
+    const outerIndirection =
+      parentOccurrence?.indirection ?? (node.kind === "alias" ? { kind: "alias", referenceNode: node } : undefined);
     const childType = depth === path.length - 1 ? undefined : nodeType && getChildType(nodeType, element);
     for (const { entry, merge, effective } of findMatchingEntries(container, element, nodeType)) {
       const through = outerIndirection ?? (merge && { kind: "merge", referenceNode: merge });
@@ -165,7 +204,11 @@ interface MatchedEntry {
   readonly effective: boolean;
 }
 
-function findMatchingEntries(container: CollectionNode, element: PathElement, type: SchemaType | undefined): readonly MatchedEntry[] {
+function findMatchingEntries(
+  container: CollectionNode,
+  element: PathElement,
+  type: SchemaType | undefined,
+): readonly MatchedEntry[] {
   if (container.kind === "map") return element.kind === "field" ? findKeyEntries(container, element.name) : [];
   if (element.kind === "field") return [];
   return findListItems(container, element, type).map((entry) => ({ entry, merge: undefined, effective: true }));
@@ -181,12 +224,15 @@ export function findKeyEntries(map: MapNode, name: string): readonly MatchedEntr
     }
     for (const source of listMergeKeySourceMaps(entry)) {
       const target = resolveAlias(source);
-      if (target.kind === "map") for (const mergedMatch of findKeyEntries(target, name)) matches.push({ ...mergedMatch, merge: entry });
+      if (target.kind === "map")
+        for (const mergedMatch of findKeyEntries(target, name)) matches.push({ ...mergedMatch, merge: entry });
     }
   }
   if (matches.length < 2) return matches;
   const effectiveIndex = matches.findLastIndex((match) => match.effective);
-  return matches.map((match, index) => (index === effectiveIndex || !match.effective ? match : { ...match, effective: false }));
+  return matches.map((match, index) =>
+    index === effectiveIndex || !match.effective ? match : { ...match, effective: false },
+  );
 }
 
 /** The entries that may set the key. Large maps are indexed once. */
@@ -196,7 +242,10 @@ function listEntriesThatMaySetKey(map: MapNode, name: string): readonly Collecti
   return entriesByKey === undefined ? map.entries : (entriesByKey.get(name) ?? []);
 }
 
-/** The maps that a `<<` entry merges, in evaluation order. A list of maps is reversed, because its first map takes precedence. */
+/**
+ * The maps that a `<<` entry merges, in evaluation order. A list of maps is reversed, because its first map takes
+ * precedence.
+ */
 function listMergeKeySourceMaps(entry: CollectionEntry): readonly YamlNode[] {
   return entry.value.kind === "list" ? entry.value.entries.map((item) => item.value).reverse() : [entry.value];
 }
@@ -207,20 +256,28 @@ function findListItems(list: ListNode, element: PathElement, type: SchemaType | 
   const isMatch = (itemElement: PathElement): boolean => comparePathElements(itemElement, element) === 0;
   if (itemElements.length < 16) return list.entries.filter((_, index) => isMatch(itemElements[index] as PathElement));
   const candidates = indexListItems(itemElements).get(toLookupKey(element)) ?? [];
-  return candidates.filter(([, itemElement]) => isMatch(itemElement)).map(([itemIndex]) => list.entries[itemIndex] as CollectionEntry);
+  return candidates
+    .filter(([, itemElement]) => isMatch(itemElement))
+    .map(([itemIndex]) => list.entries[itemIndex] as CollectionEntry);
 }
 
-/** A lookup key that is equal for equal path elements, including those from FieldsV1, whose numbers print differently. */
+/**
+ * A lookup key that is equal for equal path elements, including those from FieldsV1, whose numbers print differently.
+ */
 function toLookupKey(element: PathElement): string {
   if (element.kind === "key") return element.keys.map(({ name, value }) => `${name}=${printJson(value)}`).join();
-  return element.kind === "value" ? printJson(element.value) : String(element.kind === "field" ? element.name : element.index);
+  return element.kind === "value"
+    ? printJson(element.value)
+    : String(element.kind === "field" ? element.name : element.index);
 }
 
 /** Map entries by key. Undefined if the map has a merge key (`<<`), because its own entries are then incomplete. */
 const indexMapEntries = memoize(({ entries }: MapNode) =>
   entries.some(({ merge }) => merge === true) ? undefined : groupBy(entries, (entry) => entry.name ?? ""),
 );
-const indexListItems = memoize((elements: readonly PathElement[]) => groupBy(elements.entries(), ([, element]) => toLookupKey(element)));
+const indexListItems = memoize((elements: readonly PathElement[]) =>
+  groupBy(elements.entries(), ([, element]) => toLookupKey(element)),
+);
 const noItems: ValueList = [];
 
 function toLocation(path: FieldPath, { entry, indirection, effective }: FieldOccurrence): FieldLocation {
@@ -235,7 +292,8 @@ function toLocation(path: FieldPath, { entry, indirection, effective }: FieldOcc
     effective,
   };
   if (indirection === undefined) return location;
-  const referenceRange = indirection.kind === "alias" ? getRange(indirection.referenceNode) : getEntryRange(indirection.referenceNode);
+  const referenceRange =
+    indirection.kind === "alias" ? getRange(indirection.referenceNode) : getEntryRange(indirection.referenceNode);
   return { ...location, key: undefined, value: referenceRange, entry: referenceRange, anchor: location.entry };
 }
 
@@ -249,13 +307,21 @@ export function getEntryRange({ start, key, value }: CollectionEntry): Range {
 
 type PathAndEntryPart = Omit<PathAtOffset, "ordinal">;
 
-function findPathInNode(node: YamlNode, offset: number, path: FieldPath, type: SchemaType | undefined): PathAndEntryPart | undefined {
+function findPathInNode(
+  node: YamlNode,
+  offset: number,
+  path: FieldPath,
+  type: SchemaType | undefined,
+): PathAndEntryPart | undefined {
   if (node.kind === "alias" || node.kind === "scalar") return { path, partAtOffset: "value" };
   const index = node.entries.findIndex((entry) => entry.start <= offset && offset <= getEntryEndWithColon(entry));
   const entry = node.entries[index];
   if (entry === undefined) return node.flow || isOnAnchor(node, offset) ? { path, partAtOffset: "value" } : undefined;
   if (entry.merge === true) return findPathInMergeKeyEntry(entry, offset, path, type);
-  const element = node.kind === "map" ? field(entry.name ?? "") : (listItemPathElements(node.value ?? noItems, type)[index] as PathElement);
+  const element =
+    node.kind === "map"
+      ? field(entry.name ?? "")
+      : (listItemPathElements(node.value ?? noItems, type)[index] as PathElement);
   const childPath = [...path, element];
   const { key, value } = entry;
   if (value.start <= offset && offset <= value.end && value.end > value.start) {
@@ -283,7 +349,9 @@ function findPathInMergeKeyEntry(
 ): PathAndEntryPart {
   const sources = value.kind === "list" ? value.entries.map((item) => item.value) : [value];
   const source = sources.find(({ start, end }) => start <= offset && offset <= end);
-  return (source === undefined ? undefined : findPathInNode(source, offset, path, type)) ?? { path, partAtOffset: "value" };
+  return (
+    (source === undefined ? undefined : findPathInNode(source, offset, path, type)) ?? { path, partAtOffset: "value" }
+  );
 }
 
 /** The innermost node around an offset that an alias refers to. */

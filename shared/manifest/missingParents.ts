@@ -13,11 +13,18 @@ interface Write {
   readonly value: Value;
 }
 
-export function addMissingParents(object: ManifestObject, writes: readonly Write[], type: SchemaType): readonly Write[] {
-  const getTarget = ({ path }: Write): FieldPath => path.slice(0, findExistingPathPrefix(object.value, path, type).length + 1);
+export function addMissingParents(
+  object: ManifestObject,
+  writes: readonly Write[],
+  type: SchemaType,
+): readonly Write[] {
+  const getTarget = ({ path }: Write): FieldPath =>
+    path.slice(0, findExistingPathPrefix(object.value, path, type).length + 1);
   return [...groupBy(writes, (write) => printPath(getTarget(write))).values()].flatMap((group) => {
     const target = getTarget(group[0]);
-    return group.every(({ path }) => path.length === target.length) ? group : { path: target, value: nestValues(group, target.length) };
+    return group.every(({ path }) => path.length === target.length)
+      ? group
+      : { path: target, value: nestValues(group, target.length) };
   });
 }
 
@@ -25,12 +32,14 @@ export function addMissingParents(object: ManifestObject, writes: readonly Write
 export function nestValues(writes: readonly [Write, ...Write[]], depth: number): Value {
   const whole = writes.find(({ path }) => path.length === depth);
   if (whole !== undefined) return whole.value;
-  const children = [...groupBy(writes, ({ path }) => printPath(path.slice(depth, depth + 1))).values()].map((group) => ({
-    element: group[0].path[depth],
-    value: nestValues(group, depth + 1),
-    // A whole item is written as it is given, which may omit a key that has a default.
-    isWhole: group.some(({ path }) => path.length === depth + 1),
-  }));
+  const children = [...groupBy(writes, ({ path }) => printPath(path.slice(depth, depth + 1))).values()].map(
+    (group) => ({
+      element: group[0].path[depth],
+      value: nestValues(group, depth + 1),
+      // A whole item is written as it is given, which may omit a key that has a default.
+      isWhole: group.some(({ path }) => path.length === depth + 1),
+    }),
+  );
   if (children.every(({ element }) => element?.kind === "field"))
     return new Map(children.map(({ element, value }) => [element?.kind === "field" ? element.name : "", value]));
   return children.map(({ element, value, isWhole }) =>

@@ -14,22 +14,29 @@ export interface TextEdit {
 }
 
 /**
- * One `---` section of a file. All offsets are relative to its own text, so a document that did not change is not parsed again when the
- * text above it grows.
+ * One `---` section of a file. All offsets are relative to its own text, so a document that did not change is not
+ * parsed again when the text above it grows.
  */
 export interface ManifestDocument {
   readonly text: string;
   /**
-   * How the document is classified. Only `objects` is compared with the cluster. The rest are skipped: `template` (Helm's `{{ }}`),
-   * `encrypted` (SOPS), `empty`, `other` (not a Kubernetes object), `broken` (does not parse; see `problems`) and `tooLarge` (over 3 MiB).
+   * How the document is classified. Only `objects` is compared with the cluster. The rest are skipped: `template`
+   * (Helm's `{{ }}`), `encrypted` (SOPS), `empty`, `other` (not a Kubernetes object), `broken` (does not parse; see
+   * `problems`) and `tooLarge` (over 3 MiB).
    */
   readonly kind: "objects" | "template" | "encrypted" | "empty" | "other" | "broken" | "tooLarge";
   readonly problems: readonly ManifestProblem[];
   /** The document's Kubernetes object, or the items of a `kind: List`. Empty unless `kind` is `objects`. */
   readonly objects: readonly ManifestObject[];
-  /** The identifying field that an object, or an item of a list, lacks. Such an object is not in `objects`, and no tool can apply it. */
+  /**
+   * The identifying field that an object, or an item of a list, lacks. Such an object is not in `objects`, and no tool
+   * can apply it.
+   */
   readonly lacks?: "apiVersion" | "kind" | "metadata.name";
-  /** Set if an item of a list is itself a list. Its items are in `objects`: kustomize flattens it, but kubectl and Helm refuse it. */
+  /**
+   * Set if an item of a list is itself a list. Its items are in `objects`: kustomize flattens it, but kubectl and Helm
+   * refuse it.
+   */
   readonly hasNestedList?: true;
 }
 
@@ -62,7 +69,10 @@ export interface ManifestObject {
   readonly source: {
     readonly text: string;
     readonly root: MapNode;
-    /** Set if the object was printed as JSON, without aliases, duplicate keys or unquoted strings. Reading `root` then costs a parse. */
+    /**
+     * Set if the object was printed as JSON, without aliases, duplicate keys or unquoted strings. Reading `root` then
+     * costs a parse.
+     */
     readonly printedRange?: Range;
   };
   /** The settings from this document's `# field-manager: NAME` and `# apply-with: METHOD` comments. */

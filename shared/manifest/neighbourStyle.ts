@@ -14,12 +14,16 @@ export function followItemsOf(text: string, list: ListNode): YamlStyler {
   return {
     padsFlowCollections: neighbours.some((node) => startsWithPadding(text, node)),
     restyle(root) {
-      for (const item of isSeq(root) ? root.items : []) restyleLike(item, neighbours, { isInFlow: list.flow, isItem: true });
+      for (const item of isSeq(root) ? root.items : [])
+        restyleLike(item, neighbours, { isInFlow: list.flow, isItem: true });
     },
   };
 }
 
-/** Gives the maps in a value the key order of those at the same place in `models`, such as the default that the value overrides. */
+/**
+ * Gives the maps in a value the key order of those at the same place in `models`, such as the default that the value
+ * overrides.
+ */
 export function orderKeysLike(value: Value, models: readonly Value[]): Value {
   if (isList(value)) {
     const modelItems = models.flatMap((model) => (isList(model) ? model : [])).slice(-maxNeighbours);
@@ -46,7 +50,9 @@ function listLastItems(lists: readonly CollectionNode[]): readonly YamlNode[] {
 /** Whether the node's first flow map is written as `{ a: b }`. */
 function startsWithPadding(text: string, node: YamlNode): boolean {
   if (!("entries" in node)) return false;
-  return node.kind === "map" && node.flow ? text[node.start + 1] === " " : node.entries.some(({ value }) => startsWithPadding(text, value));
+  return node.kind === "map" && node.flow
+    ? text[node.start + 1] === " "
+    : node.entries.some(({ value }) => startsWithPadding(text, value));
 }
 
 /** Where a new node stands. A flow collection needs quotes around more strings than a block does. */
@@ -89,8 +95,8 @@ function restyleLike(node: unknown, models: readonly YamlNode[], place: Place): 
 }
 
 /**
- * Quotes a string if the nearest neighbour that had the choice is quoted. Where none had, an item of a list still follows its siblings,
- * since they stand side by side. A string that needs quotes anyway gets the neighbours' kind.
+ * Quotes a string if the nearest neighbour that had the choice is quoted. Where none had, an item of a list still
+ * follows its siblings, since they stand side by side. A string that needs quotes anyway gets the neighbours' kind.
  */
 function quoteLike(node: Scalar, models: readonly YamlNode[], { isInFlow, isItem }: Place): void {
   const { value } = node;
@@ -105,12 +111,17 @@ function quoteLike(node: Scalar, models: readonly YamlNode[], { isInFlow, isItem
   if (model?.style === "single") node.type = Scalar.QUOTE_SINGLE;
 }
 
-/** Gives each key its position. The neighbour that shares the most keys decides, and the keys that it lacks come last. */
+/**
+ * Gives each key its position. The neighbour that shares the most keys decides, and the keys that it lacks come last.
+ */
 function orderKeys(keys: readonly string[], neighbours: readonly (readonly string[])[]): ReadonlyMap<string, number> {
   const ownKeys = new Set(keys);
-  const [sharedKeys = []] = neighbours.map((names) => names.filter((name) => ownKeys.has(name))).sort((a, b) => b.length - a.length);
+  const [sharedKeys = []] = neighbours
+    .map((names) => names.filter((name) => ownKeys.has(name)))
+    .sort((a, b) => b.length - a.length);
   const isShared = new Set(sharedKeys);
   // Keys that already agree with the neighbour keep their places, which may be those of the API type.
-  const agrees = sharedKeys.length > 1 && keys.filter((key) => isShared.has(key)).every((key, index) => key === sharedKeys[index]);
+  const agrees =
+    sharedKeys.length > 1 && keys.filter((key) => isShared.has(key)).every((key, index) => key === sharedKeys[index]);
   return new Map([...new Set(agrees ? keys : [...sharedKeys, ...keys])].map((key, index) => [key, index]));
 }

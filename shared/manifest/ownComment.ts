@@ -3,7 +3,10 @@
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { Range } from "./model.ts";
 
-/** Extends the whole lines of a removed entry over the comment above them, if it names the key or can describe nothing else. */
+/**
+ * Extends the whole lines of a removed entry over the comment above them, if it names the key or can describe nothing
+ * else.
+ */
 export function includeOwnComment(text: string, range: Range, key: string): Range {
   if (range.start !== startOfLine(text, range.start)) return range;
   const readLine = (lineStart: number): string => text.slice(lineStart, endOfLine(text, lineStart));

@@ -25,11 +25,14 @@ export function parseDocument(text: string): ManifestDocument {
   if (isLockedByGitCrypt(text)) return createObjectlessDocument(text, "encrypted");
   if (text.length > maxDocumentLength) {
     const message = "documents over 3 MiB are not checked";
-    return createObjectlessDocument(text, "tooLarge", [createProblem("too-large", message, getTrimmedLineRange(text, 0), "warning")]);
+    return createObjectlessDocument(text, "tooLarge", [
+      createProblem("too-large", message, getTrimmedLineRange(text, 0), "warning"),
+    ]);
   }
   const parseResult = parseDocumentTrees(text);
   const errorLineStart = parseResult.error === undefined ? text.length : startOfLine(text, parseResult.error.start);
-  if (parseResult.hasTemplateSyntax || hasTemplateLine(text.slice(errorLineStart))) return createObjectlessDocument(text, "template");
+  if (parseResult.hasTemplateSyntax || hasTemplateLine(text.slice(errorLineStart)))
+    return createObjectlessDocument(text, "template");
   const trees = evaluateTrees(parseResult);
   if (trees instanceof YamlError) return createObjectlessDocument(text, "broken", [toSyntaxProblem(text, trees)]);
   const problems = findTextAfterDocumentEnd(text, parseResult);
@@ -37,19 +40,24 @@ export function parseDocument(text: string): ManifestDocument {
     problems.push({ code: "duplicate-key", ...describeDuplicateKey(text, key) });
   const roots = trees.filter(({ value }) => value !== null);
   if (roots.length === 0) return createObjectlessDocument(text, "empty", problems);
-  if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createObjectlessDocument(text, "encrypted");
+  if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops"))))
+    return createObjectlessDocument(text, "encrypted");
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
   const [missingIdentityField] = roots.flatMap(({ value }) => listMissingIdentityFields(value));
   const defects = {
     ...(missingIdentityField && { lacks: missingIdentityField }),
-    ...(roots.some(({ value }) => isObjectList(value) && listAt(value, "items").some(isObjectList)) && { hasNestedList: true as const }),
+    ...(roots.some(({ value }) => isObjectList(value) && listAt(value, "items").some(isObjectList)) && {
+      hasNestedList: true as const,
+    }),
   };
   if (objects.length === 0) return { ...createObjectlessDocument(text, "other", problems), ...defects };
   for (const { node, value } of roots) {
     const problem = findMetadataTypeError(value);
     const root = resolveAlias(node);
     if (problem === undefined || root.kind !== "map") continue;
-    const location = findFieldLocations({ source: { text, root } }, problem.path, deducedType).find(({ effective }) => effective);
+    const location = findFieldLocations({ source: { text, root } }, problem.path, deducedType).find(
+      ({ effective }) => effective,
+    );
     const { start, end } = location?.value ?? root;
     const message = `${printPath(problem.path).slice(1)} must be ${problem.expectedType}`;
     problems.push(createProblem("bad-object", message, toDiagnosticRange(text, start, end)));
@@ -59,7 +67,9 @@ export function parseDocument(text: string): ManifestDocument {
 
 function isObjectList(value: Value): boolean {
   return (
-    stringAt(value, "apiVersion") !== undefined && stringAt(value, "kind")?.endsWith("List") === true && isList(valueAt(value, "items"))
+    stringAt(value, "apiVersion") !== undefined &&
+    stringAt(value, "kind")?.endsWith("List") === true &&
+    isList(valueAt(value, "items"))
   );
 }
 
@@ -79,7 +89,8 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
   if (root.kind !== "map" || kind === "" || apiVersion === "" || isLocalToolConfig(apiVersion, kind)) return [];
   const directives = parseDirectiveComments(text);
   const itemsEntry = root.entries.findLast((entry) => entry.name === "items");
-  if (itemsEntry === undefined || !Array.isArray(valueAt(value, "items"))) return toManifestObject(text, root, value, directives);
+  if (itemsEntry === undefined || !Array.isArray(valueAt(value, "items")))
+    return toManifestObject(text, root, value, directives);
   const list = resolveAlias(itemsEntry.value);
   if (list.kind !== "list") return [];
   return list.entries.flatMap((entry, index) => {
@@ -92,8 +103,8 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
 }
 
 /**
- * Lists the identifying fields (apiVersion, kind or name) that a document's objects lack. Other YAML may have a `kind` or `metadata` too,
- * so a document counts as an object only if it has most of its identity.
+ * Lists the identifying fields (apiVersion, kind or name) that a document's objects lack. Other YAML may have a `kind`
+ * or `metadata` too, so a document counts as an object only if it has most of its identity.
  */
 function listMissingIdentityFields(value: Value): readonly NonNullable<ManifestDocument["lacks"]>[] {
   const [apiVersion = "", kind = ""] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
@@ -101,7 +112,8 @@ function listMissingIdentityFields(value: Value): readonly NonNullable<ManifestD
   const items = valueAt(value, "items");
   if (isList(items)) {
     if (apiVersion === "" || kind === "") return [];
-    const toObject = (item: Value): Value => inheritTypeMetaFromList(item, kind.replace(/List$/, ""), apiVersion) ?? item;
+    const toObject = (item: Value): Value =>
+      inheritTypeMetaFromList(item, kind.replace(/List$/, ""), apiVersion) ?? item;
     return items.map(toObject).flatMap(listMissingIdentityFields);
   }
   const hasMetadata = valueAt(value, "metadata") !== undefined;
@@ -111,7 +123,12 @@ function listMissingIdentityFields(value: Value): readonly NonNullable<ManifestD
   return !isNamed && (hasMetadata || findBundledKind(apiVersion, kind) !== undefined) ? ["metadata.name"] : [];
 }
 
-function toManifestObject(text: string, root: MapNode, value: Value, directives: ApplyDirectiveComments): ManifestObject[] {
+function toManifestObject(
+  text: string,
+  root: MapNode,
+  value: Value,
+  directives: ApplyDirectiveComments,
+): ManifestObject[] {
   const identity = readObjectIdentity(value);
   return identity === undefined
     ? []
@@ -137,11 +154,18 @@ export function readObjectIdentity(
 function toSyntaxProblem(text: string, error: YamlError): ManifestProblem {
   const conflictMarker = error.code === "syntax" ? /^(?:<{7}|={7}|>{7})(?:[ \r\n]|$)/m.exec(text) : null;
   if (conflictMarker !== null)
-    return createProblem("syntax", "a merge conflict is not resolved here", getTrimmedLineRange(text, conflictMarker.index));
+    return createProblem(
+      "syntax",
+      "a merge conflict is not resolved here",
+      getTrimmedLineRange(text, conflictMarker.index),
+    );
   return createProblem(error.code, error.message, toDiagnosticRange(text, error.start, error.end));
 }
 
-/** Warns about text after the end of the YAML document. kubectl reads only one document between two `---` lines, and ignores the rest. */
+/**
+ * Warns about text after the end of the YAML document. kubectl reads only one document between two `---` lines, and
+ * ignores the rest.
+ */
 function findTextAfterDocumentEnd(text: string, { parseEndOffset, isJson }: DocumentSyntaxTrees): ManifestProblem[] {
   if (isJson) return [];
   const trailingTextMatch = /(?<=^|\n)(?!(?:\.\.\.)?[ \t\r]*(?:#[^\n]*)?(?:\n|$)).+/.exec(
@@ -154,16 +178,16 @@ function findTextAfterDocumentEnd(text: string, { parseEndOffset, isJson }: Docu
 }
 
 /**
- * Whether a line, list item or value begins with `{{` or Jinja's `{%`. Used on text that does not parse, to recognize templates. Braces
- * later in a value are data, as in alerting rules and workflows.
+ * Whether a line, list item or value begins with `{{` or Jinja's `{%`. Used on text that does not parse, to recognize
+ * templates. Braces later in a value are data, as in alerting rules and workflows.
  */
 function hasTemplateLine(text: string): boolean {
   return /^(?:[ \t-]*|[^"'#\r\n\u2028\u2029]*:[ \t]+)\{[{%]/m.test(text);
 }
 
 /**
- * Parses the leading comments that declare how a manifest is applied: `# field-manager: NAME`, `# apply-with: METHOD` and `# apply-partial:
- * true`. Those at the top of a file apply to every document that has none of its own.
+ * Parses the leading comments that declare how a manifest is applied: `# field-manager: NAME`, `# apply-with: METHOD`
+ * and `# apply-partial: true`. Those at the top of a file apply to every document that has none of its own.
  */
 export function parseDirectiveComments(text: string): ApplyDirectiveComments {
   const directives: { manager?: string; applyWith?: string; partial?: boolean } = {};
@@ -187,13 +211,18 @@ function createProblem(
   return { code, severity, message, range };
 }
 
-export function describeDuplicateKey(text: string, { entry, name }: OverriddenDuplicateKey): Omit<ManifestProblem, "code"> {
+export function describeDuplicateKey(
+  text: string,
+  { entry, name }: OverriddenDuplicateKey,
+): Omit<ManifestProblem, "code"> {
   const key = entry.key as YamlNode;
   const message = `Ignored: "${name}" is written again below`;
   return { severity: "warning", message, range: toDiagnosticRange(text, key.start, key.end) };
 }
 
-/** Clips a range to its first line. An empty range becomes the next word, or the last character at the end of the text. */
+/**
+ * Clips a range to its first line. An empty range becomes the next word, or the last character at the end of the text.
+ */
 export function toDiagnosticRange(text: string, start: number, end: number): Range {
   if (start >= text.trimEnd().length) return getLastCharacterRange(text);
   const rangeLength = start === end ? (/^[^\s:,]+/.exec(text.slice(start, start + 100))?.[0].length ?? 1) : end - start;

@@ -1,7 +1,8 @@
 /**
  * Parses `.field-ownership.yaml` into path rules and problems.
- * Invariant: never throws. Unknown settings are skipped with a warning, for forward compatibility. Invalid content is an error that
- * disables all of the file's rules, because the broken rule may be the one that selects the right cluster.
+ * Invariant: never throws. Unknown settings are skipped with a warning, for forward compatibility. Invalid content is
+ * an error that disables all of the file's rules, because the broken rule may be the one that selects the right
+ * cluster.
  */
 
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
@@ -36,8 +37,8 @@ export interface PathRule {
   /** The Helm release name for the chart at `path`. */
   readonly release?: string;
   /**
-   * The Helm chart of the release, for a rule whose `path` matches values files rather than a chart. `range` locates the rule's `version`
-   * key, or else its `chart` key.
+   * The Helm chart of the release, for a rule whose `path` matches values files rather than a chart. `range` locates
+   * the rule's `version` key, or else its `chart` key.
    */
   readonly chart?: { readonly reference: string; readonly version?: string; readonly range: Range };
   /** The release's values files, relative to the config file's folder; the last wins. */
@@ -88,7 +89,10 @@ const severityLevels = ["error", "warning", "information", "hint", "off"] as con
 export function parsePathRules(text: string): ParsedPathRules {
   const trees = evaluateTrees(parseDocumentTrees(text));
   if (trees instanceof YamlError)
-    return { rules: [], problems: [{ severity: "error", message: trees.message, range: toDiagnosticRange(text, trees.start, trees.end) }] };
+    return {
+      rules: [],
+      problems: [{ severity: "error", message: trees.message, range: toDiagnosticRange(text, trees.start, trees.end) }],
+    };
   const [tree] = trees;
   if (tree === undefined || tree.value === null) return { rules: [], problems: [] };
   const reader = new PathRulesReader(text, resolveAlias(tree.node));
@@ -97,7 +101,10 @@ export function parsePathRules(text: string): ParsedPathRules {
   return { rules: problems.some(({ severity }) => severity === "error") ? [] : rules, problems };
 }
 
-/** A user's choice for the files that match a glob: their applier, namespace, apply unit or a manager's role. Keys are written in this order. */
+/**
+ * A user's choice for the files that match a glob: their applier, namespace, apply unit or a manager's role. Keys are
+ * written in this order.
+ */
 export type UserChosenPathRule = Pick<PathRule, "path"> &
   (
     | Required<Pick<PathRule, "manager" | "applyWith">>
@@ -108,8 +115,8 @@ export type UserChosenPathRule = Pick<PathRule, "path"> &
   );
 
 /**
- * The edits that add a rule to `.field-ownership.yaml`, preserving existing content. The rule goes last, so it takes precedence. Undefined
- * if the file is invalid.
+ * The edits that add a rule to `.field-ownership.yaml`, preserving existing content. The rule goes last, so it takes
+ * precedence. Undefined if the file is invalid.
  */
 export function computeEditsToAddPathRule(text: string, rule: UserChosenPathRule): readonly TextEdit[] | undefined {
   const isBroken = parsePathRules(text).problems.some(({ severity }) => severity === "error");
@@ -119,7 +126,9 @@ export function computeEditsToAddPathRule(text: string, rule: UserChosenPathRule
   const addedValuesByKey = new Map(
     Object.entries({ ...addedRule, chart: addedRule?.chart?.reference, version: addedRule?.chart?.version }),
   );
-  return Object.entries(rule).every(([key, value]) => printSetting(addedValuesByKey.get(key)) === printSetting(value)) ? edits : undefined;
+  return Object.entries(rule).every(([key, value]) => printSetting(addedValuesByKey.get(key)) === printSetting(value))
+    ? edits
+    : undefined;
 }
 
 /** A single values file is read as a list, which prints like its only item. */
@@ -130,8 +139,11 @@ function printSetting(value: unknown): string {
 /** Builds the edits that write a rule into the config file, in text order. */
 function buildPathRuleEdits(text: string, rule: UserChosenPathRule): readonly TextEdit[] | undefined {
   const newline = detectNewline(text);
-  const printedEntries = Object.entries(rule).map(([key, value]) => `${key}: ${printFlowStyleYaml(fromPlainJson(value))}`);
-  const printRuleItem = (column: number): string => `${" ".repeat(column)}- ${printedEntries.join(`${newline}${" ".repeat(column + 2)}`)}`;
+  const printedEntries = Object.entries(rule).map(
+    ([key, value]) => `${key}: ${printFlowStyleYaml(fromPlainJson(value))}`,
+  );
+  const printRuleItem = (column: number): string =>
+    `${" ".repeat(column)}- ${printedEntries.join(`${newline}${" ".repeat(column + 2)}`)}`;
   const createInsertion = (offset: number, newText: string, end = offset): readonly TextEdit[] => [
     { range: { start: offset, end }, newText },
   ];
@@ -143,7 +155,8 @@ function buildPathRuleEdits(text: string, rule: UserChosenPathRule): readonly Te
   const root = node && resolveAlias(node);
   const isEmpty = root === undefined || (root.kind === "scalar" && root.style === "absent");
   if (!isEmpty && (root.kind !== "map" || root.flow)) return undefined;
-  const pathsEntry = root?.kind === "map" ? root.entries.find(({ key }) => key?.kind === "scalar" && key.text === "paths") : undefined;
+  const pathsEntry =
+    root?.kind === "map" ? root.entries.find(({ key }) => key?.kind === "scalar" && key.text === "paths") : undefined;
   if (pathsEntry === undefined) return insertLines(text.length, `paths:${newline}${printRuleItem(0)}`);
   const list = pathsEntry.value;
   const lastRuleEntry = list.kind === "list" ? list.entries.at(-1) : undefined;
@@ -151,7 +164,8 @@ function buildPathRuleEdits(text: string, rule: UserChosenPathRule): readonly Te
     const offsetAfterColon = text.indexOf(":", pathsEntry.key?.end) + 1;
     return createInsertion(offsetAfterColon, `${newline}${printRuleItem(0)}`, Math.max(list.end, offsetAfterColon));
   }
-  if (list.kind === "list" && list.flow) return createInsertion(lastRuleEntry.value.end, `, {${printedEntries.join(", ")}}`);
+  if (list.kind === "list" && list.flow)
+    return createInsertion(lastRuleEntry.value.end, `, {${printedEntries.join(", ")}}`);
   const inPlaceEdits = buildEditsToUpdateLastRule(lastRuleEntry, rule);
   if (inPlaceEdits !== undefined) return inPlaceEdits;
   const column = lastRuleEntry.start - startOfLine(text, lastRuleEntry.start);
@@ -164,18 +178,28 @@ function buildEditsToUpdateLastRule(
   { path, ...chosenSettings }: UserChosenPathRule,
 ): readonly TextEdit[] | undefined {
   const valueNodesByKey = new Map(
-    value.kind === "map" ? value.entries.map(({ key, value: valueNode }) => [key?.kind === "scalar" ? key.text : "", valueNode]) : [],
+    value.kind === "map"
+      ? value.entries.map(({ key, value: valueNode }) => [key?.kind === "scalar" ? key.text : "", valueNode])
+      : [],
   );
   const pathNode = valueNodesByKey.get("path");
   const entries = Object.entries(chosenSettings);
-  if (valueNodesByKey.size !== entries.length + 1 || pathNode?.kind !== "scalar" || pathNode.text !== path) return undefined;
-  // A rule with different values files describes another release of the same chart, so the last rule must not be overwritten.
+  if (valueNodesByKey.size !== entries.length + 1 || pathNode?.kind !== "scalar" || pathNode.text !== path)
+    return undefined;
+  // A rule with different values files describes another release of the same chart, so the last rule must not be
+  // overwritten.
   const valuesNode = valueNodesByKey.get("values");
-  if ("release" in chosenSettings && valuesNode?.kind === "scalar" && valuesNode.text !== chosenSettings.values) return undefined;
+  if ("release" in chosenSettings && valuesNode?.kind === "scalar" && valuesNode.text !== chosenSettings.values)
+    return undefined;
   const edits = entries.flatMap(([key, text]): readonly TextEdit[] => {
     const existingNode = valueNodesByKey.get(key);
     return existingNode?.kind === "scalar"
-      ? [{ range: { start: existingNode.start, end: existingNode.end }, newText: printFlowStyleYaml(fromPlainJson(text)) }]
+      ? [
+          {
+            range: { start: existingNode.start, end: existingNode.end },
+            newText: printFlowStyleYaml(fromPlainJson(text)),
+          },
+        ]
       : [];
   });
   return edits.length === entries.length ? edits.sort((a, b) => a.range.start - b.range.start) : undefined;
@@ -221,7 +245,8 @@ class PathRulesReader {
     if (!isMap(item)) return this.reportError(rulePath, "an item of paths must be a map");
     this.reportUnknownKeys(rulePath, item, knownRuleKeys);
     const path = this.readString(rulePath, item, "path");
-    if (path === undefined) return item.has("path") ? undefined : this.reportError(rulePath, "an item of paths needs the key path");
+    if (path === undefined)
+      return item.has("path") ? undefined : this.reportError(rulePath, "an item of paths needs the key path");
     const globProblem = findGlobLimitError(path);
     if (globProblem !== undefined) return this.reportError([...rulePath, field("path")], `path ${globProblem}`);
     const applyWith = this.readString(rulePath, item, "applyWith");
@@ -250,12 +275,16 @@ class PathRulesReader {
     return { path, ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) };
   }
 
-  /** Reads a rule's `chart` and `version`. Invalid values are only warnings, like unknown keys, so they do not disable the file. */
+  /**
+   * Reads a rule's `chart` and `version`. Invalid values are only warnings, like unknown keys, so they do not disable
+   * the file.
+   */
   private readChart(rulePath: FieldPath, item: ValueMap): PathRule["chart"] {
     const reference = item.get("chart");
     const version = item.get("version");
     const keyPath = [...rulePath, field(version === undefined ? "chart" : "version")];
-    if (reference === undefined) return version === undefined ? undefined : this.reportWarning(keyPath, "version needs the key chart");
+    if (reference === undefined)
+      return version === undefined ? undefined : this.reportWarning(keyPath, "version needs the key chart");
     if (typeof reference !== "string" || reference === "")
       return this.reportWarning(keyPath, "chart must be REPO/NAME, an address or a path");
     if (version !== undefined && typeof version !== "string")
@@ -270,7 +299,10 @@ class PathRulesReader {
       // YAML 1.1 reads off as false.
       const level = severityLevels.find((knownLevel) => knownLevel === (rawLevel === false ? "off" : rawLevel));
       if (level !== undefined) return [[code, level] as const];
-      return this.reportWarning([...settingPath, field(code)], `the severity of ${code} is ${severityLevels.join(", ")}`) ?? [];
+      return (
+        this.reportWarning([...settingPath, field(code)], `the severity of ${code} is ${severityLevels.join(", ")}`) ??
+        []
+      );
     });
     return Object.fromEntries(entries);
   }
@@ -285,7 +317,8 @@ class PathRulesReader {
     this.reportUnknownKeys(ignorePath, item, knownIgnoreKeys);
     const [code, reason, field, until] = knownIgnoreKeys.map((key) => item.get(key));
     if (typeof code !== "string") return this.reportWarning(ignorePath, "an item of ignores needs the key code");
-    if (typeof reason !== "string" || reason.trim() === "") return this.reportWarning(ignorePath, `${code} is not ignored: add a reason`);
+    if (typeof reason !== "string" || reason.trim() === "")
+      return this.reportWarning(ignorePath, `${code} is not ignored: add a reason`);
     if (field !== undefined && typeof field !== "string") return this.reportWarning(ignorePath, "field must be a text");
     if (until === undefined) return { code, ...(field !== undefined && { field }) };
     if (typeof until !== "string" || !/^\d{4}-\d{2}-\d{2}$/.test(until))
@@ -303,20 +336,30 @@ class PathRulesReader {
   }
 
   private readDataKinds(settingPath: FieldPath, value: Value): PathRule["dataKinds"] {
-    if (!isMap(value)) return this.reportWarning(settingPath, "dataKinds must be a map of kinds, such as {Ledger.example.com: true}");
+    if (!isMap(value))
+      return this.reportWarning(settingPath, "dataKinds must be a map of kinds, such as {Ledger.example.com: true}");
     const entries = [...value].flatMap(([kind, holdsData]) => {
       if (typeof holdsData === "boolean" && /^[A-Za-z][\w.-]*$/.test(kind)) return [[kind, holdsData] as const];
-      return this.reportWarning([...settingPath, field(kind)], "an entry of dataKinds is Kind or Kind.group, with true or false") ?? [];
+      return (
+        this.reportWarning(
+          [...settingPath, field(kind)],
+          "an entry of dataKinds is Kind or Kind.group, with true or false",
+        ) ?? []
+      );
     });
     return Object.fromEntries(entries);
   }
 
   private readRoles(settingPath: FieldPath, value: Value): PathRule["roles"] {
-    if (!isMap(value)) return this.reportWarning(settingPath, "roles must be a map of managers' names, such as {jenkins: deployer}");
+    if (!isMap(value))
+      return this.reportWarning(settingPath, "roles must be a map of managers' names, such as {jenkins: deployer}");
     const entries = [...value].flatMap(([name, rawRole]) => {
       const role = configurableRoles.find((knownRole) => knownRole === rawRole);
       if (role !== undefined) return [[name, role] as const];
-      return this.reportWarning([...settingPath, field(name)], `the role of ${name} is ${configurableRoles.join(", ")}`) ?? [];
+      return (
+        this.reportWarning([...settingPath, field(name)], `the role of ${name} is ${configurableRoles.join(", ")}`) ??
+        []
+      );
     });
     return Object.fromEntries(entries);
   }
@@ -330,10 +373,14 @@ class PathRulesReader {
   }
 
   private readScopeNames(settingPath: FieldPath, value: Value): PathRule["outOfScope"] {
-    if (!isList(value)) return this.reportWarning(settingPath, "outOfScope must be a list, such as [Secret, encrypted]");
+    if (!isList(value))
+      return this.reportWarning(settingPath, "outOfScope must be a list, such as [Secret, encrypted]");
     return value.flatMap((name, index) => {
       if (typeof name === "string" && isScopeName(name)) return [name];
-      return this.reportWarning([...settingPath, { kind: "index", index }], `an item of outOfScope is ${scopeNameHint}`) ?? [];
+      return (
+        this.reportWarning([...settingPath, { kind: "index", index }], `an item of outOfScope is ${scopeNameHint}`) ??
+        []
+      );
     });
   }
 
@@ -353,7 +400,10 @@ class PathRulesReader {
   private readString(rulePath: FieldPath, item: ValueMap, key: string): string | undefined {
     const value = item.get(key);
     if (value === undefined || (typeof value === "string" && value !== "")) return value;
-    return this.reportError([...rulePath, field(key)], `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`);
+    return this.reportError(
+      [...rulePath, field(key)],
+      `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`,
+    );
   }
 
   private reportUnknownKeys(path: FieldPath, map: ValueMap, knownKeys: readonly string[]): void {

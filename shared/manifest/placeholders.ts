@@ -1,8 +1,10 @@
 /**
- * Detects placeholders that are substituted before the apply, so that the sent value is unknown. Only likely substitutions count:
- * `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script, `<html>` in a page and `Logging__LogLevel__Default` are literal text.
- * So is any text that reached the cluster unchanged, or that a known deployer sends as it is.
- * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on hostile input.
+ * Detects placeholders that are substituted before the apply, so that the sent value is unknown. Only likely
+ * substitutions count: `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script, `<html>` in a page and
+ * `Logging__LogLevel__Default` are literal text. So is any text that reached the cluster unchanged, or that a known
+ * deployer sends as it is.
+ * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on
+ * hostile input.
  */
 
 import { equalValues } from "../fieldpath/compare.ts";
@@ -20,11 +22,18 @@ export function hasPlaceholderAtOrBelow(object: ManifestObject, path: FieldPath,
   if (!mayHavePlaceholder(object)) return false;
   if (pathHasPlaceholderKey(object, path)) return true;
   if (path.length === 0) return containsPlaceholder(object);
-  return findFieldOccurrences(object.source.root, path, type).some(({ entry }) => nodeContainsPlaceholder(object, entry.value, entry.name));
+  return findFieldOccurrences(object.source.root, path, type).some(({ entry }) =>
+    nodeContainsPlaceholder(object, entry.value, entry.name),
+  );
 }
 
 /** Whether the value has a placeholder that could resolve to the live value, so that no difference can be reported. */
-export function mayResolveToLiveValue(object: ManifestObject, path: FieldPath, type: SchemaType, liveValue: Value | undefined): boolean {
+export function mayResolveToLiveValue(
+  object: ManifestObject,
+  path: FieldPath,
+  type: SchemaType,
+  liveValue: Value | undefined,
+): boolean {
   if (!hasPlaceholderAtOrBelow(object, path, type)) return false;
   if (object.hasMaskedValues === true || pathHasPlaceholderKey(object, path)) return true;
   const sentValue = valueAtPath(object.value, path, type);
@@ -37,27 +46,32 @@ export function containsPlaceholder(object: ManifestObject): boolean {
 }
 
 /**
- * Whether a name, namespace, kind or version contains a placeholder. Looser than the check for values: valid names never contain these
- * characters, so an opening delimiter or template braces are enough.
+ * Whether a name, namespace, kind or version contains a placeholder. Looser than the check for values: valid names
+ * never contain these characters, so an opening delimiter or template braces are enough.
  */
 export function nameContainsPlaceholder(text: string): boolean {
   if (["${", "$(", "{{"].some((opening) => text.includes(opening))) return true;
   if (text.includes("<") && text.lastIndexOf(">") > text.indexOf("<") + 1) return true;
-  // Between two words, `__` separates the levels of a setting. A token for sed is a word of its own, as in `web-__ENV__`.
+  // Between two words, `__` separates the levels of a setting. A token for sed is a word of its own, as in
+  // `web-__ENV__`.
   return text.includes("__") && text.split(/\W/).some((word) => /^__[A-Za-z]\w*__$/.test(word));
 }
 
-/** A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. Prometheus' `__name__` is none. */
+/**
+ * A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. Prometheus'
+ * `__name__` is none.
+ */
 const wholeValuePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Z]\w*__)$/;
 /** Template expressions specific to Helm. */
-const helmExpressionPattern = /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
+const helmExpressionPattern =
+  /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
 const variablePattern = /\$\{\w[^{}]*\}/;
 /** Also matches the extra `$` that escapes a variable for Flux. */
 const escapableVariablePattern = /\$?\$\{\w[^{}]*\}/g;
 
 /**
- * Whether a string value has a placeholder. An embedded `${VAR}` counts only if Flux substitutes variables in the object, or in an `image`
- * field, where it cannot be literal.
+ * Whether a string value has a placeholder. An embedded `${VAR}` counts only if Flux substitutes variables in the
+ * object, or in an `image` field, where it cannot be literal.
  */
 function stringHasPlaceholder(object: ManifestObject, text: string, fieldName: string | undefined): boolean {
   const looksLikePlaceholder =
@@ -82,8 +96,8 @@ export function collectTexts(values: readonly Value[], texts: Set<string> = new 
 }
 
 /**
- * Whether a single-line string contains a Helm template expression. Multi-line templates, such as those for sidecars, count as literal
- * data.
+ * Whether a single-line string contains a Helm template expression. Multi-line templates, such as those for sidecars,
+ * count as literal data.
  */
 function hasHelmExpression(text: string): boolean {
   return text.includes("{{") && !text.trimEnd().includes("\n") && helmExpressionPattern.test(text);
@@ -108,7 +122,9 @@ function pathHasPlaceholderKey(object: ManifestObject, path: FieldPath): boolean
   return path.some((element) => {
     if (element.kind === "field") return isPlaceholder(element.name);
     if (element.kind === "value") return isPlaceholder(element.value);
-    return element.kind === "key" && element.keys.some(({ name, value }) => name === "name" && isPlaceholderName(value));
+    return (
+      element.kind === "key" && element.keys.some(({ name, value }) => name === "name" && isPlaceholderName(value))
+    );
   });
 }
 
@@ -118,7 +134,8 @@ function canSubstitutionYieldLiveValue(sentValue: Value, liveValue: Value): bool
     return (
       isMap(liveValue) &&
       [...sentValue].every(
-        ([key, value]) => nameContainsPlaceholder(key) || canSubstitutionYieldLiveValue(value, liveValue.get(key) ?? null),
+        ([key, value]) =>
+          nameContainsPlaceholder(key) || canSubstitutionYieldLiveValue(value, liveValue.get(key) ?? null),
       )
     );
   if (isList(sentValue))
@@ -129,7 +146,11 @@ function canSubstitutionYieldLiveValue(sentValue: Value, liveValue: Value): bool
     );
   if (typeof sentValue !== "string" || equalValues(sentValue, liveValue)) return equalValues(sentValue, liveValue);
   if (wholeValuePlaceholderPattern.test(sentValue.trim())) return true;
-  return !isMap(liveValue) && !isList(liveValue) && matchesLiteralParts(String(liveValue), splitAroundPlaceholders(sentValue));
+  return (
+    !isMap(liveValue) &&
+    !isList(liveValue) &&
+    matchesLiteralParts(String(liveValue), splitAroundPlaceholders(sentValue))
+  );
 }
 
 /** The literal parts around the placeholders. */
@@ -147,7 +168,10 @@ function splitAroundPlaceholders(text: string): readonly string[] {
   return parts;
 }
 
-/** Whether a text begins with the first literal part, ends with the last, and contains the other parts between them in order. */
+/**
+ * Whether a text begins with the first literal part, ends with the last, and contains the other parts between them in
+ * order.
+ */
 function matchesLiteralParts(text: string, [prefix = "", ...middleParts]: readonly string[]): boolean {
   const suffix = middleParts.pop();
   if (suffix === undefined) return text === prefix;
@@ -162,8 +186,8 @@ function matchesLiteralParts(text: string, [prefix = "", ...middleParts]: readon
 }
 
 /**
- * A cheap, cached check that rules out most objects, which have no placeholders. Any YAML alias counts as a possible placeholder, because
- * its anchor may lie outside the object.
+ * A cheap, cached check that rules out most objects, which have no placeholders. Any YAML alias counts as a possible
+ * placeholder, because its anchor may lie outside the object.
  */
 export function mayHavePlaceholder({ source, literalTexts }: ManifestObject): boolean {
   return literalTexts !== "all" && mayTextHavePlaceholder(source);

@@ -1,4 +1,7 @@
-/** A fast path of `printYaml` for objects whose scalars each fit on one line. Invariant: it prints the same text as the general path. */
+/**
+ * A fast path of `printYaml` for objects whose scalars each fit on one line. Invariant: it prints the same text as the
+ * general path.
+ */
 import { hasChildren, isList, isMap, type Value } from "../fieldpath/value.ts";
 
 export interface ScalarPrinter {
@@ -7,13 +10,16 @@ export interface ScalarPrinter {
   printValue(scalar: Value): string | undefined;
 }
 
-/** Prints a value as YAML with two-space indentation. Undefined unless it is a non-empty map whose scalars can all be printed. */
+/**
+ * Prints a value as YAML with two-space indentation. Undefined unless it is a non-empty map whose scalars can all be
+ * printed.
+ */
 export function printYamlFastPath(root: Value, indentSeq: boolean, scalarPrinter: ScalarPrinter): string | undefined {
   let text = "";
 
   /**
-   * Appends a map's or list's entries to the output. `firstPrefix` precedes the first entry, and `indent` the others. Returns false if a
-   * scalar cannot be printed.
+   * Appends a map's or list's entries to the output. `firstPrefix` precedes the first entry, and `indent` the others.
+   * Returns false if a scalar cannot be printed.
    */
   function writeEntries(collection: Value, firstPrefix: string, indent: string): boolean {
     let entryPrefix = firstPrefix;

@@ -1,6 +1,7 @@
 /**
  * Prints a value as YAML that kubectl reads back as the same value, using the `yaml` package.
- * Invariant: each printed string is parsed again with this project's parser, and is quoted if it would parse as a different value.
+ * Invariant: each printed string is parsed again with this project's parser, and is quoted if it would parse as a
+ * different value.
  */
 import {
   type CreateNodeOptions,
@@ -32,9 +33,11 @@ export interface YamlLayout {
 
 /** Prints block-style YAML with a final newline. */
 export function printYaml(value: Value, layout: YamlLayout): string {
-  const canUseFastPath = layout.indent === 2 && (layout.longestBesideKey ?? maxFastPathStringLength) >= maxFastPathStringLength;
+  const canUseFastPath =
+    layout.indent === 2 && (layout.longestBesideKey ?? maxFastPathStringLength) >= maxFastPathStringLength;
   return (
-    (canUseFastPath ? printYamlFastPath(value, layout.indentSeq, cachingScalarPrinter) : undefined) ?? printYamlWithLibrary(value, layout)
+    (canUseFastPath ? printYamlFastPath(value, layout.indentSeq, cachingScalarPrinter) : undefined) ??
+    printYamlWithLibrary(value, layout)
   );
 }
 
@@ -63,7 +66,11 @@ export function printStyledYaml(value: Value, { indent, indentSeq }: YamlLayout,
 export function printStyledFlowItem(item: Value, styler: YamlStyler): string {
   const document = new Document([item], createDocumentOptions());
   styler.restyle(document.contents);
-  const listText = document.toString({ ...printOptions, collectionStyle: "flow", flowCollectionPadding: styler.padsFlowCollections });
+  const listText = document.toString({
+    ...printOptions,
+    collectionStyle: "flow",
+    flowCollectionPadding: styler.padsFlowCollections,
+  });
   return listText.slice(1, -2).trim();
 }
 
@@ -71,8 +78,8 @@ const maxFastPathStringLength = 200;
 const maxCachedScalars = 5_000;
 
 /**
- * Caches printed keys and values. Objects repeat most of them, and printing one scalar requires building a YAML document and parsing it
- * again.
+ * Caches printed keys and values. Objects repeat most of them, and printing one scalar requires building a YAML
+ * document and parsing it again.
  */
 const cachingScalarPrinter: ScalarPrinter = {
   printKey: memoizeScalarPrinter((key) =>
@@ -83,16 +90,23 @@ const cachingScalarPrinter: ScalarPrinter = {
   ),
 };
 
-/** Matches strings such as names and images that need no quotes, because no YAML version reads them as a number, boolean or null. */
+/**
+ * Matches strings such as names and images that need no quotes, because no YAML version reads them as a number, boolean
+ * or null.
+ */
 const plainScalarPattern = /^(?!(?:e-?\d+|yes|off|true|false|null)$)[a-z][\w./:-]+[a-z\d]$/i;
 
 function memoizeScalarPrinter(print: (scalar: Value) => string): (scalar: Value) => string | undefined {
   const cache = new Map<Value, string>();
   return (scalar) => {
-    if (typeof scalar === "string" && scalar.length <= maxFastPathStringLength && plainScalarPattern.test(scalar)) return scalar;
-    // Skip strings whose printed form depends on the indentation: those with line breaks, or with a marker that is special only at the
-    // start of a line.
-    if (typeof scalar === "string" && (scalar.length > maxFastPathStringLength || /[^ -~]|^(?:%|---|\.\.\.)/.test(scalar)))
+    if (typeof scalar === "string" && scalar.length <= maxFastPathStringLength && plainScalarPattern.test(scalar))
+      return scalar;
+    // Skip strings whose printed form depends on the indentation: those with line breaks, or with a marker that is
+    // special only at the start of a line.
+    if (
+      typeof scalar === "string" &&
+      (scalar.length > maxFastPathStringLength || /[^ -~]|^(?:%|---|\.\.\.)/.test(scalar))
+    )
       return undefined;
     // -0 cannot be cached, because a Map treats the keys -0 and 0 as equal.
     if (Object.is(scalar, -0)) return undefined;
@@ -103,7 +117,8 @@ function memoizeScalarPrinter(print: (scalar: Value) => string): (scalar: Value)
 
 /** Prints a value on one line, valid inside a flow collection. */
 export function printFlowStyleYaml(value: Value): string {
-  if (typeof value === "boolean" || (typeof value === "number" && value > 0 && Number.isSafeInteger(value))) return String(value);
+  if (typeof value === "boolean" || (typeof value === "number" && value > 0 && Number.isSafeInteger(value)))
+    return String(value);
   return new Document([value], createDocumentOptions())
     .toString({ ...printOptions, collectionStyle: "flow", flowCollectionPadding: false })
     .slice(1, -2);
@@ -125,7 +140,8 @@ const createRoundTripStringTag = (maxInlineLength: number): ScalarTag => ({
     const text = String(item.value);
     const { implicitKey = false, inFlow = false, indent, indentStep } = context;
     if (inFlow && text.includes("\n")) return quoteString(text);
-    const scalar = text.length > maxInlineLength ? Object.assign(new Scalar(text), { type: Scalar.BLOCK_LITERAL }) : item;
+    const scalar =
+      text.length > maxInlineLength ? Object.assign(new Scalar(text), { type: Scalar.BLOCK_LITERAL }) : item;
     const printedText = stringTag.stringify?.(scalar, context, onComment, onChompKeep) ?? quoteString(text);
     // Dedent the string as if it were in a top-level map.
     const dedentedText = printedText.replaceAll(`\n${indent.slice(indentStep.length)}`, "\n");
@@ -136,13 +152,16 @@ const createRoundTripStringTag = (maxInlineLength: number): ScalarTag => ({
   },
 });
 
-function createDocumentOptions(maxInlineLength: number = Number.POSITIVE_INFINITY): DocumentOptions & SchemaOptions & CreateNodeOptions {
+function createDocumentOptions(
+  maxInlineLength: number = Number.POSITIVE_INFINITY,
+): DocumentOptions & SchemaOptions & CreateNodeOptions {
   const checkedStringTag = createRoundTripStringTag(maxInlineLength);
   return {
     version: "1.1",
     aliasDuplicateObjects: false,
     merge: false,
-    // Otherwise every Map would print as !!omap, which kubectl does not support, and a `<<` key would not be a plain string.
+    // Otherwise every Map would print as !!omap, which kubectl does not support, and a `<<` key would not be a plain
+    // string.
     customTags: (tags) =>
       tags
         .filter((tag) => typeof tag === "string" || !/:(omap|merge)$/.test(tag.tag))

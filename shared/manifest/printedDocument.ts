@@ -1,6 +1,7 @@
 /**
- * Describes a document that was printed from a known value, without parsing it again. A rendered CRD can have a megabyte.
- * Invariant: the result equals that of `parseDocument`. The syntax tree is built only when something must be located in it.
+ * Describes a document that was printed from a known value, without parsing it again. A rendered CRD can have a
+ * megabyte. Invariant: the result equals that of `parseDocument`. The syntax tree is built only when something must be
+ * located in it.
  */
 import { sortKeysRecursively } from "../fieldpath/json.ts";
 import { isMap, type Value } from "../fieldpath/value.ts";
@@ -15,7 +16,8 @@ import { maxDocumentLength, parseDirectiveComments, parseDocument, readObjectIde
 /** The last line of `text` is `printJson(value)`. Only a separator and comments may precede it. */
 export function readPrintedDocument(text: string, value: Value): ManifestDocument {
   const identity = readObjectIdentity(value);
-  if (identity === undefined || text.length > maxDocumentLength || !isOrdinaryObject(value, identity)) return parseDocument(text);
+  if (identity === undefined || text.length > maxDocumentLength || !isOrdinaryObject(value, identity))
+    return parseDocument(text);
   const range = { start: text.lastIndexOf("\n", text.length - 2) + 1, end: text.length - 1 };
   // The tree takes twenty times the memory of the text, and is rarely needed twice.
   let lastRoot: WeakRef<MapNode> | undefined;
@@ -28,17 +30,31 @@ export function readPrintedDocument(text: string, value: Value): ManifestDocumen
       return root;
     },
   };
-  const object = { ...identity, value: sortKeysRecursively(value), range, source, directives: parseDirectiveComments(text) };
+  const object = {
+    ...identity,
+    value: sortKeysRecursively(value),
+    range,
+    source,
+    directives: parseDirectiveComments(text),
+  };
   return { text, kind: "objects", problems: [], objects: [object] };
 }
 
-/** Whether the value is one object without any of the defects that `parseDocument` reports, and has only one `kind` in any spelling. */
-function isOrdinaryObject(value: Value, { apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
+/**
+ * Whether the value is one object without any of the defects that `parseDocument` reports, and has only one `kind` in
+ * any spelling.
+ */
+function isOrdinaryObject(
+  value: Value,
+  { apiVersion, kind }: { readonly apiVersion: string; readonly kind: string },
+): boolean {
   return (
     isMap(value) &&
     apiVersion !== "" &&
     kind !== "" &&
-    ![...value.keys()].some((key) => key === "items" || key === "sops" || (key !== "kind" && key.toLowerCase() === "kind")) &&
+    ![...value.keys()].some(
+      (key) => key === "items" || key === "sops" || (key !== "kind" && key.toLowerCase() === "kind"),
+    ) &&
     !isLocalToolConfig(apiVersion, kind) &&
     findMetadataTypeError(value) === undefined
   );

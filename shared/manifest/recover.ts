@@ -23,7 +23,8 @@ export function recoverFromSyntaxErrors(text: string): TextWithErrorsBlanked | u
     for (const suspectRange of listSyntaxErrorCandidateRanges(currentAttempt.text, currentAttempt.error.start)) {
       if (attemptCount++ === maxParseAttempts) return undefined;
       const nextAttempt = parseWithRangeBlanked(currentAttempt, suspectRange);
-      if (bestAttempt === undefined || getParsedLength(nextAttempt) > getParsedLength(bestAttempt)) bestAttempt = nextAttempt;
+      if (bestAttempt === undefined || getParsedLength(nextAttempt) > getParsedLength(bestAttempt))
+        bestAttempt = nextAttempt;
       if (nextAttempt.error === undefined) break;
     }
     if (bestAttempt === undefined) return undefined;
@@ -53,8 +54,8 @@ function findParseError(text: string): YamlError | undefined {
 }
 
 /**
- * Candidate ranges for a parse error, most likely first: an unclosed quote or bracket, the rest of its line, the value on the error's line,
- * that line, and the line above.
+ * Candidate ranges for a parse error, most likely first: an unclosed quote or bracket, the rest of its line, the value
+ * on the error's line, that line, and the line above.
  */
 function listSyntaxErrorCandidateRanges(text: string, errorOffset: number): readonly Range[] {
   const start = startOfLine(text, errorOffset);
@@ -62,9 +63,14 @@ function listSyntaxErrorCandidateRanges(text: string, errorOffset: number): read
   const keyLength = /^[^"'#:]*:/.exec(line)?.[0].length ?? line.length;
   const previousContentOffset = text.slice(0, start).trimEnd().length - 1;
   const valueStart = start + keyLength + line.slice(keyLength).search(/\S|$/);
-  const openDelimiterOffsets = [...findOpenDelimiters(text, start), ...(/["'[{]/.test(text.charAt(valueStart)) ? [valueStart] : [])];
+  const openDelimiterOffsets = [
+    ...findOpenDelimiters(text, start),
+    ...(/["'[{]/.test(text.charAt(valueStart)) ? [valueStart] : []),
+  ];
   return [
-    ...openDelimiterOffsets.flatMap((position) => [position + 1, endOfLine(text, position)].map((end) => ({ start: position, end }))),
+    ...openDelimiterOffsets.flatMap((position) =>
+      [position + 1, endOfLine(text, position)].map((end) => ({ start: position, end })),
+    ),
     ...(openDelimiterOffsets.includes(valueStart) || valueStart === start + line.length
       ? []
       : [{ start: valueStart, end: start + line.length }]),
@@ -92,8 +98,8 @@ function findOpenDelimiters(text: string, offset: number): readonly number[] {
 }
 
 /**
- * The range of a line and the block indented below it, which would attach to another key if only the line were blanked. A list item's dash
- * is excluded if more of the item follows.
+ * The range of a line and the block indented below it, which would attach to another key if only the line were blanked.
+ * A list item's dash is excluded if more of the item follows.
  */
 function getLineAndNestedBlockRange(text: string, start: number): Range {
   const line = text.slice(start, endOfLine(text, start));
@@ -101,7 +107,8 @@ function getLineAndNestedBlockRange(text: string, start: number): Range {
   const [indentation = ""] = /^[ \t]*(?:- +)*/.exec(line) ?? [];
   const column = indentation.replaceAll("\t", "").length;
   const belongsToBlock = (candidateLine: string, candidateIndent: number): boolean =>
-    candidateIndent > column || (candidateIndent === column && candidateLine[candidateIndent] === "-" && /:\s*$/.test(line));
+    candidateIndent > column ||
+    (candidateIndent === column && candidateLine[candidateIndent] === "-" && /:\s*$/.test(line));
   let end = start + line.length;
   let lineIndent = 0;
   for (let lineStart = end + 1; lineStart < text.length; lineStart = endOfLine(text, lineStart) + 1) {

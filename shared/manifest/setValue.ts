@@ -25,7 +25,10 @@ export interface ParsedYamlDocument {
 
 /** The document at an offset of a file; undefined if it does not parse. */
 export function parseYamlDocumentAt(fileText: string, offset: number): ParsedYamlDocument | undefined {
-  const { start, text } = splitDocuments(fileText).findLast((document) => document.start <= offset) ?? { start: 0, text: fileText };
+  const { start, text } = splitDocuments(fileText).findLast((document) => document.start <= offset) ?? {
+    start: 0,
+    text: fileText,
+  };
   return parseText(text, start);
 }
 
@@ -35,13 +38,18 @@ function parseText(text: string, start: number): ParsedYamlDocument | undefined 
 }
 
 export function valueAtKeyPath(root: Value | undefined, keys: KeyPath): Value | undefined {
-  return keys.reduce((value, key) => (isMap(value) ? value.get(String(key)) : isList(value) ? value[Number(key)] : undefined), root);
+  return keys.reduce(
+    (value, key) => (isMap(value) ? value.get(String(key)) : isList(value) ? value[Number(key)] : undefined),
+    root,
+  );
 }
 
 export function withValueAtKeyPath(root: Value | undefined, [key, ...remainingKeys]: KeyPath, value: Value): Value {
   if (key === undefined) return value;
   const child = withValueAtKeyPath(valueAtKeyPath(root, [key]), remainingKeys, value);
-  return typeof key === "number" ? (isList(root) ? root : []).toSpliced(key, 1, child) : new Map(isMap(root) ? root : []).set(key, child);
+  return typeof key === "number"
+    ? (isList(root) ? root : []).toSpliced(key, 1, child)
+    : new Map(isMap(root) ? root : []).set(key, child);
 }
 
 /** The value without an entry, and without the maps and lists that this empties. */
@@ -50,14 +58,16 @@ export function withoutKeyPath(root: Value, keys: KeyPath): Value {
   if (key === undefined || valueAtKeyPath(root, keys) === undefined) return root;
   const parentKeys = keys.slice(0, -1);
   const parent = valueAtKeyPath(root, parentKeys);
-  const rest = isList(parent) ? parent.toSpliced(Number(key), 1) : new Map([...asMap(parent)].filter(([name]) => name !== key));
+  const rest = isList(parent)
+    ? parent.toSpliced(Number(key), 1)
+    : new Map([...asMap(parent)].filter(([name]) => name !== key));
   const isEmptied = [...rest].length === 0 && parentKeys.length > 0;
   return isEmptied ? withoutKeyPath(root, parentKeys) : withValueAtKeyPath(root, parentKeys, rest);
 }
 
 /**
- * Returns the file's text with a value set in the YAML document at `offset`. If the key path reaches a string, the remaining keys apply to
- * the YAML embedded in that string, such as an inline patch.
+ * Returns the file's text with a value set in the YAML document at `offset`. If the key path reaches a string, the
+ * remaining keys apply to the YAML embedded in that string, such as an inline patch.
  */
 export function setValueInYamlText(fileText: string, offset: number, keys: KeyPath, value: Value): string | undefined {
   const yamlDocument = parseYamlDocumentAt(fileText, offset);
@@ -67,15 +77,23 @@ export function setValueInYamlText(fileText: string, offset: number, keys: KeyPa
   );
   if (embeddedYamlDepth > 0) {
     const embeddedYaml = String(valueAtKeyPath(yamlDocument.value, keys.slice(0, embeddedYamlDepth)));
-    const editedEmbeddedYaml = setValueInYamlText(embeddedYaml, embeddedYaml.length, keys.slice(embeddedYamlDepth), value);
+    const editedEmbeddedYaml = setValueInYamlText(
+      embeddedYaml,
+      embeddedYaml.length,
+      keys.slice(embeddedYamlDepth),
+      value,
+    );
     return editedEmbeddedYaml === undefined
       ? undefined
       : setValueInYamlText(fileText, offset, keys.slice(0, embeddedYamlDepth), editedEmbeddedYaml);
   }
   const { start, text } = yamlDocument;
   const expectedValue = withValueAtKeyPath(yamlDocument.value, keys, value);
-  const editedText = rewriteDocument(yamlDocument, expectedValue, true) ?? rewriteDocument(yamlDocument, expectedValue, false);
-  return editedText === undefined ? undefined : fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
+  const editedText =
+    rewriteDocument(yamlDocument, expectedValue, true) ?? rewriteDocument(yamlDocument, expectedValue, false);
+  return editedText === undefined
+    ? undefined
+    : fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
 }
 
 /** A level of nesting that changes takes up to three rounds, and each round parses the document. */

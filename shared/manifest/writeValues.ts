@@ -1,7 +1,7 @@
 /**
- * Writes values into a manifest's text, in place of a scalar or a list, or as new keys and items at the end of their map or list.
- * Invariants: the result is parsed again, and offered only if it contains these values; text that an anchor shares is never touched; a
- * masked value of a Secret is never written.
+ * Writes values into a manifest's text, in place of a scalar or a list, or as new keys and items at the end of their
+ * map or list. Invariants: the result is parsed again, and offered only if it contains these values; text that an
+ * anchor shares is never touched; a masked value of a Secret is never written.
  */
 
 import { equalValues } from "../fieldpath/compare.ts";
@@ -54,12 +54,15 @@ function buildUnverifiedWriteEdits(
   type: SchemaType,
 ): readonly TextEdit[] | undefined {
   // Mask tokens start with a control character, unlike real values.
-  if (object.hasMaskedValues && writes.some(({ value }) => someString(value, (text) => text.startsWith("\u0001")))) return undefined;
+  if (object.hasMaskedValues && writes.some(({ value }) => someString(value, (text) => text.startsWith("\u0001"))))
+    return undefined;
   const edits: TextEdit[] = [];
   for (const write of addMissingParents(object, writes, type)) {
     const edit = buildValueWriteEdit(object, write, type);
     if (edit === undefined) return undefined;
-    const sameRangeIndex = edits.findIndex(({ range }) => range.start === edit.range.start && range.end === edit.range.end);
+    const sameRangeIndex = edits.findIndex(
+      ({ range }) => range.start === edit.range.start && range.end === edit.range.end,
+    );
     const existingEdit = edits[sameRangeIndex];
     if (existingEdit === undefined) edits.push(edit);
     else edits[sameRangeIndex] = { ...existingEdit, newText: existingEdit.newText + edit.newText };
@@ -67,11 +70,22 @@ function buildUnverifiedWriteEdits(
   return edits;
 }
 
-function buildValueWriteEdit(object: ManifestObject, { path, value }: FieldValueWrite, type: SchemaType): TextEdit | undefined {
+function buildValueWriteEdit(
+  object: ManifestObject,
+  { path, value }: FieldValueWrite,
+  type: SchemaType,
+): TextEdit | undefined {
   const existingScalar = scalarAt(object, path, type);
   if (existingScalar !== undefined) {
     const { node, isSharedByAnchor } = existingScalar;
-    if (isSharedByAnchor || isMap(value) || isList(value) || node.style === "absent" || node.style === "literal" || node.style === "folded")
+    if (
+      isSharedByAnchor ||
+      isMap(value) ||
+      isList(value) ||
+      node.style === "absent" ||
+      node.style === "literal" ||
+      node.style === "folded"
+    )
       return undefined;
     const newText = isJsonText(object.source.text) ? printJson(value) : printInQuoteStyle(node.style, value);
     return { range: { start: node.start, end: node.end }, newText };
@@ -90,7 +104,9 @@ function buildValueWriteEdit(object: ManifestObject, { path, value }: FieldValue
 /** Prints a value in the original quoting style, if that style can represent it. */
 export function printInQuoteStyle(style: string, value: Value): string {
   if (typeof value !== "string" || style === "plain") return printFlowStyleYaml(value);
-  return style === "single" && /^[\x20-\x7e]*$/.test(value) ? `'${value.replaceAll("'", "''")}'` : JSON.stringify(value);
+  return style === "single" && /^[\x20-\x7e]*$/.test(value)
+    ? `'${value.replaceAll("'", "''")}'`
+    : JSON.stringify(value);
 }
 
 /** The YAML map or list at a path; undefined if there is none, or if an anchor shares it with other fields. */
@@ -100,7 +116,12 @@ function collectionAt(object: ManifestObject, path: FieldPath, type: SchemaType)
 }
 
 /** The edit that appends an entry to a map or list. */
-export function buildAppendEntryEdit(source: YamlSource, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
+export function buildAppendEntryEdit(
+  source: YamlSource,
+  parent: CollectionNode,
+  path: FieldPath,
+  value: Value,
+): TextEdit | undefined {
   const { text } = source;
   const lastElement = path.at(-1);
   const [firstEntry] = parent.entries;
@@ -123,7 +144,9 @@ export function buildAppendEntryEdit(source: YamlSource, parent: CollectionNode,
   const at = endOfLine(text, lastEntry.value.end);
   const indent = firstEntry.start - startOfLine(text, firstEntry.start);
   const lines =
-    parent.kind === "list" ? printBlockItem(source, parent, value, indent) : printIndentedBlock(source, new Map([[name, value]]), indent);
+    parent.kind === "list"
+      ? printBlockItem(source, parent, value, indent)
+      : printIndentedBlock(source, new Map([[name, value]]), indent);
   return { range: { start: at, end: at }, newText: `${detectNewline(text)}${lines}` };
 }
 
@@ -134,7 +157,11 @@ function printFlowItem(text: string, list: ListNode, item: Value): string {
 
 /** Prints a new item of a block list in the style of its neighbours, with its dash. */
 function printBlockItem({ text, root }: YamlSource, list: ListNode, item: Value, indent: number): string {
-  return indentLines(text, printStyledYaml([item], detectYamlIndentation(text, root), followItemsOf(text, list)), indent);
+  return indentLines(
+    text,
+    printStyledYaml([item], detectYamlIndentation(text, root), followItemsOf(text, list)),
+    indent,
+  );
 }
 
 export function printFlowOrJson(text: string, name: string | undefined, value: Value): string {
@@ -199,18 +226,20 @@ function editsYieldIntendedValues(
 }
 
 /**
- * The edit that replaces a list's items; undefined if it cannot be done item by item. Retained items keep their text and surrounding
- * comments, even when they move.
+ * The edit that replaces a list's items; undefined if it cannot be done item by item. Retained items keep their text
+ * and surrounding comments, even when they move.
  */
 export function buildListRewriteEdit(source: YamlSource, list: ListNode, items: ValueList): TextEdit | undefined {
-  if (list.anchor !== undefined || list.tag !== undefined || list.entries.length === 0 || items.length === 0) return undefined;
+  if (list.anchor !== undefined || list.tag !== undefined || list.entries.length === 0 || items.length === 0)
+    return undefined;
   return list.flow ? rewriteFlowList(source.text, list, items) : rewriteBlockList(source, list, items);
 }
 
 function rewriteFlowList(text: string, list: ListNode, items: ValueList): TextEdit | undefined {
   const [firstEntry, secondEntry] = list.entries;
   const lastEntry = list.entries.at(-1);
-  if (firstEntry === undefined || lastEntry === undefined || /(^|\s)#/.test(text.slice(list.start, list.end))) return undefined;
+  if (firstEntry === undefined || lastEntry === undefined || /(^|\s)#/.test(text.slice(list.start, list.end)))
+    return undefined;
   const separator = secondEntry === undefined ? ", " : text.slice(firstEntry.value.end, secondEntry.start);
   const getText = (entry: CollectionEntry): string => text.slice(entry.start, entry.value.end);
   const newText = reuseOrPrintItemTexts(list, items, getText, (item) => printFlowItem(text, list, item)).join(
@@ -234,7 +263,9 @@ function rewriteBlockList(source: YamlSource, list: ListNode, items: ValueList):
     end = entryEnd;
   }
   const getText = (entry: CollectionEntry): string => textsByEntry.get(entry) ?? "";
-  const lines = reuseOrPrintItemTexts(list, items, getText, (item) => printBlockItem(source, list, item, indent)).join(newline);
+  const lines = reuseOrPrintItemTexts(list, items, getText, (item) => printBlockItem(source, list, item, indent)).join(
+    newline,
+  );
   return { range: { start, end }, newText: text.slice(start, end).endsWith("\n") ? `${lines}${newline}` : lines };
 }
 

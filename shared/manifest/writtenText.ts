@@ -21,9 +21,13 @@ export function readWrittenScalar(object: ManifestObject, path: FieldPath, type:
   return hasSecretValues(object) ? undefined : scalarAt(object, path, type)?.node.text;
 }
 
-/** Lists the unquoted values that YAML 1.1 reads as a boolean or an octal number, in fields whose schema accepts any scalar. */
+/**
+ * Lists the unquoted values that YAML 1.1 reads as a boolean or an octal number, in fields whose schema accepts any
+ * scalar.
+ */
 export function listAmbiguousYamlScalars(object: ManifestObject, type: SchemaType): readonly AmbiguousYamlScalar[] {
-  if (hasSecretValues(object) || object.source.printedRange || !yaml11ScalarPrecheckPattern.test(object.source.text)) return [];
+  if (hasSecretValues(object) || object.source.printedRange || !yaml11ScalarPrecheckPattern.test(object.source.text))
+    return [];
   return findAmbiguousYamlScalars(object.value, object.source.root, type, []);
 }
 
@@ -49,7 +53,9 @@ function findAmbiguousYamlScalars(
   const node = resolveAlias(source);
   if (node.kind === "scalar") {
     const isMisleading =
-      node.style === "plain" && yaml11BoolOrOctalPattern.test(node.text) && resolveSchemaType(type)?.scalar === "untyped";
+      node.style === "plain" &&
+      yaml11BoolOrOctalPattern.test(node.text) &&
+      resolveSchemaType(type)?.scalar === "untyped";
     return isMisleading ? [{ path, value, text: node.text }] : [];
   }
   const nodesByKey = new Map(listFieldNodes(node));
@@ -65,6 +71,8 @@ function listFieldNodes(source: YamlNode): readonly (readonly [key: string, node
   if (node.kind !== "map") return [];
   return node.entries.flatMap(({ name = "", merge, value }) => {
     if (merge !== true) return [[name, value] as const];
-    return value.kind === "list" ? value.entries.toReversed().flatMap((item) => listFieldNodes(item.value)) : listFieldNodes(value);
+    return value.kind === "list"
+      ? value.entries.toReversed().flatMap((item) => listFieldNodes(item.value))
+      : listFieldNodes(value);
   });
 }

@@ -2,7 +2,10 @@
 import type { LiveObjectResponse, RequestType } from "../messages.ts";
 import type { FileLocation } from "./preview.ts";
 
-/** Asks the server to explain the text of an apply error. `uris`: the files in which to look for the manifest lines that caused it. */
+/**
+ * Asks the server to explain the text of an apply error. `uris`: the files in which to look for the manifest lines that
+ * caused it.
+ */
 export const explainErrorRequest: RequestType<
   { readonly text: string; readonly uris: readonly string[] },
   { readonly errors: readonly ExplainedError[] } | { readonly problem: string }
@@ -22,8 +25,11 @@ export interface ApplyErrorSourceLocation extends FileLocation {
   readonly isCertain: boolean;
 }
 
-/** Reads a live object by type and name. Afterwards `uri` identifies it in other requests, as a manifest's URI would. */
-export const liveObjectByNameRequest: RequestType<LiveObjectByNameParams, LiveObjectResponse> = "fieldOwnership/namedObject";
+/**
+ * Reads a live object by type and name. Afterwards `uri` identifies it in other requests, as a manifest's URI would.
+ */
+export const liveObjectByNameRequest: RequestType<LiveObjectByNameParams, LiveObjectResponse> =
+  "fieldOwnership/namedObject";
 
 export interface LiveObjectByNameParams {
   readonly uri: string;

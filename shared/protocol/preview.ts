@@ -1,10 +1,16 @@
-/** Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the apply. */
+/**
+ * Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the
+ * apply.
+ */
 
 import type { Offer } from "../intents.ts";
 import type { LiveObjectUnavailable, RequestType, TextPosition, TextRange } from "../messages.ts";
 import type { ReviewFocus } from "./review.ts";
 
-/** The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active editor. */
+/**
+ * The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active
+ * editor.
+ */
 export const previewApplyCommand = "fieldOwnership.previewApply";
 
 export interface PreviewTarget {
@@ -16,7 +22,8 @@ export interface PreviewTarget {
   readonly object?: string;
 }
 
-export const previewApplyRequest: RequestType<PreviewApplyParams, ApplyPreview | LiveObjectUnavailable> = "fieldOwnership/preview";
+export const previewApplyRequest: RequestType<PreviewApplyParams, ApplyPreview | LiveObjectUnavailable> =
+  "fieldOwnership/preview";
 
 export interface PreviewApplyParams extends PreviewTarget {
   /** Selects the object by its position in the file. */
@@ -44,7 +51,9 @@ export interface ObjectDiff {
 /** A conflict, or another error or warning. */
 export interface PreviewProblem {
   readonly id: string;
-  /** The zero-based line of the problem's comment in the diff's `after` text. The affected field follows the comment. */
+  /**
+   * The zero-based line of the problem's comment in the diff's `after` text. The affected field follows the comment.
+   */
   readonly line: number;
   readonly message: string;
   readonly source: FileLocation;

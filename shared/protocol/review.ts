@@ -1,4 +1,7 @@
-/** Messages for resolving a contested field, and for the review that "Remove Fields I Don't Own", Preview Apply and a take-over share. */
+/**
+ * Messages for resolving a contested field, and for the review that "Remove Fields I Don't Own", Preview Apply and a
+ * take-over share.
+ */
 
 import type { Intent } from "../intents.ts";
 import type { RequestType, TextPosition, TextRange } from "../messages.ts";
@@ -8,7 +11,10 @@ export const reviewCommand = "fieldOwnership.removeUnownedFields";
 
 export interface ReviewScope {
   readonly uri: string;
-  /** A position in the object to fix; absent for all objects of the file, or of the overlay or release that it belongs to. */
+  /**
+   * A position in the object to fix; absent for all objects of the file, or of the overlay or release that it belongs
+   * to.
+   */
   readonly position?: TextPosition;
   /** The id of the unit to fix, if the file belongs to several. */
   readonly unit?: string;
@@ -105,15 +111,21 @@ export interface EditedFile {
 }
 
 export interface ReviewStep {
-  /** `command`: a whole line for the terminal. `option`: an addition to the user's own apply. `undo`: a line that is only for a change of mind. */
+  /**
+   * `command`: a whole line for the terminal. `option`: an addition to the user's own apply. `undo`: a line that is
+   * only for a change of mind.
+   */
   readonly kind: "command" | "option" | "undo" | "instruction";
   readonly text: string;
   /** What to copy. A patch has its line only once the review is accepted, since its file is written then. */
   readonly line?: string | undefined;
 }
 
-/** Accepts a review: writes the patch files of its commands, and answers with their lines. The client makes the edits. */
-export const acceptReviewRequest: RequestType<AcceptReviewParams, Review | ReviewProblem> = "fieldOwnership/acceptReview";
+/**
+ * Accepts a review: writes the patch files of its commands, and answers with their lines. The client makes the edits.
+ */
+export const acceptReviewRequest: RequestType<AcceptReviewParams, Review | ReviewProblem> =
+  "fieldOwnership/acceptReview";
 
 export interface AcceptReviewParams extends ReviewScope {
   /** That of the review which the user has seen. If the answer has another one, nothing was written. */
@@ -131,8 +143,11 @@ export interface ResolveFieldParams extends FieldParams {
   readonly intent: Intent;
 }
 
-/** Tries a resolution, and answers with its edits. Null if it needs a review, which also says why one is not possible. */
-export const resolveFieldRequest: RequestType<ResolveFieldParams, readonly EditedFile[] | null> = "fieldOwnership/resolveField";
+/**
+ * Tries a resolution, and answers with its edits. Null if it needs a review, which also says why one is not possible.
+ */
+export const resolveFieldRequest: RequestType<ResolveFieldParams, readonly EditedFile[] | null> =
+  "fieldOwnership/resolveField";
 
 /** The command that compares mine with theirs. Takes `FieldParams`. */
 export const compareFieldCommand = "fieldOwnership.compareField";
@@ -141,7 +156,12 @@ export const compareFieldRequest: RequestType<FieldParams, FieldComparison | nul
 
 export interface FieldComparison {
   readonly title: string;
-  readonly diffs: readonly { readonly id: string; readonly title: string; readonly before: string; readonly after: string }[];
+  readonly diffs: readonly {
+    readonly id: string;
+    readonly title: string;
+    readonly before: string;
+    readonly after: string;
+  }[];
 }
 
 /** The command that follows a quick fix which edits or creates other files. Takes the URIs of all its files. */

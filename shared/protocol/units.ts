@@ -10,9 +10,13 @@ export interface OpenFilesParams {
 }
 
 /** The units of the open files and of the last workspace check, with their objects. */
-export const applyUnitTreeRequest: RequestType<OpenFilesParams, readonly OwnershipTreeNode[]> = "fieldOwnership/unitTree";
+export const applyUnitTreeRequest: RequestType<OpenFilesParams, readonly OwnershipTreeNode[]> =
+  "fieldOwnership/unitTree";
 
-/** What the user's Git changes will do; null if the workspace has no Git history. Answers at once, with "Checking…" if need be. */
+/**
+ * What the user's Git changes will do; null if the workspace has no Git history. Answers at once, with "Checking…" if
+ * need be.
+ */
 export const changesTreeRequest: RequestType<Record<string, never>, ChangesTree | null> = "fieldOwnership/changesTree";
 
 export interface ChangesTree {
@@ -29,7 +33,8 @@ export const showChangesCommand = "fieldOwnership.showChanges";
 export const changesStatusUri = "field-ownership:changes";
 
 /** The field managers of one object, with their fields. */
-export const fieldManagerTreeRequest: RequestType<PreviewTarget, readonly OwnershipTreeNode[]> = "fieldOwnership/managerTree";
+export const fieldManagerTreeRequest: RequestType<PreviewTarget, readonly OwnershipTreeNode[]> =
+  "fieldOwnership/managerTree";
 
 export interface OwnershipTreeNode {
   /** Unique among its siblings. */
@@ -57,10 +62,11 @@ export interface OwnershipTreeNode {
 }
 
 /**
- * Requests the findings for the units of the open files and of the last workspace check, except the diagnostics that the editor pulls
- * itself.
+ * Requests the findings for the units of the open files and of the last workspace check, except the diagnostics that
+ * the editor pulls itself.
  */
-export const unitProblemsRequest: RequestType<OpenFilesParams, readonly ApplyUnitDiagnostic[]> = "fieldOwnership/unitProblems";
+export const unitProblemsRequest: RequestType<OpenFilesParams, readonly ApplyUnitDiagnostic[]> =
+  "fieldOwnership/unitProblems";
 
 export interface ApplyUnitDiagnostic extends FileLocation {
   readonly code: string;
@@ -72,7 +78,8 @@ export interface ApplyUnitDiagnostic extends FileLocation {
 }
 
 /** Plans all units that these files belong to, replacing the last check. Returns a summary. */
-export const checkWorkspaceRequest: RequestType<{ readonly uris: readonly string[] }, string> = "fieldOwnership/checkWorkspace";
+export const checkWorkspaceRequest: RequestType<{ readonly uris: readonly string[] }, string> =
+  "fieldOwnership/checkWorkspace";
 
 export const checkProgressNotification: NotificationType<WorkspaceCheckProgress> = "fieldOwnership/checkProgress";
 
@@ -82,7 +89,8 @@ export interface WorkspaceCheckProgress {
 }
 
 /** Requests the live object of a tree node as a document, with the position of a field to reveal. */
-export const treeNodeLiveObjectRequest: RequestType<TreeNodeLiveObjectParams, LiveObjectResponse> = "fieldOwnership/plannedLiveObject";
+export const treeNodeLiveObjectRequest: RequestType<TreeNodeLiveObjectParams, LiveObjectResponse> =
+  "fieldOwnership/plannedLiveObject";
 
 export interface TreeNodeLiveObjectParams extends PreviewTarget {
   readonly path?: readonly string[];

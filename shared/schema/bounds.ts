@@ -22,8 +22,15 @@ export interface ConstraintViolation {
   readonly serverError: string;
 }
 
-/** The first schema constraint that a value violates. `serverFieldPath`: the field's path as the server prints it in errors. */
-export function findViolatedConstraint(value: Value, bounds: ValueMap, serverFieldPath: string): ConstraintViolation | undefined {
+/**
+ * The first schema constraint that a value violates. `serverFieldPath`: the field's path as the server prints it in
+ * errors.
+ */
+export function findViolatedConstraint(
+  value: Value,
+  bounds: ValueMap,
+  serverFieldPath: string,
+): ConstraintViolation | undefined {
   if (value === null) return undefined;
   for (const [keyword, bound] of bounds) {
     const serverError = checkConstraint(value, keyword, bound, bounds, serverFieldPath);
@@ -32,11 +39,23 @@ export function findViolatedConstraint(value: Value, bounds: ValueMap, serverFie
   return undefined;
 }
 
-function checkConstraint(value: Value, keyword: string, bound: Value, bounds: ValueMap, serverFieldPath: string): string | undefined {
+function checkConstraint(
+  value: Value,
+  keyword: string,
+  bound: Value,
+  bounds: ValueMap,
+  serverFieldPath: string,
+): string | undefined {
   const formatInvalidValue = (invalidValue: Value, requirement: string): string =>
     `Invalid value: ${printJson(invalidValue)}: ${serverFieldPath} in body should ${requirement}`;
   const isNumber = (candidate: Value): boolean => typeof candidate === "number" || typeof candidate === "bigint";
-  const size = isList(value) ? value.length : isMap(value) ? value.size : typeof value === "string" ? [...value].length : 0;
+  const size = isList(value)
+    ? value.length
+    : isMap(value)
+      ? value.size
+      : typeof value === "string"
+        ? [...value].length
+        : 0;
   const sizeLimit = Number(bound);
   switch (keyword) {
     case "enum": {
@@ -50,22 +69,34 @@ function checkConstraint(value: Value, keyword: string, bound: Value, bounds: Va
       const isExclusive = bounds.get(isMinimum ? "exclusiveMinimum" : "exclusiveMaximum") === true;
       const order = isMinimum ? compareValues(value, bound) : compareValues(bound, value);
       if (order > 0 || (order === 0 && !isExclusive)) return undefined;
-      return formatInvalidValue(value, `be ${isMinimum ? "greater" : "less"} than ${isExclusive ? "" : "or equal to "}${printJson(bound)}`);
+      return formatInvalidValue(
+        value,
+        `be ${isMinimum ? "greater" : "less"} than ${isExclusive ? "" : "or equal to "}${printJson(bound)}`,
+      );
     }
     case "minLength":
-      return typeof value === "string" && size < sizeLimit ? formatInvalidValue(value, `be at least ${sizeLimit} chars long`) : undefined;
+      return typeof value === "string" && size < sizeLimit
+        ? formatInvalidValue(value, `be at least ${sizeLimit} chars long`)
+        : undefined;
     case "maxLength":
-      return typeof value === "string" && size > sizeLimit ? `Too long: may not be more than ${sizeLimit} bytes` : undefined;
+      return typeof value === "string" && size > sizeLimit
+        ? `Too long: may not be more than ${sizeLimit} bytes`
+        : undefined;
     case "minItems":
-      return isList(value) && size < sizeLimit ? formatInvalidValue(size, `have at least ${sizeLimit} items`) : undefined;
+      return isList(value) && size < sizeLimit
+        ? formatInvalidValue(size, `have at least ${sizeLimit} items`)
+        : undefined;
     case "maxItems":
       return isList(value) && size > sizeLimit ? `Too many: ${size}: must have at most ${sizeLimit} items` : undefined;
     case "minProperties":
-      return isMap(value) && size < sizeLimit ? formatInvalidValue(size, `have at least ${sizeLimit} properties`) : undefined;
+      return isMap(value) && size < sizeLimit
+        ? formatInvalidValue(size, `have at least ${sizeLimit} properties`)
+        : undefined;
     case "maxProperties":
       return isMap(value) && size > sizeLimit ? `Too many: ${size}: must have at most ${sizeLimit} items` : undefined;
     case "pattern":
-      if (typeof value !== "string" || typeof bound !== "string" || matchesGoRegexp(bound, value) !== false) return undefined;
+      if (typeof value !== "string" || typeof bound !== "string" || matchesGoRegexp(bound, value) !== false)
+        return undefined;
       return formatInvalidValue(value, `match '${bound}'`);
     default:
       return undefined;

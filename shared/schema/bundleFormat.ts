@@ -12,17 +12,20 @@ export interface SchemaBundle {
   /** Kubernetes' minor version that the schemas were taken from. */
   readonly version: string;
   /**
-   * The built-in kinds by apiVersion and kind. Each tuple holds the type's index, the resource name, 1 if the kind is namespaced, and the
-   * subresources.
+   * The built-in kinds by apiVersion and kind. Each tuple holds the type's index, the resource name, 1 if the kind is
+   * namespaced, and the subresources.
    */
-  readonly kinds: Readonly<Record<string, Readonly<Record<string, readonly [number, string, 0 | 1, readonly string[]]>>>>;
+  readonly kinds: Readonly<
+    Record<string, Readonly<Record<string, readonly [number, string, 0 | 1, readonly string[]]>>>
+  >;
   readonly names: readonly string[];
   readonly types: readonly EncodedTypeDefinition[];
 }
 
 /**
- * An encoded type reference. A number is an index into the bundle's types, and a letter is a scalar or one of the common types. An object
- * is an inline type, a reference with an overridden relationship (`as`), or a reference with value constraints as JSON text (`in`).
+ * An encoded type reference. A number is an index into the bundle's types, and a letter is a scalar or one of the
+ * common types. An object is an inline type, a reference with an overridden relationship (`as`), or a reference with
+ * value constraints as JSON text (`in`).
  */
 export type EncodedTypeRef =
   | number
@@ -32,8 +35,8 @@ export type EncodedTypeRef =
   | { readonly of: EncodedTypeRef; readonly in: string };
 
 /**
- * A field's type, optionally with its default as JSON ("" for none), 1 if required, and its patch metadata if the type does not imply it:
- * strategy and merge key separated by a space, or "" for none.
+ * A field's type, optionally with its default as JSON ("" for none), 1 if required, and its patch metadata if the type
+ * does not imply it: strategy and merge key separated by a space, or "" for none.
  */
 export type EncodedField = EncodedTypeRef | readonly [EncodedTypeRef, string, (0 | 1)?, string?];
 
@@ -55,7 +58,11 @@ export function decodeAtom(encoded: EncodedTypeDefinition, getName: GetTypeName)
   return {
     ...(s !== undefined && { scalar: scalarTypesByLetter[s] as NonNullable<Atom["scalar"]> }),
     ...(l !== undefined && {
-      list: { element: decodeRef(l[0], getName), relationship: l[1] === undefined ? "atomic" : "associative", keys: l[1] ?? [] },
+      list: {
+        element: decodeRef(l[0], getName),
+        relationship: l[1] === undefined ? "atomic" : "associative",
+        keys: l[1] ?? [],
+      },
     }),
     ...(m !== undefined && { map: decodeMap(encoded, getName) }),
   };
@@ -68,7 +75,9 @@ const scalarTypesByLetter: Readonly<Record<string, NonNullable<Atom["scalar"]>>>
   u: "untyped",
 };
 const typeRefsByLetter: ReadonlyMap<string, TypeRef> = new Map<string, TypeRef>([
-  ...Object.entries(scalarTypesByLetter).map(([letter, scalar]) => [letter, { inlined: { scalar } }] as [string, TypeRef]),
+  ...Object.entries(scalarTypesByLetter).map(
+    ([letter, scalar]) => [letter, { inlined: { scalar } }] as [string, TypeRef],
+  ),
   ["d", deducedTypeRef],
   ["a", untypedAtomicTypeRef],
 ]);
@@ -87,7 +96,11 @@ function decodeMap({ m = {}, e, a }: EncodedTypeDefinition, getName: GetTypeName
       ...(patch !== undefined && { patch }),
     });
   }
-  return { fields, ...(e !== undefined && { element: decodeRef(e, getName) }), relationship: a === 1 ? "atomic" : "separable" };
+  return {
+    fields,
+    ...(e !== undefined && { element: decodeRef(e, getName) }),
+    relationship: a === 1 ? "atomic" : "separable",
+  };
 }
 
 function decodeRef(ref: EncodedTypeRef, getName: GetTypeName): TypeRef {
@@ -95,12 +108,14 @@ function decodeRef(ref: EncodedTypeRef, getName: GetTypeName): TypeRef {
   if (typeof ref === "string") return typeRefsByLetter.get(ref) as TypeRef;
   if (!("of" in ref)) return { inlined: decodeAtom(ref, getName) };
   const baseRef = decodeRef(ref.of, getName);
-  return "as" in ref ? { ...baseRef, relationship: ref.as } : { ...baseRef, bounds: parseJson(ref.in).value as ValueMap };
+  return "as" in ref
+    ? { ...baseRef, relationship: ref.as }
+    : { ...baseRef, bounds: parseJson(ref.in).value as ValueMap };
 }
 
 /**
- * The strategic merge patch metadata that a type implies: most associative lists are also merged by strategic merge patches, with their
- * first key as the merge key.
+ * The strategic merge patch metadata that a type implies: most associative lists are also merged by strategic merge
+ * patches, with their first key as the merge key.
  */
 export function getImpliedPatchMeta({ inlined }: TypeRef): PatchMeta | undefined {
   const list = inlined?.list;

@@ -1,6 +1,7 @@
 /**
  * The schemas of Kubernetes' built-in kinds, for use without a cluster.
- * Invariant: loading this module only parses the JSON. A kind and the types that it references are decoded on first use.
+ * Invariant: loading this module only parses the JSON. A kind and the types that it references are decoded on first
+ * use.
  * No counterpart in Go: the API server has its types compiled in.
  */
 import data from "./bundled.json" with { type: "json" };

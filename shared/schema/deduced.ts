@@ -20,9 +20,14 @@ const untypedAtom: Atom = {
   map: { fields: new Map(), element: untypedAtomicTypeRef, relationship: "atomic" },
 };
 
-const deducedAtom: Atom = { ...untypedAtom, map: { fields: new Map(), element: deducedTypeRef, relationship: "separable" } };
+const deducedAtom: Atom = {
+  ...untypedAtom,
+  map: { fields: new Map(), element: deducedTypeRef, relationship: "separable" },
+};
 
-/** The definitions that `untypedAtomicTypeRef` and `deducedTypeRef` refer to; every schema made from OpenAPI holds them. */
+/**
+ * The definitions that `untypedAtomicTypeRef` and `deducedTypeRef` refer to; every schema made from OpenAPI holds them.
+ */
 export const schemalessTypesByName: ReadonlyMap<string, Atom> = new Map([
   [untypedAtomicTypeName, untypedAtom],
   [deducedTypeName, deducedAtom],

@@ -1,10 +1,20 @@
 /**
  * The kinds that a CustomResourceDefinition describes, as the API server sees them.
- * Invariant: metadata is always ObjectMeta; a version without schema, or with one that the server could not use, is deduced. Schema
- * keywords that CRDs do not support are dropped, as on the server.
+ * Invariant: metadata is always ObjectMeta; a version without schema, or with one that the server could not use, is
+ * deduced. Schema keywords that CRDs do not support are dropped, as on the server.
  * Counterpart in Go: apiextensions-apiserver's OpenAPI builder and custom resource handler.
  */
-import { asMap, isMap, listAt, mapChildren, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import {
+  asMap,
+  isMap,
+  listAt,
+  mapChildren,
+  maxNestingDepth,
+  stringAt,
+  type Value,
+  type ValueMap,
+  valueAt,
+} from "../fieldpath/value.ts";
 import { constraintKeywords } from "./bounds.ts";
 import { type BundledKind, findBundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
@@ -36,11 +46,17 @@ export function readCrdKinds(crd: Value): readonly CustomKind[] {
 }
 
 /** The names of a CRD's kinds, without the cost of converting their schemas. */
-export function readCrdKindNames(crd: Value): readonly { readonly apiVersion: string; readonly kind: string; readonly version: Value }[] {
+export function readCrdKindNames(
+  crd: Value,
+): readonly { readonly apiVersion: string; readonly kind: string; readonly version: Value }[] {
   const group = stringAt(crd, "spec", "group");
   const kind = stringAt(crd, "spec", "names", "kind");
   if (group === undefined || kind === undefined) return [];
-  return listAt(crd, "spec", "versions").map((version) => ({ apiVersion: `${group}/${stringAt(version, "name") ?? ""}`, kind, version }));
+  return listAt(crd, "spec", "versions").map((version) => ({
+    apiVersion: `${group}/${stringAt(version, "name") ?? ""}`,
+    kind,
+    version,
+  }));
 }
 
 const objectMetaTypeName = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
@@ -81,7 +97,10 @@ const standardObjectProperties: ValueMap = new Map<string, Value>([
   ["metadata", new Map([["$ref", `#/components/schemas/${objectMetaTypeName}`]])],
 ]);
 
-/** The schema as the server publishes it, with apiVersion, kind and metadata added to the root and to embedded resources. */
+/**
+ * The schema as the server publishes it, with apiVersion, kind and metadata added to the root and to embedded
+ * resources.
+ */
 function toSchemaAsServerPublishes(schema: Value, depth: number): Value {
   // Excessive nesting is reported later, during conversion.
   if (!isMap(schema) || depth > maxNestingDepth) return schema;
@@ -95,5 +114,8 @@ function toSchemaAsServerPublishes(schema: Value, depth: number): Value {
   if (depth > 0 && schema.get("x-kubernetes-embedded-resource") !== true) return servedSchema;
   // Unlike the root, an embedded resource requires apiVersion and kind.
   if (depth > 0) servedSchema.set("required", [...listAt(schema, "required"), "apiVersion", "kind"]);
-  return servedSchema.set("properties", new Map([...asMap(servedSchema.get("properties")), ...standardObjectProperties]));
+  return servedSchema.set(
+    "properties",
+    new Map([...asMap(servedSchema.get("properties")), ...standardObjectProperties]),
+  );
 }

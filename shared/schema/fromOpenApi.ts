@@ -1,7 +1,7 @@
 /**
  * Converts OpenAPI v3 definitions to a merge schema, as the API server does.
- * Invariant: every definition becomes a named type, alongside the two common types. Anything the server would reject is reported with its
- * definition and path, and replaced by the closest harmless type.
+ * Invariant: every definition becomes a named type, alongside the two common types. Anything the server would reject is
+ * reported with its definition and path, and replaced by the closest harmless type.
  * Counterpart in Go: kube-openapi schemaconv `ToSchemaFromOpenAPI`.
  */
 import { asMap, isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
@@ -17,7 +17,9 @@ export interface OpenApiSchema {
   readonly schema: Schema;
   /** The type of each kind that the document declares, keyed by `toKindKey(apiVersion, kind)`. */
   readonly kinds: ReadonlyMap<string, SchemaType>;
-  /** Conversion errors. Any of them makes the server discard the schema of the affected kinds and deduce their types. */
+  /**
+   * Conversion errors. Any of them makes the server discard the schema of the affected kinds and deduce their types.
+   */
   readonly problems: readonly SchemaConversionProblem[];
 }
 
@@ -32,7 +34,9 @@ export function schemaFromOpenApi(document: Value): OpenApiSchema {
   return schemaFromDefinitions(valueAt(document, "components", "schemas") ?? null, false);
 }
 
-/** Converts a map of OpenAPI definitions. With `preservesUnknownFields`, every object type also accepts undeclared keys. */
+/**
+ * Converts a map of OpenAPI definitions. With `preservesUnknownFields`, every object type also accepts undeclared keys.
+ */
 export function schemaFromDefinitions(definitions: Value, preservesUnknownFields: boolean): OpenApiSchema {
   const types = new Map<string, Atom>();
   const schema: Schema = { types };
@@ -45,9 +49,13 @@ export function schemaFromDefinitions(definitions: Value, preservesUnknownFields
     reportMalformedKeywords(definition, report);
     if (stringAt(definition, "$ref")) continue;
     if (problems.length > earlierProblemCount) types.set(name, { scalar: "untyped" });
-    else types.set(name, atomOverridesByName.get(name) ?? convertDefinition(definition, preservesUnknownFields, report));
+    else
+      types.set(name, atomOverridesByName.get(name) ?? convertDefinition(definition, preservesUnknownFields, report));
     for (const kind of listKindKeys(definition))
-      typesByKindKey.set(kind, { schema, type: { named: name, ...readImmutabilityRules(definition), ...detectCelRules(definition) } });
+      typesByKindKey.set(kind, {
+        schema,
+        type: { named: name, ...readImmutabilityRules(definition), ...detectCelRules(definition) },
+      });
   }
   for (const [name, atom] of schemalessTypesByName) types.set(name, atom);
   return { schema, kinds: typesByKindKey, problems };
@@ -58,10 +66,16 @@ export function toKindKey(apiVersion: string, kind: string): string {
   return `${apiVersion} ${kind}`;
 }
 
-/** Overrides for types whose OpenAPI definitions are inaccurate: a Quantity may also be a number, and a RawExtension is atomic. */
+/**
+ * Overrides for types whose OpenAPI definitions are inaccurate: a Quantity may also be a number, and a RawExtension is
+ * atomic.
+ */
 const atomOverridesByName: ReadonlyMap<string, Atom> = new Map([
   ["io.k8s.apimachinery.pkg.api.resource.Quantity", { scalar: "untyped" }],
-  ["io.k8s.apimachinery.pkg.runtime.RawExtension", schemalessTypesByName.get(untypedAtomicTypeRef.named as string) as Atom],
+  [
+    "io.k8s.apimachinery.pkg.runtime.RawExtension",
+    schemalessTypesByName.get(untypedAtomicTypeRef.named as string) as Atom,
+  ],
 ]);
 
 /** Converts a definition whose keywords are well formed. */
@@ -70,9 +84,13 @@ function convertDefinition(root: Value, rootPreservesUnknownFields: boolean, rep
   const schemaPath: string[] = [];
   const reportProblem = (message: string): void => report(schemaPath, message);
 
-  /** Converts one schema. Inline schemas inherit `x-kubernetes-preserve-unknown-fields` from their parent; referenced types do not. */
+  /**
+   * Converts one schema. Inline schemas inherit `x-kubernetes-preserve-unknown-fields` from their parent; referenced
+   * types do not.
+   */
   function convertAtom(definition: Value, inheritsPreserveUnknown: boolean): Atom {
-    const preservesUnknownFields = inheritsPreserveUnknown || valueAt(definition, "x-kubernetes-preserve-unknown-fields") === true;
+    const preservesUnknownFields =
+      inheritsPreserveUnknown || valueAt(definition, "x-kubernetes-preserve-unknown-fields") === true;
     const type = readTypeKeyword(definition);
     switch (type) {
       case undefined:
@@ -102,7 +120,9 @@ function convertDefinition(root: Value, rootPreservesUnknownFields: boolean, rep
     schemaPath.push(step);
     const named = findReferencedTypeName(definition);
     const relationship = named === undefined ? undefined : readMapRelationship(definition, reportProblem);
-    const bounds = new Map([...(isMap(definition) ? definition : [])].filter(([keyword]) => constraintKeywords.has(keyword)));
+    const bounds = new Map(
+      [...(isMap(definition) ? definition : [])].filter(([keyword]) => constraintKeywords.has(keyword)),
+    );
     const ref = {
       ...(named === undefined ? { inlined: convertAtom(definition, preservesUnknownFields) } : { named }),
       ...(relationship !== undefined && { relationship }),
@@ -130,11 +150,16 @@ function convertDefinition(root: Value, rootPreservesUnknownFields: boolean, rep
       });
     }
     const additional = valueAt(definition, "additionalProperties");
-    const allowsUndeclaredKeys = typeof additional === "boolean" ? additional : preservesUnknownFields || fields.size === 0;
+    const allowsUndeclaredKeys =
+      typeof additional === "boolean" ? additional : preservesUnknownFields || fields.size === 0;
     const element = isMap(additional)
       ? convertChildTypeRef("additionalProperties", additional, preservesUnknownFields)
       : allowsUndeclaredKeys && deducedTypeRef;
-    return { fields, ...(element && { element }), relationship: readMapRelationship(definition, reportProblem) ?? "separable" };
+    return {
+      fields,
+      ...(element && { element }),
+      relationship: readMapRelationship(definition, reportProblem) ?? "separable",
+    };
   }
 
   function convertListType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): ListType {
@@ -171,7 +196,10 @@ function findReferencedTypeName(definition: Value): string | undefined {
   return getTypeNameFromRef(stringAt(definition, "$ref") || soleAllOfRef || "");
 }
 
-/** Whether a string format is stored exactly as written. Other formats, such as date-time, may be stored in a different notation. */
+/**
+ * Whether a string format is stored exactly as written. Other formats, such as date-time, may be stored in a different
+ * notation.
+ */
 function isPlainStringFormat(format: string | undefined): boolean {
   return format === undefined || format === "" || format === "byte";
 }

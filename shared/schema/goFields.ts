@@ -1,7 +1,7 @@
 /**
  * Describes how the Go types of built-in kinds serialize empty fields, which the OpenAPI documents do not say.
- * Invariant: a type that is missing from the table has no such fields, or is not a Go type. scripts/goFields generates the table.
- * Counterpart in Go: the `json` tags of the types in k8s.io/api, from which the table is generated.
+ * Invariant: a type that is missing from the table has no such fields, or is not a Go type. scripts/goFields generates
+ * the table. Counterpart in Go: the `json` tags of the types in k8s.io/api, from which the table is generated.
  */
 
 import { fromPlainJson, type Value } from "../fieldpath/value.ts";
@@ -22,7 +22,9 @@ export function getGoSerializationRules({ named }: TypeRef): GoSerializationRule
   return getOrCompute(decodedFieldsByType, named, () => {
     const entry = Object.hasOwn(goFieldsByTypeName, named) ? goFieldsByTypeName[named] : undefined;
     return {
-      zeroValuesByField: new Map(Object.entries(entry?.written ?? {}).map(([name, zeroValue]) => [name, fromPlainJson(zeroValue)])),
+      zeroValuesByField: new Map(
+        Object.entries(entry?.written ?? {}).map(([name, zeroValue]) => [name, fromPlainJson(zeroValue)]),
+      ),
       omitEmptyFields: new Set(entry?.omitted),
     };
   });

@@ -1,7 +1,8 @@
 /**
- * Recognizes the CEL rules in a CRD that only declare immutability: `self == oldSelf`, or the same for a nested field (`self.a ==
- * oldSelf.a`). Comparisons may be joined with `&&`, and may apply only once the field is set (`!has(oldSelf.a) || self.a == oldSelf.a`).
- * Invariant: all other rules, and rules with `optionalOldSelf`, are ignored.
+ * Recognizes the CEL rules in a CRD that only declare immutability: `self == oldSelf`, or the same for a nested field
+ * (`self.a ==
+ * oldSelf.a`). Comparisons may be joined with `&&`, and may apply only once the field is set (`!has(oldSelf.a) ||
+ * self.a == oldSelf.a`). Invariant: all other rules, and rules with `optionalOldSelf`, are ignored.
  */
 import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import type { CelImmutabilityRule, TypeRef } from "./model.ts";

@@ -14,7 +14,10 @@ export interface NamedKind {
 }
 
 /** Whether a name refers to this kind, in any letter case, with or without its group or its version and group. */
-export function isNameOfKind(name: string, { apiVersion, kind, resource = `${kind}s`, shortNames = [] }: NamedKind): boolean {
+export function isNameOfKind(
+  name: string,
+  { apiVersion, kind, resource = `${kind}s`, shortNames = [] }: NamedKind,
+): boolean {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   const [, baseName = "", groupSuffix = ""] = /^([^.]*)\.?(.*)$/s.exec(name.toLowerCase()) ?? [];
   const matchesGroup = [group, `${version}.${group}`, version].includes(groupSuffix) || groupSuffix === "";

@@ -1,7 +1,7 @@
 /**
  * Finds OpenAPI keywords whose value has the wrong JSON type.
- * Invariant: every keyword of Go's type is checked, even if conversion ignores it, because one malformed keyword makes the server discard
- * the whole document. Null counts as absent.
+ * Invariant: every keyword of Go's type is checked, even if conversion ignores it, because one malformed keyword makes
+ * the server discard the whole document. Null counts as absent.
  * Counterpart in Go: kube-openapi spec `Schema.UnmarshalJSONFrom` and the types it holds.
  */
 import { isList, isMap, maxNestingDepth, type Value } from "../fieldpath/value.ts";
@@ -13,7 +13,8 @@ export type ProblemReporter = (steps: readonly string[], message: string) => voi
 /** Reports all malformed keywords of a definition. */
 export function reportMalformedKeywords(definition: Value, report: ProblemReporter): void {
   const schemaPath: string[] = [];
-  if (definition !== null) checkSchema(definition, { schemaPath, report: (message) => void report(schemaPath, message) });
+  if (definition !== null)
+    checkSchema(definition, { schemaPath, report: (message) => void report(schemaPath, message) });
 }
 
 interface KeywordCheckContext {
@@ -45,8 +46,14 @@ function createScalarCheck(isValid: (value: Value) => boolean, message: string):
 
 const checkString = createScalarCheck((value) => typeof value === "string", "must be a string");
 const checkBoolean = createScalarCheck((value) => typeof value === "boolean", "must be true or false");
-const checkNumber = createScalarCheck((value) => typeof value === "number" || typeof value === "bigint", "must be a number");
-const checkInteger = createScalarCheck((value) => Number.isInteger(value) || typeof value === "bigint", "must be an integer");
+const checkNumber = createScalarCheck(
+  (value) => typeof value === "number" || typeof value === "bigint",
+  "must be a number",
+);
+const checkInteger = createScalarCheck(
+  (value) => Number.isInteger(value) || typeof value === "bigint",
+  "must be an integer",
+);
 const acceptAnything: KeywordCheck = () => {};
 
 function createListCheck(check: KeywordCheck): KeywordCheck {
@@ -56,7 +63,10 @@ function createListCheck(check: KeywordCheck): KeywordCheck {
   };
 }
 
-/** Creates a check for each value of a map. In reported paths, the keyword and the map key form one step, such as `properties.name`. */
+/**
+ * Creates a check for each value of a map. In reported paths, the keyword and the map key form one step, such as
+ * `properties.name`.
+ */
 function createMapCheck(check: KeywordCheck): KeywordCheck {
   return (value, walk) => {
     if (!isMap(value)) return walk.report("must be an object");
@@ -83,10 +93,14 @@ const checkExternalDocs: KeywordCheck = (value, walk) => {
 };
 
 const checkReference: KeywordCheck = (value, walk) => {
-  if (typeof value === "string" && isMalformedReference(value)) walk.report(`${JSON.stringify(value)} has a malformed % escape`);
+  if (typeof value === "string" && isMalformedReference(value))
+    walk.report(`${JSON.stringify(value)} has a malformed % escape`);
 };
 
-function assignCheckToKeywords(check: KeywordCheck, ...keywords: readonly string[]): readonly (readonly [string, KeywordCheck])[] {
+function assignCheckToKeywords(
+  check: KeywordCheck,
+  ...keywords: readonly string[]
+): readonly (readonly [string, KeywordCheck])[] {
   return keywords.map((name) => [name, check]);
 }
 
@@ -94,13 +108,28 @@ const checksByKeyword: ReadonlyMap<string, KeywordCheck> = new Map([
   ...assignCheckToKeywords(checkString, "id", "description", "format", "title", "pattern", "discriminator"),
   ...assignCheckToKeywords(checkBoolean, "nullable", "exclusiveMaximum", "exclusiveMinimum", "uniqueItems", "readOnly"),
   ...assignCheckToKeywords(checkNumber, "maximum", "minimum", "multipleOf"),
-  ...assignCheckToKeywords(checkInteger, "maxLength", "minLength", "maxItems", "minItems", "maxProperties", "minProperties"),
+  ...assignCheckToKeywords(
+    checkInteger,
+    "maxLength",
+    "minLength",
+    "maxItems",
+    "minItems",
+    "maxProperties",
+    "minProperties",
+  ),
   ...assignCheckToKeywords(createListCheck(acceptAnything), "enum"),
   ...assignCheckToKeywords(createListCheck(checkString), "required"),
   ...assignCheckToKeywords(createListCheck(checkSchema), "allOf", "oneOf", "anyOf"),
   ...assignCheckToKeywords(createMapCheck(checkSchema), "properties", "patternProperties", "definitions"),
-  ...assignCheckToKeywords(createMapCheck(chooseCheckByType(checkSchema, createListCheck(checkString), acceptAnything)), "dependencies"),
-  ...assignCheckToKeywords(chooseCheckByType(checkSchema, checkFlag, checkFlag), "additionalProperties", "additionalItems"),
+  ...assignCheckToKeywords(
+    createMapCheck(chooseCheckByType(checkSchema, createListCheck(checkString), acceptAnything)),
+    "dependencies",
+  ),
+  ...assignCheckToKeywords(
+    chooseCheckByType(checkSchema, checkFlag, checkFlag),
+    "additionalProperties",
+    "additionalItems",
+  ),
   ["type", chooseCheckByType(checkTypeName, createListCheck(checkString), checkTypeName)],
   ["items", chooseCheckByType(checkSchema, createListCheck(checkSchema), acceptAnything)],
   ["not", checkSchema],

@@ -1,6 +1,6 @@
 /**
- * The schema model: a type is an atom, which may allow any of scalar, list and map. A reference names a type of the same schema or holds an
- * atom inline, and may override the relationship of the list or map that it refers to.
+ * The schema model: a type is an atom, which may allow any of scalar, list and map. A reference names a type of the
+ * same schema or holds an atom inline, and may override the relationship of the list or map that it refers to.
  * Invariant: atoms and references are never changed, so that results can be cached by identity; names need not resolve.
  * Counterpart in Go: structured-merge-diff `schema`.
  */
@@ -19,8 +19,8 @@ export interface Atom {
 export interface ListType {
   readonly element: TypeRef;
   /**
-   * `associative`: a keyed list, or a set if it has no keys. `atomic`: a single leaf. `separable` (hand-written schemas only): items have
-   * no identity, so a non-empty list can be neither compared nor merged.
+   * `associative`: a keyed list, or a set if it has no keys. `atomic`: a single leaf. `separable` (hand-written schemas
+   * only): items have no identity, so a non-empty list can be neither compared nor merged.
    */
   readonly relationship: "associative" | "atomic" | "separable";
   readonly keys: readonly string[];
@@ -75,7 +75,10 @@ export interface CelImmutabilityRule {
   readonly message: string | undefined;
 }
 
-/** A type reference together with the schema that resolves its names. The functions in `shared/typed` take types in this form. */
+/**
+ * A type reference together with the schema that resolves its names. The functions in `shared/typed` take types in this
+ * form.
+ */
 export interface SchemaType {
   readonly schema: Schema;
   readonly type: TypeRef;

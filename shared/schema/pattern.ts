@@ -1,6 +1,6 @@
 /**
- * Matches a schema's `pattern` in time proportional to pattern size times text length. CRDs are untrusted, and JavaScript's regular
- * expressions can backtrack exponentially.
+ * Matches a schema's `pattern` in time proportional to pattern size times text length. CRDs are untrusted, and
+ * JavaScript's regular expressions can backtrack exponentially.
  * Invariant: unsupported syntax and expensive matches give no result.
  * Counterpart in Go: package regexp, which has the same syntax and time guarantee.
  */
@@ -10,7 +10,9 @@ export function matchesGoRegexp(pattern: string, text: string): boolean | undefi
   const program = programsByPattern.get(pattern) ?? compilePattern(pattern);
   if (programsByPattern.size >= maxCachedNfaPrograms) programsByPattern.clear();
   programsByPattern.set(pattern, program);
-  return program === "unknown" || program.length * text.length > maxMatchCost ? undefined : runNfaProgram(program, text);
+  return program === "unknown" || program.length * text.length > maxMatchCost
+    ? undefined
+    : runNfaProgram(program, text);
 }
 
 const maxCachedNfaPrograms = 500;
@@ -58,10 +60,16 @@ function compileNode(instructions: NfaInstruction[], node: RegexpSyntaxNode, nex
     case "end":
       return instructions.push({ ...node, next: nextIndex }) - 1;
     case "all":
-      return node.children.reduceRight((successorIndex, child) => compileNode(instructions, child, successorIndex), nextIndex);
+      return node.children.reduceRight(
+        (successorIndex, child) => compileNode(instructions, child, successorIndex),
+        nextIndex,
+      );
     case "any":
       return (
-        instructions.push({ kind: "fork", next: node.children.map((alternative) => compileNode(instructions, alternative, nextIndex)) }) - 1
+        instructions.push({
+          kind: "fork",
+          next: node.children.map((alternative) => compileNode(instructions, alternative, nextIndex)),
+        }) - 1
       );
     case "repeat": {
       let entryIndex = nextIndex;
@@ -71,7 +79,11 @@ function compileNode(instructions: NfaInstruction[], node: RegexpSyntaxNode, nex
         loopTargets.push(compileNode(instructions, node.repeatedNode, entryIndex));
       } else {
         for (let repetition = node.min; repetition < node.max; repetition++) {
-          entryIndex = instructions.push({ kind: "fork", next: [nextIndex, compileNode(instructions, node.repeatedNode, entryIndex)] }) - 1;
+          entryIndex =
+            instructions.push({
+              kind: "fork",
+              next: [nextIndex, compileNode(instructions, node.repeatedNode, entryIndex)],
+            }) - 1;
         }
       }
       for (let i = 0; i < node.min; i++) entryIndex = compileNode(instructions, node.repeatedNode, entryIndex);
@@ -93,7 +105,9 @@ function runNfaProgram(program: NfaProgram, text: string): boolean {
       reachedStates.add(index);
       if (instruction.kind === "match") return true;
       if (instruction.kind === "fork") pendingStates.push(...instruction.next);
-      else if (instruction.kind === "start" ? position === 0 : instruction.kind === "end" && position === characters.length)
+      else if (
+        instruction.kind === "start" ? position === 0 : instruction.kind === "end" && position === characters.length
+      )
         pendingStates.push(instruction.next);
     }
     activeStates = new Set();
@@ -171,7 +185,8 @@ class PatternParser {
     if (this.#consumeMatch(/\^|\\A/y) !== undefined) return { kind: "start" };
     if (this.#consumeMatch(/\$|\\z/y) !== undefined) return { kind: "end" };
     if (this.#consumeMatch(/\./y) !== undefined) return { kind: "character", characterTest: /^[^\n]$/u };
-    const [characterSource] = this.#consumeMatch(/\[\^?\]?(?:\\.|\[:\w+:\]|[^\]\\])*\]|\\[dDwWsS]|\\[^\w]|\\[tnrfv]|[^\\[(*+?{]/sy) ?? [];
+    const [characterSource] =
+      this.#consumeMatch(/\[\^?\]?(?:\\.|\[:\w+:\]|[^\]\\])*\]|\\[dDwWsS]|\\[^\w]|\\[tnrfv]|[^\\[(*+?{]/sy) ?? [];
     if (characterSource === undefined) throw new UnsupportedPatternError();
     return { kind: "character", characterTest: compileCharacterTest(characterSource) };
   }

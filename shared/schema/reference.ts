@@ -7,11 +7,14 @@
 /** The last path segment of a `$ref`; undefined if it is empty. */
 export function getTypeNameFromRef(reference: string): string | undefined {
   const [baseUri = "", fragment = ""] = reference.split(/#(.*)/s);
-  const normalizedReference = (fragment || baseUri).replace(escapeOrUnsafePattern, (matchedText: string, hexCode: string | undefined) => {
-    if (hexCode === undefined) return encodeURIComponent(matchedText).replace("'", "%27");
-    const character = String.fromCharCode(Number.parseInt(hexCode, 16));
-    return unescapedCharacterPattern.test(character) ? character : matchedText.toUpperCase();
-  });
+  const normalizedReference = (fragment || baseUri).replace(
+    escapeOrUnsafePattern,
+    (matchedText: string, hexCode: string | undefined) => {
+      if (hexCode === undefined) return encodeURIComponent(matchedText).replace("'", "%27");
+      const character = String.fromCharCode(Number.parseInt(hexCode, 16));
+      return unescapedCharacterPattern.test(character) ? character : matchedText.toUpperCase();
+    },
+  );
   return normalizedReference.slice(normalizedReference.lastIndexOf("/") + 1) || undefined;
 }
 

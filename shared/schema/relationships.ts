@@ -1,7 +1,7 @@
 /**
  * Reads the merge strategy of lists and maps from the `x-kubernetes-*` keys of an OpenAPI schema.
- * Invariant: `x-kubernetes-list-type` decides over the older patch strategy; without either a list is atomic. What the server would refuse
- * is reported and read as atomic.
+ * Invariant: `x-kubernetes-list-type` decides over the older patch strategy; without either a list is atomic. What the
+ * server would refuse is reported and read as atomic.
  * Counterpart in Go: kube-openapi schemaconv smd.go.
  */
 import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
@@ -35,7 +35,9 @@ export function readMapRelationship(definition: Value, report: ReportProblem): M
 export function readPatchMeta(definition: Value): PatchMeta | undefined {
   const strategy = stringAt(definition, "x-kubernetes-patch-strategy");
   const mergeKey = stringAt(definition, "x-kubernetes-patch-merge-key");
-  return strategy === undefined && mergeKey === undefined ? undefined : { strategy: strategy ?? "", mergeKey: mergeKey ?? "" };
+  return strategy === undefined && mergeKey === undefined
+    ? undefined
+    : { strategy: strategy ?? "", mergeKey: mergeKey ?? "" };
 }
 
 function inferListTypeFromPatchStrategy(definition: Value, report: ReportProblem): ListRelationship {

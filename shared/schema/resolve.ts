@@ -1,7 +1,7 @@
 /**
  * Resolves type references to atoms, and selects the atom's alternative (scalar, list or map) for a value.
- * Invariant: unknown names and overrides that fit nothing resolve to undefined, never to an exception; answers are memoised on the
- * reference.
+ * Invariant: unknown names and overrides that fit nothing resolve to undefined, never to an exception; answers are
+ * memoised on the reference.
  * Counterpart in Go: schema `Resolve`, typed `deduceAtom`.
  */
 import type { Value } from "../fieldpath/value.ts";
@@ -14,11 +14,15 @@ export function resolveSchemaType(schemaType: SchemaType): Atom | undefined {
 
 /** Like `resolveSchemaType`, but takes the schema and the reference as separate arguments. */
 export function resolveTypeRef(schema: Schema, ref: TypeRef): Atom | undefined {
-  if (ref.relationship === undefined) return ref.named === undefined ? (ref.inlined ?? emptyAtom) : schema.types.get(ref.named);
+  if (ref.relationship === undefined)
+    return ref.named === undefined ? (ref.inlined ?? emptyAtom) : schema.types.get(ref.named);
   const atomsByRef = overriddenAtomsBySchema.get(schema) ?? new WeakMap<TypeRef, { readonly atom: Atom | undefined }>();
   const cached = atomsByRef.get(ref);
   if (cached !== undefined) return cached.atom;
-  const atom = applyRelationshipOverride(ref.named === undefined ? ref.inlined : schema.types.get(ref.named), ref.relationship);
+  const atom = applyRelationshipOverride(
+    ref.named === undefined ? ref.inlined : schema.types.get(ref.named),
+    ref.relationship,
+  );
   overriddenAtomsBySchema.set(schema, atomsByRef.set(ref, { atom }));
   return atom;
 }
@@ -48,8 +52,8 @@ export type ScalarListOrMapType =
   | { readonly kind: "list"; readonly list: ListType };
 
 /**
- * Selects the alternative that matches the value. For null or a mismatch, prefers map, then scalar, then list. Undefined if the atom allows
- * nothing.
+ * Selects the alternative that matches the value. For null or a mismatch, prefers map, then scalar, then list.
+ * Undefined if the atom allows nothing.
  */
 export function selectTypeMatchingValue(atom: Atom, value: Value | undefined): ScalarListOrMapType | undefined {
   const { map, scalar, list } = atom;
@@ -70,7 +74,8 @@ const overriddenAtomsBySchema = new WeakMap<Schema, WeakMap<TypeRef, { readonly 
 
 /** Applies a reference's relationship override to the referenced map, or else list. It is invalid for scalars. */
 function applyRelationshipOverride(atom: Atom | undefined, relationship: ListType["relationship"]): Atom | undefined {
-  if (atom?.map !== undefined) return { ...atom, map: { ...atom.map, relationship: relationship === "atomic" ? "atomic" : "separable" } };
+  if (atom?.map !== undefined)
+    return { ...atom, map: { ...atom.map, relationship: relationship === "atomic" ? "atomic" : "separable" } };
   if (atom?.list !== undefined) return { ...atom, list: { ...atom.list, relationship } };
   return undefined;
 }

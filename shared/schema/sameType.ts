@@ -12,8 +12,10 @@ export function equalTypes(a: SchemaType, b: SchemaType): boolean {
   const comparedNamePairs = new Set<string>();
 
   function equalRefs(x: TypeRef, y: TypeRef): boolean {
-    if (x.relationship !== y.relationship || (x.nullable ?? false) !== (y.nullable ?? false) || x.ruled !== y.ruled) return false;
-    if (JSON.stringify(x.frozen) !== JSON.stringify(y.frozen) || !equalOptionals(x.bounds, y.bounds, equalValues)) return false;
+    if (x.relationship !== y.relationship || (x.nullable ?? false) !== (y.nullable ?? false) || x.ruled !== y.ruled)
+      return false;
+    if (JSON.stringify(x.frozen) !== JSON.stringify(y.frozen) || !equalOptionals(x.bounds, y.bounds, equalValues))
+      return false;
     if (x.named !== undefined && y.named !== undefined) {
       const pair = `${x.named} ${y.named}`;
       if (comparedNamePairs.has(pair)) return true;
@@ -26,15 +28,22 @@ export function equalTypes(a: SchemaType, b: SchemaType): boolean {
   }
 
   function equalAtoms(x: Atom, y: Atom): boolean {
-    return x.scalar === y.scalar && equalOptionals(x.list, y.list, equalListTypes) && equalOptionals(x.map, y.map, equalMapTypes);
+    return (
+      x.scalar === y.scalar &&
+      equalOptionals(x.list, y.list, equalListTypes) &&
+      equalOptionals(x.map, y.map, equalMapTypes)
+    );
   }
 
   function equalListTypes(x: ListType, y: ListType): boolean {
-    return x.relationship === y.relationship && x.keys.join("\n") === y.keys.join("\n") && equalRefs(x.element, y.element);
+    return (
+      x.relationship === y.relationship && x.keys.join("\n") === y.keys.join("\n") && equalRefs(x.element, y.element)
+    );
   }
 
   function equalMapTypes(x: MapType, y: MapType): boolean {
-    if (x.relationship !== y.relationship || x.emptyStruct !== y.emptyStruct || x.fields.size !== y.fields.size) return false;
+    if (x.relationship !== y.relationship || x.emptyStruct !== y.emptyStruct || x.fields.size !== y.fields.size)
+      return false;
     if (!equalOptionals(x.element, y.element, equalRefs)) return false;
     return [...x.fields].every(([name, field]) => equalOptionals(field, y.fields.get(name), equalStructFields));
   }

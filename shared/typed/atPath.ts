@@ -49,9 +49,16 @@ export interface MapFieldOrListItem {
 }
 
 /** The children of a map or list; none for scalars. Items without a key are addressed by index. */
-export function listValueChildren(value: Value | undefined, type: SchemaType | undefined): readonly MapFieldOrListItem[] {
+export function listValueChildren(
+  value: Value | undefined,
+  type: SchemaType | undefined,
+): readonly MapFieldOrListItem[] {
   if (isMap(value))
-    return [...value].map(([name, child]) => ({ element: field(name), value: child, type: type && getFieldType(type, name) }));
+    return [...value].map(([name, child]) => ({
+      element: field(name),
+      value: child,
+      type: type && getFieldType(type, name),
+    }));
   if (!isList(value)) return [];
   const elements = listItemPathElements(value, type);
   const itemType = type && getListItemType(type);
@@ -70,7 +77,11 @@ export function getChildValue(value: Value, element: PathElement, type: SchemaTy
 }
 
 /** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
-function getItemsByPathElement(value: ValueList, list: ListType, { schema }: SchemaType): ReturnType<typeof groupItemsByPathElement> {
+function getItemsByPathElement(
+  value: ValueList,
+  list: ListType,
+  { schema }: SchemaType,
+): ReturnType<typeof groupItemsByPathElement> {
   const cached = itemIndexCache.get(value);
   if (cached?.list === list) return cached.items;
   const items = groupItemsByPathElement(value, list, schema);
@@ -78,7 +89,10 @@ function getItemsByPathElement(value: ValueList, list: ListType, { schema }: Sch
   return items;
 }
 
-const itemIndexCache = new WeakMap<ValueList, { readonly list: ListType; readonly items: ReturnType<typeof groupItemsByPathElement> }>();
+const itemIndexCache = new WeakMap<
+  ValueList,
+  { readonly list: ListType; readonly items: ReturnType<typeof groupItemsByPathElement> }
+>();
 
 /** The field path of a JSON pointer. */
 export function jsonPointerToFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {

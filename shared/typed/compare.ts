@@ -1,8 +1,8 @@
 /**
  * Compares two values of one type and returns the removed, modified and added fields.
- * Invariant: a map or list that is absent on one side is itself added or removed; one that only becomes empty is not. Keyed lists and sets
- * are compared regardless of order. Both values must be valid for the type. Subtrees that both sides share by reference are skipped.
- * Counterpart in Go: typed `compareWalker`.
+ * Invariant: a map or list that is absent on one side is itself added or removed; one that only becomes empty is not.
+ * Keyed lists and sets are compared regardless of order. Both values must be valid for the type. Subtrees that both
+ * sides share by reference are skipped. Counterpart in Go: typed `compareWalker`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -10,7 +10,12 @@ import type { FieldSet } from "../fieldpath/set.ts";
 import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
+import {
+  findValueTypeForKey,
+  resolveTypeRef,
+  type ScalarListOrMapType,
+  selectTypeMatchingValue,
+} from "../schema/resolve.ts";
 import { groupItemsByPathElement } from "./listItem.ts";
 import { holdsUnmergeableList, mayHoldUnmergeableList } from "./unmergeable.ts";
 
@@ -30,7 +35,8 @@ interface CompareContext {
 /** Compares two values that fit `type`. */
 export function compare(lhs: Value, rhs: Value, rootType: SchemaType): Comparison {
   const { schema, type } = rootType;
-  const isValid = !mayHoldUnmergeableList(rootType) || !(holdsUnmergeableList(lhs, rootType) || holdsUnmergeableList(rhs, rootType));
+  const isValid =
+    !mayHoldUnmergeableList(rootType) || !(holdsUnmergeableList(lhs, rootType) || holdsUnmergeableList(rhs, rootType));
   const context: CompareContext = { schema, isValid };
   const { removed, modified, added } = new CompareWalker(context).compareContent(undefined, lhs, rhs, type);
   return { removed: removed.build(), modified: modified.build(), added: added.build(), isValid: context.isValid };
@@ -48,10 +54,15 @@ class CompareWalker {
   }
 
   /**
-   * Records how the child at `element` itself differs, and returns the differences below it. If a value changes between scalar, list and
-   * map, it is compared in both shapes.
+   * Records how the child at `element` itself differs, and returns the differences below it. If a value changes between
+   * scalar, list and map, it is compared in both shapes.
    */
-  compareContent(element: PathElement | undefined, lhs: OptionalValue, rhs: OptionalValue, ref: TypeRef): CompareWalker {
+  compareContent(
+    element: PathElement | undefined,
+    lhs: OptionalValue,
+    rhs: OptionalValue,
+    ref: TypeRef,
+  ): CompareWalker {
     const below = new CompareWalker(this.#context);
     const atom = resolveTypeRef(this.#context.schema, ref);
     if (lhs === rhs || atom === undefined) return below;
@@ -110,13 +121,15 @@ class CompareWalker {
     };
     const leftItems = groupItemsByPathElement(left, list, this.#context.schema, onInvalid);
     const rightItems = groupItemsByPathElement(right, list, this.#context.schema, onInvalid);
-    for (const [id, { element, items }] of leftItems) this.#compareItems(element, items, rightItems.get(id)?.items ?? emptyList, list);
-    for (const [id, { element, items }] of rightItems) if (!leftItems.has(id)) this.#compareItems(element, emptyList, items, list);
+    for (const [id, { element, items }] of leftItems)
+      this.#compareItems(element, items, rightItems.get(id)?.items ?? emptyList, list);
+    for (const [id, { element, items }] of rightItems)
+      if (!leftItems.has(id)) this.#compareItems(element, emptyList, items, list);
   }
 
   /**
-   * Compares the items that have the same key in both lists. Duplicates are compared as a group; if only one side has duplicates, the other
-   * side's single item counts as removed or added.
+   * Compares the items that have the same key in both lists. Duplicates are compared as a group; if only one side has
+   * duplicates, the other side's single item counts as removed or added.
    */
   #compareItems(element: PathElement, left: ValueList, right: ValueList, list: ListType): void {
     if (left.length > 1 && right.length > 1) {

@@ -1,7 +1,7 @@
 /**
  * Reduces a value to the part needed for pruning the fields that an applier dropped.
- * Invariant: applied fields and their ancestors always survive. Such a container therefore needs only the entries that lead to dropped
- * fields, plus one field that is sure to survive. An entry with no applied fields left is kept whole.
+ * Invariant: applied fields and their ancestors always survive. Such a container therefore needs only the entries that
+ * lead to dropped fields, plus one field that is sure to survive. An entry with no applied fields left is kept whole.
  * No counterpart in Go: it only makes pruning cheap for the editor.
  */
 import { field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -12,10 +12,15 @@ import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "..
 import { identifyListItems } from "./listItem.ts";
 
 /**
- * Reduces a value to the entries that matter for pruning `droppedFields`. `appliedFields`: the field set of the current manifest, all of
- * which is present in `value`.
+ * Reduces a value to the entries that matter for pruning `droppedFields`. `appliedFields`: the field set of the current
+ * manifest, all of which is present in `value`.
  */
-export function reduceForPruning(value: Value, droppedFields: FieldSet, appliedFields: FieldSet, { schema, type }: SchemaType): Value {
+export function reduceForPruning(
+  value: Value,
+  droppedFields: FieldSet,
+  appliedFields: FieldSet,
+  { schema, type }: SchemaType,
+): Value {
   return reduceValue(value, { droppedFields, appliedFields }, type, schema, []).value;
 }
 
@@ -32,8 +37,8 @@ interface DroppedAndAppliedFields {
 }
 
 /**
- * Reduces a value that is still applied. A container with no field that is sure to survive may be pruned entirely, so it is returned whole.
- * A list item keeps its `mergeKeys`, so that its path stays the same.
+ * Reduces a value that is still applied. A container with no field that is sure to survive may be pruned entirely, so
+ * it is returned whole. A list item keeps its `mergeKeys`, so that its path stays the same.
  */
 function reduceValue(
   value: Value,
@@ -45,7 +50,12 @@ function reduceValue(
   let survivesPruning = false;
 
   /** Reduces one map entry or list item. Returns undefined if it is irrelevant to pruning. */
-  function reduceChild(element: PathElement, child: Value, childRef: TypeRef, childKeys: readonly string[]): Value | undefined {
+  function reduceChild(
+    element: PathElement,
+    child: Value,
+    childRef: TypeRef,
+    childKeys: readonly string[],
+  ): Value | undefined {
     const droppedFields = childAt(sets.droppedFields, element) ?? emptySet;
     const appliedFields = childAt(sets.appliedFields, element) ?? emptySet;
     const isDropped = !isEmpty(droppedFields) || hasMember(sets.droppedFields, element);

@@ -20,7 +20,8 @@ export function differenceWithNamedFields(a: FieldSet, b: FieldSet, { schema, ty
 
 function subtractWithNamedFields(a: FieldSet, b: FieldSet, ref: TypeRef, schema: Schema): FieldSet {
   const atom = resolveTypeRef(schema, ref);
-  const isStructField = (element: PathElement): boolean => element.kind === "field" && atom?.map?.fields.has(element.name) === true;
+  const isStructField = (element: PathElement): boolean =>
+    element.kind === "field" && atom?.map?.fields.has(element.name) === true;
   const builder = new FieldSetBuilder();
   for (const member of a.members) {
     const isSubtracted = hasMember(b, member) || (isStructField(member) && childAt(b, member) !== undefined);
@@ -30,7 +31,9 @@ function subtractWithNamedFields(a: FieldSet, b: FieldSet, ref: TypeRef, schema:
     const subtractedChildSet = childAt(b, element);
     builder.addChild(
       element,
-      subtractedChildSet === undefined ? set : subtractWithNamedFields(set, subtractedChildSet, getChildTypeRef(atom, element), schema),
+      subtractedChildSet === undefined
+        ? set
+        : subtractWithNamedFields(set, subtractedChildSet, getChildTypeRef(atom, element), schema),
     );
   }
   return builder.build();

@@ -1,7 +1,7 @@
 /**
  * Computes the path element that identifies a list item: its merge keys in a keyed list, or its value in a set.
- * Invariant: an omitted merge key takes its field's default; if there is no default, the path element omits the key too.
- * Counterpart in Go: typed `listItemToPathElement`.
+ * Invariant: an omitted merge key takes its field's default; if there is no default, the path element omits the key
+ * too. Counterpart in Go: typed `listItemToPathElement`.
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { type MergeKeyField, type PathElement, serializePathElement } from "../fieldpath/pathElement.ts";
@@ -35,7 +35,10 @@ export function isUnidentifiableItem(result: ItemIdentity): result is Unidentifi
   return "problem" in result;
 }
 
-/** The result of `listItemToPathElement` for each item. Cached per list, because every pass of an apply needs the elements. */
+/**
+ * The result of `listItemToPathElement` for each item. Cached per list, because every pass of an apply needs the
+ * elements.
+ */
 export function identifyListItems(items: ValueList, list: ListType, schema: Schema): readonly ItemIdentity[] {
   const cachedEntry = itemElementsCache.get(items);
   if (cachedEntry?.list === list && cachedEntry.schema === schema) return cachedEntry.elements;
@@ -44,7 +47,10 @@ export function identifyListItems(items: ValueList, list: ListType, schema: Sche
   return elements;
 }
 
-const itemElementsCache = new WeakMap<ValueList, { readonly list: ListType; readonly schema: Schema; readonly elements: ItemIdentity[] }>();
+const itemElementsCache = new WeakMap<
+  ValueList,
+  { readonly list: ListType; readonly schema: Schema; readonly elements: ItemIdentity[] }
+>();
 
 interface ItemsWithSameKey {
   readonly element: PathElement;
@@ -53,8 +59,8 @@ interface ItemsWithSameKey {
 }
 
 /**
- * Groups the items of an associative list by the id of their path element, in order of first appearance. Items without a path element,
- * which only invalid lists have, are skipped and reported to `onInvalid`.
+ * Groups the items of an associative list by the id of their path element, in order of first appearance. Items without
+ * a path element, which only invalid lists have, are skipped and reported to `onInvalid`.
  * Counterpart in Go: typed `compareWalker.indexListPathElements`.
  */
 export function groupItemsByPathElement(
@@ -77,18 +83,24 @@ export function groupItemsByPathElement(
   return itemsById;
 }
 
-/** The path elements of a list's items: by merge keys or value in an associative list, else by index. Cached per list. */
+/**
+ * The path elements of a list's items: by merge keys or value in an associative list, else by index. Cached per list.
+ */
 export function listItemPathElements(items: ValueList, type: SchemaType | undefined): readonly PathElement[] {
   const list = type && resolveSchemaType(type)?.list;
   const cachedEntry = pathElementsCache.get(items);
   if (cachedEntry !== undefined && cachedEntry.list === list) return cachedEntry.elements;
-  const elementResults = type !== undefined && list?.relationship === "associative" ? identifyListItems(items, list, type.schema) : [];
+  const elementResults =
+    type !== undefined && list?.relationship === "associative" ? identifyListItems(items, list, type.schema) : [];
   const elements = items.map((_, index): PathElement => elementResults[index]?.element ?? { kind: "index", index });
   pathElementsCache.set(items, { list, elements });
   return elements;
 }
 
-const pathElementsCache = new WeakMap<ValueList, { readonly list: ListType | undefined; readonly elements: readonly PathElement[] }>();
+const pathElementsCache = new WeakMap<
+  ValueList,
+  { readonly list: ListType | undefined; readonly elements: readonly PathElement[] }
+>();
 
 function computeKeyedItemElement(item: Value, list: ListType, schema: Schema): ItemIdentity {
   if (item === null) return { problem: "associative list with keys may not have a null element" };

@@ -1,14 +1,19 @@
 /**
  * Merges an applied configuration into a live value, without removing anything.
- * Invariant: both values are valid for the type. At leaves the configuration wins, even with null. Items in both lists follow the
- * configuration's order; live-only items keep their position relative to the items that did not move. Unchanged subtrees are shared with
- * the live value by reference, which makes the subsequent comparison cheap.
+ * Invariant: both values are valid for the type. At leaves the configuration wins, even with null. Items in both lists
+ * follow the configuration's order; live-only items keep their position relative to the items that did not move.
+ * Unchanged subtrees are shared with the live value by reference, which makes the subsequent comparison cheap.
  * Counterpart in Go: typed `mergingWalker`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
+import {
+  findValueTypeForKey,
+  resolveTypeRef,
+  type ScalarListOrMapType,
+  selectTypeMatchingValue,
+} from "../schema/resolve.ts";
 import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
 import { mayHoldUnmergeableList } from "./unmergeable.ts";
 
@@ -45,14 +50,17 @@ export class MergingWalker {
     const shape = atom && selectTypeMatchingValue(atom, config === undefined ? live : config);
     // Live content of a different shape is discarded, but Go still visits it and may fail.
     const liveShape =
-      this.#visitsLiveOnlyContent && atom && live !== undefined && config !== undefined ? selectTypeMatchingValue(atom, live) : undefined;
-    if (liveShape !== undefined && liveShape.kind !== shape?.kind) this.#mergeAsMapListOrScalar(liveShape, live, undefined);
+      this.#visitsLiveOnlyContent && atom && live !== undefined && config !== undefined
+        ? selectTypeMatchingValue(atom, live)
+        : undefined;
+    if (liveShape !== undefined && liveShape.kind !== shape?.kind)
+      this.#mergeAsMapListOrScalar(liveShape, live, undefined);
     return shape && this.#mergeAsMapListOrScalar(shape, live, config);
   }
 
   /**
-   * Merges both values as a map, list or scalar. The configuration's value determines the shape; a live value of another shape is
-   * discarded.
+   * Merges both values as a map, list or scalar. The configuration's value determines the shape; a live value of
+   * another shape is discarded.
    */
   #mergeAsMapListOrScalar(shape: ScalarListOrMapType, live: OptionalValue, config: OptionalValue): OptionalValue {
     if (shape.kind === "map" && shape.map.relationship !== "atomic") {
@@ -92,7 +100,10 @@ export class MergingWalker {
     return mergedMap.size > 0 ? mergedMap : undefined;
   }
 
-  /** Merges two associative lists. Items in both lists follow the configuration's order; live-only items keep their relative position. */
+  /**
+   * Merges two associative lists. Items in both lists follow the configuration's order; live-only items keep their
+   * relative position.
+   */
   #mergeLists(live: ValueList, config: ValueList, list: ListType): OptionalValue {
     const liveItems = listItemsWithIds(live, list, this.#schema);
     const configItems = listItemsWithIds(config, list, this.#schema);
@@ -127,7 +138,11 @@ export class MergingWalker {
           continue;
         }
         // Skip a shared item that is out of order; it is emitted later from the configuration.
-        if (configIds.has(liveItem.id) && nextSharedIndex < sharedIds.length && sharedIds[nextSharedIndex] !== liveItem.id) {
+        if (
+          configIds.has(liveItem.id) &&
+          nextSharedIndex < sharedIds.length &&
+          sharedIds[nextSharedIndex] !== liveItem.id
+        ) {
           liveIndex++;
           continue;
         }
@@ -145,7 +160,9 @@ export class MergingWalker {
       }
     }
     if (mergedItems.length === 0) return undefined;
-    return mergedItems.length === live.length && mergedItems.every((value, index) => value === live[index]) ? live : mergedItems;
+    return mergedItems.length === live.length && mergedItems.every((value, index) => value === live[index])
+      ? live
+      : mergedItems;
   }
 
   #mergeListItem(live: OptionalValue, config: OptionalValue, ref: TypeRef): OptionalValue {

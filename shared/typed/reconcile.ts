@@ -1,7 +1,7 @@
 /**
  * Reconciles a field set from managedFields with the current schema.
- * Invariant: if a map or list has become atomic, its owner now owns all of it; if it has become granular, its owner owns only the container
- * itself. Fields that the schema does not know, and content of deduced type, stay as recorded.
+ * Invariant: if a map or list has become atomic, its owner now owns all of it; if it has become granular, its owner
+ * owns only the container itself. Fields that the schema does not know, and content of deduced type, stay as recorded.
  * Counterpart in Go: typed `ReconcileFieldSetWithSchema`.
  */
 import type { PathElement } from "../fieldpath/pathElement.ts";
@@ -11,7 +11,9 @@ import { deducedType, deducedTypeRef } from "../schema/deduced.ts";
 import type { Atom, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef } from "../schema/resolve.ts";
 
-/** Returns the reconciled set (the same object if unchanged), or a problem if the schema refers to an undefined type. */
+/**
+ * Returns the reconciled set (the same object if unchanged), or a problem if the schema refers to an undefined type.
+ */
 export function reconcileFieldSetWithSchema(
   set: FieldSet,
   { schema, type }: SchemaType,
@@ -36,14 +38,20 @@ function reconcileSet(walk: ReconcileContext, set: FieldSet, ref: TypeRef): Fiel
     const { map } = atom;
     if (isSchemalessMap(map)) return set;
     if (map.relationship === "atomic") return isEmpty(set) ? set : "whole";
-    return reconcileChildren(walk, set, (element) => (element.kind === "field" ? findValueTypeForKey(map, element.name) : map.element));
+    return reconcileChildren(walk, set, (element) =>
+      element.kind === "field" ? findValueTypeForKey(map, element.name) : map.element,
+    );
   }
   if (atom?.scalar !== undefined || atom?.list === undefined) return set;
   const { list } = atom;
   return list.relationship === "atomic" ? "whole" : reconcileChildren(walk, set, () => list.element);
 }
 
-function reconcileChildren(walk: ReconcileContext, set: FieldSet, getChildType: (element: PathElement) => TypeRef | undefined): FieldSet {
+function reconcileChildren(
+  walk: ReconcileContext,
+  set: FieldSet,
+  getChildType: (element: PathElement) => TypeRef | undefined,
+): FieldSet {
   for (const member of set.members) {
     const ref = childAt(set, member) === undefined ? getChildType(member) : undefined;
     if (ref !== undefined) resolveOrReport(walk, ref);
@@ -72,6 +80,8 @@ function resolveOrReport(walk: ReconcileContext, ref: TypeRef): Atom | undefined
 function isSchemalessMap(map: MapType): boolean {
   const { element } = map;
   return (
-    map.fields.size === 0 && map.emptyStruct !== true && (element?.named === deducedTypeRef.named || element?.inlined?.scalar === "untyped")
+    map.fields.size === 0 &&
+    map.emptyStruct !== true &&
+    (element?.named === deducedTypeRef.named || element?.inlined?.scalar === "untyped")
   );
 }

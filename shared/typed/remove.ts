@@ -1,7 +1,7 @@
 /**
  * Removes the fields of a set from a value, or extracts only those fields.
- * Invariant: only granular containers are entered. A container that loses its last entry becomes null, and so does an atomic or empty one
- * that the set reaches into. Values that lose nothing are returned as they are.
+ * Invariant: only granular containers are entered. A container that loses its last entry becomes null, and so does an
+ * atomic or empty one that the set reaches into. Values that lose nothing are returned as they are.
  * Counterpart in Go: typed `removingWalker` (remove.go) of structured-merge-diff v6.4.2.
  */
 import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -39,12 +39,16 @@ function removeOrExtract(value: Value, set: FieldSet, ref: TypeRef, schema: Sche
   const leafResult = mode === "extract" ? value : null;
   if (shape?.kind === "map" && isMap(value)) {
     if (value.size === 0 || shape.map.relationship === "atomic") return leafResult;
-    return nullIfEmpty(mapValues(value, (child, key) => visitChild(child, field(key), findValueTypeForKey(shape.map, key) ?? {})));
+    return nullIfEmpty(
+      mapValues(value, (child, key) => visitChild(child, field(key), findValueTypeForKey(shape.map, key) ?? {})),
+    );
   }
   if (shape?.kind === "list" && isList(value)) {
     if (value.length === 0 || shape.list.relationship === "atomic") return leafResult;
     const identities = identifyListItems(value, shape.list, schema);
-    return nullIfEmpty(mapItems(value, (item, index) => visitChild(item, identities[index]?.element, shape.list.element)));
+    return nullIfEmpty(
+      mapItems(value, (item, index) => visitChild(item, identities[index]?.element, shape.list.element)),
+    );
   }
   return shape?.kind === "scalar" ? value : null;
 }
@@ -59,7 +63,8 @@ function collectMergeKeyFields(set: FieldSet, existingFields: FieldSet): FieldSe
   for (const path of iteratePaths(set)) {
     if (!has(existingFields, path)) continue;
     for (const [depth, element] of path.entries()) {
-      if (element.kind === "key") for (const { name } of element.keys) mergeKeyPaths.push([...path.slice(0, depth + 1), field(name)]);
+      if (element.kind === "key")
+        for (const { name } of element.keys) mergeKeyPaths.push([...path.slice(0, depth + 1), field(name)]);
     }
   }
   return fieldSetFromPaths(mergeKeyPaths);

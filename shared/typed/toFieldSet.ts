@@ -1,7 +1,7 @@
 /**
  * Computes the fields that a value sets, which are the fields that applying it would own.
- * Invariant: leaves (scalars, and atomic lists and maps) are members of the set. List items and undeclared map keys are members, in
- * addition to their descendants. A declared field that has children is not itself a member.
+ * Invariant: leaves (scalars, and atomic lists and maps) are members of the set. List items and undeclared map keys are
+ * members, in addition to their descendants. A declared field that has children is not itself a member.
  * Counterpart in Go: typed `toFieldSetWalker`.
  */
 import { field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -45,12 +45,15 @@ function collectMapFields(value: ValueMap, map: MapType, schema: Schema): FieldS
 const unidentifiedItemSentinel: PathElement = { kind: "value", value: null };
 
 /**
- * Collects the fields of an associative list. Items with duplicate keys become one member, under the second item's path element, and their
- * contents are unowned.
+ * Collects the fields of an associative list. Items with duplicate keys become one member, under the second item's path
+ * element, and their contents are unowned.
  */
 function collectListFields(value: ValueList, list: ListType, schema: Schema): FieldSet {
   const builder = new FieldSetBuilder();
-  const firstItemsById = new Map<string, { readonly element: PathElement; readonly item: Value; readonly isDuplicated: boolean }>();
+  const firstItemsById = new Map<
+    string,
+    { readonly element: PathElement; readonly item: Value; readonly isDuplicated: boolean }
+  >();
   for (const [index, elementResult] of identifyListItems(value, list, schema).entries()) {
     if (isUnidentifiableItem(elementResult)) {
       if (list.relationship === "associative") builder.addMember(unidentifiedItemSentinel);
@@ -58,7 +61,11 @@ function collectListFields(value: ValueList, list: ListType, schema: Schema): Fi
     }
     const earlierItem = firstItemsById.get(elementResult.id);
     if (earlierItem === undefined)
-      firstItemsById.set(elementResult.id, { element: elementResult.element, item: value[index] ?? null, isDuplicated: false });
+      firstItemsById.set(elementResult.id, {
+        element: elementResult.element,
+        item: value[index] ?? null,
+        isDuplicated: false,
+      });
     else if (!earlierItem.isDuplicated)
       firstItemsById.set(elementResult.id, { ...earlierItem, element: elementResult.element, isDuplicated: true });
   }

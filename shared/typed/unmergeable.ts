@@ -1,6 +1,6 @@
 /**
- * Detects lists that are neither atomic nor associative. Their items have no identity, so Go cannot compare or merge them unless they are
- * empty. Only hand-written schemas have such lists; for all others these checks are skipped.
+ * Detects lists that are neither atomic nor associative. Their items have no identity, so Go cannot compare or merge
+ * them unless they are empty. Only hand-written schemas have such lists; for all others these checks are skipped.
  * Invariant: each schema is scanned for such lists only once.
  * Counterpart in Go: the relationship that typed `merge.go` and `compare.go` do not know.
  */
@@ -24,7 +24,8 @@ export function holdsUnmergeableList(value: Value, { schema, type }: SchemaType)
 const hasUnmergeableType = memoize(({ types }: Schema): boolean => [...types.values()].some(declaresUnmergeableList));
 
 function declaresUnmergeableList({ list, map }: Atom): boolean {
-  if (list?.relationship === "separable" || (list !== undefined && refDeclaresUnmergeableList(list.element))) return true;
+  if (list?.relationship === "separable" || (list !== undefined && refDeclaresUnmergeableList(list.element)))
+    return true;
   if (map === undefined) return false;
   return (
     (map.element !== undefined && refDeclaresUnmergeableList(map.element)) ||
@@ -33,7 +34,8 @@ function declaresUnmergeableList({ list, map }: Atom): boolean {
 }
 
 /**
- * Whether a type reference may declare an unmergeable list. A "separable" reference can also be a map; that false positive only costs time.
+ * Whether a type reference may declare an unmergeable list. A "separable" reference can also be a map; that false
+ * positive only costs time.
  */
 function refDeclaresUnmergeableList({ relationship, inlined }: TypeRef): boolean {
   return relationship === "separable" || (inlined !== undefined && declaresUnmergeableList(inlined));

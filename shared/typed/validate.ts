@@ -1,7 +1,7 @@
 /**
  * Validates a value against its schema type, as the API server does before it merges an applied object.
- * Invariant: a value without problems can be passed to every other function of this module; null is valid for every type.
- * Counterpart in Go: typed `validatingObjectWalker` (validate.go).
+ * Invariant: a value without problems can be passed to every other function of this module; null is valid for every
+ * type. Counterpart in Go: typed `validatingObjectWalker` (validate.go).
  */
 import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import { printPath, printPathElement } from "../fieldpath/printPath.ts";
@@ -23,10 +23,14 @@ export interface ValidationError extends ValidationProblem {
 }
 
 /**
- * Lists a value's schema violations. Like the API server, it stops checking a map at the first undeclared key, and a list at the first item
- * that has no path element.
+ * Lists a value's schema violations. Like the API server, it stops checking a map at the first undeclared key, and a
+ * list at the first item that has no path element.
  */
-export function validate(value: Value, type: SchemaType, { allowDuplicates }: ValidateOptions): readonly ValidationProblem[] {
+export function validate(
+  value: Value,
+  type: SchemaType,
+  { allowDuplicates }: ValidateOptions,
+): readonly ValidationProblem[] {
   return collectErrors(value, type, allowDuplicates, false).map(({ path, message }) => ({ path, message }));
 }
 
@@ -42,9 +46,13 @@ function collectErrors(
   continuesAfterError: boolean,
 ): ValidationError[] {
   const errors: ValidationError[] = [];
-  /** The path of the value that is being validated. It is copied only for an error, since a CRD has thousands of deep fields. */
+  /**
+   * The path of the value that is being validated. It is copied only for an error, since a CRD has thousands of deep
+   * fields.
+   */
   const path: PathElement[] = [];
-  const reportError = (kind: ValidationError["kind"], message: string): void => void errors.push({ kind, path: [...path], message });
+  const reportError = (kind: ValidationError["kind"], message: string): void =>
+    void errors.push({ kind, path: [...path], message });
 
   function validateChild(element: PathElement, value: Value, ref: TypeRef): void {
     path.push(element);
@@ -56,7 +64,8 @@ function collectErrors(
     const atom = resolveTypeRef(schema, ref);
     const shape = atom && selectTypeMatchingValue(atom, value);
     if (path.length > maxNestingDepth) reportError("tooDeep", `nested deeper than ${maxNestingDepth} levels`);
-    else if (atom === undefined) reportError("schema", `schema error: no type found matching: ${ref.named ?? "inlined"}`);
+    else if (atom === undefined)
+      reportError("schema", `schema error: no type found matching: ${ref.named ?? "inlined"}`);
     else if (shape === undefined) reportError("schema", `schema error: invalid atom: ${ref.named ?? "inlined"}`);
     else if (shape.kind === "map" && isMap(value)) validateMap(value, shape.map);
     else if (shape.kind === "list" && isList(value)) validateList(value, shape.list);
@@ -118,7 +127,12 @@ function matchesScalarType(scalar: NonNullable<Atom["scalar"]>, value: Value): b
   return typeof value === scalar;
 }
 
-const scalarTypeDisplayNames = { numeric: "numeric (int or float)", string: "string", boolean: "boolean", untyped: "any scalar" } as const;
+const scalarTypeDisplayNames = {
+  numeric: "numeric (int or float)",
+  string: "string",
+  boolean: "boolean",
+  untyped: "any scalar",
+} as const;
 
 function describeValueType(value: Value): string {
   if (value instanceof Map) return "map";
@@ -132,7 +146,9 @@ export interface ValidationProblem {
   readonly message: string;
 }
 
-/** Formats problems as the API server does: a single problem on one line, or several on indented lines below `errors:`. */
+/**
+ * Formats problems as the API server does: a single problem on one line, or several on indented lines below `errors:`.
+ */
 export function printValidationProblems(problems: readonly ValidationProblem[]): string {
   const lines = problems.map(({ path, message }) => (path.length === 0 ? message : `${printPath(path)}: ${message}`));
   return lines.length < 2 ? lines.join("") : ["errors:", ...lines.map((line) => `  ${line}`)].join("\n");

@@ -56,9 +56,13 @@ export function getOrCompute<K, V>(
 }
 
 /** Like `groupBy`, but an item may have several keys. */
-export function groupByEachKey<T, Key>(items: Iterable<T>, getKeys: (item: T) => Iterable<Key>): ReadonlyMap<Key, readonly T[]> {
+export function groupByEachKey<T, Key>(
+  items: Iterable<T>,
+  getKeys: (item: T) => Iterable<Key>,
+): ReadonlyMap<Key, readonly T[]> {
   const groups = new Map<Key, T[]>();
-  for (const item of items) for (const key of new Set(getKeys(item))) getOrCompute(groups, key, (): T[] => []).push(item);
+  for (const item of items)
+    for (const key of new Set(getKeys(item))) getOrCompute(groups, key, (): T[] => []).push(item);
   return groups;
 }
 
@@ -75,8 +79,9 @@ export function createNameDeduplicator(): (name: string) => string {
 const ownResults = Symbol("memoized results");
 
 /**
- * Makes `memoize` store its results for a short-lived object in that object. A minor collection of V8 keeps all values of a WeakMap, so
- * an object that one of its results refers to would otherwise stay until the next major one. A spread copy does not get the results.
+ * Makes `memoize` store its results for a short-lived object in that object. A minor collection of V8 keeps all values
+ * of a WeakMap, so an object that one of its results refers to would otherwise stay until the next major one. A spread
+ * copy does not get the results.
  */
 export function withOwnMemoizedResults<Key extends object>(key: Key): Key {
   return Object.defineProperty(key, ownResults, { value: new Map() });

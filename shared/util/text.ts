@@ -3,8 +3,8 @@
 import { groupBy } from "./collections.ts";
 
 /**
- * Sanitizes untrusted text for display. Replaces control characters, which could move the cursor or recolour a terminal, and invisible or
- * bidirectional characters, which could disguise the text.
+ * Sanitizes untrusted text for display. Replaces control characters, which could move the cursor or recolour a
+ * terminal, and invisible or bidirectional characters, which could disguise the text.
  */
 export function replaceUnsafeCharacters(text: string): string {
   return text.replace(/[\p{Cc}\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/gu, "\ufffd");
@@ -15,7 +15,9 @@ export function toSanitizedLine(text: string): string {
   return replaceUnsafeCharacters(text.replace(/\s+/g, " "));
 }
 
-/** How long ago: "just now", "5 minutes ago", "3 hours ago", "12 days ago". An invalid timestamp is returned unchanged. */
+/**
+ * How long ago: "just now", "5 minutes ago", "3 hours ago", "12 days ago". An invalid timestamp is returned unchanged.
+ */
 export function formatAge(time: string | number, now: number): string {
   const timestampMs = typeof time === "number" ? time : Date.parse(time);
   if (Number.isNaN(timestampMs)) return String(time);
@@ -28,10 +30,16 @@ export function formatAge(time: string | number, now: number): string {
   return days < 730 ? `${days} days ago` : `${Math.floor(days / 365)} years ago`;
 }
 
-/** Joins items for a sentence: "a", "a and b", "a, b and c". A list longer than `maxItems` is shortened to "a, b and 3 more". */
+/**
+ * Joins items for a sentence: "a", "a and b", "a, b and c". A list longer than `maxItems` is shortened to "a, b and 3
+ * more".
+ */
 export function formatList(items: readonly string[], maxItems = 3): string {
-  const shownItems = items.length <= maxItems ? items : [...items.slice(0, maxItems - 1), `${items.length - maxItems + 1} more`];
-  return shownItems.length < 2 ? shownItems.join("") : `${shownItems.slice(0, -1).join(", ")} and ${shownItems.at(-1) ?? ""}`;
+  const shownItems =
+    items.length <= maxItems ? items : [...items.slice(0, maxItems - 1), `${items.length - maxItems + 1} more`];
+  return shownItems.length < 2
+    ? shownItems.join("")
+    : `${shownItems.slice(0, -1).join(", ")} and ${shownItems.at(-1) ?? ""}`;
 }
 
 /** Formats a count with its noun, such as "1 item" or "3 items". */

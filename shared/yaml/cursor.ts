@@ -32,8 +32,8 @@ export class Cursor {
   }
 
   /**
-   * The length of the line break that starts with the CR at the cursor. CR CR LF is one break, because kubectl first splits the text into
-   * lines, which drops one CR before each LF.
+   * The length of the line break that starts with the CR at the cursor. CR CR LF is one break, because kubectl first
+   * splits the text into lines, which drops one CR before each LF.
    */
   private measureCarriageReturn(): number {
     if (this.peek(1) === lineFeed) return 2;
@@ -95,7 +95,13 @@ export function isDigit(code: number): boolean {
 
 /** Whether a character may occur in an anchor name or tag handle: a letter, a digit, `_` or `-`. */
 export function isWordCharacter(code: number): boolean {
-  return isDigit(code) || (code >= 0x41 && code <= 0x5a) || (code >= 0x61 && code <= 0x7a) || code === 0x5f || code === dashCode;
+  return (
+    isDigit(code) ||
+    (code >= 0x41 && code <= 0x5a) ||
+    (code >= 0x61 && code <= 0x7a) ||
+    code === 0x5f ||
+    code === dashCode
+  );
 }
 
 /** The offset of the next line break, or of the end of the text. */

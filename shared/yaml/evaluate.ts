@@ -1,7 +1,7 @@
 /**
- * Evaluates a YAML tree to the value that kubectl sends: resolves scalars, converts keys to strings, and expands aliases and merge keys.
- * Invariant: an alias counts toward the size and depth limits as much as its target does, so an alias bomb fails early. Duplicate keys are
- * reported, and the last one wins.
+ * Evaluates a YAML tree to the value that kubectl sends: resolves scalars, converts keys to strings, and expands
+ * aliases and merge keys. Invariant: an alias counts toward the size and depth limits as much as its target does, so an
+ * alias bomb fails early. Duplicate keys are reported, and the last one wins.
  * Counterpart in Go: go-yaml v2 decode.go, then sigs.k8s.io/yaml's conversion to JSON.
  */
 import { internKey } from "../fieldpath/internKey.ts";
@@ -25,7 +25,10 @@ export interface OverriddenDuplicateKey {
 }
 
 /** Evaluates a YAML syntax tree to a value. Throws a YamlError if kubectl would reject the document. */
-export function evaluateYaml(root: YamlNode): { readonly value: Value; readonly overriddenKeys: readonly OverriddenDuplicateKey[] } {
+export function evaluateYaml(root: YamlNode): {
+  readonly value: Value;
+  readonly overriddenKeys: readonly OverriddenDuplicateKey[];
+} {
   const evaluator = new YamlEvaluator();
   const value = evaluator.evaluateNode(root);
   evaluator.assertJsonSerializable(value);
@@ -35,14 +38,17 @@ export function evaluateYaml(root: YamlNode): { readonly value: Value; readonly 
 class YamlEvaluator {
   readonly overriddenKeys: OverriddenDuplicateKey[] = [];
   /** The node count and height of each anchored collection; undefined while its evaluation is in progress. */
-  private readonly sizesByCollection: Map<CollectionNode, { readonly nodeCount: number; readonly height: number } | undefined> = new Map();
+  private readonly sizesByCollection: Map<
+    CollectionNode,
+    { readonly nodeCount: number; readonly height: number } | undefined
+  > = new Map();
   private nodeCount = 0;
   /** The greatest nesting height so far in the current collection. */
   private maxNestingHeight = 0;
   private aliasedNodeCount = 0;
   /**
-   * The errors of maps with a key that JSON cannot represent. An error is thrown only if the final value contains its map, which a later
-   * duplicate key may have replaced.
+   * The errors of maps with a key that JSON cannot represent. An error is thrown only if the final value contains its
+   * map, which a later duplicate key may have replaced.
    */
   private readonly keyErrorsByMap: Map<Value, YamlError> = new Map();
   /** The most recently evaluated scalar that is infinite or NaN, which JSON cannot represent. */
@@ -61,7 +67,8 @@ class YamlEvaluator {
     if (keyError !== undefined) throw keyError;
     if (typeof value === "number" && !Number.isFinite(value) && this.lastNonFiniteNode !== undefined)
       throw createBadValueError(this.lastNonFiniteNode, "JSON has no infinite number and no NaN");
-    if (value instanceof Map || Array.isArray(value)) for (const item of value.values()) this.assertJsonSerializable(item);
+    if (value instanceof Map || Array.isArray(value))
+      for (const item of value.values()) this.assertJsonSerializable(item);
   }
 
   private evaluateCollection(node: CollectionNode): Value {
@@ -72,8 +79,14 @@ class YamlEvaluator {
     const value = node.kind === "map" ? this.evaluateMap(node) : this.evaluateList(node);
     const height = this.maxNestingHeight + 1;
     if (height > maxNestingDepth)
-      throw new YamlError("too-deep", `with its aliases this nests deeper than ${maxNestingDepth} levels`, node.start, node.start + 1);
-    if (node.anchor !== undefined) this.sizesByCollection.set(node, { nodeCount: this.nodeCount - nodeCountBefore, height });
+      throw new YamlError(
+        "too-deep",
+        `with its aliases this nests deeper than ${maxNestingDepth} levels`,
+        node.start,
+        node.start + 1,
+      );
+    if (node.anchor !== undefined)
+      this.sizesByCollection.set(node, { nodeCount: this.nodeCount - nodeCountBefore, height });
     this.maxNestingHeight = Math.max(heightBefore, height);
     return value;
   }
@@ -93,14 +106,19 @@ class YamlEvaluator {
   }
 
   /**
-   * Counts nodes that come from an alias, and throws if their share of the document is too high. The limit falls from 99% for a small
-   * document to 10% for one with four million nodes.
+   * Counts nodes that come from an alias, and throws if their share of the document is too high. The limit falls from
+   * 99% for a small document to 10% for one with four million nodes.
    */
   private countAliasedNodes(alias: YamlNode, addedNodeCount: number): void {
     this.aliasedNodeCount += addedNodeCount;
     const maxAliasRatio = Math.min(Math.max(0.99 - (0.89 * (this.nodeCount - 400_000)) / 3_600_000, 0.1), 0.99);
     if (this.aliasedNodeCount > 100 && this.nodeCount > 1000 && this.aliasedNodeCount > maxAliasRatio * this.nodeCount)
-      throw new YamlError("excessive-aliasing", "aliases make up nearly all of this document: kubectl refuses it", alias.start, alias.end);
+      throw new YamlError(
+        "excessive-aliasing",
+        "aliases make up nearly all of this document: kubectl refuses it",
+        alias.start,
+        alias.end,
+      );
   }
 
   private evaluateList(node: ListNode): Value {
@@ -123,7 +141,9 @@ class YamlEvaluator {
       }
       const name = internKey(this.evaluateKey(key, map));
       if (entriesByKey === undefined && map.has(name))
-        entriesByKey = new Map(node.entries.slice(0, node.entries.indexOf(entry)).map((earlierEntry) => [earlierEntry.name, earlierEntry]));
+        entriesByKey = new Map(
+          node.entries.slice(0, node.entries.indexOf(entry)).map((earlierEntry) => [earlierEntry.name, earlierEntry]),
+        );
       const overriddenEntry = entriesByKey?.get(name);
       if (overriddenEntry !== undefined) this.overriddenKeys.push({ entry: overriddenEntry, name });
       entry.name = name;
@@ -138,9 +158,11 @@ class YamlEvaluator {
   private applyMergeKey(source: YamlNode, targetMap: Map<string, Value>): void {
     const target = resolveAlias(source);
     const sources = source.kind === "list" ? source.entries.map((entry) => entry.value).reverse() : [source];
-    if (source.kind !== "list" && target.kind !== "map") throw createBadValueError(source, "only a map, or a list of maps, can be merged");
+    if (source.kind !== "list" && target.kind !== "map")
+      throw createBadValueError(source, "only a map, or a list of maps, can be merged");
     for (const item of sources) {
-      if (resolveAlias(item).kind !== "map") throw createBadValueError(item, "only a map, or a list of maps, can be merged");
+      if (resolveAlias(item).kind !== "map")
+        throw createBadValueError(item, "only a map, or a list of maps, can be merged");
       const heightBefore = this.maxNestingHeight;
       const value = this.evaluateNode(item) as Map<string, Value>;
       // A merged map's entries become entries of the target map, so it adds one level less of nesting.
@@ -182,15 +204,19 @@ class YamlEvaluator {
     if (!Number.isFinite(resolvedScalar.number)) this.lastNonFiniteNode = node;
     // JSON prints a large integral float without fraction; it is read again as an int64 where it fits.
     const isLargeInteger =
-      Number.isInteger(resolvedScalar.number) && !Number.isSafeInteger(resolvedScalar.number) && Math.abs(resolvedScalar.number) < 2 ** 63;
+      Number.isInteger(resolvedScalar.number) &&
+      !Number.isSafeInteger(resolvedScalar.number) &&
+      Math.abs(resolvedScalar.number) < 2 ** 63;
     return isLargeInteger ? BigInt(String(resolvedScalar.number)) : resolvedScalar.number;
   }
 }
 
 function resolveScalarNode(node: ScalarNode): ResolvedScalar {
-  if (node.tag === undefined) return node.style === "plain" || node.style === "absent" ? resolvePlainScalar(node.text) : node.text;
+  if (node.tag === undefined)
+    return node.style === "plain" || node.style === "absent" ? resolvePlainScalar(node.text) : node.text;
   const resolvedScalar = resolveTaggedScalar(node.text, node.tag);
-  if (resolvedScalar === undefined) throw createBadValueError(node, `this is no ${node.tag.replace(/^tag:yaml\.org,2002:/, "!!")}`);
+  if (resolvedScalar === undefined)
+    throw createBadValueError(node, `this is no ${node.tag.replace(/^tag:yaml\.org,2002:/, "!!")}`);
   return resolvedScalar;
 }
 

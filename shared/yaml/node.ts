@@ -1,7 +1,7 @@
 /**
  * The syntax tree of a YAML or JSON text, with the range of every node.
- * Invariant: offsets are UTF-16 units in the text that was parsed; a node's range lies within its parent's; every alias has a target.
- * Counterpart in Go: go-yaml v2 `node` (decode.go), which keeps no ends.
+ * Invariant: offsets are UTF-16 units in the text that was parsed; a node's range lies within its parent's; every alias
+ * has a target. Counterpart in Go: go-yaml v2 `node` (decode.go), which keeps no ends.
  */
 import type { Value } from "../fieldpath/value.ts";
 
@@ -62,9 +62,15 @@ export interface CollectionEntry {
   readonly value: YamlNode;
   /** The offset of the comma after the entry, in a flow collection. */
   commaOffset: number | undefined;
-  /** The key converted to a JSON string, set when the map is evaluated. Undefined for list items and for the merge key `<<`. */
+  /**
+   * The key converted to a JSON string, set when the map is evaluated. Undefined for list items and for the merge key
+   * `<<`.
+   */
   name?: string;
-  /** Whether the key is the YAML merge key `<<`, which copies its value's entries into the map. Set when the map is evaluated. */
+  /**
+   * Whether the key is the YAML merge key `<<`, which copies its value's entries into the map. Set when the map is
+   * evaluated.
+   */
   merge?: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Parses JSON into the same syntax tree as YAML, for texts that kubectl reads as JSON. Unlike YAML, JSON allows `\/`, surrogate escapes and
- * tabs, and does not read `1e400` as a string.
+ * Parses JSON into the same syntax tree as YAML, for texts that kubectl reads as JSON. Unlike YAML, JSON allows `\/`,
+ * surrogate escapes and tabs, and does not read `1e400` as a string.
  * Invariant: accepts exactly JSON's grammar; nesting is bounded; throws nothing but YamlError.
  * Counterpart in Go: encoding/json's Decoder.
  */
@@ -8,16 +8,22 @@ import { maxNestingDepth } from "../fieldpath/value.ts";
 import { type CollectionEntry, type ScalarNode, type ScalarStyle, YamlError, type YamlNode } from "./node.ts";
 
 /**
- * Whether kubectl would try to parse the text as JSON first: its first non-blank character is `{` and lies within the first 4096
- * characters.
+ * Whether kubectl would try to parse the text as JSON first: its first non-blank character is `{` and lies within the
+ * first 4096 characters.
  */
 export function looksLikeJson(text: string): boolean {
   const start = text.search(/\S|\ufeff/);
   return start >= 0 && start < 4096 && text.charCodeAt(start) === 0x7b;
 }
 
-/** Parses the JSON value at `startOffset` and returns it with its end offset. `root` is undefined if only whitespace remains. */
-export function parseJsonTree(text: string, startOffset: number): { readonly root: YamlNode | undefined; readonly end: number } {
+/**
+ * Parses the JSON value at `startOffset` and returns it with its end offset. `root` is undefined if only whitespace
+ * remains.
+ */
+export function parseJsonTree(
+  text: string,
+  startOffset: number,
+): { readonly root: YamlNode | undefined; readonly end: number } {
   const reader = new JsonTreeReader(text, startOffset);
   if (reader.isAtEnd()) return { root: undefined, end: text.length };
   const root = reader.readValue(0);
@@ -43,7 +49,8 @@ class JsonTreeReader {
   }
 
   readValue(depth: number): YamlNode {
-    if (depth > maxNestingDepth) throw new YamlError("too-deep", `nested deeper than ${maxNestingDepth} levels`, this.pos, this.pos + 1);
+    if (depth > maxNestingDepth)
+      throw new YamlError("too-deep", `nested deeper than ${maxNestingDepth} levels`, this.pos, this.pos + 1);
     switch (this.text.charAt(this.pos)) {
       case "{":
         return this.readCollection("map", "}", depth);

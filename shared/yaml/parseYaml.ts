@@ -5,14 +5,23 @@
  */
 import { maxNestingDepth } from "../fieldpath/value.ts";
 import { findForbiddenCharacter } from "./cursor.ts";
-import { type AliasNode, type CollectionEntry, type CollectionNode, type ScalarStyle, YamlError, type YamlNode } from "./node.ts";
+import {
+  type AliasNode,
+  type CollectionEntry,
+  type CollectionNode,
+  type ScalarStyle,
+  YamlError,
+  type YamlNode,
+} from "./node.ts";
 import { Scanner, type Token, type TokenKind } from "./scanner.ts";
 
 export interface ParsedYaml {
   /** The document's root node; undefined if the text has only whitespace and comments, or could not be parsed. */
   readonly root: YamlNode | undefined;
   readonly error: YamlError | undefined;
-  /** The offset at which the document ends. Any text after a `...` marker or after the complete root node is not parsed. */
+  /**
+   * The offset at which the document ends. Any text after a `...` marker or after the complete root node is not parsed.
+   */
   readonly end: number;
   /** Whether a template expression (`{{`) occurred in the text parsed so far. */
   readonly sawTemplateExpression: boolean;
@@ -71,8 +80,8 @@ class Parser {
   }
 
   /**
-   * Parses any node. `inBlock`: a block collection may start here. `allowsUnindentedList`: a list may start here with its dashes in the
-   * same column as its parent key.
+   * Parses any node. `inBlock`: a block collection may start here. `allowsUnindentedList`: a list may start here with
+   * its dashes in the same column as its parent key.
    */
   private parseNode(inBlock: boolean, allowsUnindentedList: boolean): YamlNode {
     const firstToken = this.scanner.peek();
@@ -111,7 +120,8 @@ class Parser {
     let end = start;
     for (;;) {
       const { kind } = this.scanner.peek();
-      if (!((kind === "anchor" && anchor === undefined) || (kind === "tag" && tag === undefined))) return { start, end, anchor, tag };
+      if (!((kind === "anchor" && anchor === undefined) || (kind === "tag" && tag === undefined)))
+        return { start, end, anchor, tag };
       const token = this.scanner.next();
       end = token.end;
       if (kind === "anchor") anchor = token.text;
@@ -122,7 +132,8 @@ class Parser {
   private parseAlias(token: Token): AliasNode {
     const { start, end, text: name } = token;
     const target = this.nodesByAnchor.get(name);
-    if (target === undefined) throw createSyntaxError(token, "no anchor of this name stands before the alias in its document");
+    if (target === undefined)
+      throw createSyntaxError(token, "no anchor of this name stands before the alias in its document");
     const node: AliasNode = { kind: "alias", start, end, anchor: undefined, tag: undefined, uses: [], name, target };
     target.uses.push(node);
     return node;
@@ -134,12 +145,35 @@ class Parser {
     return node;
   }
 
-  private createScalarNode({ start, anchor, tag }: NodeAnchorAndTag, end: number, text: string, style: ScalarStyle): YamlNode {
-    return this.registerAnchor({ kind: "scalar", start, end, anchor, tag, uses: anchor === undefined ? noUses : [], style, text });
+  private createScalarNode(
+    { start, anchor, tag }: NodeAnchorAndTag,
+    end: number,
+    text: string,
+    style: ScalarStyle,
+  ): YamlNode {
+    return this.registerAnchor({
+      kind: "scalar",
+      start,
+      end,
+      anchor,
+      tag,
+      uses: anchor === undefined ? noUses : [],
+      style,
+      text,
+    });
   }
 
   private createOmittedValueNode(offset: number): YamlNode {
-    return { kind: "scalar", start: offset, end: offset, anchor: undefined, tag: undefined, uses: [], style: "absent", text: "" };
+    return {
+      kind: "scalar",
+      start: offset,
+      end: offset,
+      anchor: undefined,
+      tag: undefined,
+      uses: [],
+      style: "absent",
+      text: "",
+    };
   }
 
   private createCollectionNode(
@@ -193,7 +227,9 @@ class Parser {
       const isValueAbsent = isIndented
         ? this.isNextTokenOneOf("dash", "blockEnd")
         : this.isNextTokenOneOf("dash", "key", "value", "blockEnd");
-      const value = isValueAbsent ? this.createOmittedValueNode(dash.end) : this.parseChild(list.entries.length, true, false);
+      const value = isValueAbsent
+        ? this.createOmittedValueNode(dash.end)
+        : this.parseChild(list.entries.length, true, false);
       list.entries.push({ start: dash.start, key: undefined, value, commaOffset: undefined });
       list.end = value.end;
     }
@@ -214,10 +250,14 @@ class Parser {
         return map;
       }
       if (keyToken.kind !== "key") throw createUnexpectedTokenError(keyToken, "a key");
-      const key = this.isNextTokenOneOf("key", "value", "blockEnd") ? this.createOmittedValueNode(keyToken.end) : this.parseKey(true);
+      const key = this.isNextTokenOneOf("key", "value", "blockEnd")
+        ? this.createOmittedValueNode(keyToken.end)
+        : this.parseKey(true);
       const colon = this.isNextTokenOneOf("value") ? this.scanner.next() : undefined;
       const isValueAbsent = colon === undefined || this.isNextTokenOneOf("key", "value", "blockEnd");
-      const value = isValueAbsent ? this.createOmittedValueNode((colon ?? key).end) : this.parseChild(describeKey(key), true, true);
+      const value = isValueAbsent
+        ? this.createOmittedValueNode((colon ?? key).end)
+        : this.parseChild(describeKey(key), true, true);
       map.entries.push({ start: keyToken.start, key, value, commaOffset: undefined });
       map.end = value.end;
     }
@@ -257,7 +297,9 @@ class Parser {
 
   private parseFlowEntry(closingKind: TokenKind): CollectionEntry {
     const keyToken = this.scanner.next();
-    const key = this.isNextTokenOneOf("value", "comma", closingKind) ? this.createOmittedValueNode(keyToken.end) : this.parseKey(false);
+    const key = this.isNextTokenOneOf("value", "comma", closingKind)
+      ? this.createOmittedValueNode(keyToken.end)
+      : this.parseKey(false);
     if (!this.isNextTokenOneOf("value"))
       return { start: keyToken.start, key, value: this.createOmittedValueNode(key.end), commaOffset: undefined };
     const colon = this.scanner.next();
@@ -267,7 +309,11 @@ class Parser {
     return { start: keyToken.start, key, value, commaOffset: undefined };
   }
 
-  private parseEntriesUntil(closingKind: TokenKind, flowCollection: UnfinishedCollectionNode, parseEntry: () => CollectionEntry): void {
+  private parseEntriesUntil(
+    closingKind: TokenKind,
+    flowCollection: UnfinishedCollectionNode,
+    parseEntry: () => CollectionEntry,
+  ): void {
     const openingToken = this.scanner.next();
     while (!this.isNextTokenOneOf(closingKind)) {
       const previousEntry = flowCollection.entries.at(-1);
@@ -279,7 +325,8 @@ class Parser {
         previousEntry.commaOffset = token.start;
         if (this.isNextTokenOneOf(closingKind)) break;
       }
-      if (this.isNextTokenOneOf("end")) throw createSyntaxError(openingToken, `this ${describeBracket(openingToken)} is never closed`);
+      if (this.isNextTokenOneOf("end"))
+        throw createSyntaxError(openingToken, `this ${describeBracket(openingToken)} is never closed`);
       flowCollection.entries.push(parseEntry());
     }
     flowCollection.end = this.scanner.next().end;

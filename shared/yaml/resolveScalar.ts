@@ -1,6 +1,6 @@
 /**
- * Resolves YAML scalars to typed values as go-yaml v2 does, including YAML 1.1's boolean and null keywords, octal numbers and explicit
- * tags.
+ * Resolves YAML scalars to typed values as go-yaml v2 does, including YAML 1.1's boolean and null keywords, octal
+ * numbers and explicit tags.
  * Counterpart in Go: go-yaml v2 resolve.go.
  */
 
@@ -17,11 +17,13 @@ export type ResolvedScalar = null | boolean | string | ScalarNumber;
 /** Resolves an unquoted, untagged scalar to null, a boolean, a number or a string. */
 export function resolvePlainScalar(text: string): ResolvedScalar {
   const firstCharCode = text.charCodeAt(0);
-  // Fast path: a scalar is a string unless it starts with +, -, ., a digit, or the first character of a keyword such as `true`.
+  // Fast path: a scalar is a string unless it starts with +, -, ., a digit, or the first character of a keyword such as
+  // `true`.
   if (firstCharCode >= 0x3a && !keywordFirstCharCodes.has(firstCharCode)) return text;
   const keywordValue = valuesByKeyword.get(text);
   if (keywordValue !== undefined) return keywordValue;
-  if (firstCharCode === 0x2e) return floatPattern.test(text) ? (parseFloatScalar(text.replaceAll("_", "")) ?? text) : text;
+  if (firstCharCode === 0x2e)
+    return floatPattern.test(text) ? (parseFloatScalar(text.replaceAll("_", "")) ?? text) : text;
   if ((firstCharCode >= 0x30 && firstCharCode <= 0x39) || firstCharCode === 0x2b || firstCharCode === 0x2d)
     return parseNumberScalar(text.replaceAll("_", "")) ?? text;
   return text;
@@ -52,10 +54,15 @@ const valuesByKeyword: ReadonlyMap<string, ResolvedScalar> = new Map<string, Res
   ...mapSpellingsToValue(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"], false),
   ...mapSpellingsToValue(["", "~", "null", "Null", "NULL"], null),
   ...mapSpellingsToValue([".nan", ".NaN", ".NAN"], toFloat64Scalar(Number.NaN)),
-  ...mapSpellingsToValue([".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"], toFloat64Scalar(Number.POSITIVE_INFINITY)),
+  ...mapSpellingsToValue(
+    [".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"],
+    toFloat64Scalar(Number.POSITIVE_INFINITY),
+  ),
   ...mapSpellingsToValue(["-.inf", "-.Inf", "-.INF"], toFloat64Scalar(Number.NEGATIVE_INFINITY)),
 ]);
-const keywordFirstCharCodes: ReadonlySet<number> = new Set([...valuesByKeyword.keys()].map((word) => word.charCodeAt(0)));
+const keywordFirstCharCodes: ReadonlySet<number> = new Set(
+  [...valuesByKeyword.keys()].map((word) => word.charCodeAt(0)),
+);
 
 function mapSpellingsToValue(spellings: readonly string[], value: ResolvedScalar): [string, ResolvedScalar][] {
   return spellings.map((text) => [text, value]);
@@ -96,8 +103,8 @@ function toFloat64Scalar(value: number): ScalarNumber {
 }
 
 /**
- * Whether the text is a YAML timestamp: a date alone, a date and time separated by `T` with a time zone, or a date and time separated by
- * spaces without one.
+ * Whether the text is a YAML timestamp: a date alone, a date and time separated by `T` with a time zone, or a date and
+ * time separated by spaces without one.
  */
 function isTimestamp(text: string): boolean {
   const match = zonedTimestampPattern.exec(text) ?? localTimestampPattern.exec(text);
@@ -143,5 +150,7 @@ const utf8SequencePattern =
 /** Decodes UTF-8. Each invalid byte becomes U+FFFD, as in Go's JSON output. */
 function decodeUtf8(bytes: readonly number[]): string {
   const escapes = bytes.map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");
-  return escapes.replace(utf8SequencePattern, (_, sequence?: string) => (sequence === undefined ? "\ufffd" : decodeURIComponent(sequence)));
+  return escapes.replace(utf8SequencePattern, (_, sequence?: string) =>
+    sequence === undefined ? "\ufffd" : decodeURIComponent(sequence),
+  );
 }

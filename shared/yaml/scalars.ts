@@ -1,7 +1,7 @@
 /**
  * Scans plain, quoted and block scalars. Each function starts at the scalar's first character.
- * Invariant: folding and escapes give the same text as in go-yaml v2, and the same input is rejected (`\/`, surrogate escapes, tabs as
- * indentation).
+ * Invariant: folding and escapes give the same text as in go-yaml v2, and the same input is rejected (`\/`, surrogate
+ * escapes, tabs as indentation).
  * Counterpart in Go: go-yaml v2 scannerc.go.
  */
 import {
@@ -95,8 +95,8 @@ interface FoldedWhitespace {
 const noWhitespace: FoldedWhitespace = { text: "", hasLineBreak: false };
 
 /**
- * Consumes the whitespace between two words of a scalar and folds it: a single line break becomes a space, and further line breaks are
- * kept.
+ * Consumes the whitespace between two words of a scalar and folds it: a single line break becomes a space, and further
+ * line breaks are kept.
  */
 function scanWhitespace(cursor: Cursor, followsEscapedBreak: boolean, minColumn: number): FoldedWhitespace {
   const start = cursor.pos;
@@ -125,7 +125,8 @@ function isSpaceBeforeWord(cursor: Cursor, code: number): boolean {
 function skipPlainWord(cursor: Cursor, inFlow: boolean): void {
   for (let code = cursor.peek(); !isWhitespaceOrEnd(code) || isSpaceBeforeWord(cursor, code); code = cursor.peek()) {
     if (code === 0x3a && isWhitespaceOrEnd(cursor.peek(1))) return;
-    if (inFlow && (code === 0x2c || code === 0x3f || code === 0x5b || code === 0x5d || code === 0x7b || code === 0x7d)) return;
+    if (inFlow && (code === 0x2c || code === 0x3f || code === 0x5b || code === 0x5d || code === 0x7b || code === 0x7d))
+      return;
     cursor.pos++;
   }
 }
@@ -166,15 +167,16 @@ function consumeEscape(cursor: Cursor): string {
   cursor.pos += 2 + hexDigitCount;
   if (simpleEscapeText !== undefined) return simpleEscapeText;
   const digits = cursor.text.slice(start + 2, cursor.pos);
-  const code = /^[0-9A-Fa-f]+$/.test(digits) && digits.length === hexDigitCount ? Number.parseInt(digits, 16) : Number.NaN;
+  const code =
+    /^[0-9A-Fa-f]+$/.test(digits) && digits.length === hexDigitCount ? Number.parseInt(digits, 16) : Number.NaN;
   if (hexDigitCount > 0 && code <= 0x10ffff && (code < 0xd800 || code > 0xdfff)) return String.fromCodePoint(code);
   const escapeText = cursor.text.slice(start, hexDigitCount > 0 ? cursor.pos : start + 2);
   throw new YamlError("syntax", "this is no escape that kubectl knows", start, start + escapeText.length);
 }
 
 /**
- * Scans a block scalar (`|` or `>`) in a block whose keys or dashes are at `parentColumn`. The scalar ends with its last content line, or
- * with its last blank line if it has the `+` indicator.
+ * Scans a block scalar (`|` or `>`) in a block whose keys or dashes are at `parentColumn`. The scalar ends with its
+ * last content line, or with its last blank line if it has the `+` indicator.
  */
 export function scanBlockScalar(cursor: Cursor, parentColumn: number): ScannedScalar {
   const isLiteral = cursor.peek() === 0x7c;
@@ -208,7 +210,10 @@ export function scanBlockScalar(cursor: Cursor, parentColumn: number): ScannedSc
   return { text, end, endsOnNewLine: true };
 }
 
-function scanBlockScalarHeader(cursor: Cursor): { readonly chomp: "clip" | "strip" | "keep"; readonly indentation: number } {
+function scanBlockScalarHeader(cursor: Cursor): {
+  readonly chomp: "clip" | "strip" | "keep";
+  readonly indentation: number;
+} {
   const start = cursor.pos++;
   let chomp: "clip" | "strip" | "keep" = "clip";
   let indentation = 0;
@@ -222,7 +227,8 @@ function scanBlockScalarHeader(cursor: Cursor): { readonly chomp: "clip" | "stri
   const hasChompIndicator = consumeChompIndicator();
   if (isDigit(cursor.peek())) {
     indentation = cursor.peek() - 0x30;
-    if (indentation === 0) throw new YamlError("syntax", "an indentation of 0 is not allowed here", start, cursor.pos + 1);
+    if (indentation === 0)
+      throw new YamlError("syntax", "an indentation of 0 is not allowed here", start, cursor.pos + 1);
     cursor.pos++;
     if (!hasChompIndicator) consumeChompIndicator();
   }
@@ -234,7 +240,10 @@ function scanBlockScalarHeader(cursor: Cursor): { readonly chomp: "clip" | "stri
 }
 
 /** Skips blank lines and indentation up to `column`, or up to the first content if `column` is 0 (not yet known). */
-function skipBlankLines(cursor: Cursor, column: number): { readonly breaks: string; readonly column: number; readonly end: number } {
+function skipBlankLines(
+  cursor: Cursor,
+  column: number,
+): { readonly breaks: string; readonly column: number; readonly end: number } {
   let breaks = "";
   let maxColumn = 0;
   let end = cursor.pos;

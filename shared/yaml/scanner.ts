@@ -1,6 +1,6 @@
 /**
- * Tokenizes YAML lazily: like go-yaml, it reads no further than the parser requests. Indentation and simple keys (keys without `?`) become
- * tokens here, so that the grammar needs no look-ahead.
+ * Tokenizes YAML lazily: like go-yaml, it reads no further than the parser requests. Indentation and simple keys (keys
+ * without `?`) become tokens here, so that the grammar needs no look-ahead.
  * Invariant: tokens come in text order; every `blockMapStart` and `blockListStart` has its `blockEnd`.
  * Counterpart in Go: go-yaml v2 scannerc.go (YAML 1.1; where it differs from the specification, go-yaml is followed).
  */
@@ -81,14 +81,18 @@ export class Scanner {
   next(): Token {
     const token = this.peek();
     if (token.kind === "end") return token;
-    // Frees the previous token, so that those of a long document die young. The last one may still be needed for an error.
+    // Frees the previous token, so that those of a long document die young. The last one may still be needed for an
+    // error.
     if (this.nextTokenIndex > 0) this.tokens[this.nextTokenIndex - 1] = consumedToken;
     this.nextTokenIndex++;
     this.peekedToken = undefined;
     return token;
   }
 
-  /** Whether to scan further before returning a token: the queue is empty, or a `key` token may still be inserted before the next one. */
+  /**
+   * Whether to scan further before returning a token: the queue is empty, or a `key` token may still be inserted before
+   * the next one.
+   */
   private needsMoreTokens(): boolean {
     if (this.nextTokenIndex === this.tokens.length) return !this.isAtEndOfText;
     const key = this.simpleKeys.findByTokenIndex(this.nextTokenIndex);
@@ -206,7 +210,12 @@ export class Scanner {
     });
   }
 
-  private openBlockCollection(column: number, kind: "blockListStart" | "blockMapStart", insertIndex: number, start: number): void {
+  private openBlockCollection(
+    column: number,
+    kind: "blockListStart" | "blockMapStart",
+    insertIndex: number,
+    start: number,
+  ): void {
     if (this.simpleKeys.inFlow || this.indent >= column) return;
     this.outerIndents.push(this.indent);
     this.indent = column;
@@ -265,7 +274,8 @@ export class Scanner {
 
   private fetchBlockListDash(): void {
     if (!this.simpleKeys.inFlow) {
-      if (!this.isSimpleKeyAllowed) throw new YamlError("syntax", "a list item cannot start here", this.cursor.pos, this.cursor.pos + 1);
+      if (!this.isSimpleKeyAllowed)
+        throw new YamlError("syntax", "a list item cannot start here", this.cursor.pos, this.cursor.pos + 1);
       this.openBlockCollection(this.cursor.column, "blockListStart", this.tokens.length, this.cursor.pos);
     }
     this.simpleKeys.discardCandidate();
@@ -275,7 +285,8 @@ export class Scanner {
 
   private fetchKey(): void {
     if (!this.simpleKeys.inFlow) {
-      if (!this.isSimpleKeyAllowed) throw new YamlError("syntax", "a key cannot start here", this.cursor.pos, this.cursor.pos + 1);
+      if (!this.isSimpleKeyAllowed)
+        throw new YamlError("syntax", "a key cannot start here", this.cursor.pos, this.cursor.pos + 1);
       this.openBlockCollection(this.cursor.column, "blockMapStart", this.tokens.length, this.cursor.pos);
     }
     this.simpleKeys.discardCandidate();
@@ -306,7 +317,10 @@ export class Scanner {
     const cursor = this.cursor;
     const start = cursor.pos++;
     while (isWordCharacter(cursor.peek())) cursor.pos++;
-    if (cursor.pos === start + 1 || !(isWhitespaceOrEnd(cursor.peek()) || "?:,]}%@`".includes(cursor.text.charAt(cursor.pos))))
+    if (
+      cursor.pos === start + 1 ||
+      !(isWhitespaceOrEnd(cursor.peek()) || "?:,]}%@`".includes(cursor.text.charAt(cursor.pos)))
+    )
       throw new YamlError("syntax", `the name of an ${kind} has letters, digits, _ and - only`, start, cursor.pos + 1);
     this.pushToken(kind, start, cursor.pos, cursor.text.slice(start + 1, cursor.pos));
   }
@@ -343,13 +357,19 @@ export class Scanner {
     const start = this.cursor.pos;
     const { text, end, endsOnNewLine } = scanPlainScalar(this.cursor, this.indent + 1, this.simpleKeys.inFlow);
     if (endsOnNewLine) this.isSimpleKeyAllowed = true;
-    if (text.includes("{{") && hasTemplateControlLine(this.cursor.text.slice(start, end))) this.sawTemplateExpression = true;
+    if (text.includes("{{") && hasTemplateControlLine(this.cursor.text.slice(start, end)))
+      this.sawTemplateExpression = true;
     this.pushToken("scalar", start, end, text);
   }
 }
 
-/** The characters that can never start a plain scalar. `-`, `?` and `:` are not included because they can in some positions. */
-const forbiddenPlainScalarStarts: ReadonlySet<number> = new Set([...",[]{}#&*!|>'\"%@`"].map((character) => character.charCodeAt(0)));
+/**
+ * The characters that can never start a plain scalar. `-`, `?` and `:` are not included because they can in some
+ * positions.
+ */
+const forbiddenPlainScalarStarts: ReadonlySet<number> = new Set(
+  [...",[]{}#&*!|>'\"%@`"].map((character) => character.charCodeAt(0)),
+);
 
 interface SimpleKey {
   /** Index of the token that would be the key. */
@@ -363,8 +383,8 @@ interface SimpleKey {
 const maxSimpleKeyLength = 1024;
 
 /**
- * Tracks the candidates for simple keys (keys without `?`), one per flow nesting level. A candidate becomes a key if a `:` follows on the
- * same line.
+ * Tracks the candidates for simple keys (keys without `?`), one per flow nesting level. A candidate becomes a key if a
+ * `:` follows on the same line.
  * Invariant: the first level is the block context and always exists.
  */
 class SimpleKeyStack {
@@ -438,9 +458,15 @@ function scanTag(cursor: Cursor): string {
 const tagCharacter = "(?:[\\w;/?:@&=+$,.!~*'()\\[\\]-]|%[0-9A-Fa-f]{2})";
 
 /** `!<verbatim>`, or `!handle!suffix` (only the handle `!` is defined), or `!suffix`, or `!` alone. */
-const tagPattern: RegExp = new RegExp(`!(?:<(${tagCharacter}+)>|([\\w-]*!)(${tagCharacter}+)|(?![\\w-]*!)${tagCharacter}*)`, "y");
+const tagPattern: RegExp = new RegExp(
+  `!(?:<(${tagCharacter}+)>|([\\w-]*!)(${tagCharacter}+)|(?![\\w-]*!)${tagCharacter}*)`,
+  "y",
+);
 
-/** Whether a plain scalar includes a line that only a template engine understands, such as `{{- include "labels" . | nindent 4 }}`. */
+/**
+ * Whether a plain scalar includes a line that only a template engine understands, such as
+ * `{{- include "labels" . | nindent 4 }}`.
+ */
 function hasTemplateControlLine(scalar: string): boolean {
   return /^[ \t]*\{\{-?[ \t]*(?:if|else|end|range|with|define|block|include|template|toYaml|tpl)\b/m.test(scalar);
 }
@@ -453,7 +479,10 @@ function createBadCharacterError({ text, pos, column }: Cursor): YamlError {
   return new YamlError("syntax", `nothing can start with ${characterDescription} here`, pos, pos + 1);
 }
 
-/** The error for a `:` after a multi-line scalar: either its first line lacks a colon, or its last line was meant as a key. */
+/**
+ * The error for a `:` after a multi-line scalar: either its first line lacks a colon, or its last line was meant as a
+ * key.
+ */
 function createMisplacedColonError({ text, pos, lineStart }: Cursor, previousToken: Token | undefined): YamlError {
   if (previousToken === undefined || previousToken.kind !== "scalar" || previousToken.start >= lineStart)
     return new YamlError("syntax", "a value cannot start here", pos, pos + 1);

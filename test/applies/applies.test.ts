@@ -1,6 +1,6 @@
 /**
- * Recorded manifests and live objects with their real outcome: the field manager is inferred or left undecided as recorded, and
- * no conflict is reported where the next apply succeeded.
+ * Recorded manifests and live objects with their real outcome: the field manager is inferred or left undecided as
+ * recorded, and no conflict is reported where the next apply succeeded.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -80,7 +80,9 @@ describe.each(readdirSync(root))("%s", (folder) => {
 
   if (expected.quiet && expected.applyWith === "server-side") {
     test("predicted verdict of the next apply", () => {
-      const verdicts = mine.map(({ document, object }) => predict(snapshot(document, object, answer, as, kind)).verdict);
+      const verdicts = mine.map(
+        ({ document, object }) => predict(snapshot(document, object, answer, as, kind)).verdict,
+      );
       expect(verdicts).toEqual(mine.map(() => expected.verdict ?? "unchanged"));
     });
   }

@@ -1,11 +1,15 @@
-/** Loads the client's bundle with a fake `vscode`, activates it and prints how many milliseconds of CPU time that took. Run in a process of its own. */
+/**
+ * Loads the client's bundle with a fake `vscode`, activates it and prints how many milliseconds of CPU time that took.
+ * Run in a process of its own.
+ */
 import { createRequire, registerHooks } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 const fake = pathToFileURL(join(import.meta.dirname, "fakeVscode.cjs")).href;
 registerHooks({
-  resolve: (specifier, context, next) => (specifier === "vscode" ? { url: fake, shortCircuit: true } : next(specifier, context)),
+  resolve: (specifier, context, next) =>
+    specifier === "vscode" ? { url: fake, shortCircuit: true } : next(specifier, context),
 });
 const load = createRequire(import.meta.url);
 const root = join(import.meta.dirname, "..", "..");

@@ -1,6 +1,6 @@
 /**
- * An Argo CD repository as platform teams write it: a bootstrap chart holds an ApplicationSet, which gives each folder of values an
- * Application of one local chart. Notes lie beside the manifests.
+ * An Argo CD repository as platform teams write it: a bootstrap chart holds an ApplicationSet, which gives each folder
+ * of values an Application of one local chart. Notes lie beside the manifests.
  */
 
 const repoUrl = "https://git.example.test/platform.git";

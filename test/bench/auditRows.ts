@@ -17,10 +17,20 @@ export async function auditRows({ server, time }: Bench): Promise<readonly Row[]
   for (let index = 0; index < namespaceCount; index++)
     await server.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: `team${index}` } });
   const slots = createSemaphore(4);
-  await Promise.all(Array.from({ length: applicationCount }, (_, index) => slots.run(() => deployApplication(server, index))));
+  await Promise.all(
+    Array.from({ length: applicationCount }, (_, index) => slots.run(() => deployApplication(server, index))),
+  );
   // The audit runs first, so that kubectl gets whatever the server has cached by then.
-  const audit = await time(".", [...cli, "audit", types, "-A", "-l", selector], /^20000 objects .*: 200 edits by hand$/m);
-  const kubectl = await time(".", ["kubectl", "get", types, "-A", "-l", selector, "-o", "json", "--show-managed-fields"], /web3999/);
+  const audit = await time(
+    ".",
+    [...cli, "audit", types, "-A", "-l", selector],
+    /^20000 objects .*: 200 edits by hand$/m,
+  );
+  const kubectl = await time(
+    ".",
+    ["kubectl", "get", types, "-A", "-l", selector, "-o", "json", "--show-managed-fields"],
+    /web3999/,
+  );
   return [
     ratioRow("audit of 20,000 objects / kubectl get", audit.ms, kubectl.ms, 0.5),
     memoryRow(audit, 250),
@@ -29,7 +39,10 @@ export async function auditRows({ server, time }: Bench): Promise<readonly Row[]
   ];
 }
 
-/** Every other application is deployed as by a client-side apply, whose annotation puts the whole object into the metadata. */
+/**
+ * Every other application is deployed as by a client-side apply, whose annotation puts the whole object into the
+ * metadata.
+ */
 async function deployApplication(server: TestServer, index: number): Promise<void> {
   const objects = createApplication(`web${index}`, `team${index % namespaceCount}`);
   for (const object of objects) {
@@ -47,7 +60,12 @@ function createApplication(name: string, namespace: string): readonly [ClusterOb
   const data = { mode: "fast", level: "info", endpoint: `https://${name}.example.org` };
   return [
     { ...parse(deploymentText(name, "main:1")), metadata },
-    { apiVersion: "v1", kind: "Service", metadata, spec: { clusterIP: "None", selector: { app: name }, ports: [{ port: 80 }] } },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
+      spec: { clusterIP: "None", selector: { app: name }, ports: [{ port: 80 }] },
+    },
     { apiVersion: "v1", kind: "ConfigMap", metadata, data },
     { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: `${name}-flags` }, data },
     { apiVersion: "v1", kind: "Secret", metadata, stringData: data },

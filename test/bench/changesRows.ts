@@ -51,7 +51,9 @@ async function openEditor({ root, env }: Bench, bundle: string, file: string, ta
 }
 
 /** The medians within a word, and after pauses that are long enough for rendering and planning to start. */
-async function timeKeystrokes({ timeEdit }: Awaited<ReturnType<typeof openEditor>>): Promise<readonly [number, number]> {
+async function timeKeystrokes({
+  timeEdit,
+}: Awaited<ReturnType<typeof openEditor>>): Promise<readonly [number, number]> {
   const inWord = [] as number[];
   const afterPause = [] as number[];
   for (let key = 0; key < 400; key++) inWord.push(await timeEdit());
@@ -59,7 +61,10 @@ async function timeKeystrokes({ timeEdit }: Awaited<ReturnType<typeof openEditor
   return [percentile(inWord.slice(200), 0.5), percentile(afterPause, 0.5)];
 }
 
-async function keystrokeRows(open: (bundle: string) => ReturnType<typeof openEditor>, bundles: readonly string[]): Promise<readonly Row[]> {
+async function keystrokeRows(
+  open: (bundle: string) => ReturnType<typeof openEditor>,
+  bundles: readonly string[],
+): Promise<readonly Row[]> {
   const times: (readonly [number, number])[] = [];
   for (const bundle of bundles) {
     const editor = await open(bundle);
@@ -69,22 +74,32 @@ async function keystrokeRows(open: (bundle: string) => ReturnType<typeof openEdi
   }
   return ["findings after a keystroke / with --baseline", "the same while the plan runs"].map((name, index) => {
     const [ours = 0, baseline] = times.map((medians) => medians[index]);
-    return baseline === undefined ? { name, figures: { ours }, target: "", ok: undefined } : baselineRow(name, ours, baseline);
+    return baseline === undefined
+      ? { name, figures: { ours }, target: "", ok: undefined }
+      : baselineRow(name, ours, baseline);
   });
 }
 
 /** The times of verdicts include the pause after typing. */
-export async function changesRows(bench: Bench, file: string, tagPattern: RegExp, checkMs: number): Promise<readonly Row[]> {
+export async function changesRows(
+  bench: Bench,
+  file: string,
+  tagPattern: RegExp,
+  checkMs: number,
+): Promise<readonly Row[]> {
   const open = (bundle: string) => openEditor(bench, path.resolve(bundle), file, tagPattern);
   const bundle = path.join(import.meta.dirname, "../../dist/server.cjs");
   const keystrokes = await keystrokeRows(open, [bundle, readFlags().baseline ?? []].flat());
   const { client, pid, firstVerdictMs, wrongStatuses, timeEdit } = await open(bundle);
   const readProcess = (name: string): string => readFileSync(`/proc/${pid}/${name}`, "utf8");
   const readMegabytes = (): number => Number(/VmRSS:\s*(\d+)/.exec(readProcess("status"))?.[1]) / 1000;
-  const readThreads = (name: string): string[] => readdirSync(`/proc/${pid}/task`).map((task) => readProcess(`task/${task}/${name}`));
-  const readCpuMs = (): number => readThreads("schedstat").reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
+  const readThreads = (name: string): string[] =>
+    readdirSync(`/proc/${pid}/task`).map((task) => readProcess(`task/${task}/${name}`));
+  const readCpuMs = (): number =>
+    readThreads("schedstat").reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
   const getTree = (): Promise<ChangesTree> => client.connection.sendRequest<ChangesTree>(changesTreeRequest, {});
-  const hasVerdict = ({ header, nodes }: ChangesTree): boolean => !header.includes("Checking…") && nodes[0]?.outcome === "update";
+  const hasVerdict = ({ header, nodes }: ChangesTree): boolean =>
+    !header.includes("Checking…") && nodes[0]?.outcome === "update";
   const timeVerdict = (): Promise<number> => timeEdit(() => client.until(getTree, hasVerdict));
 
   await setTimeout(readingMs);

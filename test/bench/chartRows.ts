@@ -5,7 +5,10 @@ import { type Row, readFlags } from "./figures.ts";
 import { printLargeCrd } from "./fluxRepository.ts";
 import { type Bench, cli, measureInTurns, ratioRow } from "./plans.ts";
 
-/** Measures each chart in the folder of `--charts`, or else a generated one. `NAME.yaml` beside a chart holds its values. */
+/**
+ * Measures each chart in the folder of `--charts`, or else a generated one. `NAME.yaml` beside a chart holds its
+ * values.
+ */
 export async function chartRows({ root, time, write }: Bench): Promise<readonly Row[]> {
   const { charts } = readFlags();
   if (charts === undefined) write(createOperatorChart("charts/operator"));
@@ -25,14 +28,20 @@ export async function chartRows({ root, time, write }: Bench): Promise<readonly 
   return rows;
 }
 
-/** A chart as operators have them: large CRDs among the templates, helpers, a values schema, and three workloads with many roles. */
+/**
+ * A chart as operators have them: large CRDs among the templates, helpers, a values schema, and three workloads with
+ * many roles.
+ */
 function createOperatorChart(folder: string): Record<string, string> {
   const parts = ["controller", "webhook", "injector"];
   const partSchema = { type: "object", properties: { replicas: { type: "integer" }, image: { type: "string" } } };
   const files = {
     "Chart.yaml": "apiVersion: v2\nname: operator\nversion: 1.0.0\nappVersion: 1.0.0\n",
     "values.yaml": `crds: true\n${parts.map((part) => `${part}:\n  replicas: 1\n  image: ${part}\n  resources: {requests: {cpu: 10m}}\n`).join("")}`,
-    "values.schema.json": JSON.stringify({ type: "object", properties: Object.fromEntries(parts.map((part) => [part, partSchema])) }),
+    "values.schema.json": JSON.stringify({
+      type: "object",
+      properties: Object.fromEntries(parts.map((part) => [part, partSchema])),
+    }),
     "templates/_helpers.tpl": `{{- define "labels" -}}
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}

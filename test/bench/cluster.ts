@@ -1,6 +1,7 @@
 /**
- * The part of `npm run bench` that needs a real kube-apiserver on loopback: the time from opening a manifest to its first findings, from a
- * change of the live object to new findings, what a dry run adds to the server's own time, and the memory of schemas.
+ * The part of `npm run bench` that needs a real kube-apiserver on loopback: the time from opening a manifest to its
+ * first findings, from a change of the live object to new findings, what a dry run adds to the server's own time, and
+ * the memory of schemas.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -10,7 +11,13 @@ import { setTimeout } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
-import { type DryRunPlanResponse, type DryRunResponse, dryRunPlanRequest, dryRunRequest, serverHeapLimits } from "../../shared/messages.ts";
+import {
+  type DryRunPlanResponse,
+  type DryRunResponse,
+  dryRunPlanRequest,
+  dryRunRequest,
+  serverHeapLimits,
+} from "../../shared/messages.ts";
 import { schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
 import { playHistory, playWrite, verdictOf } from "../cluster/play.ts";
 import { widget, widgets } from "../cluster/scenarios/customResources.ts";
@@ -90,7 +97,11 @@ async function changeRow(server: TestServer): Promise<Row> {
     for (let change = 0; change <= changes; change++) {
       const replicas = 10 + change;
       const start = performance.now();
-      const write = { by: "kube-controller-manager", subresource: "scale", merge: `spec: {replicas: ${replicas}}` } as const;
+      const write = {
+        by: "kube-controller-manager",
+        subresource: "scale",
+        merge: `spec: {replicas: ${replicas}}`,
+      } as const;
       await playWrite(server, write, deploymentObject);
       await editor.until(
         () => editor.diagnostics(uri),
@@ -111,7 +122,8 @@ async function dryRunRow(server: TestServer): Promise<Row> {
     const params = { uri, position: { line: 2, character: 0 } };
     const plan = await editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, params);
     const agreed = "problem" in plan ? undefined : plan.plan;
-    const verify = (): Promise<DryRunResponse> => editor.connection.sendRequest<DryRunResponse>(dryRunRequest, { ...params, agreed });
+    const verify = (): Promise<DryRunResponse> =>
+      editor.connection.sendRequest<DryRunResponse>(dryRunRequest, { ...params, agreed });
     const { summary } = await verify();
     if (!/conflict|refuse/i.test(summary)) throw new Error(`not verified: ${summary}`);
     for (let run = 0; run < dryRuns; run++) {
@@ -156,7 +168,9 @@ export async function schemaRows(): Promise<readonly Row[]> {
   };
   return [
     await weigh("built-in kinds, bundled", async () => {
-      const { findBundledKind: bundledKind, listBundledKinds: bundledKinds } = await import("../../shared/schema/bundled.ts");
+      const { findBundledKind: bundledKind, listBundledKinds: bundledKinds } = await import(
+        "../../shared/schema/bundled.ts"
+      );
       return bundledKinds().map(({ apiVersion, kind }) => bundledKind(apiVersion, kind)?.type);
     }),
     await weigh("group-versions of a server of another version", async () =>
@@ -176,7 +190,10 @@ async function withEditor(
   const home = cache ?? mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
   const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
   const env = { ...process.env, XDG_CACHE_HOME: home, LOCALAPPDATA: home, HOME: home };
-  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
+  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], {
+    stdio: ["pipe", "pipe", "inherit"],
+    env,
+  });
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   const cluster = { connect: "auto", kubeconfig: server.kubeconfig, context: "admin" };
   const editor = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {

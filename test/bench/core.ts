@@ -1,6 +1,7 @@
 /**
- * `npm run bench:core [-- --json FILE]`: compares the speed of the merge with that of the Go implementation on the same inputs, and
- * measures how its cost grows and how much memory decoded ownership records take. Needs Go, for test/oracle. Exits 1 if a target is missed.
+ * `npm run bench:core [-- --json FILE]`: compares the speed of the merge with that of the Go implementation on the same
+ * inputs, and measures how its cost grows and how much memory decoded ownership records take. Needs Go, for
+ * test/oracle. Exits 1 if a target is missed.
  */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -71,7 +72,11 @@ function strategicPatches({ live, config, patchType }: Input): Readonly<Record<s
   const liveText = printJson(live);
   const configText = printJson(config);
   const computed = (): string => {
-    const [original, modified, current] = [configText, configText, liveText].map(mapOf) as [ValueMap, ValueMap, ValueMap];
+    const [original, modified, current] = [configText, configText, liveText].map(mapOf) as [
+      ValueMap,
+      ValueMap,
+      ValueMap,
+    ];
     return patchText(createStrategicPatch({ original, modified, current }, patchType));
   };
   const patch = computed();
@@ -155,7 +160,11 @@ function decode({ live, names, managers }: Input): ObjectWithManagedFields {
 
 /** A deep copy, of which nothing is cached. */
 function asNew({ object, managedFields, problems }: ObjectWithManagedFields): ObjectWithManagedFields {
-  return { object: copy(object), managedFields: managedFields.map((entry) => ({ ...entry, fields: { ...entry.fields } })), problems };
+  return {
+    object: copy(object),
+    managedFields: managedFields.map((entry) => ({ ...entry, fields: { ...entry.fields } })),
+    problems,
+  };
 }
 
 function copy(value: Value): Value {
@@ -185,8 +194,8 @@ function predict(request: ApplyRequest): void {
 function nothing(): void {}
 
 /**
- * Milliseconds that `run` computes, without `prepare`, after a warm-up, so that the compiler is done. The lower quartile of CPU time,
- * here and in Go, because other work of the machine hardly changes it.
+ * Milliseconds that `run` computes, without `prepare`, after a warm-up, so that the compiler is done. The lower
+ * quartile of CPU time, here and in Go, because other work of the machine hardly changes it.
  */
 function usual<T>(prepare: () => T, run: (prepared: T) => unknown): number {
   const once = (): number => {
@@ -197,7 +206,10 @@ function usual<T>(prepare: () => T, run: (prepared: T) => unknown): number {
   };
   const until = (milliseconds: number): number[] => {
     const times: number[] = [];
-    for (const start = cpuMilliseconds(); times.length < 3 || (cpuMilliseconds() - start < milliseconds && times.length < 5000); ) {
+    for (
+      const start = cpuMilliseconds();
+      times.length < 3 || (cpuMilliseconds() - start < milliseconds && times.length < 5000);
+    ) {
       times.push(once());
     }
     return times;

@@ -38,7 +38,9 @@ async function unaffectedCommitRows(bench: Bench): Promise<readonly Row[]> {
   });
   const changed = await check(/^0 objects/, "--changed-since", "HEAD");
   const whole = await check(/80 to create/);
-  return [ratioRow("a commit that affects no unit of an ApplicationSet / a whole check", changed.cpuMs, whole.cpuMs, 0.15)];
+  return [
+    ratioRow("a commit that affects no unit of an ApplicationSet / a whole check", changed.cpuMs, whole.cpuMs, 0.15),
+  ];
 }
 
 async function manyFileRows({ write, time }: Bench): Promise<readonly Row[]> {
@@ -46,5 +48,8 @@ async function manyFileRows({ write, time }: Bench): Promise<readonly Row[]> {
   write(within("many", createFiles(20_000, deployment)));
   const run = await time("many", [...cli, "check", "-f", ".", "--live", savedObjects], /20000 objects/);
   // 600 MiB.
-  return [{ name: "20,000 files offline", figures: { ours: run.cpuMs }, target: "", ok: undefined }, memoryRow(run, 614)];
+  return [
+    { name: "20,000 files offline", figures: { ours: run.cpuMs }, target: "", ok: undefined },
+    memoryRow(run, 614),
+  ];
 }

@@ -24,7 +24,8 @@ export async function takeTurns<Subject, Sample>(
 ): Promise<readonly (readonly Sample[])[]> {
   const turns = subjects.map((subject) => ({ subject, samples: [] as Sample[] }));
   for (let round = 0; round < count; round++)
-    for (const { subject, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(await measure(subject));
+    for (const { subject, samples } of round % 2 === 0 ? turns : turns.toReversed())
+      samples.push(await measure(subject));
   return turns.map(({ samples }) => samples);
 }
 
@@ -65,7 +66,8 @@ export function printTable(title: string, rows: readonly Row[]): void {
   console.log();
 }
 
-interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline", string>>> {
+interface Flags
+  extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline", string>>> {
   readonly large?: boolean;
 }
 

@@ -16,14 +16,17 @@ export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise
   const { root, time, write, server, env } = bench;
   const { repository, path: folder = "kubernetes" } = readFlags();
   const generate = (name: string, count: number): void =>
-    write(Object.fromEntries(Object.entries(createFluxRepository(count)).map(([file, text]) => [`${name}/${file}`, text])));
+    write(
+      Object.fromEntries(Object.entries(createFluxRepository(count)).map(([file, text]) => [`${name}/${file}`, text])),
+    );
   const commit = (name: string): Promise<Timed> =>
     time(name, ["sh", "-c", `${git} init && ${git} add . && ${git} commit -m all`], /changed/);
   const check = (name: string, expected: RegExp, ...flags: readonly string[]): Promise<Timed> =>
     time(name, [...cli, "check", "-R", "-f", name === "flux" ? folder : "kubernetes", ...flags], expected);
 
   if (repository === undefined) generate("flux", 100);
-  else cpSync(repository, path.join(root, "flux"), { recursive: true, filter: (file) => path.basename(file) !== ".git" });
+  else
+    cpSync(repository, path.join(root, "flux"), { recursive: true, filter: (file) => path.basename(file) !== ".git" });
   await commit("flux");
   const baseline = wanted.some((name) => name !== "large" && name !== "editor")
     ? (await time("flux", ["sh", "-c", loop, folder], /kind: /)).ms
@@ -49,7 +52,10 @@ export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise
   if (refusedCount > 0) console.log(`The server refused ${refusedCount} objects of the repository.`);
   const whole = await check("flux", /\b\d{3,} unchanged/);
   if (wanted.includes("deployed"))
-    rows.push(ratioRow("the repository deployed and untouched / that loop", whole.ms, baseline, 1), memoryRow(whole, 300));
+    rows.push(
+      ratioRow("the repository deployed and untouched / that loop", whole.ms, baseline, 1),
+      memoryRow(whole, 300),
+    );
   const file = await findFileWithTag(bench, folder);
   if (wanted.includes("editor")) rows.push(...(await changesRows(bench, file, tagPattern, whole.ms)));
   if (wanted.includes("changed")) {
@@ -67,7 +73,9 @@ const tagPattern = /(repository: .*\n *tag: "?)/;
 async function findFileWithTag({ root, time }: Bench, folder: string): Promise<string> {
   const { stdout } = await time("flux", ["git", "grep", "-l", "repository: ", "--", folder], /yaml/);
   const candidates = stdout.trim().split("\n");
-  const files = candidates.map((file) => path.join(root, "flux", file)).filter((file) => tagPattern.test(readFileSync(file, "utf8")));
+  const files = candidates
+    .map((file) => path.join(root, "flux", file))
+    .filter((file) => tagPattern.test(readFileSync(file, "utf8")));
   const file = files[Math.floor(files.length / 2)];
   if (file === undefined) throw new Error(`no file below ${folder} has an image with a repository and a tag`);
   return file;

@@ -1,4 +1,7 @@
-/** The inputs of `bench:core`: recorded ones that the Go implementation is measured on too, and generated ones of any size. */
+/**
+ * The inputs of `bench:core`: recorded ones that the Go implementation is measured on too, and generated ones of any
+ * size.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -25,7 +28,9 @@ export const dimensions: readonly string[] = ["fields", "list items", "managers"
 
 /** `deployment` or `big`. */
 export function recordedInput(name: string): Input {
-  const { value } = parseJson(gunzipSync(readFileSync(join(import.meta.dirname, "data", `${name}.json.gz`))).toString());
+  const { value } = parseJson(
+    gunzipSync(readFileSync(join(import.meta.dirname, "data", `${name}.json.gz`))).toString(),
+  );
   return {
     type: { schema: schemaFromSmd(valueAt(value, "schema") ?? null), type: { named: stringAt(value, "type") ?? "" } },
     patchType: {
@@ -39,7 +44,10 @@ export function recordedInput(name: string): Input {
   };
 }
 
-/** An object of `size` fields, list items, or fields with a manager each; one in ten of its values is changed by the apply. */
+/**
+ * An object of `size` fields, list items, or fields with a manager each; one in ten of its values is changed by the
+ * apply.
+ */
 export function generatedInput(dimension: string, size: number): Input {
   const schema = schemaFromSmd(parseJson(generatedSchema).value);
   const items = dimension === "list items";
@@ -52,7 +60,9 @@ export function generatedInput(dimension: string, size: number): Input {
         ["value", value(index)],
       ]),
     );
-    const spec = items ? mapOf([["items", list]]) : mapOf([["fields", mapOf(numbers.map((index) => [nameOf(index), value(index)]))]]);
+    const spec = items
+      ? mapOf([["items", list]])
+      : mapOf([["fields", mapOf(numbers.map((index) => [nameOf(index), value(index)]))]]);
     return mapOf([
       ["apiVersion", "example.test/v1"],
       ["kind", "Sample"],
@@ -100,7 +110,10 @@ const generatedSchema = JSON.stringify({
       map: {
         fields: [
           { name: "fields", type: { map: { elementType: { scalar: "string" } } } },
-          { name: "items", type: { list: { elementType: { namedType: "item" }, elementRelationship: "associative", keys: ["name"] } } },
+          {
+            name: "items",
+            type: { list: { elementType: { namedType: "item" }, elementRelationship: "associative", keys: ["name"] } },
+          },
         ],
       },
     },

@@ -2,13 +2,17 @@
 import { readFileSync } from "node:fs";
 import { serverHeapLimits } from "../../shared/messages.ts";
 
-/** The server of 0.3.0 stops its young generation from growing, and so relies on the flags that its extension passed. */
+/**
+ * The server of 0.3.0 stops its young generation from growing, and so relies on the flags that its extension passed.
+ */
 function setsOwnFlags(bundle: string): boolean {
   return readFileSync(bundle).includes("--semi-space-growth-factor");
 }
 
 export function getNodeFlagsOf(bundle: string): readonly string[] {
-  return setsOwnFlags(bundle) ? ["--min-semi-space-size=8", "--require", bundle.replace(/\.cjs$/, "Preload.cjs")] : serverHeapLimits;
+  return setsOwnFlags(bundle)
+    ? ["--min-semi-space-size=8", "--require", bundle.replace(/\.cjs$/, "Preload.cjs")]
+    : serverHeapLimits;
 }
 
 export function getEnvironmentOf(bundle: string): Readonly<Record<string, string>> {

@@ -1,4 +1,7 @@
-/** The benchmarks that need no cluster: the language server on files with saved live objects, and the command line on many files. */
+/**
+ * The benchmarks that need no cluster: the language server on files with saved live objects, and the command line on
+ * many files.
+ */
 
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -72,7 +75,10 @@ function pickTimes<Key extends string>(
   return runs.map((samples) => samples.map((sample) => sample[key]));
 }
 
-async function openInEachServer(file: string, text?: string): Promise<readonly (Server & { readonly document: OpenDocument })[]> {
+async function openInEachServer(
+  file: string,
+  text?: string,
+): Promise<readonly (Server & { readonly document: OpenDocument })[]> {
   return Promise.all(
     bundles.map(async (bundle) => {
       const server = await startServer(bundle);
@@ -107,7 +113,11 @@ export async function smallFile(): Promise<readonly Row[]> {
   const lines = readFileSync(manifest, "utf8").split("\n").length - 1;
   const limits = { p50: 3, p95: 8 };
   return [
-    ...compareTimes(`diagnostics after a keystroke, file of ${lines} lines with live object`, pickTimes(warmRuns, "diagnostics"), limits),
+    ...compareTimes(
+      `diagnostics after a keystroke, file of ${lines} lines with live object`,
+      pickTimes(warmRuns, "diagnostics"),
+      limits,
+    ),
     ...compareTimes("hover after a keystroke, same file", pickTimes(warmRuns, "hover"), limits),
   ];
 }
@@ -115,7 +125,8 @@ export async function smallFile(): Promise<readonly Row[]> {
 export async function longFile(): Promise<readonly Row[]> {
   const editors = await openInEachServer(join(workspace, "shop", "long.yaml"), longText());
   for (const { document } of editors) await document.diagnostics();
-  const type = (count: number) => takeTurns(editors, count, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
+  const type = (count: number) =>
+    takeTurns(editors, count, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
   const firstTimes = await type(longEdits);
   const memory = editors.slice(0, 1).map(({ pid }) => residentMiB(pid));
   // The median of so few keystrokes varies by more than the allowed slowdown.
@@ -139,7 +150,9 @@ export async function previewAndViews(): Promise<readonly Row[]> {
   const file = join(workspace, "shop", "long.yaml");
   const editors = await openInEachServer(file, `${longText()}---\n${readFileSync(manifest, "utf8")}`);
   for (const { document } of editors) await document.untilFindings();
-  const [without = []] = await takeTurns(editors, 2 * longEdits, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
+  const [without = []] = await takeTurns(editors, 2 * longEdits, ({ document }) =>
+    timed(() => document.diagnosticsAfterKeystroke()),
+  );
   const withViews = await takeTurns(editors, longEdits, async ({ client, document }) => ({
     refresh: await timed(() => refreshViews(client, pathToFileURL(file).href, 50_000)),
     keystroke: await timed(() => document.diagnosticsAfterKeystroke()),
@@ -148,7 +161,9 @@ export async function previewAndViews(): Promise<readonly Row[]> {
   const ratio = percentile(pickTimes(withViews, "keystroke")[0] ?? [], 0.5) / percentile(without.slice(longEdits), 0.5);
   return [
     ...compareTimes("first preview once the live object is known", opening, { p50: 150 }),
-    sampled("keystroke in 50,000 lines with owners, preview and view on, beside all off", [ratio], "times", { p50: 1.5 }),
+    sampled("keystroke in 50,000 lines with owners, preview and view on, beside all off", [ratio], "times", {
+      p50: 1.5,
+    }),
     ...compareTimes("refreshing all three there once typing pauses", pickTimes(withViews, "refresh"), { p50: 300 }),
   ];
 }
@@ -163,9 +178,16 @@ export async function overlay(): Promise<readonly Row[]> {
   for (const name of names) writeFileSync(join(base, `${name}.yaml`), deployment(name));
   writeFileSync(join(base, "kustomization.yaml"), JSON.stringify({ resources: names.map((name) => `${name}.yaml`) }));
   mkdirSync(join(base, "..", "overlay"));
-  const patches = [{ target: { kind: "Deployment" }, patch: '[{"op": "add", "path": "/spec/minReadySeconds", "value": 3}]' }];
+  const patches = [
+    { target: { kind: "Deployment" }, patch: '[{"op": "add", "path": "/spec/minReadySeconds", "value": 3}]' },
+  ];
   writeFileSync(join(base, "..", "overlay", "kustomization.yaml"), JSON.stringify({ resources: ["../base"], patches }));
-  const owner = { manager: "kube-controller-manager", operation: "Update", subresource: "scale", apiVersion: "apps/v1" };
+  const owner = {
+    manager: "kube-controller-manager",
+    operation: "Update",
+    subresource: "scale",
+    apiVersion: "apps/v1",
+  };
   const managedFields = [{ ...owner, fieldsType: "FieldsV1", fieldsV1: { "f:spec": { "f:replicas": {} } } }];
   const live = {
     apiVersion: "apps/v1",
@@ -177,7 +199,11 @@ export async function overlay(): Promise<readonly Row[]> {
   const runs = await takeTurns(bundles, 9, async (bundle) => {
     const { client } = await startServer(bundle, { ...process.env, PATH: programs });
     const start = performance.now();
-    const document = await openDocument(client, join(base, "web-50.yaml"), `# field-manager: ci\n${deployment("web-50")}`);
+    const document = await openDocument(
+      client,
+      join(base, "web-50.yaml"),
+      `# field-manager: ci\n${deployment("web-50")}`,
+    );
     await document.untilFindings();
     const first = performance.now() - start;
     const keys: number[] = [];
@@ -187,7 +213,9 @@ export async function overlay(): Promise<readonly Row[]> {
   });
   const keyTimes = runs.map((samples) => samples.flatMap(({ keys }) => keys));
   return [
-    ...compareTimes("first finding in a base of 100 files whose overlay patches them", pickTimes(runs, "first"), { p50: 600 }),
+    ...compareTimes("first finding in a base of 100 files whose overlay patches them", pickTimes(runs, "first"), {
+      p50: 600,
+    }),
     ...compareTimes("diagnostics after a keystroke there", keyTimes, { p50: 10 }),
   ];
 }
@@ -214,7 +242,16 @@ function checkFiles(count: number): { readonly seconds: number; readonly mebibyt
   mkdirSync(folder);
   for (let index = 0; index < count; index++) writeFileSync(join(folder, `${index}.yaml`), deployment(`web-${index}`));
   const told = 'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
-  const args = ["--import", told, join(root, "dist", "cli.cjs"), "check", "-f", folder, "--live", join(workspace, "live")];
+  const args = [
+    "--import",
+    told,
+    join(root, "dist", "cli.cjs"),
+    "check",
+    "-f",
+    folder,
+    "--live",
+    join(workspace, "live"),
+  ];
   const { stderr } = spawnSync(process.execPath, args, { encoding: "utf8", maxBuffer: 64 * 1024 * 1024 });
   const usage = JSON.parse(stderr.trimEnd().split("\n").at(-1) ?? "") as NodeJS.ResourceUsage;
   return { seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6, mebibytes: usage.maxRSS / 1024 };
@@ -228,7 +265,11 @@ interface OpenDocument {
   hoverAfterKeystroke(): Promise<Hover | null>;
 }
 
-async function openDocument(client: LspClient, file: string, text: string = readFileSync(file, "utf8")): Promise<OpenDocument> {
+async function openDocument(
+  client: LspClient,
+  file: string,
+  text: string = readFileSync(file, "utf8"),
+): Promise<OpenDocument> {
   const uri = pathToFileURL(file).href;
   await client.open(uri, text);
   const lines = text.split("\n");
@@ -240,7 +281,10 @@ async function openDocument(client: LspClient, file: string, text: string = read
     const range = { start: { line, character }, end: { line, character: character + typed.length } };
     typed = String(1000 + version++);
     const contentChanges = [{ range, text: typed }];
-    void client.connection.sendNotification(DidChangeTextDocumentNotification.type, { textDocument: { uri, version }, contentChanges });
+    void client.connection.sendNotification(DidChangeTextDocumentNotification.type, {
+      textDocument: { uri, version },
+      contentChanges,
+    });
   };
   return {
     diagnostics: () => client.diagnostics(uri),

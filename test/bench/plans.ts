@@ -1,4 +1,7 @@
-/** The command line on whole repositories, each as a ratio to the tool that it replaces. Every run starts with an empty home folder. */
+/**
+ * The command line on whole repositories, each as a ratio to the tool that it replaces. Every run starts with an empty
+ * home folder.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -94,7 +97,12 @@ function readChildrenCpuMs(): number {
 }
 
 export function ratioRow(name: string, ours: number, baseline: number, limit: number): Row {
-  return { name, figures: { ours, baseline, ratio: ours / baseline }, target: `ratio ≤ ${limit}`, ok: ours / baseline <= limit };
+  return {
+    name,
+    figures: { ours, baseline, ratio: ours / baseline },
+    target: `ratio ≤ ${limit}`,
+    ok: ours / baseline <= limit,
+  };
 }
 
 export function memoryRow({ megabytes }: Timed, limit: number): Row {
@@ -102,19 +110,28 @@ export function memoryRow({ megabytes }: Timed, limit: number): Row {
 }
 
 /** The medians of commands that take turns, so that a slow moment hits all alike. */
-export async function measureInTurns(runs: number, ...commands: readonly (() => Promise<Timed>)[]): Promise<readonly number[]> {
+export async function measureInTurns(
+  runs: number,
+  ...commands: readonly (() => Promise<Timed>)[]
+): Promise<readonly number[]> {
   const samples = commands.map((): number[] => []);
-  for (let run = 0; run < runs; run++) for (const [index, command] of commands.entries()) samples[index]?.push((await command()).ms);
+  for (let run = 0; run < runs; run++)
+    for (const [index, command] of commands.entries()) samples[index]?.push((await command()).ms);
   return samples.map((times) => percentile(times, 0.5));
 }
 
 export async function deploymentRows({ write, time }: Bench): Promise<readonly Row[]> {
   const writeAll = (image: string): void =>
-    write(Object.fromEntries(Array.from({ length: 500 }, (_, index) => [`plain/web${index}.yaml`, deploymentText(`web${index}`, image)])));
+    write(
+      Object.fromEntries(
+        Array.from({ length: 500 }, (_, index) => [`plain/web${index}.yaml`, deploymentText(`web${index}`, image)]),
+      ),
+    );
   writeAll("main:1");
   await time("plain", ["kubectl", "apply", "--server-side", "-f", "."], /web499/);
   writeAll("main:2");
-  const kubectlDiff = (input: string) => () => time("plain", ["kubectl", "diff", "--server-side", "-f", input], /main:2/);
+  const kubectlDiff = (input: string) => () =>
+    time("plain", ["kubectl", "diff", "--server-side", "-f", input], /main:2/);
   const [all = 0, diff = 0, kubectlAll = 0] = await measureInTurns(
     3,
     () => time("plain", [...cli, "check", "-f", "."], /500 to update/),
@@ -141,7 +158,11 @@ export async function overlayRows({ write, time }: Bench, withLarge: boolean): P
     return time(`repository${count}`, [...cli, "check", "-f", "apps", "-R"], new RegExp(`${6 * count} to create`));
   };
   const ours = await check(200);
-  const loop = await time("repository200", ["sh", "-c", 'for overlay in apps/*/prod; do kubectl kustomize "$overlay"; done'], /app199/);
+  const loop = await time(
+    "repository200",
+    ["sh", "-c", 'for overlay in apps/*/prod; do kubectl kustomize "$overlay"; done'],
+    /app199/,
+  );
   const rows = [ratioRow("check 200 overlays / a loop of kubectl kustomize", ours.ms, loop.ms, 0.8)];
   if (!withLarge) return rows;
   const large = await check(2000);

@@ -1,4 +1,6 @@
-/** HelmReleases of a chart in the download cache, on the command line and in the editor, each against `helm template`. */
+/**
+ * HelmReleases of a chart in the download cache, on the command line and in the editor, each against `helm template`.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -41,7 +43,10 @@ spec:
 `;
 }
 
-/** Publishes a chart on loopback, fetches it once, and stops the server. Of its 20 templates 6 are enabled, as is usual in public charts. */
+/**
+ * Publishes a chart on loopback, fetches it once, and stops the server. Of its 20 templates 6 are enabled, as is usual
+ * in public charts.
+ */
 async function fillCache({ write, time, root }: Bench): Promise<void> {
   const parts = Array.from({ length: 20 }, (_, index) => `part${index}`);
   const template = (part: string): string =>
@@ -52,7 +57,9 @@ async function fillCache({ write, time, root }: Bench): Promise<void> {
     ...Object.fromEntries(parts.map((part) => [`shop/templates/${part}.yaml`, template(part)])),
   });
   await time(".", ["sh", "-c", "helm package shop && helm repo index ."], /Successfully/);
-  const server = createServer(({ url = "" }, response) => response.end(readFileSync(path.join(root, path.basename(url)))));
+  const server = createServer(({ url = "" }, response) =>
+    response.end(readFileSync(path.join(root, path.basename(url)))),
+  );
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const names = Array.from({ length: releaseCount }, (_, index) => `release${index}`);
@@ -60,7 +67,15 @@ async function fillCache({ write, time, root }: Bench): Promise<void> {
     "releases/source.yaml": `apiVersion: source.toolkit.fluxcd.io/v1\nkind: HelmRepository\nmetadata: {name: charts, namespace: default}\nspec: {url: "${url}"}\n`,
     ...Object.fromEntries(names.map((name) => [`releases/${name}.yaml`, releaseText(name)])),
   });
-  const fetch = ["env", `KUBECTL_OWNERSHIP_CACHE=${root}/cache`, ...cli, "check", "-f", "release0.yaml", "--fetch=127.0.0.1"];
+  const fetch = [
+    "env",
+    `KUBECTL_OWNERSHIP_CACHE=${root}/cache`,
+    ...cli,
+    "check",
+    "-f",
+    "release0.yaml",
+    "--fetch=127.0.0.1",
+  ];
   await time("releases", fetch, /6 to create/).finally(() => server.close());
 }
 
@@ -75,7 +90,10 @@ async function editRows({ time, root, env }: Bench): Promise<readonly Row[]> {
   });
   const folderUri = pathToFileURL(path.join(root, "releases")).href;
   const settings = { cluster: { connect: "auto" } };
-  const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), { folderUri, settings });
+  const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {
+    folderUri,
+    settings,
+  });
   const uri = `${folderUri}/release0.yaml`;
   const answers: number[] = [];
 
@@ -110,7 +128,12 @@ async function editRows({ time, root, env }: Bench): Promise<readonly Row[]> {
   }
   const budget = 2 * helm + 300;
   return [
-    ratioRow("findings after editing a printed value / (2 × helm template + 300 ms)", percentile(printed, 0.5), budget, 1),
+    ratioRow(
+      "findings after editing a printed value / (2 × helm template + 300 ms)",
+      percentile(printed, 0.5),
+      budget,
+      1,
+    ),
     ratioRow("the same for a value that switches an object off or on", percentile(switched, 0.5), budget, 1),
     ratioRow("slowest answer during those edits / helm template", Math.max(...answers), helm, 1),
   ];

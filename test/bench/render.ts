@@ -1,4 +1,7 @@
-/** The part of `npm run bench` that renders kustomizations: from an overlay of 100 files on disk to its objects and the places of their fields. */
+/**
+ * The part of `npm run bench` that renders kustomizations: from an overlay of 100 files on disk to its objects and the
+ * places of their fields.
+ */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -38,11 +41,18 @@ export async function renderRows(): Promise<readonly Row[]> {
     return times;
   };
   try {
-    const plainly = sampled(`an overlay of ${files} files that sets a namespace, rendered`, await timesOf({ namespace: "shop" }), "ms", {
-      p50: 100,
-    });
+    const plainly = sampled(
+      `an overlay of ${files} files that sets a namespace, rendered`,
+      await timesOf({ namespace: "shop" }),
+      "ms",
+      {
+        p50: 100,
+      },
+    );
     if (programs === undefined) return [plainly];
-    const patches = [{ target: { kind: "Deployment" }, patch: '[{"op": "replace", "path": "/spec/replicas", "value": 3}]' }];
+    const patches = [
+      { target: { kind: "Deployment" }, patch: '[{"op": "replace", "path": "/spec/replicas", "value": 3}]' },
+    ];
     return [plainly, sampled("the same with a patch, by kubectl", await timesOf({ patches }), "ms", { p50: 450 })];
   } finally {
     rmSync(root, { recursive: true });

@@ -1,11 +1,11 @@
 /**
- * `npm run bench [-- --only NAME,NAME] [--large] [--json FILE]`: the speed of the built language server and command line. `--only` takes a
- * group or one of its parts, such as `flux` or `flux/deployed`. The groups that need a cluster run if `npm run test:cluster` has built
- * kube-apiserver. Exits 1 if a target is missed.
+ * `npm run bench [-- --only NAME,NAME] [--large] [--json FILE]`: the speed of the built language server and command
+ * line. `--only` takes a group or one of its parts, such as `flux` or `flux/deployed`. The groups that need a cluster
+ * run if `npm run test:cluster` has built kube-apiserver. Exits 1 if a target is missed.
  *
- * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`. `--baseline FILE` is the
- * `server.cjs` of an earlier commit, with which `editor`, `views` and `flux/editor` compare. `cost` and `audit` take minutes,
- * and run only with `--large` or `--only`.
+ * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`.
+ * `--baseline FILE` is the `server.cjs` of an earlier commit, with which `editor`, `views` and `flux/editor` compare.
+ * `cost` and `audit` take minutes, and run only with `--large` or `--only`.
  */
 
 import { spawnSync } from "node:child_process";
@@ -34,13 +34,27 @@ const requestedNames = only?.split(",");
 
 const groups: Readonly<Record<string, Group>> = {
   schemas: { parts: [""], measure: schemaRows },
-  editor: inParts({ start: starts, keystroke: smallFile, long: longFile, base: overlay, activation: () => [activation()] }),
+  editor: inParts({
+    start: starts,
+    keystroke: smallFile,
+    long: longFile,
+    base: overlay,
+    activation: () => [activation()],
+  }),
   files: inParts({ many: manyFiles, render: renderRows }),
   views: { parts: [""], measure: previewAndViews },
   cluster: { parts: [""], measure: clusterRows },
-  plans: inParts({ deployments: () => onServer(deploymentRows), overlays: () => onServer((bench) => overlayRows(bench, large)) }),
-  flux: { parts: ["empty", "large", "deployed", "editor", "changed"], measure: (parts) => onServer((bench) => fluxRows(bench, parts)) },
-  cost: inParts(Object.fromEntries(Object.entries(costRowsByPart).map(([part, measure]) => [part, () => onServer(measure)]))),
+  plans: inParts({
+    deployments: () => onServer(deploymentRows),
+    overlays: () => onServer((bench) => overlayRows(bench, large)),
+  }),
+  flux: {
+    parts: ["empty", "large", "deployed", "editor", "changed"],
+    measure: (parts) => onServer((bench) => fluxRows(bench, parts)),
+  },
+  cost: inParts(
+    Object.fromEntries(Object.entries(costRowsByPart).map(([part, measure]) => [part, () => onServer(measure)])),
+  ),
   audit: { parts: [""], measure: () => onServer(auditRows) },
   chart: { parts: [""], measure: () => onServer(chartRows) },
   releases: { parts: [""], measure: () => onServer(remoteChartRows) },
@@ -66,18 +80,26 @@ async function onServer(measure: (bench: Bench) => Promise<Rows>): Promise<Rows 
 
 function isRequested(group: string, part: string): boolean {
   const isDefault = large || !["cost", "audit"].includes(group);
-  return requestedNames?.includes(`${group}/${part}`) || ((requestedNames?.includes(group) ?? isDefault) && (large || part !== "large"));
+  return (
+    requestedNames?.includes(`${group}/${part}`) ||
+    ((requestedNames?.includes(group) ?? isDefault) && (large || part !== "large"))
+  );
 }
 
 async function measureAll(): Promise<number> {
-  const names = Object.entries(groups).flatMap(([name, { parts }]) => [name, ...parts.filter(Boolean).map((part) => `${name}/${part}`)]);
-  if (requestedNames?.some((name) => !names.includes(name))) throw new Error(`--only takes some of ${names.join(", ")}`);
+  const names = Object.entries(groups).flatMap(([name, { parts }]) => [
+    name,
+    ...parts.filter(Boolean).map((part) => `${name}/${part}`),
+  ]);
+  if (requestedNames?.some((name) => !names.includes(name)))
+    throw new Error(`--only takes some of ${names.join(", ")}`);
   const tables: Record<string, Rows> = {};
   for (const [name, { parts, measure }] of Object.entries(groups)) {
     const requestedParts = parts.filter((part) => isRequested(name, part));
     if (requestedParts.length === 0) continue;
     const rows = await measure(requestedParts);
-    if (rows === undefined) console.log(`Skipped: ${name}. kube-apiserver is not built; \`npm run test:cluster\` builds it.\n`);
+    if (rows === undefined)
+      console.log(`Skipped: ${name}. kube-apiserver is not built; \`npm run test:cluster\` builds it.\n`);
     else printTable(`${name}: times in ms`, rows);
     tables[name] = rows ?? [];
   }

@@ -1,4 +1,7 @@
-/** The requests that the extension sends for its views. An empty answer is an error, since timing it would prove nothing. */
+/**
+ * The requests that the extension sends for its views. An empty answer is an error, since timing it would prove
+ * nothing.
+ */
 import { lineOwnersRequest } from "../../shared/protocol/owners.ts";
 import { previewApplyRequest } from "../../shared/protocol/preview.ts";
 import { applyUnitTreeRequest, unitProblemsRequest } from "../../shared/protocol/units.ts";

@@ -1,4 +1,7 @@
-/** Cases that users reported, with our recorded output. `vitest run test/cases -u` updates the recordings: review the diff. */
+/**
+ * Cases that users reported, with our recorded output. `vitest run test/cases -u` updates the recordings: review the
+ * diff.
+ */
 import path from "node:path";
 import { expect, test } from "vitest";
 import { withParts } from "../support/check.ts";
@@ -6,7 +9,9 @@ import { cases, pageOf, readCase } from "./page.ts";
 import { sentences } from "./sentences.ts";
 
 test.each(cases)("%s matches its recorded output", async (id) => {
-  await expect(await pageOf(id)).toMatchFileSnapshot(path.resolve(import.meta.dirname, "../data/cases", id, "shows.txt"));
+  await expect(await pageOf(id)).toMatchFileSnapshot(
+    path.resolve(import.meta.dirname, "../data/cases", id, "shows.txt"),
+  );
 });
 
 test.each(cases)("%s prints no undefined, NaN or [object]", (id) =>

@@ -1,6 +1,6 @@
 /**
- * Reported cases with large files and large managedFields: bounded work, few requests, and memory that is released. Work is
- * measured in CPU time, so that a busy machine fails nothing.
+ * Reported cases with large files and large managedFields: bounded work, few requests, and memory that is released.
+ * Work is measured in CPU time, so that a busy machine fails nothing.
  */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -82,7 +82,9 @@ describe("C28: 40 managers with 500 keys each", () => {
   });
 
   test("reports one conflict, with the manager that owns the key", async () => {
-    expect(await session.getDiagnostics(uri)).toMatchObject([{ code: "apply-conflict", managers: [{ manager: "bot-7" }] }]);
+    expect(await session.getDiagnostics(uri)).toMatchObject([
+      { code: "apply-conflict", managers: [{ manager: "bot-7" }] },
+    ]);
     expect((await listObjectReports(session, uri))[0]?.serverMessage).toBe(
       'Apply failed with 1 conflict: conflict with "bot-7": .data.key-007-0003',
     );
@@ -90,7 +92,9 @@ describe("C28: 40 managers with 500 keys each", () => {
 
   test("hovers summarise managers and never show raw managedFields", async () => {
     const hovers = await Promise.all(places.map((place) => session.hoverAt(uri, place)));
-    expect(hovers[0]?.markdown).toContain('Set by "bot-0" (500 fields), "bot-1" (500), "bot-2" (500), "bot-3" (500) and 36 more');
+    expect(hovers[0]?.markdown).toContain(
+      'Set by "bot-0" (500 fields), "bot-1" (500), "bot-2" (500), "bot-3" (500) and 36 more',
+    );
     for (const hover of hovers) {
       expect(hover?.markdown.length).toBeLessThan(700);
       expect(hover?.markdown).not.toMatch(/f:key|fieldsV1/);
@@ -122,7 +126,8 @@ describe("C39: a file of many documents", () => {
   const some = documents.slice(0, 500);
   const markers = "<<<<<<< HEAD\n  replicas: 2\n=======\n  replicas: 3\n>>>>>>> other\n";
   const conflicted = [some[0], markers + some[1], ...some.slice(2)].join("---\n");
-  const live = (name: string): Value | undefined => (name.startsWith("web-") ? objectOf(JSON.stringify(liveObject(name))) : undefined);
+  const live = (name: string): Value | undefined =>
+    name.startsWith("web-") ? objectOf(JSON.stringify(liveObject(name))) : undefined;
   const sessions: Session[] = [];
   afterAll(() => {
     for (const session of sessions) session.dispose();

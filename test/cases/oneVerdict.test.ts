@@ -1,4 +1,7 @@
-/** The editor and the command line give one verdict. Above all, an all-clear in either means an unchanged plan without gaps. */
+/**
+ * The editor and the command line give one verdict. Above all, an all-clear in either means an unchanged plan without
+ * gaps.
+ */
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -27,13 +30,19 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
   const liveObjects = live.map(objectOf);
   const createCluster = (): Cluster =>
     liveCluster(
-      ({ kind, name }) => liveObjects.find((object) => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name),
+      ({ kind, name }) =>
+        liveObjects.find(
+          (object) => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name,
+        ),
       describedKind,
       now,
     ).cluster;
   const config = manager === "auto" ? {} : { ".field-ownership.yaml": `paths:\n- {path: "**", manager: ${manager}}\n` };
   const settings = { apply: { force: force ? "on" : "auto" } };
-  const { session, open, root } = startSession({ ...config, ".git/HEAD": "", "a.yaml": manifest }, { cluster: createCluster(), settings });
+  const { session, open, root } = startSession(
+    { ...config, ".git/HEAD": "", "a.yaml": manifest },
+    { cluster: createCluster(), settings },
+  );
   try {
     open("a.yaml", manifest);
     await session.waitForLiveReads("a.yaml");
@@ -42,7 +51,9 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
       cli(`check -f a.yaml -o ${format}${force ? " --force-conflicts" : ""}`, { cwd: root, client: createCluster() });
     const check = async (format: string): Promise<string> => (await run(format)).stdout;
     const { stdout: text, stderr } = await run("text");
-    const hovers = await Promise.all([...manifest.matchAll(/^kind:/gm)].map(({ index }) => session.hoverAt("a.yaml", index)));
+    const hovers = await Promise.all(
+      [...manifest.matchAll(/^kind:/gm)].map(({ index }) => session.hoverAt("a.yaml", index)),
+    );
     return {
       plans,
       status: await session.getStatus("a.yaml"),
@@ -61,7 +72,8 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
   }
 }
 
-const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata: {a: b}\n`;
+const configMap = (name: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata: {a: b}\n`;
 const healthy = (name: string): string => `# field-manager: healthy-cd\n# apply-with: server-side\n${configMap(name)}`;
 const healthyLive = (name: string): string =>
   configMap(name).replace(
@@ -87,7 +99,8 @@ describe("all recorded cases", () => {
   afterAll(() => expect([...icons]).toEqual(expect.arrayContaining(["unchanged", "changes", "fails", "information"])));
 
   test.each(inputs)("%s", async (_, input) => {
-    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, stderr, json } = await showEverywhere(input);
+    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, stderr, json } =
+      await showEverywhere(input);
     icons.add(status?.icon);
     const objects = plans.flatMap((plan) => plan.objects);
     const hasGap = plans.some(({ gaps, leftOut }) => gaps.length > 0 || leftOut.some(({ broken }) => broken));
@@ -95,22 +108,31 @@ describe("all recorded cases", () => {
 
     expect(status?.icon === "unchanged").toBe(isAllClear);
     expect(tree.length > 0 && tree.every(({ outcome }) => outcome === "unchanged")).toBe(isAllClear);
-    expect(/: \d+ unchanged(;|$)/m.test(text.trimEnd().split("\n").at(-1) ?? "") && !text.includes("will fail")).toBe(isAllClear);
-    if (!isAllClear) expect([status?.text, ...lenses, ...hovers, preview].join("\n")).not.toMatch(/no change|would change nothing/i);
+    expect(/: \d+ unchanged(;|$)/m.test(text.trimEnd().split("\n").at(-1) ?? "") && !text.includes("will fail")).toBe(
+      isAllClear,
+    );
+    if (!isAllClear)
+      expect([status?.text, ...lenses, ...hovers, preview].join("\n")).not.toMatch(/no change|would change nothing/i);
     if (text.includes("no findings"))
       expect([hasGap, objects.filter(({ action }) => ["fail", "notChecked"].includes(action))]).toEqual([false, []]);
 
     if (text.includes("no findings")) expect(stderr).not.toMatch(/^not checked/m);
 
-    expect(json.units.flatMap((unit) => unit.objects.map(({ action }) => action))).toEqual(objects.map(({ action }) => action));
-    expect(diagnostics.map(({ code }) => code).sort()).toEqual(objects.flatMap(({ findings }) => findings.map(({ code }) => code)).sort());
+    expect(json.units.flatMap((unit) => unit.objects.map(({ action }) => action))).toEqual(
+      objects.map(({ action }) => action),
+    );
+    expect(diagnostics.map(({ code }) => code).sort()).toEqual(
+      objects.flatMap(({ findings }) => findings.map(({ code }) => code)).sort(),
+    );
     for (const { action, findings } of objects)
-      if (action === "fail") expect(findings.filter(({ severity }) => severity === "error" || severity === "warning")).not.toEqual([]);
+      if (action === "fail")
+        expect(findings.filter(({ severity }) => severity === "error" || severity === "warning")).not.toEqual([]);
   });
 });
 
 function readInput(name: string): Input {
-  const read = (file: string): string => readFileSync(path.resolve(import.meta.dirname, "../data/verdicts", name, file), "utf8");
+  const read = (file: string): string =>
+    readFileSync(path.resolve(import.meta.dirname, "../data/verdicts", name, file), "utf8");
   return { manifest: read("manifest.yaml"), live: [read("live.yaml")], manager: "argocd-controller" };
 }
 
@@ -127,7 +149,10 @@ test("a hook beside an unchanged object is to be created", async () => {
   expect(status).toMatchObject({ icon: "changes", text: "1 to create · test" });
   expect(lenses).toEqual(["ConfigMap settings is unchanged · 1 to create"]);
   expect(hovers[0]).toContain("ConfigMap settings is unchanged · 1 to create");
-  expect([tree[0]?.description, text]).toEqual(["1 to create, 1 unchanged", expect.stringContaining("1 to create, 1 unchanged")]);
+  expect([tree[0]?.description, text]).toEqual([
+    "1 to create, 1 unchanged",
+    expect.stringContaining("1 to create, 1 unchanged"),
+  ]);
 });
 
 test("a healthy file has one lens", async () => {
@@ -178,7 +203,11 @@ spec:
 });
 
 test.each([
-  ["a list in which another manager owns an item", "size: 1, items: [{name: a, size: 2}]", "1 to update, 1 not checked"],
+  [
+    "a list in which another manager owns an item",
+    "size: 1, items: [{name: a, size: 2}]",
+    "1 to update, 1 not checked",
+  ],
   ["no such list", "size: 2", "1 to update; no findings"],
 ])("a change to a kind without a schema may conflict if it has %s", async (_, spec, summary) => {
   const thing = (metadata: string, fields: string): string =>

@@ -1,19 +1,18 @@
 /**
- * A case is a folder of test/data/cases: `manifest.yaml` (or .json), `live.yaml` (what the cluster has; none: 404), `meta.yaml` (the field manager,
- * force, offline) and `shows.txt`: queries, each with its whole output.
+ * A case is a folder of test/data/cases: `manifest.yaml` (or .json), `live.yaml` (what the cluster has; none: 404),
+ * `meta.yaml` (the field manager, force, offline) and `shows.txt`: queries, each with its whole output.
  *
- *     //- findings            each with its line, the marked part in brackets, what is related, and its resolutions and fixes by intent or id and title, the preferred with a star
- *     //- skipped             skipped documents, with the reason
- *     //- server says         the refusal that is predicted, byte for byte
- *     //- afterwards PATH     the value and the owners there, where the apply is accepted
- *     //- fix ID PART         the text after the fix of this id with this part in its title, or the case that has this text
- *     //- all that is safe    the text after the source action, the same way
- *     //- without unowned fields   the text after "Remove Fields I Don't Own", the same way
- *     //- hover PART|OF TEXT  the hover where the bar stands; the part without the bar is the first such of the manifest
- *     //- status              of the file, as the status bar has it and its tooltip
+ *     //- findings each with its line, the marked part in brackets, what is related, and its resolutions and fixes by
+ *     intent or id and title, the preferred with a star //- skipped skipped documents, with the reason //- server says
+ *     the refusal that is predicted, byte for byte //- afterwards PATH the value and the owners there, where the apply
+ *     is accepted //- fix ID PART the text after the fix of this id with this part in its title, or the case that has
+ *     this text //- all that is safe the text after the source action, the same way //- without unowned fields the text
+ *     after "Remove Fields I Don't Own", the same way //- hover PART|OF TEXT the hover where the bar stands; the part
+ *     without the bar is the first such of the manifest //- status of the file, as the status bar has it and its
+ *     tooltip
  *
- * Invariant: results come from a session with a fake cluster that knows the built-in kinds and those of caseKinds.yaml, as an editor gets
- * them; offline from one with a saved live object and those CRDs in the workspace.
+ * Invariant: results come from a session with a fake cluster that knows the built-in kinds and those of caseKinds.yaml,
+ * as an editor gets them; offline from one with a saved live object and those CRDs in the workspace.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -55,7 +54,11 @@ export function readCase(id: string, file: string): string {
 }
 
 /** The field manager of a case's manifest, and whether it forces. */
-export function applierOf(id: string): { readonly manager: string; readonly force: boolean; readonly offline: boolean } {
+export function applierOf(id: string): {
+  readonly manager: string;
+  readonly force: boolean;
+  readonly offline: boolean;
+} {
   const meta = readCase(id, "meta.yaml");
   const manager = /^manager: (.+)$/m.exec(meta)?.[1] ?? "";
   return { manager, force: meta.includes("force: true"), offline: meta.includes("offline: true") };
@@ -75,7 +78,8 @@ export async function pageOf(id: string): Promise<string> {
     await session.waitForLiveReads(uri);
     const questions = [...readCase(id, "shows.txt").matchAll(/^\/\/- (.*)$/gm)].map(([, question = ""]) => question);
     const answers: string[] = [];
-    for (const question of questions) answers.push(`//- ${question}\n${await answerTo(question, { session, uri, text, id })}`);
+    for (const question of questions)
+      answers.push(`//- ${question}\n${await answerTo(question, { session, uri, text, id })}`);
     return `${answers.join("\n")}\n`;
   } finally {
     session.dispose();
@@ -91,12 +95,19 @@ interface Asked {
 
 async function answerTo(question: string, asked: Asked): Promise<string> {
   const { session, uri, text } = asked;
-  const [, word = "", rest = ""] = /^(server says|all that is safe|without unowned fields|\w+) ?(.*)$/.exec(question) ?? [];
+  const [, word = "", rest = ""] =
+    /^(server says|all that is safe|without unowned fields|\w+) ?(.*)$/.exec(question) ?? [];
   switch (word) {
     case "findings":
-      return listOf(await Promise.all((await session.getDiagnostics(uri)).map((finding) => findingText(finding, asked))));
+      return listOf(
+        await Promise.all((await session.getDiagnostics(uri)).map((finding) => findingText(finding, asked))),
+      );
     case "skipped":
-      return listOf((await listSkipped(session, uri)).map(({ range, reason }) => `from line ${lineAt(text, range.start)}: ${reason}`));
+      return listOf(
+        (await listSkipped(session, uri)).map(
+          ({ range, reason }) => `from line ${lineAt(text, range.start)}: ${reason}`,
+        ),
+      );
     case "server says":
       return listOf((await listObjectReports(session, uri)).flatMap(({ serverMessage }) => serverMessage ?? []));
     case "afterwards":
@@ -127,7 +138,9 @@ function listOf(lines: readonly string[]): string {
 
 async function afterFix(wanted: string, asked: Asked): Promise<string> {
   const { session, uri } = asked;
-  const offered = (await Promise.all((await session.getDiagnostics(uri)).map(({ range }) => listMenu(session, uri, range)))).flat();
+  const offered = (
+    await Promise.all((await session.getDiagnostics(uri)).map(({ range }) => listMenu(session, uri, range)))
+  ).flat();
   return textAfter(
     offered.find((fix) => isFix(fix, wanted)),
     asked,
@@ -137,7 +150,9 @@ async function afterFix(wanted: string, asked: Asked): Promise<string> {
 function textAfter(fix: Pick<FileFix, "edits" | "copies"> | undefined, { uri, text, id }: Asked): string {
   if (fix === undefined) return "not offered";
   const after = applied(text, fix.edits);
-  const same = cases.find((other) => other.startsWith(id.slice(0, 3)) && has(other, uri) && readCase(other, uri) === after);
+  const same = cases.find(
+    (other) => other.startsWith(id.slice(0, 3)) && has(other, uri) && readCase(other, uri) === after,
+  );
   return same === undefined ? after.trimEnd() : `the manifest of ${same}`;
 }
 
@@ -172,7 +187,9 @@ async function findingText(finding: FileFinding, { session, uri, text }: Asked):
   const { severity, code, message, certainty, range, related } = finding;
   expectActionable(finding);
   const unsure = certainty.kind === "certain" ? "" : ` (server decides: ${certainty.reason})`;
-  const fixes = (await listMenu(session, uri, range)).filter(({ findings }) => findings.some((one) => isSame(one, finding)));
+  const fixes = (await listMenu(session, uri, range)).filter(({ findings }) =>
+    findings.some((one) => isSame(one, finding)),
+  );
   return [
     marked(text, range),
     `${severity} ${code}${unsure}: ${message}`,
@@ -206,7 +223,10 @@ export function sessionOf(id: string): SessionFixture {
   const live = has(id, "live.yaml") ? readCase(id, "live.yaml") : undefined;
   const options = { settings: { apply }, debounceMs: 0, now: () => now };
   if (!offline) return startSession({}, { ...options, cluster: clusterOf(live && objectOf(live)) });
-  return startSession({ "crds/kinds.yaml": definitions, ...(live !== undefined && { "live/live.yaml": live }) }, options);
+  return startSession(
+    { "crds/kinds.yaml": definitions, ...(live !== undefined && { "live/live.yaml": live }) },
+    options,
+  );
 }
 
 /** The CRDs of the cases' custom kinds. */
@@ -215,7 +235,8 @@ export const definitions: string = readFileSync(path.resolve(root, "../caseKinds
 const { definitions: caseKinds } = parseCrds(definitions, undefined);
 
 function clusterOf(live: Value | undefined): Cluster {
-  const isMeant = ({ kind, name }: ObjectKey): boolean => kind === stringAt(live, "kind") && name === stringAt(live, "metadata", "name");
+  const isMeant = ({ kind, name }: ObjectKey): boolean =>
+    kind === stringAt(live, "kind") && name === stringAt(live, "metadata", "name");
   return liveCluster((key) => (isMeant(key) ? live : undefined), describedKind, now).cluster;
 }
 

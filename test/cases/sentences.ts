@@ -1,6 +1,6 @@
 /**
- * The expectations of each reported case, with the strings that its `shows.txt` must contain (" … " matches anything), or with
- * a leading "!" must not. The recorded wording may change, but must keep what is listed here.
+ * The expectations of each reported case, with the strings that its `shows.txt` must contain (" … " matches anything),
+ * or with a leading "!" must not. The recorded wording may change, but must keep what is listed here.
  */
 type Sentence = readonly [id: string, sentence: string, ...texts: string[]];
 
@@ -11,14 +11,49 @@ export const sentences: readonly Sentence[] = [
     "7 [replicas]: 2\nerror apply-conflict: ",
     "the autoscaler sets replicas (live 5, file 2)",
   ],
-  ["C01a", "removing replicas is the preferred fix, since another manager keeps the value", "★ leave: ", "the manifest of C01c"],
-  ["C01b", "no conflict; the hover says that ownership would be shared", "//- findings\nnone", "Also set by the autoscaler"],
-  ["C01b", "the applier becomes a second owner", "5, owned by kube-controller-manager (Update, scale) and team-cd (Apply)"],
-  ["C01c", "no findings; the live value stays", "//- findings\nnone", "5, owned by kube-controller-manager (Update, scale)"],
-  ["C01d", "an HTTP library is no controller: raw name, operation and subresource", "`node-fetch` · scaled it", "!ontroller", "!utoscaler"],
-  ["C03a", "an empty list claims an atomic list: a conflict on rules", "8 [rules]: []", "error apply-conflict: … rules"],
+  [
+    "C01a",
+    "removing replicas is the preferred fix, since another manager keeps the value",
+    "★ leave: ",
+    "the manifest of C01c",
+  ],
+  [
+    "C01b",
+    "no conflict; the hover says that ownership would be shared",
+    "//- findings\nnone",
+    "Also set by the autoscaler",
+  ],
+  [
+    "C01b",
+    "the applier becomes a second owner",
+    "5, owned by kube-controller-manager (Update, scale) and team-cd (Apply)",
+  ],
+  [
+    "C01c",
+    "no findings; the live value stays",
+    "//- findings\nnone",
+    "5, owned by kube-controller-manager (Update, scale)",
+  ],
+  [
+    "C01d",
+    "an HTTP library is no controller: raw name, operation and subresource",
+    "`node-fetch` · scaled it",
+    "!ontroller",
+    "!utoscaler",
+  ],
+  [
+    "C03a",
+    "an empty list claims an atomic list: a conflict on rules",
+    "8 [rules]: []",
+    "error apply-conflict: … rules",
+  ],
   ["C03a", "removing rules gives the manifest of C03b, and keeps nearby comments", "★ leave: ", "the manifest of C03b"],
-  ["C03b", "succeeds, the rules stay", "//- findings\nnone", 'verbs: ["get"]}], owned by clusterrole-aggregation-controller (Apply)'],
+  [
+    "C03b",
+    "succeeds, the rules stay",
+    "//- findings\nnone",
+    'verbs: ["get"]}], owned by clusterrole-aggregation-controller (Apply)',
+  ],
   [
     "C03c",
     "with force a warning names the replaced rule and its owner",
@@ -32,7 +67,12 @@ export const sentences: readonly Sentence[] = [
     "6 [controller-gen.kubebuilder.io/version]: v0.15.0\nerror",
     "11 [versions]:\nerror",
   ],
-  ["C05", "a hover deep inside the schema names the enclosing atomic list", "//- hover |every:\n", "`versions` is an atomic"],
+  [
+    "C05",
+    "a hover deep inside the schema names the enclosing atomic list",
+    "//- hover |every:\n",
+    "`versions` is an atomic",
+  ],
   [
     "C05",
     "dots and a slash in a key: the path as the server prints it",
@@ -53,7 +93,12 @@ export const sentences: readonly Sentence[] = [
     "//- findings\nnone",
     '"TE9ORy1CQVNFNjQ=", owned by cert-manager-cainjector (Update)',
   ],
-  ["C09a", "a hint that changing the key deletes the old item", "hint moved-item", "delete ports[1935/TCP] and add ports[1936/TCP]"],
+  [
+    "C09a",
+    "a hint that changing the key deletes the old item",
+    "hint moved-item",
+    "delete ports[1935/TCP] and add ports[1936/TCP]",
+  ],
   [
     "C09b",
     "an error, not a conflict: another manager keeps the old item, so the name is duplicated",
@@ -62,16 +107,30 @@ export const sentences: readonly Sentence[] = [
     'Duplicate value: "rtmp"',
     "!apply-conflict",
   ],
-  ["C09b", "the hover names the new item's keys and their default", "no item there has this `port` and `protocol` (TCP by default)"],
+  [
+    "C09b",
+    "the hover names the new item's keys and their default",
+    "no item there has this `port` and `protocol` (TCP by default)",
+  ],
   [
     "C11a",
     "an error on the second, related to the first",
     "21 - [name: SIGNING_KEY]\nerror duplicate-item",
     "see 17 - [name: SIGNING_KEY]",
   ],
-  ["C11a", "removing the earlier duplicate is preferred, since the last one wins", "★ remove-duplicate: ", "- remove-duplicate: "],
+  [
+    "C11a",
+    "removing the earlier duplicate is preferred, since the last one wins",
+    "★ remove-duplicate: ",
+    "- remove-duplicate: ",
+  ],
   ["C11b", "offline too, from the schema", "21 - [name: SIGNING_KEY]\nerror duplicate-item"],
-  ["C11c", "both the duplicate item and the image's conflict are reported", "error duplicate-item", "error apply-conflict"],
+  [
+    "C11c",
+    "both the duplicate item and the image's conflict are reported",
+    "error duplicate-item",
+    "error apply-conflict",
+  ],
   [
     "C13a",
     "a warning that the key stays, naming its former deployer",
@@ -81,7 +140,11 @@ export const sentences: readonly Sentence[] = [
     '"unused", owned by kubectl-client-side-apply (Update)',
   ],
   ["C13a", "the hover names two owners", "Also set by kubectl apply", "`kubectl-client-side-apply` · another deployer"],
-  ["C13b", "the key is deleted only if kubectl applies, since it takes the fields over", "Apply will delete … if kubectl applies it"],
+  [
+    "C13b",
+    "the key is deleted only if kubectl applies, since it takes the fields over",
+    "Apply will delete … if kubectl applies it",
+  ],
   [
     "C15",
     "a manager's Update entry conflicts with its own apply",
@@ -100,7 +163,11 @@ export const sentences: readonly Sentence[] = [
   ["C17a", "the hover says so too", "Apply ignores status", "!changes it"],
   ["C17b", "without the subresource it conflicts", "9 [conditions]: []\nerror apply-conflict"],
   ["C17c", "offline, the workspace CRD declares the status subresource", "hint status-ignored", "!apply-conflict"],
-  ["C17d", "offline, a workspace CRD without the subresource gives a conflict", "error apply-conflict: … status.conditions"],
+  [
+    "C17d",
+    "offline, a workspace CRD without the subresource gives a conflict",
+    "error apply-conflict: … status.conditions",
+  ],
   [
     "C19a",
     "no conflict, though another manager's entry names the list",
@@ -109,7 +176,12 @@ export const sentences: readonly Sentence[] = [
   ],
   ["C19a", "the hover says that the entry covers no items", "`manager-one` owns the list, but none of its items"],
   ["C19b", "a hint that the other item stays", "hint keeps-field", '.spec.servers[name="two"]', "54, owned by nobody"],
-  ["C19c", "the same offline, from the workspace CRD", "//- findings\nnone", "`manager-one` owns the list, but none of its items"],
+  [
+    "C19c",
+    "the same offline, from the workspace CRD",
+    "//- findings\nnone",
+    "`manager-one` owns the list, but none of its items",
+  ],
   [
     "C21a",
     "an error: an unowned server default remains and fails the apply",
@@ -146,7 +218,12 @@ export const sentences: readonly Sentence[] = [
     'conflict with "pool-controller" using apps/v1: .spec.template.spec.nodeSelector',
     "`nodeSelector` is an atomic",
   ],
-  ["C24a", "an error on managedFields, with a fix that cleans all", "9 [managedFields]:\nerror server-set-field", "★ clean-export: "],
+  [
+    "C24a",
+    "an error on managedFields, with a fix that cleans all",
+    "9 [managedFields]:\nerror server-set-field",
+    "★ clean-export: ",
+  ],
   ["C24a", "owners come from the live object, not from the file's managedFields", "`kubectl` · applies server-side"],
   [
     "C24b",
@@ -169,7 +246,11 @@ export const sentences: readonly Sentence[] = [
     "//- hover |interval\nThe live object has no managedFields yet",
     "//- status\n1 apply conflict · test",
   ],
-  ["C26a", "the prediction is that of before-first-apply", 'conflict with "before-first-apply" using example.dev/v1: .spec.interval'],
+  [
+    "C26a",
+    "the prediction is that of before-first-apply",
+    'conflict with "before-first-apply" using example.dev/v1: .spec.interval',
+  ],
   ["C26b", "the same for empty managedFields", 'conflict with "before-first-apply"'],
   [
     "C26c",
@@ -197,7 +278,12 @@ export const sentences: readonly Sentence[] = [
     "13 [image]: registry.example.test/two:1\nerror apply-conflict",
     "image: registry.example.test/two:2",
   ],
-  ["C30a", "the rest of the file has its hovers", "//- hover name: |two\nNo field manager owns it", "the same key appears again below"],
+  [
+    "C30a",
+    "the rest of the file has its hovers",
+    "//- hover name: |two\nNo field manager owns it",
+    "the same key appears again below",
+  ],
   ["C30b", "JSON too", "warning yaml-duplicate-key", '"other" sets containers[two].image'],
   [
     "C32a",
@@ -222,7 +308,13 @@ export const sentences: readonly Sentence[] = [
   ["C32d", "an aliased selector is immutable, and is not dropped", "error immutable-field", "!leave: "],
   ["C32e", "an alias knows the anchors of its own document only", "from line 5: line 9: no anchor of this name"],
   ["C32f", "an alias bomb is rejected, as by kubectl", "kubectl refuses it", "//- hover |bomb\nnone"],
-  ["C34a", "a template gets only a status message", "//- findings\nnone", "template: render first", "//- hover |key\nnone"],
+  [
+    "C34a",
+    "a template gets only a status message",
+    "//- findings\nnone",
+    "template: render first",
+    "//- hover |key\nnone",
+  ],
   [
     "C34b",
     "a template that does not parse gets only a status message",

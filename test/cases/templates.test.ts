@@ -11,7 +11,14 @@ afterEach(async () => {
 });
 
 const chart = { "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" };
-const places = ["web.yaml", "templates/web.yaml", "crds/web.yaml", "chart/web.yaml", "chart/templates/web.yaml", "chart/crds/web.yaml"];
+const places = [
+  "web.yaml",
+  "templates/web.yaml",
+  "crds/web.yaml",
+  "chart/web.yaml",
+  "chart/templates/web.yaml",
+  "chart/crds/web.yaml",
+];
 
 describe.each(["C34a", "C34b"])("%s", (id) => {
   const text = readCase(id, "manifest.yaml");

@@ -1,4 +1,7 @@
-/** What the extension finds out from Git before it starts its server: the base, and whether a deployment file has changed. */
+/**
+ * What the extension finds out from Git before it starts its server: the base, and whether a deployment file has
+ * changed.
+ */
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -27,18 +30,34 @@ test.each<[string, string, ChangeBase]>([
     { ref: "origin/main" },
   ],
   ["develop", `branch -m develop; ${push("origin", "develop")}; ${pushedWork}`, { ref: "origin/develop" }],
-  ["another remote's main", `${push("company", "main")}; ${work}; ${pushAndTrack("company", "work")}`, { ref: "company/main" }],
+  [
+    "another remote's main",
+    `${push("company", "main")}; ${work}; ${pushAndTrack("company", "work")}`,
+    { ref: "company/main" },
+  ],
   [
     "another remote's default branch",
     `${push("company", "trunk")}; symbolic-ref refs/remotes/company/HEAD refs/remotes/company/trunk; ${work}`,
     { ref: "company/trunk" },
   ],
   ["the local main", `${work}; ${pushAndTrack("company", "work")}`, { ref: "main" }],
-  ["not its copy under another name", `${push("origin", "main")}; ${work}; ${pushAndTrack("origin", "ana-work")}`, { ref: "origin/main" }],
-  ["the upstream that it started from", `${push("origin", "main")}; ${push("origin", "v2")}; ${work} origin/v2`, { ref: "origin/v2" }],
+  [
+    "not its copy under another name",
+    `${push("origin", "main")}; ${work}; ${pushAndTrack("origin", "ana-work")}`,
+    { ref: "origin/main" },
+  ],
+  [
+    "the upstream that it started from",
+    `${push("origin", "main")}; ${push("origin", "v2")}; ${work} origin/v2`,
+    { ref: "origin/v2" },
+  ],
   ["for main, its own copy", `${push("origin", "develop")}; ${pushAndTrack("origin", "main")}`, { ref: "origin/main" }],
   ["for main, never develop", "branch develop", { ref: "HEAD" }],
-  ["its own copy, if nothing else is left", `branch -m trunk; ${pushedWork}`, { ref: "origin/work", coversOnlyUnpushed: true }],
+  [
+    "its own copy, if nothing else is left",
+    `branch -m trunk; ${pushedWork}`,
+    { ref: "origin/work", coversOnlyUnpushed: true },
+  ],
 ])("the base of a branch is %s", async (_, commands, expected) => {
   const { root, git } = repositoryWith();
   for (const remote of ["origin", "company"]) git("remote", "add", remote, "https://git.example.com/acme/platform.git");
@@ -83,14 +102,20 @@ test("a values file counts for nothing in a repository without manifests", async
 });
 
 const catalogEntries = Object.fromEntries(
-  Array.from({ length: 120 }, (_, index) => [`catalog/${index}.yaml`, "apiVersion: backstage.io/v1alpha1\nkind: Component\n"]),
+  Array.from({ length: 120 }, (_, index) => [
+    `catalog/${index}.yaml`,
+    "apiVersion: backstage.io/v1alpha1\nkind: Component\n",
+  ]),
 );
 
-test.each([true, false])("among many deleted files that look alike, a manifest counts, and nothing else: %s", async (hasManifest) => {
-  const { root } = repositoryWith({ ...catalogEntries, ...(hasManifest && { "catalog/web.yaml": manifest }) });
-  rmSync(path.join(root, "catalog"), { recursive: true });
-  expect(await changesDeploymentFiles(open(root), "")).toBe(hasManifest);
-});
+test.each([true, false])(
+  "among many deleted files that look alike, a manifest counts, and nothing else: %s",
+  async (hasManifest) => {
+    const { root } = repositoryWith({ ...catalogEntries, ...(hasManifest && { "catalog/web.yaml": manifest }) });
+    rmSync(path.join(root, "catalog"), { recursive: true });
+    expect(await changesDeploymentFiles(open(root), "")).toBe(hasManifest);
+  },
+);
 
 test("a manifest counts behind more new files than are read, and in a file that is too large to read", async () => {
   const { root, write } = repositoryWith({ "README.md": "" });
@@ -104,6 +129,7 @@ test("a git in the repository is never chosen", () => {
   const { root, write } = repositoryWith({ "deploy/plain.yaml": manifest });
   const inside = write("bin/git", "");
   const outside = folderWith().write("git", "");
-  const count = (program: string): number => findRepositories([path.join(root, "deploy")], { PATH: path.dirname(program) }).length;
+  const count = (program: string): number =>
+    findRepositories([path.join(root, "deploy")], { PATH: path.dirname(program) }).length;
   expect([count(inside), count(outside)]).toEqual([0, 1]);
 });

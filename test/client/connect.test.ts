@@ -6,7 +6,12 @@ const { window, workspace, executeCommand, trustListeners } = vi.hoisted(() => {
   return {
     trustListeners,
     executeCommand: vi.fn(),
-    window: { showInformationMessage: vi.fn(), activeTextEditor: undefined, visibleTextEditors: [] as object[], tabGroups: { all: [] } },
+    window: {
+      showInformationMessage: vi.fn(),
+      activeTextEditor: undefined,
+      visibleTextEditors: [] as object[],
+      tabGroups: { all: [] },
+    },
     workspace: {
       isTrusted: true,
       workspaceFolders: undefined as object[] | undefined,
@@ -24,10 +29,21 @@ afterAll(() => void vi.resetModules());
 
 vi.mock("vscode", () => ({ window, workspace, commands: { executeCommand } }));
 
-const target = { context: "shop", server: "https://shop.example.com", identity: "i", question: "Connect to shop?", detail: "" };
+const target = {
+  context: "shop",
+  server: "https://shop.example.com",
+  identity: "i",
+  question: "Connect to shop?",
+  detail: "",
+};
 const request = vi.fn(async () => ({ ...target, connected: false }));
 const add = vi.fn();
-const host = { request, connections: { add }, register: (disposable: unknown) => disposable, logError: vi.fn() } as never;
+const host = {
+  request,
+  connections: { add },
+  register: (disposable: unknown) => disposable,
+  logError: vi.fn(),
+} as never;
 const manifest = {
   uri: { scheme: "file", path: "/web.yaml", toString: () => "file:///web.yaml" },
   languageId: "yaml",
@@ -37,7 +53,9 @@ const announcement = "Connected to context shop. Open a manifest to see what its
 
 /** The user clicks these buttons wherever they are offered, and dismisses every other message. */
 function clickOn(...buttons: readonly string[]): void {
-  window.showInformationMessage.mockImplementation(async (...items: string[]) => items.find((item) => buttons.includes(item)));
+  window.showInformationMessage.mockImplementation(async (...items: string[]) =>
+    items.find((item) => buttons.includes(item)),
+  );
 }
 
 const listMessages = (): readonly string[] => window.showInformationMessage.mock.calls.map(([text]) => text);

@@ -1,4 +1,6 @@
-/** What differs in a local desktop window. The editor suites run in code-server, whose extension host is always remote. */
+/**
+ * What differs in a local desktop window. The editor suites run in code-server, whose extension host is always remote.
+ */
 import os from "node:os";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import type * as vscode from "vscode";
@@ -39,7 +41,11 @@ test("the sample opens as a folder on disk, not as a virtual workspace", async (
   const extensionUri = { scheme: "file", fsPath: "/extension" };
   registerSample({ extensionUri, globalStorageUri: { scheme: "vscode-userdata", fsPath: "/storage" } } as never);
   await handlers.get("fieldOwnership.openSample")?.();
-  expect(executeCommand).toHaveBeenCalledWith("vscode.openFolder", { scheme: "file", fsPath: "/storage/sample" }, expect.anything());
+  expect(executeCommand).toHaveBeenCalledWith(
+    "vscode.openFolder",
+    { scheme: "file", fsPath: "/storage/sample" },
+    expect.anything(),
+  );
 });
 
 const shop = { context: "shop", server: "https://shop.example.com", identity: "shop-identity" };

@@ -6,7 +6,9 @@ import type { LineOwners } from "../../shared/protocol/owners.ts";
 function toOwners(lines: readonly string[]): readonly LineOwners[] {
   return lines.flatMap((text, line) => {
     const names = text.split(",");
-    return text === "" ? [] : { line, others: names.filter((name) => name !== "."), isOwn: names.includes("."), isRepeated: false };
+    return text === ""
+      ? []
+      : { line, others: names.filter((name) => name !== "."), isOwn: names.includes("."), isRepeated: false };
   });
 }
 

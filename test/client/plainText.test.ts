@@ -1,4 +1,7 @@
-/** VS Code renders icons and links in messages, and a link in a notification can run any command: untrusted names must become neither. */
+/**
+ * VS Code renders icons and links in messages, and a link in a notification can run any command: untrusted names must
+ * become neither.
+ */
 
 import { expect, test, vi } from "vitest";
 import type * as vscode from "vscode";
@@ -6,9 +9,18 @@ import { registerCommands } from "../../client/commands.ts";
 import { createLiveObjectViewer } from "../../client/liveObjects.ts";
 import { createRedactedTraceChannel } from "../../client/plainText.ts";
 import { registerStatusBarItem } from "../../client/statusBar.ts";
-import { applyFixRequest, dryRunPlanRequest, dryRunRequest, liveObjectRequest, targetClusterRequest } from "../../shared/messages.ts";
+import {
+  applyFixRequest,
+  dryRunPlanRequest,
+  dryRunRequest,
+  liveObjectRequest,
+  targetClusterRequest,
+} from "../../shared/messages.ts";
 
-const { shown, commands } = vi.hoisted(() => ({ shown: [] as unknown[], commands: new Map<string, (params: object) => Promise<void>>() }));
+const { shown, commands } = vi.hoisted(() => ({
+  shown: [] as unknown[],
+  commands: new Map<string, (params: object) => Promise<void>>(),
+}));
 
 vi.mock("vscode", () => {
   const show = async (...texts: readonly unknown[]): Promise<unknown> => {
@@ -32,7 +44,11 @@ vi.mock("vscode", () => {
       activeTextEditor: { document: { uri: "file:///web.yaml" } },
       tabGroups: { onDidChangeTabs: () => disposable, onDidChangeTabGroups: () => disposable },
     },
-    workspace: { isTrusted: true, onDidCloseTextDocument: () => disposable, registerTextDocumentContentProvider: () => disposable },
+    workspace: {
+      isTrusted: true,
+      onDidCloseTextDocument: () => disposable,
+      registerTextDocumentContentProvider: () => disposable,
+    },
     EventEmitter: class {},
     MarkdownString: class {},
     ThemeColor: class {},

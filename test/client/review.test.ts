@@ -38,7 +38,12 @@ test.each([
   ["Save 2 files and copy the command", "accept", true, toState({ steps: [command, option] }, ["a", "b"])],
   ["Copy the option", "accept", true, toState({ steps: [option] })],
   ["Save web.yaml anyway", "accept", false, toState(failing, ["web.yaml"])],
-  ["Copy the option anyway", "accept", false, toState({ verdict: { outcome: "losesData", text: "" }, steps: [option] })],
+  [
+    "Copy the option anyway",
+    "accept",
+    false,
+    toState({ verdict: { outcome: "losesData", text: "" }, steps: [option] }),
+  ],
   ["Choose above", "none", false, toState(failing)],
   ["Close", "close", false, toState({})],
   ["Checking…", "none", false, { ...toState({}, ["web.yaml"]), phase: "checking" } as const],
@@ -47,25 +52,30 @@ test.each([
 });
 
 test("the copied line has the commands, and neither their undo nor a bare option", () => {
-  expect(joinLinesToCopy([command, command, option, { ...command, kind: "undo" }])).toBe("kubectl patch && kubectl patch");
+  expect(joinLinesToCopy([command, command, option, { ...command, kind: "undo" }])).toBe(
+    "kubectl patch && kubectl patch",
+  );
   expect(joinLinesToCopy([option])).toBe("--force-conflicts");
 });
 
-test.each(["open", "done", "outdated"] as const)("text from files and clusters never becomes markup in a review that is %s", (phase) => {
-  const text = `"'><img src=x>`;
-  const choices = [{ id: text, label: text, title: text, isRecommended: true }];
-  const hostileRow = { ...row, id: text, name: text, object: text, detail: text, choices, remarks: [text] };
-  const steps = [command, { ...command, kind: "undo" } as const].map((step) => ({ ...step, text, line: text }));
-  const hostile = {
-    verdict: { ...review.verdict, text },
-    rows: [hostileRow, { ...hostileRow, group: text }],
-    consequences: Array(9).fill(text),
-    steps,
-  };
-  const markup = renderReview({ ...toState(hostile, [text]), phase, notice: text });
-  expect(markup).toContain("img src=x");
-  expect(markup).not.toMatch(/<img|"'/);
-});
+test.each(["open", "done", "outdated"] as const)(
+  "text from files and clusters never becomes markup in a review that is %s",
+  (phase) => {
+    const text = `"'><img src=x>`;
+    const choices = [{ id: text, label: text, title: text, isRecommended: true }];
+    const hostileRow = { ...row, id: text, name: text, object: text, detail: text, choices, remarks: [text] };
+    const steps = [command, { ...command, kind: "undo" } as const].map((step) => ({ ...step, text, line: text }));
+    const hostile = {
+      verdict: { ...review.verdict, text },
+      rows: [hostileRow, { ...hostileRow, group: text }],
+      consequences: Array(9).fill(text),
+      steps,
+    };
+    const markup = renderReview({ ...toState(hostile, [text]), phase, notice: text });
+    expect(markup).toContain("img src=x");
+    expect(markup).not.toMatch(/<img|"'/);
+  },
+);
 
 test("a verdict that is being checked again is not shown", () => {
   expect(renderReview({ ...toState({}), phase: "checking" })).not.toContain("will succeed");

@@ -12,8 +12,10 @@ import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
 const { must, run } = programsIn(cluster.folder, cluster, inject("deployers"));
-const apply = (input: string, ...flags: readonly string[]): Promise<string> => must("kubectl", ["apply", "-f-", ...flags], { input });
-const read = (resource: string, field: string): Promise<string> => must("kubectl", ["get", resource, `-ojsonpath={${field}}`]);
+const apply = (input: string, ...flags: readonly string[]): Promise<string> =>
+  must("kubectl", ["apply", "-f-", ...flags], { input });
+const read = (resource: string, field: string): Promise<string> =>
+  must("kubectl", ["get", resource, `-ojsonpath={${field}}`]);
 
 async function findProblems(manifest: string) {
   const findings = await findingsFor(cluster.kubeconfig, manifest, { force: "off" });
@@ -25,11 +27,17 @@ async function runAdvice(manifest: string, code: string): Promise<void> {
   expect(problems).toMatchObject([{ code, command: { line: expect.stringMatching(/^kubectl /) } }]);
   const environment = { HOME: cluster.folder, PATH: `${dirname(cluster.kubectlPath)}${delimiter}${process.env.PATH}` };
   const line = problems[0]?.command?.line ?? "";
-  expect(await runProgram("sh", ["-c", line], { environment, folder: cluster.folder }), line).toMatchObject({ code: 0, stderr: "" });
+  expect(await runProgram("sh", ["-c", line], { environment, folder: cluster.folder }), line).toMatchObject({
+    code: 0,
+    stderr: "",
+  });
 }
 
 async function expectCure(manifest: string, code: string, failure: string): Promise<void> {
-  expect(await run("kubectl", ["apply", "-f-"], { input: manifest })).toMatchObject({ code: 1, stderr: expect.stringContaining(failure) });
+  expect(await run("kubectl", ["apply", "-f-"], { input: manifest })).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(failure),
+  });
   await runAdvice(manifest, code);
   expect((await findProblems(manifest)).filter(({ severity }) => severity === "error")).toEqual([]);
   await apply(manifest);
@@ -38,7 +46,11 @@ async function expectCure(manifest: string, code: string, failure: string): Prom
 test("an autoscaler keeps its replicas under plain kubectl apply, and other removals still happen", async () => {
   const before = deployment("advised", { spec: "replicas: 3\nminReadySeconds: 5" });
   await apply(before);
-  await playWrite(cluster, { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" }, parse(before));
+  await playWrite(
+    cluster,
+    { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" },
+    parse(before),
+  );
   await runAdvice(before, "takes-over");
   await apply(deployment("advised", {}));
   expect(await read("deployment/advised", ".spec.replicas")).toBe("5");
@@ -82,7 +94,12 @@ test("a StatefulSet is recreated and orphans its pods", async () => {
 test("a damaged last-applied annotation is removed", async () => {
   const manifest = `# field-manager: kubectl-client-side-apply\n${deployment("advised-damaged", {})}`;
   await apply(manifest);
-  await must("kubectl", ["annotate", "deployment/advised-damaged", "--overwrite", "kubectl.kubernetes.io/last-applied-configuration={"]);
+  await must("kubectl", [
+    "annotate",
+    "deployment/advised-damaged",
+    "--overwrite",
+    "kubectl.kubernetes.io/last-applied-configuration={",
+  ]);
   await expectCure(manifest, "unreadable-last-applied", "JSON");
 });
 
@@ -92,7 +109,8 @@ async function applyExport(manifest: string): Promise<void> {
 }
 
 test("the resourceVersion of an applied export blocks only kinds that require one", async () => {
-  const budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: advised}\nspec: {minAvailable: 1}\n";
+  const budget =
+    "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: advised}\nspec: {minAvailable: 1}\n";
   await applyExport(budget);
   await expectCure(budget, "stale-resource-version", "must be specified for an update");
   const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: advised}\ndata: {a: b}\n";

@@ -28,7 +28,11 @@ export function predictionOf(kubeconfig: string, text: string): Promise<Predicti
 }
 
 /** The effect of migrating a manifest's only object to server-side apply under this field manager. */
-export function migrationFor(kubeconfig: string, text: string, manager = "kubectl"): Promise<ReturnType<typeof predictMigration>> {
+export function migrationFor(
+  kubeconfig: string,
+  text: string,
+  manager = "kubectl",
+): Promise<ReturnType<typeof predictMigration>> {
   return asked(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
     const [snapshot] = await listSnapshots(session, uri);
     return snapshot && predictMigration(snapshot);
@@ -54,7 +58,12 @@ export function hoverFor(kubeconfig: string, text: string, word: string): Promis
 }
 
 /** The manifest after a fix of its first finding. */
-export function fixedText(kubeconfig: string, text: string, apply: { readonly force: "on" | "off" }, fix: string): Promise<string> {
+export function fixedText(
+  kubeconfig: string,
+  text: string,
+  apply: { readonly force: "on" | "off" },
+  fix: string,
+): Promise<string> {
   return asked(kubeconfig, text, { apply }, async (session, uri) => {
     const [finding] = await session.getDiagnostics(uri);
     const offered = finding === undefined ? [] : await listMenu(session, uri, finding.range);
@@ -63,10 +72,14 @@ export function fixedText(kubeconfig: string, text: string, apply: { readonly fo
 }
 
 /**
- * The fixes of a manifest's first finding with this code, each with the text or the command that it results in. `us`: other names of the
- * applier.
+ * The fixes of a manifest's first finding with this code, each with the text or the command that it results in. `us`:
+ * other names of the applier.
  */
-export function fixesFor(kubeconfig: string, text: string, { apply, us = [], code }: FixQuestion): Promise<readonly FixResult[]> {
+export function fixesFor(
+  kubeconfig: string,
+  text: string,
+  { apply, us = [], code }: FixQuestion,
+): Promise<readonly FixResult[]> {
   return asked(
     kubeconfig,
     text,
@@ -150,13 +163,21 @@ export async function show(editor: LspClient, text: string, open?: Shown): Promi
       const diagnostics = await editor.diagnostics(uri);
       const conflicts = diagnostics.filter(({ code }) => code === "apply-conflict");
       const status = editor.statuses.get(uri) ?? { icon: "information", text: "reading", tooltip: "" };
-      return { uri, status, diagnostics, conflicts: conflicts.map((diagnostic) => ({ path: printedPath(diagnostic), diagnostic })) };
+      return {
+        uri,
+        status,
+        diagnostics,
+        conflicts: conflicts.map((diagnostic) => ({ path: printedPath(diagnostic), diagnostic })),
+      };
     },
     ({ status }) => !status.text.startsWith("reading"),
   );
 }
 
-/** A fix that changes no other owner's value: it removes the conflicting fields, or writes the live value of those that are required. */
+/**
+ * A fix that changes no other owner's value: it removes the conflicting fields, or writes the live value of those that
+ * are required.
+ */
 export async function leavingFix(editor: LspClient, shown: Shown): Promise<CodeAction> {
   const [first] = shown.diagnostics.filter(({ code }) => code === "apply-conflict");
   if (first === undefined) throw new Error("no conflict is shown");

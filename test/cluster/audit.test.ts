@@ -12,7 +12,12 @@ const root = path.resolve(import.meta.dirname, "../..");
 const namespace = "audited";
 
 function printSettings(mode: string): string {
-  return JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" }, data: { mode, level: "info", zone: "a" } });
+  return JSON.stringify({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "settings" },
+    data: { mode, level: "info", zone: "a" },
+  });
 }
 
 async function kubectl(line: string, input?: string): Promise<void> {
@@ -43,7 +48,9 @@ test("the documented role finds an edit by hand and two deployers, and lacks onl
   expect(stdout).not.toContain("planted");
   expect(report.editedByHand).toMatchObject([{ object, manager: "kubectl-patch", fields: [".data.level"] }]);
   expect(report.twoDeployers).toMatchObject([{ object }]);
-  expect(report.listed).toEqual(expect.arrayContaining(["configmaps", "deployments.apps", "roles.rbac.authorization.k8s.io"]));
+  expect(report.listed).toEqual(
+    expect.arrayContaining(["configmaps", "deployments.apps", "roles.rbac.authorization.k8s.io"]),
+  );
   // Other tests add custom resources to the server.
   expect(report.notChecked.filter(isBuiltInGap)).toMatchObject([{ kind: "Secret", cause: "not-permitted" }]);
   expect((await audit("configmaps -l app=none --fail-on any")).code).toBe(0);

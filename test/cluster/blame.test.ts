@@ -21,7 +21,8 @@ spec:
       containers:
       - {name: app, image: "app:${n}", args: [a${n}], env: [{name: A, value: v${n}}], ports: [{containerPort: 80, hostPort: ${n}}]}
 `;
-const apply = (manager: string, text: string) => cluster.kubectl(["apply", "--server-side", `--field-manager=${manager}`, "-f", "-"], text);
+const apply = (manager: string, text: string) =>
+  cluster.kubectl(["apply", "--server-side", `--field-manager=${manager}`, "-f", "-"], text);
 const kubectl = (line: string, input?: string) => cluster.kubectl([...line.split(" "), "-n", "default"], input);
 
 async function ownership(line: string, input = ""): Promise<string> {
@@ -51,12 +52,15 @@ test("blame names the managers that the server names when every leaf conflicts, 
     .split("conflicts with ")
     .slice(1)
     .flatMap((block) => [...block.matchAll(/^- (\S+)$/gm)].map(([, field]) => `${field} ${block.split('"')[1]}`));
-  const fields: readonly { path: string; managers: { manager: string }[] }[] = JSON.parse(await ownership("blame deploy/blamed -o json"))
-    .objects[0].fields;
+  const fields: readonly { path: string; managers: { manager: string }[] }[] = JSON.parse(
+    await ownership("blame deploy/blamed -o json"),
+  ).objects[0].fields;
   // List keys and empty maps have no other value to conflict with.
   const changeable = fields.filter((field) => !/\.(name|containerPort|emptyDir)$/.test(field.path));
   expect(named).toHaveLength(10);
-  expect(changeable.flatMap((field) => field.managers.map(({ manager }) => `${field.path} ${manager}`)).sort()).toEqual(named.sort());
+  expect(changeable.flatMap((field) => field.managers.map(({ manager }) => `${field.path} ${manager}`)).sort()).toEqual(
+    named.sort(),
+  );
   expect((await ownership("explain", stderr)).match(/ is owned by /g)).toHaveLength(10);
 });
 
@@ -64,20 +68,32 @@ test.each(["ci", "ops"])("applying what is extracted for %s changes no value and
   const read = async (): Promise<unknown> => {
     const { spec, metadata } = parse((await kubectl("get deployment/blamed -o yaml --show-managed-fields")).stdout);
     const entries: readonly { manager: string; fieldsV1: unknown }[] = metadata.managedFields;
-    return [spec, metadata.labels, metadata.generation, Object.fromEntries(entries.map((entry) => [entry.manager, entry.fieldsV1]))];
+    return [
+      spec,
+      metadata.labels,
+      metadata.generation,
+      Object.fromEntries(entries.map((entry) => [entry.manager, entry.fieldsV1])),
+    ];
   };
   const before = await read();
-  expect(await apply(manager, await ownership(`extract deploy/blamed --field-manager ${manager}`))).toMatchObject({ code: 0 });
+  expect(await apply(manager, await ownership(`extract deploy/blamed --field-manager ${manager}`))).toMatchObject({
+    code: 0,
+  });
   expect(await read()).toEqual(before);
 });
 
 test("an Update manager's fields come with the keys of their list items", async () => {
   const { spec } = parse(await ownership("extract deploy/blamed --field-manager kubectl-set"));
-  expect(spec).toEqual({ template: { spec: { containers: [{ name: "app", env: [{ name: "A", value: "edited" }] }] } } });
+  expect(spec).toEqual({
+    template: { spec: { containers: [{ name: "app", env: [{ name: "A", value: "edited" }] }] } },
+  });
 });
 
 test("an extracted Secret is rejected instead of overwriting its values", async () => {
-  await apply("ci", "apiVersion: v1\nkind: Secret\nmetadata: {name: blamed, namespace: default}\nstringData: {token: planted}\n");
+  await apply(
+    "ci",
+    "apiVersion: v1\nkind: Secret\nmetadata: {name: blamed, namespace: default}\nstringData: {token: planted}\n",
+  );
   const saved = await kubectl("get secret/blamed -o yaml --show-managed-fields");
   expect(await apply("ci", await ownership("extract -f - --field-manager ci", saved.stdout))).toMatchObject({
     code: 1,

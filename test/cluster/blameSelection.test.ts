@@ -28,7 +28,9 @@ beforeAll(async () => {
     createObject("ConfigMap", "web", { app: "web", "example.test/tier": "" }),
     createObject("Secret", "web", { app: "web" }, { stringData: { token: "planted" } }),
   ];
-  expect(await cluster.kubectl(["apply", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "List", items }))).toMatchObject({ code: 0 });
+  expect(
+    await cluster.kubectl(["apply", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "List", items })),
+  ).toMatchObject({ code: 0 });
   savedFile = folderWith().write(
     "live.json",
     (await cluster.kubectl(["get", "cm,secret", "-n", namespace, "-o", "json", "--show-managed-fields"])).stdout,
@@ -51,19 +53,31 @@ async function listWithKubectl(args: readonly string[]): Promise<readonly string
   return (await cluster.kubectl(["get", ...args, "-n", namespace, "-o", "name"])).stdout.trim().split("\n");
 }
 
-test.each(["cm web api", "secret/web cm/api", "cm,secrets web", "configmaps", "cm -l size>1", `ns -l suite=${namespace}`])(
-  "blame %s",
-  async (line) => expect(await listBlamed(line.split(" "))).toEqual(await listWithKubectl(line.split(" "))),
+test.each([
+  "cm web api",
+  "secret/web cm/api",
+  "cm,secrets web",
+  "configmaps",
+  "cm -l size>1",
+  `ns -l suite=${namespace}`,
+])("blame %s", async (line) =>
+  expect(await listBlamed(line.split(" "))).toEqual(await listWithKubectl(line.split(" "))),
 );
 
-test.each(["app=web", "app == web", "app!=web", "app", "! app", "app in (web, api) ,!size", "app notin (web)", "example.test/tier="])(
-  "the selector %s, in the cluster and among saved objects",
-  async (selector) => {
-    const args = ["cm,secret", "-l", selector];
-    const expected = await listWithKubectl(args);
-    expect([await listBlamed(args), await listBlamed([...args, "--live", savedFile])]).toEqual([expected, expected]);
-  },
-);
+test.each([
+  "app=web",
+  "app == web",
+  "app!=web",
+  "app",
+  "! app",
+  "app in (web, api) ,!size",
+  "app notin (web)",
+  "example.test/tier=",
+])("the selector %s, in the cluster and among saved objects", async (selector) => {
+  const args = ["cm,secret", "-l", selector];
+  const expected = await listWithKubectl(args);
+  expect([await listBlamed(args), await listBlamed([...args, "--live", savedFile])]).toEqual([expected, expected]);
+});
 
 test("a selected Secret is masked", async () => {
   const { code, stdout } = await blame(["secrets", "-l", "app=web"]);

@@ -13,7 +13,16 @@ const cluster = sharedServer();
 
 function startBlame(line: string, kubeconfig = cluster.kubeconfig) {
   const program = path.join(import.meta.dirname, "../../dist/cli.cjs");
-  const child = spawn(process.execPath, [program, "blame", ...line.split(" "), "--watch", "-n", "default", "--kubeconfig", kubeconfig]);
+  const child = spawn(process.execPath, [
+    program,
+    "blame",
+    ...line.split(" "),
+    "--watch",
+    "-n",
+    "default",
+    "--kubeconfig",
+    kubeconfig,
+  ]);
   onTestFinished(() => void child.kill());
   const output = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const)
@@ -77,14 +86,19 @@ test("names who takes a field from whom, and says unknown where the entries cann
     `fight: "tuner" (Update) and "ci" (Apply) keep overwriting each other's .data.level (2 times so far)`,
     '"ops" (Apply) now owns .data.level, with no change of value',
     '.data.mode: (none) → "a", set by "twin" (Update)',
-    ...['"a" → "b"', '"b" → "a"', '"a" → "b"', '"b" → "a"'].map((values) => `.data.mode: ${values}, set by "twin" (Update)`),
+    ...['"a" → "b"', '"b" → "a"', '"a" → "b"', '"b" → "a"'].map(
+      (values) => `.data.mode: ${values}, set by "twin" (Update)`,
+    ),
     'fight: .data.mode goes back and forth under the one name "twin" (Update) (4 times so far); whether that is one writer or several is unknown',
     '.data.mode: "a" → (none), removed from "twin" (Update) by unknown',
     "the object was deleted by unknown (a deletion leaves no record)",
     'the object was created again, with the fields of "ci" (Apply)',
   ]);
   child.kill("SIGINT");
-  expect([await closed, output.stderr]).toEqual([[null, "SIGINT"], "Watching ConfigMap default/watched. Press Ctrl-C to stop\n"]);
+  expect([await closed, output.stderr]).toEqual([
+    [null, "SIGINT"],
+    "Watching ConfigMap default/watched. Press Ctrl-C to stop\n",
+  ]);
 });
 
 test("resumes a broken watch without losing a change, and says so where it cannot", async () => {
@@ -98,7 +112,10 @@ test("resumes a broken watch without losing a change, and says so where it canno
     users: [{ name: "reader", user: { token: tokenOf(contexts.reader.user) } }],
     contexts: [{ name: "proxied", context: { cluster: "proxied", user: "reader" } }],
   });
-  const { output, until, listLines } = startBlame("configmap/interrupted -o json", folderWith().write("config", kubeconfig));
+  const { output, until, listLines } = startBlame(
+    "configmap/interrupted -o json",
+    folderWith().write("config", kubeconfig),
+  );
   await until("stderr", "Watching");
   await patch("a", { level: "1" });
   await until("stdout", '"after":"1"');
@@ -119,7 +136,12 @@ test("resumes a broken watch without losing a change, and says so where it canno
   expect(events.map(({ type, after, by }) => (type === "change" ? `${after} ${by.manager}` : type))).toEqual([
     ...["1 a", "2 writer-2", "3 writer-3", "gap", "5 writer-5"],
   ]);
-  expect(events[0]).toMatchObject({ object: { name: "interrupted" }, path: ".data.level", before: "0", takenFrom: [{ manager: "ci" }] });
+  expect(events[0]).toMatchObject({
+    object: { name: "interrupted" },
+    path: ".data.level",
+    before: "0",
+    takenFrom: [{ manager: "ci" }],
+  });
 });
 
 test.each(["text", "json"])("masks a Secret, also in its last-applied annotation: %s", async (format) => {
@@ -152,8 +174,13 @@ test("watches the objects of a selector, and folds their status only in the text
   for (const name of ["folded-a", "folded-b"]) await apply(name, 1);
   const watches = ["", " --show-status", " -o json"].map((flags) => startBlame(`pdb -l suite=folding${flags}`));
   for (const { until } of watches) for (const name of ["folded-a", "folded-b"]) await until("stderr", name);
-  const statusWrite = { method: "PATCH", path: `${toPath("folded-b")}/status`, contentType: "application/merge-patch+json" };
-  for (const expectedPods of [1, 2, 3]) await cluster.must({ ...statusWrite, manager: "controller", body: { status: { expectedPods } } });
+  const statusWrite = {
+    method: "PATCH",
+    path: `${toPath("folded-b")}/status`,
+    contentType: "application/merge-patch+json",
+  };
+  for (const expectedPods of [1, 2, 3])
+    await cluster.must({ ...statusWrite, manager: "controller", body: { status: { expectedPods } } });
   await apply("folded-b", 2);
   for (const { until } of watches) await until("stdout", ".spec.minAvailable");
   const [folded, whole, json] = watches.map(({ listLines }) => listLines());
@@ -178,5 +205,7 @@ test("ends when its pipe is closed, and explains a missing permission", async ()
     [74, null],
     [3, null],
   ]);
-  expect(refused.output.stderr).toBe("error: cannot watch ConfigMap default/piped: you may not watch objects of kind ConfigMap\n");
+  expect(refused.output.stderr).toBe(
+    "error: cannot watch ConfigMap default/piped: you may not watch objects of kind ConfigMap\n",
+  );
 });

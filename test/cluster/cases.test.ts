@@ -1,7 +1,7 @@
 /**
- * The reported cases (test/data/cases) on the real server: its response must be what `shows.txt` predicts, byte for byte, and
- * so must the values and owners that it stores. The live objects are stored with the case's own managedFields; required fields
- * that a case omits are added.
+ * The reported cases (test/data/cases) on the real server: its response must be what `shows.txt` predicts, byte for
+ * byte, and so must the values and owners that it stores. The live objects are stored with the case's own
+ * managedFields; required fields that a case omits are added.
  */
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -14,7 +14,10 @@ import { define } from "./play.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
-/** Left out: texts without an object, cases without a live object, and Deployments that the server refuses because of their selector. */
+/**
+ * Left out: texts without an object, cases without a live object, and Deployments that the server refuses because of
+ * their selector.
+ */
 const told = cases.filter((id) => !applierOf(id).offline && !/^C(32|34)/.test(id));
 /** Cases with managedFields that no server stores: an empty list, an entry without fields, one of an unknown type. */
 const unstorable = ["C26b", "C26c", "C26d"];
@@ -42,10 +45,13 @@ test.each(told)("%s", async (id) => {
   }
   expect(live?.isAsGiven ?? true).toBe(true);
   const object = completed(readCase(id, has(id, "manifest.json") ? "manifest.json" : "manifest.yaml"));
-  if (live?.givenUid !== undefined && object.metadata.uid === live.givenUid) Object.assign(object.metadata, { uid: live.uid });
+  if (live?.givenUid !== undefined && object.metadata.uid === live.givenUid)
+    Object.assign(object.metadata, { uid: live.uid });
   const path = await cluster.pathOf(object);
   if (live === undefined) await cluster.request({ method: "DELETE", path });
-  const apply = async (body: ClusterObject): Promise<{ readonly text: string; readonly message: string | undefined }> => {
+  const apply = async (
+    body: ClusterObject,
+  ): Promise<{ readonly text: string; readonly message: string | undefined }> => {
     const request = { method: "PATCH", path, body, contentType: "application/apply-patch+yaml", manager };
     const { text } = await cluster.request({ ...request, query: { force: `${force}` } });
     return { text, message: (JSON.parse(text) as { message?: string }).message };
@@ -60,7 +66,9 @@ test.each(told)("%s", async (id) => {
   const kind = kindOf(object.apiVersion, object.kind, describedKind(object.apiVersion, object.kind)?.type);
   const safe = page.get("all that is safe") ?? "not offered";
   if (message !== undefined && safe !== "not offered") {
-    const fixed = safe.startsWith("the manifest of ") ? readCase(safe.slice("the manifest of ".length), "manifest.yaml") : safe;
+    const fixed = safe.startsWith("the manifest of ")
+      ? readCase(safe.slice("the manifest of ".length), "manifest.yaml")
+      : safe;
     expect((await apply(completed(fixed))).message === undefined).toBe(!undecided.includes(id));
   }
   for (const [question, answer] of page) {
@@ -70,7 +78,9 @@ test.each(told)("%s", async (id) => {
 });
 
 /** Stores an object with exactly these managedFields. */
-async function store(text: string): Promise<{ readonly isAsGiven: boolean; readonly givenUid: unknown; readonly uid: unknown }> {
+async function store(
+  text: string,
+): Promise<{ readonly isAsGiven: boolean; readonly givenUid: unknown; readonly uid: unknown }> {
   const object = completed(text);
   const { managedFields, uid: givenUid, resourceVersion: _, creationTimestamp: __, ...metadata } = object.metadata;
   const path = await cluster.pathOf(object);
@@ -84,7 +94,11 @@ async function store(text: string): Promise<{ readonly isAsGiven: boolean; reado
   await patch(path, [{ op: "replace", path: "/metadata/managedFields", value: managedFields ?? [{}] }]);
   const stored = (await cluster.must({ path })) as ClusterObject;
   const given = JSON.stringify(withoutTimes(managedFields));
-  return { isAsGiven: JSON.stringify(withoutTimes(stored.metadata.managedFields)) === given, givenUid, uid: stored.metadata.uid };
+  return {
+    isAsGiven: JSON.stringify(withoutTimes(stored.metadata.managedFields)) === given,
+    givenUid,
+    uid: stored.metadata.uid,
+  };
 }
 
 async function patch(path: string, body: readonly object[]): Promise<void> {
@@ -107,12 +121,19 @@ function sorted(value: unknown): unknown {
   );
 }
 
-/** The text as kubectl reads it: the last of duplicate keys counts, `<<` merges. A Deployment gets the selector that it needs. */
+/**
+ * The text as kubectl reads it: the last of duplicate keys counts, `<<` merges. A Deployment gets the selector that it
+ * needs.
+ */
 function completed(text: string): ClusterObject {
   const object = parse(text, { uniqueKeys: false, merge: true }) as ClusterObject;
   if (object.kind !== "Deployment") return object;
   const labels = { app: object.metadata.name };
-  const { selector = { matchLabels: labels }, template = {}, ...spec } = (object.spec ?? {}) as Record<string, Record<string, unknown>>;
+  const {
+    selector = { matchLabels: labels },
+    template = {},
+    ...spec
+  } = (object.spec ?? {}) as Record<string, Record<string, unknown>>;
   return { ...object, spec: { ...spec, selector, template: { metadata: { labels }, ...template } } };
 }
 

@@ -11,7 +11,10 @@ import { sharedServer } from "./sharedServer.ts";
 const { kubectlPath } = sharedServer();
 
 function change(request: Omit<UnitChange, "env">) {
-  const env = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: kubectlPath };
+  const env = {
+    ...createSourceEnvironment(path.join(inject("deployers"), "helm4")),
+    KUBECTL_OWNERSHIP_KUBECTL: kubectlPath,
+  };
   return changeFieldInUnit({ ...request, env });
 }
 
@@ -21,7 +24,10 @@ function inOverlay(manifest: string, isShared: boolean): Pick<UnitChange, "files
     "base/web.yaml": manifest,
     "prod/kustomization.yaml": "resources: [../base]\n",
   };
-  return { files: isShared ? { ...files, "dev/kustomization.yaml": "resources: [../base]\n" } : files, entry: "prod/kustomization.yaml" };
+  return {
+    files: isShared ? { ...files, "dev/kustomization.yaml": "resources: [../base]\n" } : files,
+    entry: "prod/kustomization.yaml",
+  };
 }
 
 /** A patch leaves an emptied map or list. */
@@ -35,21 +41,38 @@ function withoutEmptyValues(value: Value): Value {
 test("an overlay renders the intended object, and a shared base stays as it is", async () => {
   await fc.assert(
     fc.asyncProperty(randomChange, fc.boolean(), async ({ text, change: field, expected }, isShared) => {
-      const { result, texts, after } = await change({ ...inOverlay(text, isShared), kind: "Pod", change: field, live: expected });
+      const { result, texts, after } = await change({
+        ...inOverlay(text, isShared),
+        kind: "Pod",
+        change: field,
+        live: expected,
+      });
       expect(result).toMatchObject({ sideEffects: [] });
       expect(withoutEmptyValues(after ?? null), JSON.stringify(texts)).toEqual(expected);
       expect(isShared && "base/web.yaml" in texts).toBe(false);
     }),
-    { numRuns: Number(process.env.WRITER_CASES ?? 6), seed: Number(process.env.PROPERTY_SEED ?? 1), endOnFailure: true },
+    {
+      numRuns: Number(process.env.WRITER_CASES ?? 6),
+      seed: Number(process.env.PROPERTY_SEED ?? 1),
+      endOnFailure: true,
+    },
   );
 });
 
-const configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: proxy\ndata:\n  conf: |\n    timeout 5;\n    retries 2;\n";
+const configMap =
+  "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: proxy\ndata:\n  conf: |\n    timeout 5;\n    retries 2;\n";
 
 test.each([true, false])("a text of several lines keeps its last line break (shared base: %s)", async (isShared) => {
   const value = "timeout 60;\nretries 2;\n";
-  const { texts, after } = await change({ ...inOverlay(configMap, isShared), kind: "ConfigMap", change: { pathText: "data.conf", value } });
-  expect([Object.keys(texts), valueAt(after, "data", "conf")]).toEqual([[isShared ? "prod/kustomization.yaml" : "base/web.yaml"], value]);
+  const { texts, after } = await change({
+    ...inOverlay(configMap, isShared),
+    kind: "ConfigMap",
+    change: { pathText: "data.conf", value },
+  });
+  expect([Object.keys(texts), valueAt(after, "data", "conf")]).toEqual([
+    [isShared ? "prod/kustomization.yaml" : "base/web.yaml"],
+    value,
+  ]);
 });
 
 test("a generator's input file gets the new text", async () => {
@@ -66,11 +89,16 @@ test("a generator's input file gets the new text", async () => {
 const secret = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\nstringData:\n  user: planted\n";
 const removal = { kind: "Secret", change: { pathText: "data.password", value: undefined } };
 
-test.each([true, false])("an overlay loses a Secret's key, and gets none of its values (shared base: %s)", async (isShared) => {
-  const { texts, after } = await change({ ...inOverlay(`${secret}  password: planted\n`, isShared), ...removal });
-  expect(valueAt(after, "stringData")).toEqual(new Map([["user", "planted"]]));
-  expect(texts).toEqual(isShared ? { "prod/kustomization.yaml": expect.not.stringContaining("planted") } : { "base/web.yaml": secret });
-});
+test.each([true, false])(
+  "an overlay loses a Secret's key, and gets none of its values (shared base: %s)",
+  async (isShared) => {
+    const { texts, after } = await change({ ...inOverlay(`${secret}  password: planted\n`, isShared), ...removal });
+    expect(valueAt(after, "stringData")).toEqual(new Map([["user", "planted"]]));
+    expect(texts).toEqual(
+      isShared ? { "prod/kustomization.yaml": expect.not.stringContaining("planted") } : { "base/web.yaml": secret },
+    );
+  },
+);
 
 function inChart(template: string, defaults: string, values?: string): Pick<UnitChange, "files" | "entry"> {
   const files = {
@@ -96,7 +124,8 @@ const pod = (lines: string): string =>
 const copiedList = pod("  tolerations: {{- toYaml .Values.taints | nindent 4 }}\n");
 const copiedMap = pod("  nodeSelector: {{- toYaml .Values.nodes | nindent 4 }}\n");
 const extendedList = pod("    args:\n    - --own\n    {{- range .Values.flags }}\n    - {{ . }}\n    {{- end }}\n");
-const literalList = (items: string): string => pod(`    args:\n${items}    {{- if .Values.tty }}\n    tty: true\n    {{- end }}\n`);
+const literalList = (items: string): string =>
+  pod(`    args:\n${items}    {{- if .Values.tty }}\n    tty: true\n    {{- end }}\n`);
 const none = "other: 1\n";
 
 test.each([
@@ -141,7 +170,10 @@ test("a new variable goes to its live position in the values, or is refused if o
   const request = { kind: "Pod", change: { pathText: "env[HOST]", value: host }, live };
   const extraEnv = "    {{- with .Values.extraEnv }}{{ toYaml . | nindent 4 }}{{- end }}\n";
   const urlItem = "- name: URL\n  value: $(HOST)/x\n";
-  const { texts } = await change({ ...inChart(pod(`    env:\n${extraEnv}`), "extraEnv: []\n", `extraEnv:\n${urlItem}`), ...request });
+  const { texts } = await change({
+    ...inChart(pod(`    env:\n${extraEnv}`), "extraEnv: []\n", `extraEnv:\n${urlItem}`),
+    ...request,
+  });
   expect(texts).toEqual({ "prod.yaml": `extraEnv:\n- name: HOST\n  value: db\n${urlItem}` });
   const appending = pod(`    env:\n    - {name: URL, value: $(HOST)/x}\n${extraEnv}`);
   const { result } = await change({ ...inChart(appending, "extraEnv: []\n", none), ...request });

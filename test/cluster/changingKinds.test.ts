@@ -1,4 +1,7 @@
-/** CustomResourceDefinitions that are created and changed while a manifest is open, and schemas that a later start finds on disk. */
+/**
+ * CustomResourceDefinitions that are created and changed while a manifest is open, and schemas that a later start finds
+ * on disk.
+ */
 
 import { mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -32,7 +35,10 @@ function cluster(folder?: string): Cluster {
 
 function openManifest(text: string): Session {
   const session = createSession({
-    settings: readSettings({ cluster: { connect: "auto", kubeconfig: server.kubeconfig }, apply: { manager: "ci", with: "server-side" } }),
+    settings: readSettings({
+      cluster: { connect: "auto", kubeconfig: server.kubeconfig },
+      apply: { manager: "ci", with: "server-side" },
+    }),
     trusted: true,
     files: createWorkspaceFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => cluster(),
@@ -67,7 +73,10 @@ const object = (kind: string, tag: string): string =>
   `apiVersion: changing.example.org/v1\nkind: ${kind}\nmetadata: {name: g, namespace: default}\nspec: {tags: [${tag}]}\n`;
 
 async function apply(text: string, manager = "setup"): Promise<void> {
-  const { code, stderr } = await server.kubectl(["apply", "--server-side", `--field-manager=${manager}`, "-f", "-"], text);
+  const { code, stderr } = await server.kubectl(
+    ["apply", "--server-side", `--field-manager=${manager}`, "-f", "-"],
+    text,
+  );
   if (code !== 0) throw new Error(stderr);
 }
 
@@ -77,7 +86,9 @@ function shown(session: Session, paths: readonly string[]): Promise<unknown> {
     async () => {
       session.refresh();
       const findings = await session.getDiagnostics(uri);
-      expect(findings.filter(({ code }) => code === "apply-conflict").map(({ path }) => printPath(path))).toEqual(paths);
+      expect(findings.filter(({ code }) => code === "apply-conflict").map(({ path }) => printPath(path))).toEqual(
+        paths,
+      );
     },
     { timeout: 100_000, interval: 500 },
   );
@@ -103,9 +114,13 @@ test("a later session reads built-in and custom schemas from the disk cache", as
   await vi.waitFor(async () => expect(await type(cluster(folder))).toBeDefined(), { timeout: 100_000, interval: 200 });
   const first = cluster(folder);
   await first.kind(target, "apps/v1", "Deployment", never);
-  await vi.waitFor(() => expect(readdirSync(folder).filter((name) => name.endsWith(".json")).length).toBeGreaterThanOrEqual(2));
+  await vi.waitFor(() =>
+    expect(readdirSync(folder).filter((name) => name.endsWith(".json")).length).toBeGreaterThanOrEqual(2),
+  );
 
   const warm = cluster(folder);
-  expect((await warm.kind(target, "apps/v1", "Deployment", never))?.type).toBe(findBundledKind("apps/v1", "Deployment")?.type);
+  expect((await warm.kind(target, "apps/v1", "Deployment", never))?.type).toBe(
+    findBundledKind("apps/v1", "Deployment")?.type,
+  );
   expect(await type(warm)).toBeDefined();
 });

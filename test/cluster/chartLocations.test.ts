@@ -48,7 +48,10 @@ let url = "";
 beforeAll(async () => {
   await run("kubectl", `create namespace ${namespace}`);
   const repository = await startChartRepository();
-  const chart = (tier: string) => ({ "values.yaml": `replicaCount: 1\nready: 1\ntier: ${tier}\n`, "templates/web.yaml": deployment });
+  const chart = (tier: string) => ({
+    "values.yaml": `replicaCount: 1\nready: 1\ntier: ${tier}\n`,
+    "templates/web.yaml": deployment,
+  });
   repository.publish("web", "1.0.0", { ...chart("a"), "templates/map.yaml": configMap });
   repository.publish("web", "2.0.0", chart("b"));
   repository.publish("web-cache", "1.0.0", { "values.yaml": "{}\n" });
@@ -59,7 +62,10 @@ const install = (release: string): Promise<string> => run("helm4", `install ${re
 
 function startEditor(tree: Readonly<Record<string, string>>, apply = {}) {
   const { root } = folderWith(tree);
-  const env = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
+  const env = {
+    ...createSourceEnvironment(path.join(inject("deployers"), "helm4")),
+    KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
+  };
   const session = openSession({
     settings: readSettings({ apply, cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace } }),
     disk: { roots: [root], liveGlobs: [] },
@@ -71,17 +77,27 @@ function startEditor(tree: Readonly<Record<string, string>>, apply = {}) {
   async function getFindings(name: string) {
     await session.getDiagnostics(name);
     await session.waitForLiveReads(name);
-    return (await session.getDiagnostics(name)).filter(({ severity }) => severity === "error" || severity === "warning");
+    return (await session.getDiagnostics(name)).filter(
+      ({ severity }) => severity === "error" || severity === "warning",
+    );
   }
   return {
     session,
     getFindings,
     open: (name: string) =>
-      session.open({ uri: name, path: path.join(root, name), text: readFileSync(path.join(root, name), "utf8"), version: 1 }),
+      session.open({
+        uri: name,
+        path: path.join(root, name),
+        text: readFileSync(path.join(root, name), "utf8"),
+        version: 1,
+      }),
     /** Each finding as its code and the line that it stands at. */
     listLines: async (name: string, text = tree[name] ?? "") =>
       (await getFindings(name))
-        .map(({ code, range }) => `${code} at ${text.split("\n")[text.slice(0, range.start).split("\n").length - 1]?.trim()}`)
+        .map(
+          ({ code, range }) =>
+            `${code} at ${text.split("\n")[text.slice(0, range.start).split("\n").length - 1]?.trim()}`,
+        )
         .sort(),
   };
 }
@@ -136,7 +152,10 @@ spec:
     expect(await listLines(name)).toEqual(["apply-conflict at replicaCount: 2"]);
     const start = text.indexOf("replicaCount");
     expect((await session.hoverAt(name, start))?.markdown).toContain("scaled it");
-    expect((await session.hoverAt(name, text.indexOf("ready")))?.range).toEqual({ start: text.indexOf("ready"), end: text.indexOf(": 1") });
+    expect((await session.hoverAt(name, text.indexOf("ready")))?.range).toEqual({
+      start: text.indexOf("ready"),
+      end: text.indexOf(": 1"),
+    });
     const fix = (await listMenu(session, name, { start, end: start })).find(({ id }) => id === "take-theirs");
     const fixed = applyEdits(text, fix?.edits ?? []);
     expect(fixed).toBe(text.replace("Count: 2", "Count: 5"));
@@ -150,7 +169,10 @@ test("a new version in .field-ownership.yaml is reported there, or else in the v
   await install("lone");
   const config = ".field-ownership.yaml";
   const text = `paths:\n- path: given.yaml\n  release: lone\n  namespace: ${namespace}\n  chart: ${url}/web\n  version: 2.0.0\n`;
-  const { session, open, listLines, getFindings } = startEditor({ [config]: text, "given.yaml": "# Production\nready: 1\n" });
+  const { session, open, listLines, getFindings } = startEditor({
+    [config]: text,
+    "given.yaml": "# Production\nready: 1\n",
+  });
   const at = (line: string): readonly string[] => [`immutable-field at ${line}`, `removes-object at ${line}`];
 
   open(config);
@@ -174,13 +196,16 @@ test("a deletion stands at the version of a HelmRelease below another document",
   const text = declareRelease("flux", "2.0.0", "  values: {tier: a}\n");
   const { session, open, listLines } = startEditor({ "app.yaml": text }, asHelm);
   open("app.yaml");
-  expect((await listLines("app.yaml")).filter((line) => line.startsWith("removes"))).toEqual(["removes-object at version: 2.0.0"]);
+  expect((await listLines("app.yaml")).filter((line) => line.startsWith("removes"))).toEqual([
+    "removes-object at version: 2.0.0",
+  ]);
   expect((await session.hoverAt("app.yaml", text.indexOf("2.0.0")))?.markdown).toContain("Flux deletes it");
 }, 120_000);
 
 test("a deletion stands at the dependency of an umbrella chart", async () => {
   await install("umbrella");
-  const dependency = (name: string, version: string): string => `- name: ${name}\n  version: ${version}\n  repository: ${url}\n`;
+  const dependency = (name: string, version: string): string =>
+    `- name: ${name}\n  version: ${version}\n  repository: ${url}\n`;
   const { open, listLines } = startEditor({
     ".field-ownership.yaml": `paths:\n- {path: shop/**, release: umbrella, namespace: ${namespace}}\n`,
     "shop/Chart.yaml": `apiVersion: v2\nname: shop\nversion: 0.1.0\ndependencies:\n${dependency("web-cache", "1.0.0")}${dependency("web", "2.0.0")}`,

@@ -8,7 +8,8 @@ import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
 
-const template = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: {{ .Chart.Name }}}\ndata: {version: {{ .Chart.Version | quote }}}\n";
+const template =
+  "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: {{ .Chart.Name }}}\ndata: {version: {{ .Chart.Version | quote }}}\n";
 
 test.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, async (helm) => {
   const repository = await startChartRepository();

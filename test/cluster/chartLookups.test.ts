@@ -31,20 +31,37 @@ ${configMap(`  port: "{{ (first $db.spec.ports).port }} {{ eq (first $db.spec.po
 });
 
 test("a chart cannot print a Secret, a stored release or the objects of other namespaces", async () => {
-  const calls = ['"v1" (print "Sec" "ret") .Release.Namespace "login"', '"v1" "ConfigMap" .Release.Namespace "sh.helm.release.v1.a.v1"'];
-  const lookups = [...calls, '"v1" "ConfigMap" .Release.Namespace ""', '"v1" "Service" "" ""'].map((call) => `(lookup ${call})`);
-  const project = await createProject("helm4", `{{ if or ${lookups.join(" ")} }}{{ fail "found" }}{{ end }}\n${configMap("  a: b")}`);
+  const calls = [
+    '"v1" (print "Sec" "ret") .Release.Namespace "login"',
+    '"v1" "ConfigMap" .Release.Namespace "sh.helm.release.v1.a.v1"',
+  ];
+  const lookups = [...calls, '"v1" "ConfigMap" .Release.Namespace ""', '"v1" "Service" "" ""'].map(
+    (call) => `(lookup ${call})`,
+  );
+  const project = await createProject(
+    "helm4",
+    `{{ if or ${lookups.join(" ")} }}{{ fail "found" }}{{ end }}\n${configMap("  a: b")}`,
+  );
   await project.kubectl("create secret generic login --from-literal=word=planted");
   await project.kubectl("create configmap sh.helm.release.v1.a.v1 --from-literal=release=planted");
-  expect(await project.check(checkLine)).toMatchObject({ findings: [], gaps: [expect.stringContaining("lookup that was not answered")] });
+  expect(await project.check(checkLine)).toMatchObject({
+    findings: [],
+    gaps: [expect.stringContaining("lookup that was not answered")],
+  });
   expect((await project.tryHelm("install shop chart")).stderr).toContain("found");
 });
 
 test("a guard that finds the old installation fails with the chart's message", async () => {
   const project = createHelmProject(sharedServer(), "helm4", "lookup-guard-missed");
   const line = "--helm chart --release ledger -n guarded --values prod.yaml --strict --live live.yaml";
-  expect(await project.check(line)).toMatchObject({ code: 1, stdout: expect.stringContaining("Migrate the data first") });
-  expect(await project.check(`${line} --set migrated=true`)).toMatchObject({ code: 0, actions: { "ConfigMap ledger": "update" } });
+  expect(await project.check(line)).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("Migrate the data first"),
+  });
+  expect(await project.check(`${line} --set migrated=true`)).toMatchObject({
+    code: 0,
+    actions: { "ConfigMap ledger": "update" },
+  });
 });
 
 test("a guard whose lookup the values switch off is no gap", async () => {
@@ -58,7 +75,12 @@ test.concurrent.each([
   ["helm4", '"apps/v1beta1" "Deployment"', true],
   ["helm4", '"apps/v1" "ServiceMonitor"', false],
 ] as const)("%s fails on a lookup of %s: %s", async (helm, kind, fails) => {
-  const project = await createProject(helm, configMap(`  found: {{ lookup ${kind} .Release.Namespace "web" | empty | quote }}`));
-  expect((await project.check(checkLine)).findings).toEqual(fails ? [expect.stringContaining("all.yaml:6 error release-blocked")] : []);
+  const project = await createProject(
+    helm,
+    configMap(`  found: {{ lookup ${kind} .Release.Namespace "web" | empty | quote }}`),
+  );
+  expect((await project.check(checkLine)).findings).toEqual(
+    fails ? [expect.stringContaining("all.yaml:6 error release-blocked")] : [],
+  );
   expect((await project.tryHelm("install shop chart")).stderr.includes("unable to get apiresource")).toBe(fails);
 });

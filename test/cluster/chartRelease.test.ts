@@ -8,9 +8,16 @@ const ledger = "--helm chart --release ledger --values prod.yaml";
 const checkSaved = (fixture: string, line: string, helm: "helm3" | "helm4" = "helm4"): Promise<CheckResult> =>
   createHelmProject(sharedServer(), helm, fixture).check(`${line} --live live.yaml`);
 
-async function editStoredRelease(project: HelmProject, revision: number, edit: (json: string) => string, status: string): Promise<void> {
+async function editStoredRelease(
+  project: HelmProject,
+  revision: number,
+  edit: (json: string) => string,
+  status: string,
+): Promise<void> {
   const secret = `secret/sh.helm.release.v1.ledger.v${revision}`;
-  const json = gunzipSync(Buffer.from(atob(await project.kubectl(`get ${secret} -o jsonpath={.data.release}`)), "base64")).toString();
+  const json = gunzipSync(
+    Buffer.from(atob(await project.kubectl(`get ${secret} -o jsonpath={.data.release}`)), "base64"),
+  ).toString();
   const patch = { metadata: { labels: { status } }, data: { release: btoa(gzipSync(edit(json)).toString("base64")) } };
   await project.kubectl(`patch ${secret} -p ${JSON.stringify(patch)}`);
 }
@@ -41,8 +48,12 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   test.concurrent("a removed API version in the last release fails the upgrade", async () => {
     const project = await install();
     await editStoredRelease(project, 1, (json) => json.replaceAll("apps/v1", "apps/v1beta2"), "deployed");
-    expect((await project.check(`${ledger} --read-release`)).findings).toEqual(["chart/Chart.yaml:1 error removed-api"]);
-    expect((await project.tryHelm("upgrade ledger chart --values prod.yaml")).stderr).toContain("from current release manifest");
+    expect((await project.check(`${ledger} --read-release`)).findings).toEqual([
+      "chart/Chart.yaml:1 error removed-api",
+    ]);
+    expect((await project.tryHelm("upgrade ledger chart --values prod.yaml")).stderr).toContain(
+      "from current release manifest",
+    );
   });
 
   test.concurrent("hooks are planned as Helm runs them", async () => {
@@ -57,12 +68,23 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     await project.kubectl("create configmap again");
     const routineResult = await project.check(`${ledger} --strict`);
     expect(routineResult).toMatchObject({ code: 0, findings: [] });
-    expect(routineResult.actions).toEqual({ "Deployment ledger": "unchanged", "ConfigMap again": "replace", "ConfigMap new": "create" });
+    expect(routineResult.actions).toEqual({
+      "Deployment ledger": "unchanged",
+      "ConfigMap again": "replace",
+      "ConfigMap new": "create",
+    });
 
     project.write("claim.yaml", hook("PersistentVolumeClaim", "data", "", claimSpec));
     await project.kubectl("create -f claim.yaml");
-    const leftover = hook("ConfigMap", "again", "helm.sh/hook: pre-upgrade, helm.sh/hook-delete-policy: hook-succeeded");
-    project.write("chart/templates/hooks.yaml", leftover + hook("PersistentVolumeClaim", "data", "helm.sh/hook: post-upgrade", claimSpec));
+    const leftover = hook(
+      "ConfigMap",
+      "again",
+      "helm.sh/hook: pre-upgrade, helm.sh/hook-delete-policy: hook-succeeded",
+    );
+    project.write(
+      "chart/templates/hooks.yaml",
+      leftover + hook("PersistentVolumeClaim", "data", "helm.sh/hook: post-upgrade", claimSpec),
+    );
     const { findings } = await project.check(ledger);
     const failures = helm === "helm3" ? ["chart/templates/hooks.yaml:2 error existing-hook"] : [];
     expect(findings).toEqual([...failures, "chart/templates/hooks.yaml:8 warning existing-hook"]);
@@ -73,7 +95,10 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   test.concurrent("a generated password is a warning until the values set it", async () => {
     const project = createHelmProject(sharedServer(), helm, "pending-release");
     const password = "{{ .Values.password | default (randAlphaNum 12) | b64enc }}";
-    project.write("chart/templates/app.yaml", `apiVersion: v1\nkind: Secret\nmetadata:\n  name: login\ndata:\n  word: ${password}\n`);
+    project.write(
+      "chart/templates/app.yaml",
+      `apiVersion: v1\nkind: Secret\nmetadata:\n  name: login\ndata:\n  word: ${password}\n`,
+    );
     await project.helm("install ledger chart --create-namespace");
     expect(await project.check(ledger)).toMatchObject({
       findings: ["chart/templates/app.yaml:6 warning random-value"],
@@ -102,7 +127,9 @@ spec:
     await project.helm("package chart");
     const chart = helm === "helm3" ? "ledger-1.0.0.tgz" : "chart";
     const result = await project.check(ledger.replace("chart", chart));
-    expect(findFinding(result, "skipped-crds")?.message).toMatch(/plans\S+ differs from the cluster, and quotas\S+ is missing/);
+    expect(findFinding(result, "skipped-crds")?.message).toMatch(
+      /plans\S+ differs from the cluster, and quotas\S+ is missing/,
+    );
     await project.runCommand(findFinding(result, "skipped-crds")?.command);
     expect((await project.check(ledger)).findings).toEqual([]);
     await project.kubectl("delete -f chart/crds --wait=false");
@@ -122,7 +149,9 @@ describe.concurrent("with saved live objects", () => {
     const result = await checkSaved("crds-folder-silent", `${ledger} -n books`);
     expect(result.findings).toEqual(["chart/crds/p.yaml:3 warning skipped-crds"]);
     const { message, command } = findFinding(result, "skipped-crds") ?? {};
-    expect(message).toMatch(/plans\.books.* differs from the cluster, and quotas\.books.* is not among the saved objects/);
+    expect(message).toMatch(
+      /plans\.books.* differs from the cluster, and quotas\.books.* is not among the saved objects/,
+    );
     // What an apply would do to a CRD that was not saved is not known.
     expect([message, command]).toEqual([expect.stringContaining("No command is offered"), undefined]);
   });
@@ -148,7 +177,9 @@ describe.concurrent("with saved live objects", () => {
   test("a difference is blamed on the other major version of Helm", async () => {
     const line = `${ledger} -n three`;
     expect((await checkSaved("helm4-renders-helm3-release", line)).stderr).toContain("Helm 4 rendered the chart");
-    expect((await checkSaved("helm4-renders-helm3-release", line, "helm3")).actions).toEqual({ "ConfigMap ledger": "unchanged" });
+    expect((await checkSaved("helm4-renders-helm3-release", line, "helm3")).actions).toEqual({
+      "ConfigMap ledger": "unchanged",
+    });
   });
 });
 
@@ -159,7 +190,9 @@ test("a new version of a packed chart gives only findings that its user can act 
   await project.helm("install ledger chart --create-namespace");
   project.write("chart/templates/app.yaml", settings("  creationTimestamp: null\ndata:\n  kept: b\n"));
   await project.helm("package chart");
-  expect(findFinding(await project.check(ledger), "removes-field")?.message).toContain("the chart no longer renders it");
+  expect(findFinding(await project.check(ledger), "removes-field")?.message).toContain(
+    "the chart no longer renders it",
+  );
   const packedResult = await project.check(ledger.replace("chart", "ledger-1.0.0.tgz"));
   expect(packedResult).toMatchObject({ findings: [], actions: { "ConfigMap settings": "update" } });
 });

@@ -9,7 +9,8 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 const release = "--helm chart --release shop";
 const install = "install shop chart --create-namespace";
-const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  ${data}\n`;
+const configMap = (name: string, data: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  ${data}\n`;
 
 describe("a finding is located at the chart value to change", { timeout: 120_000 }, () => {
   test("for a computed key, and for a tag after a defaulted repository", async () => {
@@ -53,7 +54,9 @@ spec:
     );
     await project.helm(install);
     project.write("prod.yaml", "replicas: 2\npersistent: true\n");
-    expect((await project.check(`${release} --values prod.yaml`)).findings).toEqual(["prod.yaml:2 error immutable-field"]);
+    expect((await project.check(`${release} --values prod.yaml`)).findings).toEqual([
+      "prod.yaml:2 error immutable-field",
+    ]);
   });
 });
 
@@ -74,7 +77,9 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     await project.kubectl("scale deployment/web --replicas=4");
     const result = await project.check(`--helm ${chart} --release shop`);
     expect(result.findings).toEqual([
-      expect.stringContaining(`${location} ${helm === "helm4" ? "error apply-conflict" : "information edited-by-hand"}`),
+      expect.stringContaining(
+        `${location} ${helm === "helm4" ? "error apply-conflict" : "information edited-by-hand"}`,
+      ),
     ]);
     expect(result.code).toBe((await project.tryHelm(`upgrade shop ${chart}`)).code);
     return result;
@@ -82,7 +87,10 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
 
   test("the cluster's version and API versions", async () => {
     const project = createHelmProject(cluster, helm, "capabilities");
-    project.write("chart/templates/version.yaml", configMap("version", "version: {{ .Capabilities.KubeVersion.Version }}"));
+    project.write(
+      "chart/templates/version.yaml",
+      configMap("version", "version: {{ .Capabilities.KubeVersion.Version }}"),
+    );
     project.write(
       "chart/templates/removed.yaml",
       `{{ if .Capabilities.APIVersions.Has "policy/v1beta1" }}\n${configMap("removed", "a: b")}{{ end }}`,
@@ -108,12 +116,17 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     const project = createHelmProject(cluster, helm, "values-reused");
     const dependency = "{name: shop, alias: front, version: 1.0.0, repository: file://../chart}";
     for (const folder of ["built", "umbrella"]) {
-      project.write(`${folder}/Chart.yaml`, `apiVersion: v2\nname: all\nversion: 1.0.0\ndependencies: [${dependency}]\n`);
+      project.write(
+        `${folder}/Chart.yaml`,
+        `apiVersion: v2\nname: all\nversion: 1.0.0\ndependencies: [${dependency}]\n`,
+      );
       project.write(`${folder}/values.yaml`, "front:\n  replicas: 3\n");
     }
     await project.helm("install shop built --dependency-update --create-namespace");
     await project.kubectl("scale deployment/web --replicas=4");
-    expect((await project.check("--helm umbrella --release shop")).findings).toEqual([expect.stringContaining("umbrella/values.yaml:2")]);
+    expect((await project.check("--helm umbrella --release shop")).findings).toEqual([
+      expect.stringContaining("umbrella/values.yaml:2"),
+    ]);
     expect(readdirSync(path.join(project.root, "umbrella"))).toEqual(["Chart.yaml", "values.yaml"]);
   });
 
@@ -141,9 +154,13 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     const project = createHelmProject(cluster, helm, "values-reused");
     await project.helm(`${install} --set a=b`);
     project.write("chart/values.yaml", "replicas: 5\n");
-    expect((await project.check(`${release} --read-release --set c=d ${flag}`)).actions).toEqual({ "Deployment web": action });
+    expect((await project.check(`${release} --read-release --set c=d ${flag}`)).actions).toEqual({
+      "Deployment web": action,
+    });
     await project.helm(`upgrade shop chart --set c=d ${flag}`);
-    expect(await project.kubectl("get deployment/web -o jsonpath={.spec.replicas}")).toBe(action === "update" ? "5" : "2");
+    expect(await project.kubectl("get deployment/web -o jsonpath={.spec.replicas}")).toBe(
+      action === "update" ? "5" : "2",
+    );
   });
 
   test("a password that the upgrade must look up in the cluster is named", async () => {
@@ -170,7 +187,9 @@ data:
     );
     async function expectDemand(flags: string, key: string | undefined): Promise<void> {
       const { gaps } = await project.check(`${release} ${flags}`);
-      expect(gaps).toEqual(key === undefined ? [] : [expect.stringContaining(`may fail: the chart looks for ${key} in Secret`)]);
+      expect(gaps).toEqual(
+        key === undefined ? [] : [expect.stringContaining(`may fail: the chart looks for ${key} in Secret`)],
+      );
       expect((await project.tryHelm(`upgrade shop chart --install ${flags}`)).code).toBe(key === undefined ? 0 : 1);
     }
     await project.kubectl(`create namespace ${project.namespace}`);
@@ -192,7 +211,9 @@ data:
     await project.kubectl(`create namespace ${project.namespace}`);
     expect((await project.check(release)).gaps).toEqual([]);
     await project.helm(install);
-    expect((await project.check(release)).gaps).toEqual([expect.stringMatching(/^the upgrade may fail.*give the password/)]);
+    expect((await project.check(release)).gaps).toEqual([
+      expect.stringMatching(/^the upgrade may fail.*give the password/),
+    ]);
     expect((await project.tryHelm("upgrade shop chart")).code).toBe(1);
   });
 
@@ -235,7 +256,10 @@ data:
 
   test("values that the schema rejects fail at their line, and are not quoted", async () => {
     const project = createHelmProject(cluster, helm, "schema");
-    project.write("chart/values.schema.json", '{"additionalProperties":false,"properties":{"replicas":{},"word":{"pattern":"^a"}}}');
+    project.write(
+      "chart/values.schema.json",
+      '{"additionalProperties":false,"properties":{"replicas":{},"word":{"pattern":"^a"}}}',
+    );
     project.write("prod.yaml", "replicaz: 3\nword: hunter2\n");
     await project.helm(install);
     const { findings, code, stdout, stderr } = await project.check(`${release} --values prod.yaml`);
@@ -265,7 +289,10 @@ data:
         `chart/crds/${plural}.yaml`,
         `apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: ${plural}.${group}}\nspec:\n${spec}`,
       );
-      project.write(`chart/templates/${plural}.yaml`, `apiVersion: ${group}/v1\nkind: ${kind}\nmetadata: {name: one}\n${field}: a\n`);
+      project.write(
+        `chart/templates/${plural}.yaml`,
+        `apiVersion: ${group}/v1\nkind: ${kind}\nmetadata: {name: one}\n${field}: a\n`,
+      );
     };
     define("Lamp", "color");
     await project.kubectl(`create namespace ${project.namespace}`);
@@ -293,9 +320,17 @@ describe("with saved live objects", { timeout: 120_000 }, () => {
   test.each<[fixture: string, flags: string, expected: Partial<CheckResult>]>([
     ["packed-subchart", "", { code: 1, findings: ["chart/Chart.yaml:2 error apply-conflict"] }],
     ["loop-count", "", { code: 1, findings: ["chart/values.yaml:1 error apply-conflict"] }],
-    ["capabilities", "", { code: 0, gaps: expect.arrayContaining([expect.stringContaining("objects may be left out")]) }],
+    [
+      "capabilities",
+      "",
+      { code: 0, gaps: expect.arrayContaining([expect.stringContaining("objects may be left out")]) },
+    ],
     ["capabilities", " -a apps/v1/Deployment", { code: 1, findings: ["chart/values.yaml:1 error apply-conflict"] }],
-    ["kube-version", "", { findings: [], actions: { "ConfigMap settings": "notChecked", "Deployment web": "unchanged" } }],
+    [
+      "kube-version",
+      "",
+      { findings: [], actions: { "ConfigMap settings": "notChecked", "Deployment web": "unchanged" } },
+    ],
     ["kube-version", " --kube-version 1.34.3", { actions: { "ConfigMap settings": "unchanged" } }],
     ["lookup-false-change", "", { findings: [], actions: { "Deployment web": "notChecked" } }],
     ["lookup-required", "", { code: 0, findings: [], actions: { "Deployment web": "unchanged" } }],
@@ -307,13 +342,20 @@ describe("with saved live objects", { timeout: 120_000 }, () => {
   });
 
   test("a finding is located at the empty tag", async () => {
-    const { findings } = await createHelmProject(cluster, "helm4", "helm-empty-tag").check("-f chart -R -n dev --live live.yaml");
+    const { findings } = await createHelmProject(cluster, "helm4", "helm-empty-tag").check(
+      "-f chart -R -n dev --live live.yaml",
+    );
     expect(findings).toEqual(["chart/values.yaml:3 error apply-conflict"]);
   });
 
-  test.each(["kind: Capabilities\nkubeVersion: v1.34.3\n", "serverVersion:\n  gitVersion: v1.34.3\n"])("saved: %s", async (text) => {
-    const project = createHelmProject(cluster, "helm4", "kube-version");
-    project.write("version.yaml", text);
-    expect((await project.check(`${release} -n c-kube-version --live .`)).actions["ConfigMap settings"]).toBe("unchanged");
-  });
+  test.each(["kind: Capabilities\nkubeVersion: v1.34.3\n", "serverVersion:\n  gitVersion: v1.34.3\n"])(
+    "saved: %s",
+    async (text) => {
+      const project = createHelmProject(cluster, "helm4", "kube-version");
+      project.write("version.yaml", text);
+      expect((await project.check(`${release} -n c-kube-version --live .`)).actions["ConfigMap settings"]).toBe(
+        "unchanged",
+      );
+    },
+  );
 });

@@ -10,7 +10,11 @@ import { createSourceEnvironment, startHttpServer } from "../support/remoteSourc
 const head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  fixed: a\n";
 const lookup = '(lookup "v1" "ConfigMap" "shop" "old")';
 
-function render(template: string, release: Partial<Release> = {}, files: Readonly<Record<string, string>> = {}): Promise<Rendering> {
+function render(
+  template: string,
+  release: Partial<Release> = {},
+  files: Readonly<Record<string, string>> = {},
+): Promise<Rendering> {
   const { root } = folderWith({
     "Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
     "values.yaml": "color: blue\nsize: small\nenabled: false\n",
@@ -20,14 +24,24 @@ function render(template: string, release: Partial<Release> = {}, files: Readonl
   });
   return createChartRenderer().render(
     { chart: root, values: [], flags: [], name: "shop", namespace: "shop", ...release },
-    { top: root, roots: [], trusted: true, trace: "objects", env: createSourceEnvironment(path.join(inject("deployers"), "helm4")) },
+    {
+      top: root,
+      roots: [],
+      trusted: true,
+      trace: "objects",
+      env: createSourceEnvironment(path.join(inject("deployers"), "helm4")),
+    },
   );
 }
 
 const both = `${head}  color: {{ .Values.color }}\n  size: {{ required "size" .Values.size }}`;
 
 test.each<[name: string, template: string, unknown: readonly string[], release?: Partial<Release>]>([
-  ["a variable set under a condition", `{{ $a := "x" }}{{ if ${lookup} }}{{ $a = "y" }}{{ end }}\n${head}  b: {{ $a }}`, ["/data/b"]],
+  [
+    "a variable set under a condition",
+    `{{ $a := "x" }}{{ if ${lookup} }}{{ $a = "y" }}{{ end }}\n${head}  b: {{ $a }}`,
+    ["/data/b"],
+  ],
   ["a named template", `{{ define "b" }}{{ len ${lookup} }}{{ end }}\n${head}  b: "{{ include "b" . }}"`, ["/data/b"]],
   ["a key that is not printed", `${head}  {{- if ${lookup} }}\n  b: c\n  {{- end }}`, ["/data/…"]],
   ["an else branch", `${head}  {{- if ${lookup} }}{{ else }}\n  b: c\n  {{- end }}\n  d: e`, ["/data/b", "/data/…"]],
@@ -50,15 +64,33 @@ test.each<[name: string, template: string, unknown: readonly string[], release?:
   ["a lookup under Argo CD", `${head}  b: "{{ len ${lookup} }}"`, [], { operation: "template" }],
   ["a random value", `${head}  b: {{ randAlpha 9 }}`, ["/data/b"]],
   ["the time", `${head}  b: {{ now | date "2006" | quote }}`, ["/data/b"]],
-  ["the chart's version", `${head}  b: {{ .Chart.Version | replace "+" "_" }}`, ["/data/b"], { hasUnknownVersion: true }],
+  [
+    "the chart's version",
+    `${head}  b: {{ .Chart.Version | replace "+" "_" }}`,
+    ["/data/b"],
+    { hasUnknownVersion: true },
+  ],
   ["one value from a Secret", both, ["/data/size"], { values: [{ unknown: "the Secret a", paths: [["size"]] }] }],
-  ["any value from a Secret", both, ["/data/color", "/data/size"], { values: [{ inChart: "prod.yaml" }, { unknown: "the Secret a" }] }],
-  ["a value that overrides the Secret's", both, ["/data/size"], { values: [{ unknown: "the Secret a" }, { inChart: "prod.yaml" }] }],
+  [
+    "any value from a Secret",
+    both,
+    ["/data/color", "/data/size"],
+    { values: [{ inChart: "prod.yaml" }, { unknown: "the Secret a" }] },
+  ],
+  [
+    "a value that overrides the Secret's",
+    both,
+    ["/data/size"],
+    { values: [{ unknown: "the Secret a" }, { inChart: "prod.yaml" }] },
+  ],
 ])("%s", async (_, template, unknown, release) => {
   const { objects, refusal } = await render(template, release);
   expect(refusal).toBeUndefined();
   expect(objects).toHaveLength(1);
-  const found = objects[0]?.unknownInputs?.flatMap(({ fields, incomplete }) => [...fields, ...incomplete.map((at) => `${at}/…`)]);
+  const found = objects[0]?.unknownInputs?.flatMap(({ fields, incomplete }) => [
+    ...fields,
+    ...incomplete.map((at) => `${at}/…`),
+  ]);
   expect([...new Set(found)]).toEqual(unknown);
 });
 
@@ -83,13 +115,25 @@ test("an error in a values file names that file", async () => {
 
 test("the items of a List and the objects of crds/ have sources", async () => {
   const list = "apiVersion: v1\nkind: List\nitems:\n- {apiVersion: v1, kind: ConfigMap, metadata: {name: a}}";
-  const { objects } = await render(list, { includeCrds: true }, { "crds/two.yaml": `${head}---\n${head.replace("web", "b")}` });
-  expect(objects.map(({ sources }) => path.basename(sources.get("")?.file ?? ""))).toEqual(["two.yaml", "two.yaml", "web.yaml"]);
+  const { objects } = await render(
+    list,
+    { includeCrds: true },
+    { "crds/two.yaml": `${head}---\n${head.replace("web", "b")}` },
+  );
+  expect(objects.map(({ sources }) => path.basename(sources.get("")?.file ?? ""))).toEqual([
+    "two.yaml",
+    "two.yaml",
+    "web.yaml",
+  ]);
 });
 
 test("a schema's references are not fetched, and the rest of it is checked", async () => {
   const { url, requests } = await startHttpServer((_, response) => response.end("{}"));
-  const schema = { $schema: `${url}/meta`, $id: `${url}/own`, properties: { color: { $ref: "other.json" }, size: { type: "integer" } } };
+  const schema = {
+    $schema: `${url}/meta`,
+    $id: `${url}/own`,
+    properties: { color: { $ref: "other.json" }, size: { type: "integer" } },
+  };
   const { errors, notes } = await render(head, {}, { "values.schema.json": JSON.stringify(schema) });
   expect(errors?.map(({ message }) => message)).toEqual(["values.schema.json rejects size (got string, want integer)"]);
   expect(notes).toEqual([expect.stringContaining("not fully checked")]);

@@ -1,6 +1,6 @@
 /**
- * A chart installed by the real Helm has no findings. After a manual edit the finding is located at the line of the values or
- * template that sets the field.
+ * A chart installed by the real Helm has no findings. After a manual edit the finding is located at the line of the
+ * values or template that sets the field.
  */
 import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
@@ -29,7 +29,9 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
 
   async function check(...flags: readonly string[]): Promise<JsonReport> {
     const environment = { PATH: bin };
-    const { stdout, stderr } = await programs.run("check", ["--helm", "shop", ...release, "-o", "json", ...flags], { environment });
+    const { stdout, stderr } = await programs.run("check", ["--helm", "shop", ...release, "-o", "json", ...flags], {
+      environment,
+    });
     if (stdout === "") throw new Error(stderr);
     return JSON.parse(stdout);
   }
@@ -54,7 +56,8 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       "StatefulSet store-cache: unchanged",
     ]);
 
-    const image = (name: string, image: string): string => `"template":{"spec":{"containers":[{"name":"${name}","image":"${image}"}]}}`;
+    const image = (name: string, image: string): string =>
+      `"template":{"spec":{"containers":[{"name":"${name}","image":"${image}"}]}}`;
     const patches = {
       "deployment/store-shop": `{"spec":{"minReadySeconds":9,${image("shop", "example.org/shop:1.5.1")}}}`,
       "deployment/store-mailer": '{"spec":{"replicas":4}}',
@@ -78,7 +81,9 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const forceAdvice = "To undo that edit, apply once with --server-side=true --force-conflicts";
     for (const { advice } of findings) expect(advice).toMatch(helm === "helm3" ? /live value/ : forceAdvice);
     expect(
-      findings.map(({ file, range, message, advice }) => `${file}:${range.start.line}: ${message.replace(`. ${advice}`, "")}`).sort(),
+      findings
+        .map(({ file, range, message, advice }) => `${file}:${range.start.line}: ${message.replace(`. ${advice}`, "")}`)
+        .sort(),
     ).toEqual([
       `prod.yaml:4: ${describeImage("shop", "1.5.1", "1.5.0")}`,
       `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,
@@ -114,7 +119,10 @@ configMapGenerator: [{name: common, files: [values.yaml=common.yaml]}]
 generatorOptions: {disableNameSuffixHash: true}
 `,
     "prod/kustomization.yaml": "resources: [../base]\npatches: [{path: more.yaml}]\n",
-    "prod/more.yaml": release("  values:\n    replicas: 3\n").replace("name: store", "name: store\n  namespace: charts-flux"),
+    "prod/more.yaml": release("  values:\n    replicas: 3\n").replace(
+      "name: store",
+      "name: store\n  namespace: charts-flux",
+    ),
     "as-installed.txt": 'replicas: 3\nimage: {tag: "1.5.0"}\nsettings: {LOG_LEVEL: warn}\n',
   });
   cpSync(path.join(import.meta.dirname, "../data/charts/shop"), path.join(root, "shop"), { recursive: true });
@@ -127,15 +135,30 @@ generatorOptions: {disableNameSuffixHash: true}
     const { stdout } = await programs.run("check", ["-R", "-f", ".", "-o", "json"], { environment: { PATH: bin } });
     const { findings }: JsonReport = JSON.parse(stdout);
     // The server has no Flux.
-    return findings.flatMap(({ code, file, range, path }) => (code === "unknown-kind" ? [] : `${file}:${range.start.line} ${path}`));
+    return findings.flatMap(({ code, file, range, path }) =>
+      code === "unknown-kind" ? [] : `${file}:${range.start.line} ${path}`,
+    );
   };
   const inNamespace = ["--namespace", "charts-flux"];
-  await programs.must("helm4", ["install", "store", "shop", "--values=as-installed.txt", ...inNamespace, "--create-namespace"]);
+  await programs.must("helm4", [
+    "install",
+    "store",
+    "shop",
+    "--values=as-installed.txt",
+    ...inNamespace,
+    "--create-namespace",
+  ]);
   expect(await check()).toEqual([]);
   const container = '{"name":"shop","image":"example.org/shop:2"}';
   const patch = `{"spec":{"replicas":9,"template":{"spec":{"containers":[${container}]}}}}`;
   await programs.must("kubectl", ["patch", "deployment/store-shop", ...inNamespace, "--patch", patch]);
-  await programs.must("kubectl", ["patch", "configmap/store-shop", ...inNamespace, "--patch", '{"data":{"LOG_LEVEL":"debug"}}']);
+  await programs.must("kubectl", [
+    "patch",
+    "configmap/store-shop",
+    ...inNamespace,
+    "--patch",
+    '{"data":{"LOG_LEVEL":"debug"}}',
+  ]);
   expect(await check()).toEqual([
     "base/common.yaml:2 .data.LOG_LEVEL",
     'base/release.yaml:10 .spec.template.spec.containers[name="shop"].image',
@@ -147,7 +170,13 @@ test("changing a value changes exactly the fields traced to it", { timeout: 300_
   const { root } = folderWith();
   cpSync(path.join(import.meta.dirname, "../data/charts"), root, { recursive: true });
   symlinkSync(path.join(deployers, "helm4"), path.join(root, "helm"));
-  const release = { chart: path.join(root, "shop"), values: [path.join(root, "prod.yaml")], flags: [], name: "store", namespace: "shop" };
+  const release = {
+    chart: path.join(root, "shop"),
+    values: [path.join(root, "prod.yaml")],
+    flags: [],
+    name: "store",
+    namespace: "shop",
+  };
   const render = (open: ReadonlyMap<string, string>): Promise<Rendering> =>
     createChartRenderer().render(release, { top: root, roots: [], trusted: true, env: { PATH: root }, open });
   const before = await render(new Map());
@@ -166,18 +195,24 @@ test("changing a value changes exactly the fields traced to it", { timeout: 300_
   for (const half of [0, 1]) {
     const changed = [...places.values()].filter((_, index) => index % 2 === half);
     const open = new Map<string, string>();
-    const edits = changed.flatMap(([field]) => (field?.source === undefined ? [] : [{ ...field, source: field.source }]));
+    const edits = changed.flatMap(([field]) =>
+      field?.source === undefined ? [] : [{ ...field, source: field.source }],
+    );
     for (const { source, value } of edits.sort((a, b) => b.source.value.start - a.source.value.start)) {
       const { start, end } = source.value;
       const text = open.get(source.file) ?? before.files.get(source.file) ?? "";
       const written = text.slice(start, end);
       const next =
-        typeof value === "string" ? written.replace(/["']?$/, "xx$&") : String(typeof value === "boolean" ? !value : Number(value) + 1);
+        typeof value === "string"
+          ? written.replace(/["']?$/, "xx$&")
+          : String(typeof value === "boolean" ? !value : Number(value) + 1);
       open.set(source.file, text.slice(0, start) + next + text.slice(end));
     }
     const after = await render(open);
     const now = new Map(
-      after.objects.flatMap((object, index) => fieldsIn(object, object.value, `${index}`, "")).map((one) => [one.id, one.value]),
+      after.objects
+        .flatMap((object, index) => fieldsIn(object, object.value, `${index}`, ""))
+        .map((one) => [one.id, one.value]),
     );
     const different = fields.filter(({ id, value }) => now.get(id) !== value).map(({ id }) => id);
     // The template derives other text from these.
@@ -200,7 +235,8 @@ interface Field {
 
 /** All leaf fields. */
 function fieldsIn({ sources }: RenderedObject, value: Value, object: string, at: string): readonly Field[] {
-  const below = (name: string, part: Value): readonly Field[] => fieldsIn({ value, sources }, part, object, appendToPointer(at, name));
+  const below = (name: string, part: Value): readonly Field[] =>
+    fieldsIn({ value, sources }, part, object, appendToPointer(at, name));
   if (isMap(value) && value.size > 0) return [...value].flatMap(([name, part]) => below(name, part));
   if (isList(value) && value.length > 0) return value.flatMap((part, index) => below(String(index), part));
   return [{ id: `${object}${at}`, value, source: sources.get(at) }];

@@ -1,7 +1,7 @@
 /**
- * `kubectl apply` without --server-side, and Helm 3: our patch equals the one that the real tool sends, and our predicted
- * object equals the one that the real server stores. The same holds for `kubectl replace`, which Argo CD uses to replace
- * objects.
+ * `kubectl apply` without --server-side, and Helm 3: our patch equals the one that the real tool sends, and our
+ * predicted object equals the one that the real server stores. The same holds for `kubectl replace`, which Argo CD uses
+ * to replace objects.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -59,7 +59,9 @@ const helm: Tool = {
   namespace: "released",
   applier: applier("helm3", { with: "helm3", force: null }),
   // Helm manages only objects that it created, and stops at the first failure.
-  scenarios: sampled.filter(({ created, answer, now }) => !created && typeof answer === "string" && !/Webhook|CustomResource/.test(now)),
+  scenarios: sampled.filter(
+    ({ created, answer, now }) => !created && typeof answer === "string" && !/Webhook|CustomResource/.test(now),
+  ),
   command: (folder) => ["helm3", ["upgrade", "--install", "all", folder, "--namespace=released", "--create-namespace"]],
 };
 
@@ -68,8 +70,13 @@ const replacing: Tool = {
   namespace: "replaced",
   applier: applier("argocd-controller", { with: "replace", force: null }),
   // kubectl's patch omits an unknown field that is null; here the server ignores it.
-  scenarios: sampled.filter(({ created, answer, title }) => !created && typeof answer === "string" && !title.startsWith("unknown field")),
-  command: (folder) => ["kubectl", [folder === "before" ? "apply" : "replace", "--namespace=replaced", "-f", `${folder}/templates`]],
+  scenarios: sampled.filter(
+    ({ created, answer, title }) => !created && typeof answer === "string" && !title.startsWith("unknown field"),
+  ),
+  command: (folder) => [
+    "kubectl",
+    [folder === "before" ? "apply" : "replace", "--namespace=replaced", "-f", `${folder}/templates`],
+  ],
 };
 
 /** The outcome of a scenario. */
@@ -101,14 +108,19 @@ async function play({ scenarios, namespace, command }: Tool): Promise<ReadonlyMa
   const before = await readAll();
 
   const proxy = await startFaultProxy(cluster);
-  const KUBECONFIG = write("kubeconfig", JSON.stringify(kubeconfigOf(proxy.cluster, { token: tokenOf(contexts.admin.user) })));
+  const KUBECONFIG = write(
+    "kubeconfig",
+    JSON.stringify(kubeconfigOf(proxy.cluster, { token: tokenOf(contexts.admin.user) })),
+  );
   const { stderr } = await programs.run(...command("now"), { environment: { KUBECONFIG } });
   await proxy.close();
   const complaints = stderr.split(/error when applying patch:|The request is invalid:/);
   const after = await readAll();
   return new Map(
     scenarios.map((scenario, index) => {
-      const sent = proxy.requests.find(({ method, path }) => method === "PATCH" && path.split("?", 1)[0] === paths[index]);
+      const sent = proxy.requests.find(
+        ({ method, path }) => method === "PATCH" && path.split("?", 1)[0] === paths[index],
+      );
       const patch = sent && JSON.parse(Buffer.concat(sent.body).toString());
       const complaint = complaints.find((text) => isAbout(text, nameOf(scenario))) ?? "";
       return [scenario, { before: before[index] ?? null, patch, complaint, after: after[index] ?? null }];
@@ -193,7 +205,8 @@ function snapshotOf(
   const [document] = documentsOf(textOf(scenario, "now"));
   const [object] = document?.objects ?? [];
   const answer = savedLive(before);
-  if (document === undefined || object === undefined || answer.state !== "live") throw new Error("an object was expected");
+  if (document === undefined || object === undefined || answer.state !== "live")
+    throw new Error("an object was expected");
   const kind = kindOf(object.apiVersion, object.kind, object.kind === widget?.kind ? widget.type : undefined);
   const known = snapshot(document, { ...object, value: hide(object.value) }, answer, tool.applier, kind);
   return [{ ...known, released: hide(objectOf(textOf(scenario, "before"))) }, answer.live];

@@ -41,10 +41,14 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   };
   await release(given);
   await scale(given);
-  expect(await adviceFor(given)).toContain("Remove the line to leave it to the autoscaler, after one reset to the default");
+  expect(await adviceFor(given)).toContain(
+    "Remove the line to leave it to the autoscaler, after one reset to the default",
+  );
   write("left.yaml", left);
   write("released.yaml", await must("helm3", ["get", "manifest", "released"]));
-  expect((await run("check", ["-f", "left.yaml"])).stdout).toContain("Helm 3 may also cut replicas from 5 to 1, the default");
+  expect((await run("check", ["-f", "left.yaml"])).stdout).toContain(
+    "Helm 3 may also cut replicas from 5 to 1, the default",
+  );
   for (const flags of [["--released", "released.yaml"], ["--read-release"]]) {
     const { stdout } = await run("check", ["-f", "left.yaml", ...flags]);
     expect(stdout).toContain("Apply will cut replicas from 5 to 1, the default: it is no longer in the file");
@@ -64,7 +68,9 @@ test("a field set by kubectl create is never removed, and is reported before the
   const left = deployment("made", { image: "example.org/app:2" });
   await must("kubectl", ["create", "-f", "-"], { input: made });
   expect(await adviceFor(made)).toBe("");
-  expect(await adviceFor(left)).toMatch(/^Apply won't delete minReadySeconds \(live 5\), left over from kubectl create\. /);
+  expect(await adviceFor(left)).toMatch(
+    /^Apply won't delete minReadySeconds \(live 5\), left over from kubectl create\. /,
+  );
   await apply(left);
   expect(at(parse((await readLive(cluster, left)) ?? ""), ["spec", "minReadySeconds"])).toBe(5);
 });

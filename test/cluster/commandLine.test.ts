@@ -27,7 +27,10 @@ beforeAll(async () => {
   writeFileSync(join(folder, "refused.yaml"), refused);
   writeFileSync(join(folder, "clean.yaml"), clean);
   writeFileSync(join(folder, "new.yaml"), deployment("new", { image: "example.org/app:2" }));
-  writeFileSync(join(folder, "invalid.yaml"), deployment("checked", { spec: "minReadySeconds: 900", image: "example.org/app:2" }));
+  writeFileSync(
+    join(folder, "invalid.yaml"),
+    deployment("checked", { spec: "minReadySeconds: 900", image: "example.org/app:2" }),
+  );
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -104,7 +107,9 @@ test("the same as JSON", async () => {
       file: "refused.yaml",
       path: ".spec.replicas",
       object: { apiVersion: "apps/v1", kind: "Deployment", name: "checked" },
-      managers: [{ manager: "kube-controller-manager", operation: "Update", apiVersion: "apps/v1", subresource: "scale" }],
+      managers: [
+        { manager: "kube-controller-manager", operation: "Update", apiVersion: "apps/v1", subresource: "scale" },
+      ],
       certainty: { kind: "certain" },
     },
     { code: "same-object-twice", severity: "warning", file: "clean.yaml", path: ".metadata.name" },
@@ -126,7 +131,12 @@ test("the same as JSON", async () => {
 
 test.each([
   { title: "clean", args: ["-f", "clean.yaml", "--context", "reader"], code: 0, says: /^applies server-side as ci: / },
-  { title: "the same with force", args: ["-f", "refused.yaml", "--field-manager", "ci", "--force-conflicts"], code: 0, says: /^$/ },
+  {
+    title: "the same with force",
+    args: ["-f", "refused.yaml", "--field-manager", "ci", "--force-conflicts"],
+    code: 0,
+    says: /^$/,
+  },
   { title: "no such file", args: ["-f", "nothing.yaml"], code: 2, says: /nothing\.yaml/ },
   { title: "a closed port", args: ["-f", "clean.yaml", "--context", "closed"], code: 3, says: /127\.0\.0\.1:1/ },
   { title: "no rights", args: ["-f", "clean.yaml", "--context", "nobody"], code: 3, says: /User "nobody" cannot get/ },
@@ -138,7 +148,12 @@ test.each([
 });
 
 test.each([
-  { title: "as predicted", args: ["-f", "clean.yaml"], code: 0, says: /^Deployment checked: As expected, the cluster would accept it/m },
+  {
+    title: "as predicted",
+    args: ["-f", "clean.yaml"],
+    code: 0,
+    says: /^Deployment checked: As expected, the cluster would accept it/m,
+  },
   {
     title: "a rejection that matches the prediction",
     args: ["-f", "refused.yaml"],
@@ -157,7 +172,12 @@ test.each([
     code: 1,
     says: /^Deployment checked: Not as expected: the cluster would refuse it: Deployment.apps "checked" is invalid: /m,
   },
-  { title: "the summary counts refusals", args: ["-f", "invalid.yaml"], code: 1, says: /^Apply will fail: .*1 refused by the server/m },
+  {
+    title: "the summary counts refusals",
+    args: ["-f", "invalid.yaml"],
+    code: 1,
+    says: /^Apply will fail: .*1 refused by the server/m,
+  },
   {
     title: "--strict needs the dry run",
     args: ["-f", "clean.yaml", "--context", "reader", "--strict"],
@@ -207,6 +227,14 @@ spec:
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
 `;
   writeFileSync(join(folder, "defaulted.yaml"), manifests);
-  const { stdout } = await check("-f", "defaulted.yaml", "--verify", "--field-manager", "ci", "--apply-with", "server-side");
+  const { stdout } = await check(
+    "-f",
+    "defaulted.yaml",
+    "--verify",
+    "--field-manager",
+    "ci",
+    "--apply-with",
+    "server-side",
+  );
   expect(stdout.match(/: (?:Not as|As) expected/g)).toEqual(Array(3).fill(": As expected"));
 });

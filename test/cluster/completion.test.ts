@@ -16,7 +16,9 @@ let shells = "";
 
 beforeAll(async () => {
   const packages = ["zsh=5.9", "fish=4.6", "powershell=7.6"];
-  shells = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), ...packages], { encoding: "utf8" }).trim();
+  shells = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), ...packages], {
+    encoding: "utf8",
+  }).trim();
   const program = path.join(import.meta.dirname, "../../dist/cli.cjs");
   bin.write("kubectl-ownership", `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`, 0o755);
   bin.write("kubectl_complete-ownership", printKubectlCompleter(false), 0o755);
@@ -27,7 +29,9 @@ beforeAll(async () => {
     metadata: { name, namespace },
   }));
   const items = [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, ...roles];
-  expect(await cluster.kubectl(["apply", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "List", items }))).toMatchObject({ code: 0 });
+  expect(
+    await cluster.kubectl(["apply", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "List", items })),
+  ).toMatchObject({ code: 0 });
 });
 
 async function run(program: string, args: readonly string[]): Promise<string> {
@@ -45,8 +49,14 @@ async function run(program: string, args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-/** Presses Tab after each line in a terminal. Each line then goes on with a "+", which shows whether a space was added. */
-async function typeInTerminal(shellCommand: string, setup: string, lines: readonly string[]): Promise<readonly string[]> {
+/**
+ * Presses Tab after each line in a terminal. Each line then goes on with a "+", which shows whether a space was added.
+ */
+async function typeInTerminal(
+  shellCommand: string,
+  setup: string,
+  lines: readonly string[],
+): Promise<readonly string[]> {
   const results = folderWith().write("lines", "");
   const keys = [setup, ...lines.map((line) => `${line}\t+\u0001echo >>${results} `), "exit"];
   // The prompt is computed, so that the echo of the typed keys cannot pass for it.
@@ -62,22 +72,31 @@ async function typeInTerminal(shellCommand: string, setup: string, lines: readon
 const replaceLastWord = (line: string, word: string): string => line.slice(0, line.lastIndexOf(" ") + 1) + word;
 
 /** Each loads the completion of `program`, and returns the lines as they are after a Tab. */
-const completers: Readonly<Record<string, (program: string, lines: readonly string[]) => Promise<readonly string[]>>> = {
-  bash: (program, lines) => typeInTerminal("bash --norc --noprofile", `eval "$(${program} completion bash)"`, lines),
-  zsh: (program, lines) =>
-    typeInTerminal(`${shells}/zsh -f`, `bindkey -e; autoload -U compinit; compinit -u -D; eval "$(${program} completion zsh)"`, lines),
-  async fish(program, lines) {
-    const script = `${program} completion fish | source; for line in $argv; echo (complete --do-complete $line | string split --fields 1 \\t); end`;
-    const words = (await run(path.join(shells, "fish"), ["--no-config", "-c", script, ...lines])).split("\n");
-    return lines.map((line, index) => (words[index] ? replaceLastWord(line, words[index]) : line));
-  },
-  async powershell(program, lines) {
-    const script = `${program} completion powershell | Out-String | Invoke-Expression
+const completers: Readonly<Record<string, (program: string, lines: readonly string[]) => Promise<readonly string[]>>> =
+  {
+    bash: (program, lines) => typeInTerminal("bash --norc --noprofile", `eval "$(${program} completion bash)"`, lines),
+    zsh: (program, lines) =>
+      typeInTerminal(
+        `${shells}/zsh -f`,
+        `bindkey -e; autoload -U compinit; compinit -u -D; eval "$(${program} completion zsh)"`,
+        lines,
+      ),
+    async fish(program, lines) {
+      const script = `${program} completion fish | source; for line in $argv; echo (complete --do-complete $line | string split --fields 1 \\t); end`;
+      const words = (await run(path.join(shells, "fish"), ["--no-config", "-c", script, ...lines])).split("\n");
+      return lines.map((line, index) => (words[index] ? replaceLastWord(line, words[index]) : line));
+    },
+    async powershell(program, lines) {
+      const script = `${program} completion powershell | Out-String | Invoke-Expression
       foreach ($line in $args) { "$((TabExpansion2 $line $line.Length).CompletionMatches.CompletionText)".Trim() }`;
-    const words = (await run(path.join(shells, "pwsh"), ["-NoProfile", "-File", bin.write("complete.ps1", script), ...lines])).split("\n");
-    return lines.map((line, index) => (words[index] ? replaceLastWord(line, words[index].replace(/^\.\//, "")) : line));
-  },
-};
+      const words = (
+        await run(path.join(shells, "pwsh"), ["-NoProfile", "-File", bin.write("complete.ps1", script), ...lines])
+      ).split("\n");
+      return lines.map((line, index) =>
+        words[index] ? replaceLastWord(line, words[index].replace(/^\.\//, "")) : line,
+      );
+    },
+  };
 
 /** The usual three seconds may be too few on a busy machine. */
 const patientBlame = "blame --request-timeout 2m";

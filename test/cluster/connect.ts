@@ -53,7 +53,8 @@ export interface ClusterClient extends ClusterAddress {
 }
 
 export function connect(address: ClusterAddress): ClusterClient {
-  // The server closes a connection that is idle for 90 s, and a request that is sent at that moment fails. So the client closes it first.
+  // The server closes a connection that is idle for 90 s, and a request that is sent at that moment fails. So the
+  // client closes it first.
   const agent = new Agent({ keepAlive: true, timeout: 30_000, ca: readFileSync(address.authority) });
   const resources = new Map<string, { readonly name: string; readonly namespaced: boolean }>();
 
@@ -89,29 +90,42 @@ export function connect(address: ClusterAddress): ClusterClient {
     },
     kubectl: (args, input = "") =>
       // HOME of its own: kubectl caches discovery by host and port, which an earlier server may have had too.
-      runProgram(address.kubectlPath, args, { input, environment: { HOME: address.folder, KUBECONFIG: address.kubeconfig } }),
+      runProgram(address.kubectlPath, args, {
+        input,
+        environment: { HOME: address.folder, KUBECONFIG: address.kubeconfig },
+      }),
   };
 }
 
 function send(agent: Agent, url: string, asked: ClusterRequest): Promise<ClusterReply> {
-  const query = new URLSearchParams({ ...asked.query, ...(asked.manager === undefined ? {} : { fieldManager: asked.manager }) });
+  const query = new URLSearchParams({
+    ...asked.query,
+    ...(asked.manager === undefined ? {} : { fieldManager: asked.manager }),
+  });
   const body = asked.body === undefined || typeof asked.body === "string" ? asked.body : JSON.stringify(asked.body);
   const headers = {
     authorization: `Bearer ${tokenOf(asked.user ?? contexts.admin.user)}`,
     accept: asked.accept ?? "application/json",
     // Node sends a DELETE body without its length, and the server reads it as the next request.
-    ...(body !== undefined && { "content-type": asked.contentType ?? "application/json", "content-length": Buffer.byteLength(body) }),
+    ...(body !== undefined && {
+      "content-type": asked.contentType ?? "application/json",
+      "content-length": Buffer.byteLength(body),
+    }),
   };
   return new Promise((resolve, reject) => {
-    const sent = httpsRequest(`${url}${asked.path}?${query}`, { agent, method: asked.method ?? "GET", headers }, (response) => {
-      let text = "";
-      response.setEncoding("utf8");
-      response.on("data", (part: string) => {
-        text += part;
-      });
-      response.on("end", () => resolve({ status: response.statusCode ?? 0, text }));
-      response.on("error", reject);
-    });
+    const sent = httpsRequest(
+      `${url}${asked.path}?${query}`,
+      { agent, method: asked.method ?? "GET", headers },
+      (response) => {
+        let text = "";
+        response.setEncoding("utf8");
+        response.on("data", (part: string) => {
+          text += part;
+        });
+        response.on("end", () => resolve({ status: response.statusCode ?? 0, text }));
+        response.on("error", reject);
+      },
+    );
     sent.on("error", reject);
     sent.end(body);
   });

@@ -17,7 +17,10 @@ const server: ApiServer = await startApiServer({ tls: true });
 server.answer("/version", { body: {} });
 afterAll(() => server.close());
 
-async function askedByKubectl(kubeconfig: string, more: Record<string, string> = {}): Promise<Record<string, string> | "refused"> {
+async function askedByKubectl(
+  kubeconfig: string,
+  more: Record<string, string> = {},
+): Promise<Record<string, string> | "refused"> {
   const env = { PATH: process.env.PATH, HOME: "/none", KUBECONFIG: kubeconfig, ...more };
   const asked = promisify(execFile)(kubectlPath, ["get", "--raw", "/version"], { env, timeout: 10_000 });
   // kubectl would wait for a user name to be typed.
@@ -37,10 +40,15 @@ test("a credential plugin gets the same cluster info as from kubectl", async () 
 token=$(printf %s "$KUBERNETES_EXEC_INFO" | base64 -w0)
 echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{"token":"'$token'"}}'
 `;
-  const extensions = [{ name: "client.authentication.k8s.io/exec", extension: { apiVersion: "x/v1", audience: "a", list: [1, true] } }];
+  const extensions = [
+    { name: "client.authentication.k8s.io/exec", extension: { apiVersion: "x/v1", audience: "a", list: [1, true] } },
+  ];
   for (const cluster of [{ extensions }, { "tls-server-name": "localhost", "disable-compression": true }, {}]) {
     for (const provideClusterInfo of [true, false]) {
-      const kubeconfig = writeCase({ name: "", cluster, user: exec({ provideClusterInfo }), files: { plugin } }, server);
+      const kubeconfig = writeCase(
+        { name: "", cluster, user: exec({ provideClusterInfo }), files: { plugin } },
+        server,
+      );
       const told = (sent: Record<string, string> | string): unknown => {
         const { authorization = "" } = sent as Record<string, string>;
         return JSON.parse(Buffer.from(authorization.replace("Bearer ", ""), "base64").toString("utf8"));

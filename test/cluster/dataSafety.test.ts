@@ -1,6 +1,7 @@
 /**
- * Follows each piece of advice that deletes, recreates, forces or uninstalls, and checks that the claims keep their UID and stay in the pods.
- * This suite has a server of its own, because it runs the StatefulSet controller and the garbage collector. There are no nodes.
+ * Follows each piece of advice that deletes, recreates, forces or uninstalls, and checks that the claims keep their UID
+ * and stay in the pods. This suite has a server of its own, because it runs the StatefulSet controller and the garbage
+ * collector. There are no nodes.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import path from "node:path";
@@ -18,7 +19,9 @@ let controllers: ChildProcess;
 
 beforeAll(async () => {
   const packages = ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd"];
-  const programs = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), ...packages], { encoding: "utf8" }).trim();
+  const programs = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), ...packages], {
+    encoding: "utf8",
+  }).trim();
   cluster = await startServer(programs);
   const flags = [
     "--controllers=statefulset,garbagecollector,pvc-protection",
@@ -26,9 +29,13 @@ beforeAll(async () => {
     "--secure-port=0",
     "--kube-api-qps=500",
   ];
-  controllers = spawn(path.join(programs, "kube-controller-manager"), [`--kubeconfig=${cluster.kubeconfig}`, ...flags], {
-    stdio: "ignore",
-  });
+  controllers = spawn(
+    path.join(programs, "kube-controller-manager"),
+    [`--kubeconfig=${cluster.kubeconfig}`, ...flags],
+    {
+      stdio: "ignore",
+    },
+  );
 });
 
 afterAll(async () => {
@@ -48,12 +55,17 @@ async function startProject(namespace: string, helm: "helm3" | "helm4" = "helm4"
   const { must, run } = programsIn(root, cluster, inject("deployers"));
   const helmFolder = folderWith();
   helmFolder.write("helm", `#!/bin/sh\nexec "${path.join(inject("deployers"), helm)}" "$@"\n`, 0o755);
-  const environment = { PATH: [helmFolder.root, path.dirname(cluster.kubectlPath), process.env.PATH].join(path.delimiter) };
+  const environment = {
+    PATH: [helmFolder.root, path.dirname(cluster.kubectlPath), process.env.PATH].join(path.delimiter),
+  };
   const list = async (resource: string): Promise<readonly Item[]> => {
-    const { items }: { items: Item[] } = JSON.parse((await cluster.request({ path: `/api/v1/namespaces/${namespace}/${resource}` })).text);
+    const { items }: { items: Item[] } = JSON.parse(
+      (await cluster.request({ path: `/api/v1/namespaces/${namespace}/${resource}` })).text,
+    );
     return items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   };
-  const kubectl = (...args: readonly string[]): Promise<string> => must("kubectl", [`--namespace=${namespace}`, ...args]);
+  const kubectl = (...args: readonly string[]): Promise<string> =>
+    must("kubectl", [`--namespace=${namespace}`, ...args]);
   const readClaims = async (): Promise<Record<string, string>> =>
     Object.fromEntries((await list("persistentvolumeclaims")).map(({ metadata }) => [metadata.name, metadata.uid]));
   return {
@@ -61,13 +73,16 @@ async function startProject(namespace: string, helm: "helm3" | "helm4" = "helm4"
     kubectl,
     readClaims,
     helm: (...args: readonly string[]) => must(helm, [...args, `--namespace=${namespace}`]),
-    apply: (text: string, ...flags: readonly string[]) => kubectl("apply", "--server-side", "-f", write("db.yaml", text), ...flags),
+    apply: (text: string, ...flags: readonly string[]) =>
+      kubectl("apply", "--server-side", "-f", write("db.yaml", text), ...flags),
     /** The UIDs of the claims that the pods refer to, once there are this many pods. */
     waitForMounts: (podCount: number) =>
       eventually(async () => {
         const pods = await list("pods");
         const claims = await readClaims();
-        const uids = pods.flatMap(({ spec }) => spec.volumes?.map((volume) => claims[volume.persistentVolumeClaim?.claimName ?? ""]) ?? []);
+        const uids = pods.flatMap(
+          ({ spec }) => spec.volumes?.map((volume) => claims[volume.persistentVolumeClaim?.claimName ?? ""]) ?? [],
+        );
         expect(uids).toEqual(Array(podCount).fill(expect.any(String)));
         return uids;
       }, 100),
@@ -117,7 +132,9 @@ describe.concurrent("a StatefulSet", () => {
     ["size", "1Gi", "2Gi"],
     ["selector", "app: db", "app: store"],
   ])("is recreated for another %s", async (name, before, after) => {
-    const { manifest, mounts, write, check, paste, apply, kubectl, waitForMounts } = await startDatabase(`recreate-${name}`);
+    const { manifest, mounts, write, check, paste, apply, kubectl, waitForMounts } = await startDatabase(
+      `recreate-${name}`,
+    );
     const changed = manifest.replaceAll(before, after);
     const { command, dataLoss } = await check("immutable-field", "-f", write("db.yaml", changed));
     expect(dataLoss).toBe(false);
@@ -131,7 +148,10 @@ describe.concurrent("a StatefulSet", () => {
     const { manifest, mounts, write, check, apply, kubectl, waitForMounts } = await startDatabase("renamed");
     const renamed = manifest.replace("name: data", "name: journal");
     const finding = await check("immutable-field", "-f", write("db.yaml", renamed));
-    expect(finding).toMatchObject({ dataLoss: true, advice: expect.stringContaining("new, empty claims journal-db-N") });
+    expect(finding).toMatchObject({
+      dataLoss: true,
+      advice: expect.stringContaining("new, empty claims journal-db-N"),
+    });
     expect(finding.command).toBeUndefined();
     await kubectl("delete", "statefulset/db", "--cascade=orphan");
     await apply(renamed);
@@ -153,7 +173,9 @@ describe.concurrent("a StatefulSet", () => {
     await kubectl("delete", "pods", "--all");
     expect(await waitForMounts(3)).toEqual(mounts);
 
-    expect(await check("loses-claims", "--force-conflicts", "-f", write("db.yaml", manifest))).toMatchObject({ dataLoss: true });
+    expect(await check("loses-claims", "--force-conflicts", "-f", write("db.yaml", manifest))).toMatchObject({
+      dataLoss: true,
+    });
     await apply(manifest, "--force-conflicts");
     await eventually(async () => expect(Object.keys(await readClaims())).toEqual(["data-db-0", "data-db-1"]), 100);
   });
@@ -184,7 +206,12 @@ describe.concurrent.each(["helm3", "helm4"] as const)("a claim of a %s release",
     await upgrade("old", "claim=true");
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
     const metadata = { name: "user", namespace: `${name}-${helmVersion}` };
-    await cluster.create({ apiVersion: "v1", kind: "Pod", metadata, spec: { containers: [{ name: "a", image: "a" }], volumes } });
+    await cluster.create({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata,
+      spec: { containers: [{ name: "a", image: "a" }], volumes },
+    });
     return { ...project, upgrade, mounts: await project.waitForMounts(1) };
   }
 
@@ -219,7 +246,13 @@ describe.concurrent.each(["helm3", "helm4"] as const)("a claim of a %s release",
 
   test("that two releases share is left to one as advised", async () => {
     const { check, upgrade, helm, mounts, waitForMounts } = await installClaim("shared");
-    const { advice } = await check("shared-object", "--helm=chart", "--release=new", "--set=claim=true", "--take-ownership");
+    const { advice } = await check(
+      "shared-object",
+      "--helm=chart",
+      "--release=new",
+      "--set=claim=true",
+      "--take-ownership",
+    );
     expect(advice).toContain('add "helm.sh/resource-policy: keep" to it in both');
     for (const release of ["old", "new"]) await upgrade(release, "claim=true,keep=true", "--take-ownership");
     await upgrade("old", "claim=false");

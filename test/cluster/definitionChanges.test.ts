@@ -1,4 +1,6 @@
-/** How a changed CRD affects the ownership of existing objects, compared with our prediction from the CRD's manifest. */
+/**
+ * How a changed CRD affects the ownership of existing objects, compared with our prediction from the CRD's manifest.
+ */
 import { describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { findingsFor } from "./ask.ts";
@@ -8,7 +10,8 @@ import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
 
-const keyed = (...keys: readonly string[]): string => `x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [${keys}], `;
+const keyed = (...keys: readonly string[]): string =>
+  `x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [${keys}], `;
 const atomic = "x-kubernetes-list-type: atomic, ";
 
 interface Change {
@@ -69,7 +72,8 @@ const changes: readonly Change[] = [
 describe.each(changes)("$title", ({ kind, was, is, words, held, afterwards }) => {
   test("the prediction matches the real server", async () => {
     await define(cluster, definition(kind, list(was)));
-    for (const [by, own] of Object.entries(held)) await playWrite(cluster, { by, apply: object(kind, own) }, parse(object(kind, own)));
+    for (const [by, own] of Object.entries(held))
+      await playWrite(cluster, { by, apply: object(kind, own) }, parse(object(kind, own)));
     expect(await warnings(definition(kind, list(is)))).toEqual([expect.stringContaining(words)]);
 
     await applyNow(cluster, definition(kind, list(is)), "setup", false);

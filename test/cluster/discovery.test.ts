@@ -1,4 +1,7 @@
-/** Repositories in which the deployer decides what is read and rendered, with the real Helm and kustomize and saved live objects. */
+/**
+ * Repositories in which the deployer decides what is read and rendered, with the real Helm and kustomize and saved live
+ * objects.
+ */
 import { cpSync, mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
@@ -71,7 +74,11 @@ test("a patch without a path does not apply the whole repository", async () => {
 
 test.each([
   ["a file that is no manifest", "resources: [a.yaml, b.yaml]", /base\/b\.yaml:1:1: error: .*\[build-fails\]/],
-  ["an object that occurs twice", "resources: [a.yaml, ../other]\nnameSuffix: x", /other\/a\.yaml:4:\d+: error: .*\[build-fails\]/],
+  [
+    "an object that occurs twice",
+    "resources: [a.yaml, ../other]\nnameSuffix: x",
+    /other\/a\.yaml:4:\d+: error: .*\[build-fails\]/,
+  ],
 ])("kustomize's error for %s names the user's files", async (_, kustomization, reason) => {
   const { root } = folderWith({
     "live.yaml": configMap("none"),
@@ -88,7 +95,10 @@ test.each([
 });
 
 test.each([
-  ["a JSON patch", "patches: [{target: {kind: Kustomization}, patch: '- {op: replace, path: /spec/path, value: ./apps/prod}'}]"],
+  [
+    "a JSON patch",
+    "patches: [{target: {kind: Kustomization}, patch: '- {op: replace, path: /spec/path, value: ./apps/prod}'}]",
+  ],
   ["a merge patch", "patches: [{path: path.yaml}]"],
 ])("a folder belongs to the Kustomization whose path %s sets", async (_, patches) => {
   const head = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\n";

@@ -1,6 +1,6 @@
 /**
- * Kustomizations with remote resources that are never fetched: the local objects must equal what the real kustomize builds when
- * the remote part is vendored.
+ * Kustomizations with remote resources that are never fetched: the local objects must equal what the real kustomize
+ * builds when the remote part is vendored.
  */
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
@@ -80,7 +80,8 @@ test("a base that renames its own objects renders beside a remote one", async ()
   const { root, write } = folderWith({
     ...tree,
     "kustomization.yaml": "resources: [own, vendored]\n",
-    "own/kustomization.yaml": "namePrefix: a-\nresources: [web.yaml]\nconfigMapGenerator: [{name: settings, literals: [a=b]}]\n",
+    "own/kustomization.yaml":
+      "namePrefix: a-\nresources: [web.yaml]\nconfigMapGenerator: [{name: settings, literals: [a=b]}]\n",
     "own/web.yaml": object("Deployment", "web", using("settings"), "apps/v1"),
     "suffix/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nnameSuffix: -b\n",
   });

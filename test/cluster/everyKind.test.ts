@@ -55,18 +55,32 @@ async function play(kind: EveryKind, step: RandomStep): Promise<void> {
   const live = before.status === 200 ? before.text : undefined;
   if (step.how === "apply" || step.how === "force") return applyAndCompare(kind, step, path, live);
   const { manager, body } = step;
-  if (live === undefined) await cluster.request({ method: "POST", path: path.slice(0, path.lastIndexOf("/")), body, manager });
+  if (live === undefined)
+    await cluster.request({ method: "POST", path: path.slice(0, path.lastIndexOf("/")), body, manager });
   else if (step.how === "forget") {
     const patch = [{ op: "replace", path: "/metadata/managedFields", value: [{}] }];
     await cluster.request({ method: "PATCH", path, body: patch, contentType: "application/json-patch+json", manager });
   } else {
     const subresource = step.status ? "/status" : "";
-    await cluster.request({ method: "PATCH", path: path + subresource, body, contentType: "application/merge-patch+json", manager });
+    await cluster.request({
+      method: "PATCH",
+      path: path + subresource,
+      body,
+      contentType: "application/merge-patch+json",
+      manager,
+    });
   }
 }
 
-async function applyAndCompare(kind: EveryKind, step: RandomStep, path: string, live: string | undefined): Promise<void> {
-  const body = path.includes("/namespaces/") ? { ...step.body, metadata: { namespace: "default", ...step.body.metadata } } : step.body;
+async function applyAndCompare(
+  kind: EveryKind,
+  step: RandomStep,
+  path: string,
+  live: string | undefined,
+): Promise<void> {
+  const body = path.includes("/namespaces/")
+    ? { ...step.body, metadata: { namespace: "default", ...step.body.metadata } }
+    : step.body;
   const reply = await cluster.request({
     ...{ method: "PATCH", path: path + (step.status ? "/status" : ""), body, manager: step.manager },
     ...{ contentType: "application/apply-patch+yaml", query: { force: `${step.how === "force"}` } },
@@ -77,13 +91,23 @@ async function applyAndCompare(kind: EveryKind, step: RandomStep, path: string, 
   answers[outcome.verdict] += 1;
   // There are managedFields entries at another version of the kind, which only the server can convert.
   if (outcome.verdict === "undecided" && ofManyVersions.has(kind.kind)) return;
-  expect(comparable(outcome, reply), JSON.stringify({ live, ...step, body, reply: reply.text })).toEqual(answerOf(reply, outcome));
+  expect(comparable(outcome, reply), JSON.stringify({ live, ...step, body, reply: reply.text })).toEqual(
+    answerOf(reply, outcome),
+  );
 }
 
-function predict({ apiVersion, kind }: EveryKind, step: RandomStep, config: Value, text: string | undefined): ApplyOutcome {
+function predict(
+  { apiVersion, kind }: EveryKind,
+  step: RandomStep,
+  config: Value,
+  text: string | undefined,
+): ApplyOutcome {
   const typeAt = (version: string) =>
-    (findBundledKind(version, kind) ?? customKinds.find((known) => known.apiVersion === version && known.kind === kind))?.type;
-  const known = findBundledKind(apiVersion, kind) ?? customKinds.find((custom) => custom.apiVersion === apiVersion && custom.kind === kind);
+    (findBundledKind(version, kind) ?? customKinds.find((known) => known.apiVersion === version && known.kind === kind))
+      ?.type;
+  const known =
+    findBundledKind(apiVersion, kind) ??
+    customKinds.find((custom) => custom.apiVersion === apiVersion && custom.kind === kind);
   if (known?.type === undefined) throw new Error(`${apiVersion} ${kind} is not known`);
   const object = text === undefined ? undefined : parsed(text);
   const { entries, problems } = decodeManagedFields(object ?? null);
@@ -99,7 +123,9 @@ function predict({ apiVersion, kind }: EveryKind, step: RandomStep, config: Valu
 function comparable(outcome: ApplyOutcome, { status }: ClusterReply): object {
   switch (outcome.verdict) {
     case "accepted":
-      return status === 422 || status === 403 ? { refused: true } : { records: recordsOf(encodeManagedFields(outcome.managedFields)) };
+      return status === 422 || status === 403
+        ? { refused: true }
+        : { records: recordsOf(encodeManagedFields(outcome.managedFields)) };
     case "conflict":
       return { conflict: outcome.message };
     case "refused":
@@ -111,15 +137,20 @@ function comparable(outcome: ApplyOutcome, { status }: ClusterReply): object {
 
 function answerOf(reply: ClusterReply, outcome: ApplyOutcome): object {
   const answer = parsed(reply.text);
-  if (reply.status === 409 && valueAt(answer, "details", "causes") !== undefined) return { conflict: stringAt(answer, "message") };
+  if (reply.status === 409 && valueAt(answer, "details", "causes") !== undefined)
+    return { conflict: stringAt(answer, "message") };
   if (reply.status >= 300) return { refused: true };
-  return outcome.verdict === "refused" ? { accepted: reply.text } : { records: recordsOf(valueAt(answer, "metadata", "managedFields")) };
+  return outcome.verdict === "refused"
+    ? { accepted: reply.text }
+    : { records: recordsOf(valueAt(answer, "metadata", "managedFields")) };
 }
 
 /** Without times, and sorted, because the server sorts by time. */
 function recordsOf(list: Value | undefined): readonly string[] {
   if (!isList(list)) return [];
-  return list.map((entry) => printJson(new Map([...(entry as ReadonlyMap<string, Value>)].filter(([key]) => key !== "time")))).sort();
+  return list
+    .map((entry) => printJson(new Map([...(entry as ReadonlyMap<string, Value>)].filter(([key]) => key !== "time"))))
+    .sort();
 }
 
 function parsed(text: string): Value {

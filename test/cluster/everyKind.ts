@@ -1,13 +1,16 @@
 /**
- * Random objects of every built-in kind and of many custom ones. There are few different values, so that managers often set the same
- * fields.
+ * Random objects of every built-in kind and of many custom ones. There are few different values, so that managers often
+ * set the same fields.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import type { ClusterObject } from "./connect.ts";
 
-/** An entry of data/kinds.jsonl: a valid object of the kind, and by dotted path the values that may be set in it or in its status. */
+/**
+ * An entry of data/kinds.jsonl: a valid object of the kind, and by dotted path the values that may be set in it or in
+ * its status.
+ */
 export interface EveryKind {
   readonly apiVersion: string;
   readonly kind: string;
@@ -54,7 +57,8 @@ export function randomSteps(kind: EveryKind): fc.Arbitrary<readonly RandomStep[]
       status: fc.constant(true),
       body: bodies(kind, name, kind.status ?? {}, false),
     });
-    const later = kind.status === undefined ? main : fc.oneof({ weight: 4, arbitrary: main }, { weight: 1, arbitrary: status });
+    const later =
+      kind.status === undefined ? main : fc.oneof({ weight: 4, arbitrary: main }, { weight: 1, arbitrary: status });
     return fc.tuple(first, fc.array(later, { minLength: 2, maxLength: 5 })).map(([one, more]) => [one, ...more]);
   });
 }
@@ -89,7 +93,12 @@ const common: Options = {
   "metadata.unknown": [1],
 };
 
-function bodies({ apiVersion, kind, base }: EveryKind, name: string, options: Options, whole: boolean): fc.Arbitrary<ClusterObject> {
+function bodies(
+  { apiVersion, kind, base }: EveryKind,
+  name: string,
+  options: Options,
+  whole: boolean,
+): fc.Arbitrary<ClusterObject> {
   return fc.tuple(some(options, 5), some(common, 1)).map((chosen) => {
     const body = structuredClone({ ...(whole ? base : {}), apiVersion, kind, metadata: { name } }) as ClusterObject;
     for (const [path, value] of chosen.flat()) setAt(body, path.split("."), value);
@@ -101,7 +110,9 @@ function some(options: Options, atMost: number): fc.Arbitrary<readonly (readonly
   const entries = Object.entries(options);
   return fc
     .subarray(entries, { maxLength: Math.min(atMost, entries.length) })
-    .chain((chosen) => fc.tuple(...chosen.map(([path, values]) => fc.constantFrom(...values).map((value) => [path, value] as const))));
+    .chain((chosen) =>
+      fc.tuple(...chosen.map(([path, values]) => fc.constantFrom(...values).map((value) => [path, value] as const))),
+    );
 }
 
 /** Sets the value at a path, and creates the maps on the way. */

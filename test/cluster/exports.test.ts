@@ -1,4 +1,7 @@
-/** "Turn into a manifest" on real exports of every kind: the result changes no live value, and creates what the original manifest created. */
+/**
+ * "Turn into a manifest" on real exports of every kind: the result changes no live value, and creates what the original
+ * manifest created.
+ */
 import fc from "fast-check";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
@@ -26,14 +29,22 @@ async function kubectl(args: readonly string[], input: string): Promise<string> 
 
 async function tryCreate(object: ClusterObject): Promise<ClusterReply> {
   const body = { ...object, metadata: { ...object.metadata, name: "export-copy" } };
-  return cluster.request({ method: "POST", path: (await cluster.pathOf(body)).replace(/\/[^/]+$/, ""), body, query: { dryRun: "All" } });
+  return cluster.request({
+    method: "POST",
+    path: (await cluster.pathOf(body)).replace(/\/[^/]+$/, ""),
+    body,
+    query: { dryRun: "All" },
+  });
 }
 
 /** One valid object of each kind, with random optional fields. */
 async function drawObjects(name: string): Promise<readonly ClusterObject[]> {
   const objects: ClusterObject[] = [];
   for (const kind of kinds) {
-    for (const [step] of fc.sample(randomSteps(kind), { seed: name.length + Number(process.env.SEED ?? 0), numRuns: 5 })) {
+    for (const [step] of fc.sample(randomSteps(kind), {
+      seed: name.length + Number(process.env.SEED ?? 0),
+      numRuns: 5,
+    })) {
       const object = step && { ...step.body, metadata: { name } };
       if (object === undefined || (await tryCreate(object)).status !== 201) continue;
       objects.push(object);
@@ -48,10 +59,14 @@ function parseObjects(text: string): readonly ClusterObject[] {
   return parseAllDocuments(text).flatMap((document) => document.toJS().items ?? [document.toJS()]);
 }
 
-const bookkeeping = /^\/metadata\/(managedFields|resourceVersion|generation|uid|creationTimestamp)|last-applied-configuration$|^\/status/;
+const bookkeeping =
+  /^\/metadata\/(managedFields|resourceVersion|generation|uid|creationTimestamp)|last-applied-configuration$|^\/status/;
 
 function compare(before: ClusterObject, after: ClusterObject): readonly string[] {
-  const [one, other] = [before, after].map((object) => ({ ...object, metadata: { annotations: {}, ...object.metadata } }));
+  const [one, other] = [before, after].map((object) => ({
+    ...object,
+    metadata: { annotations: {}, ...object.metadata },
+  }));
   return differences(one, other).flatMap((at) => (bookkeeping.test(at) ? [] : [`${before.kind} ${at}`]));
 }
 
@@ -83,7 +98,9 @@ test.each([
     const manifest = applyEdits(exported, removal?.edits ?? []);
     expect.soft(manifest.match(/^ {2,4}(uid|resourceVersion):|terminationMessagePath|schedulerName/gm)).toBeNull();
 
-    const [before = [], written = [], after = []] = [exported, manifest, await kubectl(apply, manifest)].map(parseObjects);
+    const [before = [], written = [], after = []] = [exported, manifest, await kubectl(apply, manifest)].map(
+      parseObjects,
+    );
     for (const [index, original] of originals.entries()) {
       expect.soft(compare(before[index] as ClusterObject, after[index] as ClusterObject)).toEqual([]);
       const expected = await tryCreate(original);

@@ -15,7 +15,10 @@ export type Fault =
   | { readonly kind: "status"; readonly status: number; readonly retryAfter?: string }
   /** The connection closes without a response. */
   | { readonly kind: "reset" }
-  /** Requests are accepted and never answered, and watches get no more events. Such a connection stays silent when the fault ends. */
+  /**
+   * Requests are accepted and never answered, and watches get no more events. Such a connection stays silent when the
+   * fault ends.
+   */
   | { readonly kind: "silence" }
   /** The connection ends in the middle of a body. */
   | { readonly kind: "truncate" }
@@ -106,28 +109,35 @@ export async function startFaultProxy(to: Pick<ClusterAddress, "url" | "authorit
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
 
   function pass(request: IncomingMessage, response: ServerResponse, path: string, body: Buffer[], cut = false): void {
-    const sent: ClientRequest = httpsRequest(to.url + path, { agent, method: request.method, headers: request.headers }, (upstream) => {
-      response.writeHead(upstream.statusCode ?? 500, upstream.headers);
-      response.flushHeaders();
-      if (cut) {
-        upstream.once("data", (chunk: Buffer) => {
-          response.write(chunk.subarray(0, chunk.length / 2), () => response.destroy());
-        });
-        return;
-      }
-      const one: Passing = { path, response, upstream };
-      passing.add(one);
-      response.on("close", () => passing.delete(one));
-      upstream.on("error", () => response.destroy());
-      upstream.pipe(response);
-    });
+    const sent: ClientRequest = httpsRequest(
+      to.url + path,
+      { agent, method: request.method, headers: request.headers },
+      (upstream) => {
+        response.writeHead(upstream.statusCode ?? 500, upstream.headers);
+        response.flushHeaders();
+        if (cut) {
+          upstream.once("data", (chunk: Buffer) => {
+            response.write(chunk.subarray(0, chunk.length / 2), () => response.destroy());
+          });
+          return;
+        }
+        const one: Passing = { path, response, upstream };
+        passing.add(one);
+        response.on("close", () => passing.delete(one));
+        upstream.on("error", () => response.destroy());
+        upstream.pipe(response);
+      },
+    );
     sent.on("error", () => response.destroy());
     response.on("close", () => sent.destroy());
     request.on("data", (part: Buffer) => body.push(part)).pipe(sent);
   }
 
   return {
-    cluster: { server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, "certificate-authority-data": authorities() },
+    cluster: {
+      server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
+      "certificate-authority-data": authorities(),
+    },
     requests,
     connections: () => connections,
     begin(fault, on = /./) {
@@ -161,8 +171,13 @@ function meet({ response, upstream }: Passing, { kind }: Fault): void {
 }
 
 function refuse(response: ServerResponse, status: number, retryAfter: string | undefined): void {
-  response.writeHead(status, { "Content-Type": "application/json", ...(retryAfter === undefined ? {} : { "Retry-After": retryAfter }) });
-  response.end(JSON.stringify({ kind: "Status", apiVersion: "v1", status: "Failure", message: "broken on purpose", code: status }));
+  response.writeHead(status, {
+    "Content-Type": "application/json",
+    ...(retryAfter === undefined ? {} : { "Retry-After": retryAfter }),
+  });
+  response.end(
+    JSON.stringify({ kind: "Status", apiVersion: "v1", status: "Failure", message: "broken on purpose", code: status }),
+  );
 }
 
 function sendGiant(response: ServerResponse): void {

@@ -12,12 +12,18 @@ const alone = "alone";
 beforeAll(async () => {
   await prepare(cluster);
   for (const name of [...objects, alone]) {
-    const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "faults" }, data: { key: "live" } };
+    const object = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name, namespace: "faults" },
+      data: { key: "live" },
+    };
     await cluster.create(object, "others");
   }
 });
 /** A manifest whose apply conflicts. */
-const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {key: of-the-file}\n`;
+const configMap = (name: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {key: of-the-file}\n`;
 /** Recovery may take more than half a minute. */
 const timeout = 100_000;
 
@@ -30,7 +36,12 @@ interface Case {
 }
 
 const cases: readonly Case[] = [
-  { title: "cut connections", fault: { kind: "reset" }, state: "unreachable", why: /cannot be reached: the connection was cut/ },
+  {
+    title: "cut connections",
+    fault: { kind: "reset" },
+    state: "unreachable",
+    why: /cannot be reached: the connection was cut/,
+  },
   {
     title: "a server that accepts and never answers",
     fault: { kind: "silence" },
@@ -49,7 +60,12 @@ const cases: readonly Case[] = [
     state: "unreachable",
     why: /answered HTTP 429: broken on purpose/,
   },
-  { title: "500", fault: { kind: "status", status: 500 }, state: "unreachable", why: /answered HTTP 500: broken on purpose/ },
+  {
+    title: "500",
+    fault: { kind: "status", status: 500 },
+    state: "unreachable",
+    why: /answered HTTP 500: broken on purpose/,
+  },
   {
     title: "503 with Retry-After",
     fault: { kind: "status", status: 503, retryAfter: "2" },
@@ -85,7 +101,10 @@ const limits: Partial<RequestLimits> = {
   object: { bytes: 4 * 1024 * 1024, values: 150_000 },
 };
 
-async function withEditor(use: (editor: TroubledEditor) => Promise<void>, changed: Partial<RequestLimits> = {}): Promise<void> {
+async function withEditor(
+  use: (editor: TroubledEditor) => Promise<void>,
+  changed: Partial<RequestLimits> = {},
+): Promise<void> {
   const editor = await createTroubledEditor(cluster, { ...limits, ...changed });
   try {
     await use(editor);
@@ -129,7 +148,9 @@ describe.concurrent("a fault after the first read", { timeout }, () => {
 });
 
 /** Manifests whose applies conflict. */
-const many = objects.map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {key: of-the-file}\n`).join("---\n");
+const many = objects
+  .map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {key: of-the-file}\n`)
+  .join("---\n");
 const manyFile = "file:///faults/many.yaml";
 
 describe.concurrent("requests during an outage", { timeout }, () => {
@@ -154,7 +175,9 @@ describe.concurrent("requests during an outage", { timeout }, () => {
       }
       const requests = proxy.requests.length - before.requests;
       const connections = proxy.connections() - before.connections;
-      console.info(`${title}: ${requests} requests on ${connections} new connections in 8 s for 50 objects and 4 saves`);
+      console.info(
+        `${title}: ${requests} requests on ${connections} new connections in 8 s for 50 objects and 4 saves`,
+      );
       expect(Math.max(requests, connections)).toBeLessThanOrEqual(40);
     }),
   );

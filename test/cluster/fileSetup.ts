@@ -1,4 +1,6 @@
-/** A vitest setup file. Test files share a worker and the modules that it has loaded, so each must leave nothing behind. */
+/**
+ * A vitest setup file. Test files share a worker and the modules that it has loaded, so each must leave nothing behind.
+ */
 import { afterAll, vi } from "vitest";
 import { closeSourceServers } from "../support/remoteSources.ts";
 

@@ -28,7 +28,11 @@ symlinkSync(cluster.kubectlPath, `${programs}/kubectl`);
 
 test("every fix has a scenario", () => {
   const triedWithArgoCd = settlingCases.flatMap((settlingCase) => settlingCase.fixes);
-  const tried = new Set([...fixScenarios.map(({ fix }) => fix.split(" ", 1)[0]), ...triedWithArgoCd, declarePartialOrComplete.id]);
+  const tried = new Set([
+    ...fixScenarios.map(({ fix }) => fix.split(" ", 1)[0]),
+    ...triedWithArgoCd,
+    declarePartialOrComplete.id,
+  ]);
   // That flag changes which objects Helm sends, which chartCrds.test.ts plays.
   tried.add(skipChartCrds.id);
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
@@ -53,7 +57,9 @@ describe.each(sampleInShortRun("scenarios of fixes", fixScenarios, 3))("$fix: $t
     const changed = parse((await readLive(cluster, manifest)) ?? "");
     for (const [path, value] of scenario.changes ?? []) expect([path, at(changed, path)]).toEqual([path, value]);
     const noted = /^\/(metadata\/(managedFields|resourceVersion|generation)|status)/;
-    expect(differences(before, changed).filter((place) => !noted.test(place))).toHaveLength(scenario.changes?.length ?? 0);
+    expect(differences(before, changed).filter((place) => !noted.test(place))).toHaveLength(
+      scenario.changes?.length ?? 0,
+    );
 
     const after = fix?.text ?? "";
     const applier = /^# field-manager: (\S+)/.exec(after)?.[1] ?? "";
@@ -82,10 +88,15 @@ test("applying under a release's former field manager needs no force", async () 
 
 test("a file marked partial reports no removals, and one marked complete reports those of the real apply", async () => {
   const manifest = deployment("fi-partial", {});
-  await playHistory(cluster, { history: [{ by: "ci", apply: deployment("fi-partial", { spec: "minReadySeconds: 9" }) }], manifest });
+  await playHistory(cluster, {
+    history: [{ by: "ci", apply: deployment("fi-partial", { spec: "minReadySeconds: 9" }) }],
+    manifest,
+  });
   const apply = { force: "off" } as const;
   const offered = await fixesFor(cluster.kubeconfig, manifest, { apply, code: "removes-field" });
-  const [partial = manifest, complete = manifest] = offered.filter(({ id }) => id === declarePartialOrComplete.id).map(({ text }) => text);
+  const [partial = manifest, complete = manifest] = offered
+    .filter(({ id }) => id === declarePartialOrComplete.id)
+    .map(({ text }) => text);
   expect(await findingsFor(cluster.kubeconfig, partial, apply)).toEqual([]);
   expect(await findingsFor(cluster.kubeconfig, complete, apply)).toMatchObject([
     { message: expect.stringMatching(/^Apply will .*minReadySeconds/) },

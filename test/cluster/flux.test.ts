@@ -39,10 +39,25 @@ test("apps patched by a root Kustomization have no findings until a manual edit,
   expect(first.findings).toEqual([]);
   expect(new Set(first.objects.map(({ verdict }) => verdict))).toEqual(new Set(["unchanged"]));
 
-  await programs.must("kubectl", ["set", "image", "deployment/player", "player=ghcr.io/example/player:9", "-n", "media"]);
-  await programs.must("kubectl", ["patch", "cronjob/cleanup", "-p", '{"spec":{"schedule":"0 4 * * *"}}', "-n", "media"]);
+  await programs.must("kubectl", [
+    "set",
+    "image",
+    "deployment/player",
+    "player=ghcr.io/example/player:9",
+    "-n",
+    "media",
+  ]);
+  await programs.must("kubectl", [
+    "patch",
+    "cronjob/cleanup",
+    "-p",
+    '{"spec":{"schedule":"0 4 * * *"}}',
+    "-n",
+    "media",
+  ]);
   const lines = (await check(programs, "kubernetes/apps")).findings.map(
-    ({ file, range }) => `${path.basename(file)}: ${readFileSync(path.join(root, file), "utf8").split("\n")[range.start.line - 1]?.trim()}`,
+    ({ file, range }) =>
+      `${path.basename(file)}: ${readFileSync(path.join(root, file), "utf8").split("\n")[range.start.line - 1]?.trim()}`,
   );
   expect(lines).toEqual(["ks.yaml: newTag: 2.1.0", expect.stringMatching(/^cleanup.yaml: schedule:/)]);
 });
@@ -54,9 +69,17 @@ test("the hand-over command makes Flux delete what Helm left behind", { timeout 
     metadata: { name: "apps", namespace: "default" },
   };
   const toManifest = (data: object): string =>
-    JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "inherited", namespace: "default" }, data });
+    JSON.stringify({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "inherited", namespace: "default" },
+      data,
+    });
   const input = toManifest({ mode: "fast" });
-  const { root } = folderWith({ "clusters/apps.yaml": JSON.stringify({ ...deployer, spec: { path: "./apps" } }), "apps/a.yaml": input });
+  const { root } = folderWith({
+    "clusters/apps.yaml": JSON.stringify({ ...deployer, spec: { path: "./apps" } }),
+    "apps/a.yaml": input,
+  });
   const programs = programsIn(root, server, inject("deployers"));
   await server.create(JSON.parse(toManifest({ mode: "fast", legacy: "on" })), "helm");
   await programs.must("flux", ["apps", "default"], { input });
@@ -66,5 +89,7 @@ test("the hand-over command makes Flux delete what Helm left behind", { timeout 
   const environment = { ...process.env, PATH: path.dirname(server.kubectlPath), KUBECONFIG: server.kubeconfig };
   execFileSync("/bin/sh", ["-c", findings[0]?.command ?? "false"], { env: environment });
   await programs.must("flux", ["apps", "default"], { input });
-  expect(await programs.must("kubectl", ["get", "configmap/inherited", "-n", "default", "-o", "jsonpath={.data}"])).toBe('{"mode":"fast"}');
+  expect(
+    await programs.must("kubectl", ["get", "configmap/inherited", "-n", "default", "-o", "jsonpath={.data}"]),
+  ).toBe('{"mode":"fast"}');
 });

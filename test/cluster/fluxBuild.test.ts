@@ -6,7 +6,8 @@ import { configMap, deployerObject, openCatalog } from "../support/catalog.ts";
 import { programsIn } from "./repositories/programs.ts";
 
 const cluster = inject("clusterAddress");
-const byName = (objects: readonly Value[]): unknown => new Map(objects.map((object) => [stringAt(object, "metadata", "name"), object]));
+const byName = (objects: readonly Value[]): unknown =>
+  new Map(objects.map((object) => [stringAt(object, "metadata", "name"), object]));
 const variables = (text: string): Record<string, string> => ({ "app/vars.yaml": configMap("vars", `{a: "${text}"}`) });
 const repository = {
   "app/a.yaml": configMap("a", "{mode: slow}"),
@@ -18,7 +19,8 @@ const repository = {
   "app/nested/listed.yaml": configMap("listed"),
   "app/nested/unlisted.yaml": configMap("unlisted"),
   "outside.yaml": configMap("outside"),
-  "extra/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\ncommonAnnotations: {extra: added}",
+  "extra/kustomization.yaml":
+    "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\ncommonAnnotations: {extra: added}",
 };
 
 test.each<[string, readonly string[], Record<string, string>]>([
@@ -27,7 +29,9 @@ test.each<[string, readonly string[], Record<string, string>]>([
   ["a missing component", ["components: [../gone, ../extra]", "ignoreMissingComponents: true"], {}],
   [
     "patches of the beta API",
-    ["patchesJson6902: [{target: {version: v1, kind: ConfigMap, name: a}, patch: [{op: add, path: /data/b, value: c}]}]"],
+    [
+      "patchesJson6902: [{target: {version: v1, kind: ConfigMap, name: a}, patch: [{op: add, path: /data/b, value: c}]}]",
+    ],
     {},
   ],
   ["defaults", ["postBuild: {substitute: {A: one}}"], variables(`\${A}-\${B:=\${C:-two}}`)],
@@ -39,7 +43,10 @@ test.each<[string, readonly string[], Record<string, string>]>([
   ["substitution without variables", ["postBuild: {substituteStrategy: Always}"], variables(`\${B:=two}`)],
 ])("%s", async (_, spec, more) => {
   const input = deployerObject("Kustomization", "apps", "path: ./app", ...spec);
-  const it = await openCatalog({ ...repository, ...more, "ks.yaml": input }, { env: { KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath } });
+  const it = await openCatalog(
+    { ...repository, ...more, "ks.yaml": input },
+    { env: { KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath } },
+  );
   const programs = programsIn(it.root, cluster, inject("deployers"));
   const { objects } = (await it.render("ks.yaml")).rendering;
   const built = readDocumentsAsKubectl(await programs.must("fluxBuild", [it.root], { input })).documents;

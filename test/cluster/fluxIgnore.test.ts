@@ -1,4 +1,7 @@
-/** The edge cases of `spec.ignore`: our prediction, and what Flux's own library then does. test/controllers has the other options. */
+/**
+ * The edge cases of `spec.ignore`: our prediction, and what Flux's own library then does. test/controllers has the
+ * other options.
+ */
 import { describe, expect, inject, test } from "vitest";
 import { parse } from "yaml";
 import { findingsFor } from "./ask.ts";
@@ -19,7 +22,12 @@ describe("Kustomization options", () => {
       metadata: { name: "apps", namespace: "flux-system" },
       spec: { sourceRef: { kind: "GitRepository", name: "flux-system" }, ...spec },
     };
-    const found = await findingsFor(cluster.kubeconfig, text, { force: "on" }, { "clusters/apps.yaml": JSON.stringify(object) });
+    const found = await findingsFor(
+      cluster.kubeconfig,
+      text,
+      { force: "on" },
+      { "clusters/apps.yaml": JSON.stringify(object) },
+    );
     return found.map(({ severity, code, message }) => `${severity} ${code}: ${message}`);
   };
 
@@ -30,7 +38,9 @@ describe("Kustomization options", () => {
     await flux(manifest);
     await playWrite(cluster, { by: "ops", merge: "data: {mode: slow, level: b}" }, parse(manifest));
     const spec = { ignore: [{ paths: ["/data/mode"], target: { kind: "ConfigMap" } }] };
-    expect(await findings(manifest, spec)).toEqual([expect.stringContaining("warning takes-over: Apply will overwrite data.level")]);
+    expect(await findings(manifest, spec)).toEqual([
+      expect.stringContaining("warning takes-over: Apply will overwrite data.level"),
+    ]);
     await flux(manifest, spec);
     expect(((await live(manifest)) as { readonly data?: object }).data).toEqual({ mode: "slow", level: "a" });
   });
@@ -53,7 +63,9 @@ describe("Kustomization options", () => {
     expect(await findings(manifest, {})).toEqual([expect.stringContaining("warning replaces-list")]);
     expect(await findings(manifest, spec)).toEqual([]);
     await flux(manifest.replace("port: 80", "port: 81"), spec);
-    expect(((await live(manifest)) as { readonly spec?: object }).spec).toMatchObject({ selector: { app: "web", hash: "a" } });
+    expect(((await live(manifest)) as { readonly spec?: object }).spec).toMatchObject({
+      selector: { app: "web", hash: "a" },
+    });
   });
 
   test.each([
@@ -76,11 +88,15 @@ describe("Kustomization options", () => {
     await flux(manifest, spec);
     if (merge !== undefined) await playWrite(cluster, { by: "rollouts-controller", merge }, parse(manifest));
     const changed = manifest.replace(old, now);
-    expect(await findings(changed, spec)).toContainEqual(expect.stringMatching(/^error ignored-field: Apply will fail/));
+    expect(await findings(changed, spec)).toContainEqual(
+      expect.stringMatching(/^error ignored-field: Apply will fail/),
+    );
     await expect(flux(changed, spec)).rejects.toThrow("missing");
     // As long as nothing else changes, nothing is applied.
     if (merge !== undefined)
-      expect(await findings(manifest, spec)).toEqual([expect.stringMatching(/^warning ignored-field: A later apply will fail/)]);
+      expect(await findings(manifest, spec)).toEqual([
+        expect.stringMatching(/^warning ignored-field: A later apply will fail/),
+      ]);
     if (merge !== undefined) await flux(manifest, spec);
   });
 });

@@ -1,4 +1,7 @@
-/** What helm-controller decides for a HelmRelease, with charts that the real Helm renders. The cluster objects were recorded. */
+/**
+ * What helm-controller decides for a HelmRelease, with charts that the real Helm renders. The cluster objects were
+ * recorded.
+ */
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
@@ -16,13 +19,20 @@ const releaseFile = "apps/base/shop/release.yaml";
 const storageOption = "  storageNamespace: flux-system\n";
 
 describe("a reinstall", () => {
-  const replaced = ["shop: replace Deployment web", "shop: replace PersistentVolumeClaim data", "shop: replace Service web"];
+  const replaced = [
+    "shop: replace Deployment web",
+    "shop: replace PersistentVolumeClaim data",
+    "shop: replace Service web",
+  ];
 
   test.each<[string, Edits]>([
     ["storageNamespace", {}],
     ["releaseName", { [releaseFile]: [storageOption, "  releaseName: store\n"] }],
     ["targetNamespace, which renames the release", { [releaseFile]: [storageOption, "  targetNamespace: shop\n"] }],
-    ["the chart's name", { [releaseFile]: [storageOption, ""], "charts/shop/Chart.yaml": ["name: shop", "name: store"] }],
+    [
+      "the chart's name",
+      { [releaseFile]: [storageOption, ""], "charts/shop/Chart.yaml": ["name: shop", "name: store"] },
+    ],
   ])("follows a change of %s", async (_, edits) => {
     const { changes, decisions, report } = await check("release-reinstall", edits);
     expect([changes.toSorted(), decisions]).toEqual([replaced, { shop: "reinstall" }]);
@@ -35,7 +45,9 @@ describe("a reinstall", () => {
       "charts/shop/templates/pvc.yaml": ["  name: data\n", "  name: data\n  namespace: {{ .Release.Namespace }}\n"],
     });
     expect(changes.filter((change) => change.includes("delete"))).toHaveLength(1);
-    expect(changes).toEqual(expect.arrayContaining(["shop: create PersistentVolumeClaim data", "shop: delete PersistentVolumeClaim data"]));
+    expect(changes).toEqual(
+      expect.arrayContaining(["shop: create PersistentVolumeClaim data", "shop: delete PersistentVolumeClaim data"]),
+    );
     expect(findings).toContainEqual(
       expect.stringMatching(/Data loss: .*delete PersistentVolumeClaim shop\/data.*Flux uninstalls release shop/),
     );
@@ -55,12 +67,17 @@ describe("changed templates", () => {
     const { changes, decisions, findings } = await check("no-upgrade-happens");
     expect(changes).toEqual(["shop: update Deployment web (deferred)", "shop: delete Service web (deferred)"]);
     expect(decisions).toEqual({ shop: "nothing" });
-    expect(findings).toContainEqual(expect.stringMatching(/^warning deferred-apply: No upgrade of shop starts.*raise the version/));
+    expect(findings).toContainEqual(
+      expect.stringMatching(/^warning deferred-apply: No upgrade of shop starts.*raise the version/),
+    );
   });
 
   test.each<[string, Edits]>([
     ["a new version", { "charts/shop/Chart.yaml": ["1.0.0", "1.0.1"] }],
-    ["reconcileStrategy: Revision", { [releaseFile]: ["      sourceRef:", "      reconcileStrategy: Revision\n      sourceRef:"] }],
+    [
+      "reconcileStrategy: Revision",
+      { [releaseFile]: ["      sourceRef:", "      reconcileStrategy: Revision\n      sourceRef:"] },
+    ],
   ])("are released with %s", async (_, edits) => {
     const { changes, decisions, findings } = await check("no-upgrade-happens", edits);
     expect([changes.at(-1), decisions]).toEqual(["shop: delete Service web", { shop: "upgrade" }]);
@@ -75,20 +92,27 @@ describe("changed templates", () => {
     expect(decisions).toEqual({ shop: "upgrade" });
     expect(changes).not.toContain("shop: update Deployment web");
     expect(findings).toContainEqual(
-      expect.stringMatching(/^warning deferred-apply: .*Deployment.* and Service.* are not released.*Raise the version/),
+      expect.stringMatching(
+        /^warning deferred-apply: .*Deployment.* and Service.* are not released.*Raise the version/,
+      ),
     );
   });
 
   test("start no upgrade if the same values move to a ConfigMap", async () => {
-    const values = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: values}\ndata: {values.yaml: 'tag: 1.0.1'}\n";
+    const values =
+      "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: values}\ndata: {values.yaml: 'tag: 1.0.1'}\n";
     const edit = [/ {2}values:.*/s, `  valuesFrom: [{kind: ConfigMap, name: values}]\n${values}`] as const;
     expect((await check("no-upgrade-happens", { [releaseFile]: edit })).decisions).toEqual({ shop: "nothing" });
   });
 });
 
 test("a template that does not render fails nothing while no upgrade starts", async () => {
-  const { code, findings } = await check("no-upgrade-happens", { "charts/shop/templates/broken.yaml": "a: {{ .Values.no.such }}\n" });
-  expect(findings).toContainEqual(expect.stringMatching(/^warning build-fails: .*will fail once the chart version or the values change/));
+  const { code, findings } = await check("no-upgrade-happens", {
+    "charts/shop/templates/broken.yaml": "a: {{ .Values.no.such }}\n",
+  });
+  expect(findings).toContainEqual(
+    expect.stringMatching(/^warning build-fails: .*will fail once the chart version or the values change/),
+  );
   expect(code).toBe(0);
 });
 
@@ -109,7 +133,9 @@ test("a failed upgrade may uninstall the release", async () => {
       "$1    remediation: {retries: 1, strategy: uninstall}\n$2    replicas: -1\n",
     ],
   });
-  expect(findings).toContainEqual(expect.stringMatching(/Data loss: .* may uninstall the release, with PersistentVolumeClaim/));
+  expect(findings).toContainEqual(
+    expect.stringMatching(/Data loss: .* may uninstall the release, with PersistentVolumeClaim/),
+  );
 });
 
 test("a duplicate key fails the post-rendering", async () => {
@@ -124,13 +150,18 @@ describe("a changed CRD in crds/", () => {
   test("is applied before its resources", async () => {
     const { code, changes } = await check("chart-crds-upgraded");
     expect(changes).toEqual(
-      expect.arrayContaining(["shop: update CustomResourceDefinition widgets.acme.example.test", "shop: update Widget one"]),
+      expect.arrayContaining([
+        "shop: update CustomResourceDefinition widgets.acme.example.test",
+        "shop: update Widget one",
+      ]),
     );
     expect(code).toBe(0);
   });
 
   test("stays with crds: Skip", async () => {
-    const { changes } = await check("chart-crds-upgraded", { [releaseFile]: ["  upgrade:\n", "  upgrade:\n    crds: Skip\n"] });
+    const { changes } = await check("chart-crds-upgraded", {
+      [releaseFile]: ["  upgrade:\n", "  upgrade:\n    crds: Skip\n"],
+    });
     expect(changes).toContain("shop: fail Widget one");
   });
 });
@@ -147,7 +178,9 @@ describe("a release's own commit", () => {
   });
 
   test("says so if the old chart is not at hand", async () => {
-    const { run } = await checkCase("chart-before-values", { "charts/shop/values.yaml": ["enabled: false", "enabled: true"] });
+    const { run } = await checkCase("chart-before-values", {
+      "charts/shop/values.yaml": ["enabled: false", "enabled: true"],
+    });
     const { stdout, stderr } = await run("check");
     expect(stdout + stderr).toContain("can get its new spec before its new chart");
   });
@@ -163,7 +196,9 @@ describe("a release's own commit", () => {
   test("does not restore an object that was deleted by hand", async () => {
     const { findings } = await checkCase("deleted-by-hand");
     expect(findings.filter((finding) => finding.includes("deferred-apply"))).toEqual([
-      expect.stringMatching(/^warning deferred-apply: Deployment .*scaler is missing in the cluster.*Set driftDetection.mode: enabled/),
+      expect.stringMatching(
+        /^warning deferred-apply: Deployment .*scaler is missing in the cluster.*Set driftDetection.mode: enabled/,
+      ),
     ]);
   });
 });
@@ -174,7 +209,11 @@ describe("a commit that changes a chart and the value that switches its claim on
 
   function createFiles(layout: Layout, major: number, [condition, values]: State) {
     const metadata = { name: layout === "a renamed ConfigMap" ? `values-${major}` : "values", namespace: "shop" };
-    const sourceRef = { kind: "GitRepository", name: layout === "a tagged source" ? "charts" : "flux-system", namespace: "flux-system" };
+    const sourceRef = {
+      kind: "GitRepository",
+      name: layout === "a tagged source" ? "charts" : "flux-system",
+      namespace: "flux-system",
+    };
     const spec = {
       chart: { spec: { chart: "./chart", sourceRef, ...(layout === "a new HelmChart" && { interval: `${major}h` }) } },
       ...(layout.endsWith("ConfigMap") ? { valuesFrom: [{ kind: "ConfigMap", name: metadata.name }] } : { values }),
@@ -203,9 +242,12 @@ describe("a commit that changes a chart and the value that switches its claim on
     ["a new HelmChart", undefined, switched, always],
   ];
 
-  test.each(sampleInShortRun("layouts of a release", cases, 6))("with %s advises: %s", async (layout, advice, before, after) => {
-    const variables = { PATH: `${tools}${path.delimiter}${process.env.PATH}` };
-    const losses = await checkChange(createFiles(layout, 1, before), createFiles(layout, 2, after), variables);
-    expect(losses).toEqual(advice === undefined ? [] : [expect.stringContaining(advice)]);
-  });
+  test.each(sampleInShortRun("layouts of a release", cases, 6))(
+    "with %s advises: %s",
+    async (layout, advice, before, after) => {
+      const variables = { PATH: `${tools}${path.delimiter}${process.env.PATH}` };
+      const losses = await checkChange(createFiles(layout, 1, before), createFiles(layout, 2, after), variables);
+      expect(losses).toEqual(advice === undefined ? [] : [expect.stringContaining(advice)]);
+    },
+  );
 });

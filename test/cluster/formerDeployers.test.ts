@@ -1,6 +1,8 @@
 /**
- * Objects that another tool or a person has written, and the cures that we print, carried out with the real kubectl and Helm.
- * This suite has a server of its own, because its folders use the namespace `default` and stand-ins for the CRDs of Flux and Argo CD.
+ * Objects that another tool or a person has written, and the cures that we print, carried out with the real kubectl and
+ * Helm.
+ * This suite has a server of its own, because its folders use the namespace `default` and stand-ins for the CRDs of
+ * Flux and Argo CD.
  */
 import { cpSync, existsSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
@@ -16,16 +18,27 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-/** A copy of a folder of test/data/formerDeployers, after its `setup.sh`. Its shell has kubectl, Helm, and us as `ownership`. */
+/**
+ * A copy of a folder of test/data/formerDeployers, after its `setup.sh`. Its shell has kubectl, Helm, and us as
+ * `ownership`.
+ */
 async function open(name?: string, helm: "helm3" | "helm4" = "helm4") {
   const { root, write } = folderWith();
-  if (name !== undefined) cpSync(path.join(import.meta.dirname, "../data/formerDeployers", name), root, { recursive: true });
+  if (name !== undefined)
+    cpSync(path.join(import.meta.dirname, "../data/formerDeployers", name), root, { recursive: true });
   const bin = folderWith();
   symlinkSync(path.join(inject("deployers"), helm), path.join(bin.root, "helm"));
-  bin.write("ownership", `#!/bin/sh\nexec "${process.execPath}" "${path.join(import.meta.dirname, "../../dist/cli.cjs")}" "$@"\n`, 0o755);
+  bin.write(
+    "ownership",
+    `#!/bin/sh\nexec "${process.execPath}" "${path.join(import.meta.dirname, "../../dist/cli.cjs")}" "$@"\n`,
+    0o755,
+  );
   const PATH = [bin.root, path.dirname(cluster.kubectlPath), process.env.PATH].join(path.delimiter);
   const attempt = (line: string): Promise<ProgramResult> =>
-    runProgram("bash", ["-ec", line], { folder: root, environment: { PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig } });
+    runProgram("bash", ["-ec", line], {
+      folder: root,
+      environment: { PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig },
+    });
   async function run(line: string | undefined): Promise<string> {
     const { code, stdout, stderr } = await attempt(line ?? "echo there is no command >&2; false");
     expect(code, `${line}: ${stderr}`).toBe(0);
@@ -38,7 +51,8 @@ async function open(name?: string, helm: "helm3" | "helm4" = "helm4") {
     const { findings }: JsonReport = JSON.parse((await attempt(`ownership check ${flags} -o json`)).stdout);
     return findings;
   }
-  const get = (object: string, jsonPath: string): Promise<string> => run(`kubectl get ${object} -o 'jsonpath={${jsonPath}}'`);
+  const get = (object: string, jsonPath: string): Promise<string> =>
+    run(`kubectl get ${object} -o 'jsonpath={${jsonPath}}'`);
   return { root, write, attempt, run, check, get };
 }
 
@@ -49,21 +63,31 @@ test("a hotfix by an AI agent's tool is an edit by hand, and conflicts", async (
   const { check } = await open("agent-edit-unreported");
   for (const flags of ["-f api.yaml", "-f api.yaml --server-side"])
     expect(await check(flags)).toMatchObject([
-      { code: "apply-conflict", message: expect.stringContaining('changed in the cluster with the AI tool "kubernetes-mcp-server"') },
+      {
+        code: "apply-conflict",
+        message: expect.stringContaining('changed in the cluster with the AI tool "kubernetes-mcp-server"'),
+      },
     ]);
 });
 
 test("kubectl rollout undo is an edit by hand under both kinds of kubectl apply", async () => {
   const { write, run, check } = await open();
-  write("api.yaml", readFileSync(path.join(import.meta.dirname, "../data/formerDeployers/agent-edit-unreported/api.yaml"), "utf8"));
+  write(
+    "api.yaml",
+    readFileSync(path.join(import.meta.dirname, "../data/formerDeployers/agent-edit-unreported/api.yaml"), "utf8"),
+  );
   for (const [name, flags, code] of [
     ["undone-client", "", "edited-by-hand"],
     ["undone-server", "--server-side", "apply-conflict"],
   ]) {
-    await run(`sed 's/api/${name}/g; s/${name}Version/apiVersion/' api.yaml > ${name}.yaml && kubectl apply ${flags} -f ${name}.yaml`);
+    await run(
+      `sed 's/api/${name}/g; s/${name}Version/apiVersion/' api.yaml > ${name}.yaml && kubectl apply ${flags} -f ${name}.yaml`,
+    );
     // No controller keeps revisions here, so the patch of the undo is sent under its field manager.
     await run(`kubectl set image deployment/${name} ${name}=${name}:1.0 --field-manager=kubectl`);
-    expect(await check(`-f ${name}.yaml`)).toMatchObject([{ code, message: expect.stringContaining("in the cluster with kubectl") }]);
+    expect(await check(`-f ${name}.yaml`)).toMatchObject([
+      { code, message: expect.stringContaining("in the cluster with kubectl") },
+    ]);
   }
 });
 
@@ -83,7 +107,9 @@ test("Helm's container stays under Argo CD until Helm's entry is merged", async 
 test("a half-removed container goes after the command", async () => {
   const { run, attempt, check, get } = await open("half-removed-item");
   const apply = "kubectl apply --server-side --field-manager ci -f web.yaml";
-  const failure = (await check("-f web.yaml --server-side --field-manager ci")).find(({ severity }) => severity === "error");
+  const failure = (await check("-f web.yaml --server-side --field-manager ci")).find(
+    ({ severity }) => severity === "error",
+  );
   expect(failure?.message).toContain("the entry of kubectl create keeps containers[proxy]");
   expect((await attempt(apply)).stderr).toContain("Required value");
   await run(failure?.command);
@@ -98,7 +124,9 @@ test("no command hands over replicas that would be cut", async () => {
     { code: "left-behind", advice: expect.stringContaining("would cut replicas from 3 to 1 and delete claims") },
   ]);
   expect(findings[0]?.command).toBeUndefined();
-  const { objects, commands } = JSON.parse((await attempt("ownership migrate --retire helm -f flux.yaml -o json")).stdout);
+  const { objects, commands } = JSON.parse(
+    (await attempt("ownership migrate --retire helm -f flux.yaml -o json")).stdout,
+  );
   expect(objects).toMatchObject([{ withheld: [".spec.replicas"] }]);
   await run(commands[0]);
   await run("kubectl apply --server-side --field-manager kustomize-controller -f app/db.yaml");
@@ -141,7 +169,9 @@ test("a renamed manager is retired before force is advised, and the undo script 
   const flags = "-f flags.yaml --server-side --field-manager ci";
   const findings = await check(flags);
   expect(listCodes(findings)).toEqual(["apply-conflict", "left-behind"]);
-  expect(findings.map(({ advice }) => advice)).toEqual(Array(2).fill(expect.stringContaining('If "jenkins" no longer deploys this')));
+  expect(findings.map(({ advice }) => advice)).toEqual(
+    Array(2).fill(expect.stringContaining('If "jenkins" no longer deploys this')),
+  );
   const readEntries = (): Promise<string> => get("configmap/flags --show-managed-fields", ".metadata.managedFields");
   const entries = await readEntries();
   const { code, stdout } = await attempt(`ownership migrate --retire jenkins ${flags} --script retire.sh`);
@@ -155,10 +185,15 @@ test("a renamed manager is retired before force is advised, and the undo script 
 test("a container of a failed Helm 3 upgrade is reported, and the command removes it for good", async () => {
   const { run, attempt, check, get } = await open("failed-upgrade", "helm3");
   await run("kubectl create namespace failed && helm install api api -n failed --set tracing=false");
-  expect((await attempt("helm upgrade api api -n failed --set tracing=true --set smokeTest=true --timeout 1s")).code).toBe(1);
+  expect(
+    (await attempt("helm upgrade api api -n failed --set tracing=true --set smokeTest=true --timeout 1s")).code,
+  ).toBe(1);
   const flags = "--helm api --release api -n failed --set tracing=false --read-release";
-  const findLeftover = async (): Promise<JsonFinding | undefined> => (await check(flags)).find(({ code }) => code === "left-behind");
-  expect((await findLeftover())?.message).toMatch(/won't delete containers\[tracer\], left over from the failed revision 2.*rollback/);
+  const findLeftover = async (): Promise<JsonFinding | undefined> =>
+    (await check(flags)).find(({ code }) => code === "left-behind");
+  expect((await findLeftover())?.message).toMatch(
+    /won't delete containers\[tracer\], left over from the failed revision 2.*rollback/,
+  );
   const upgrade = "helm upgrade api api -n failed --set tracing=false";
   await run(upgrade);
   expect(await get("deployment/api -n failed", containers)).toBe("main tracer");
@@ -211,11 +246,15 @@ test("under a client-side deployer the values are removed, and the undo script b
 
 test("a Kustomization that still lists the object is retired first", async () => {
   const { write, run, check } = await open();
-  const setup = readFileSync(path.join(import.meta.dirname, "../data/formerDeployers/hand-over-cuts-replicas/setup.sh"), "utf8");
+  const setup = readFileSync(
+    path.join(import.meta.dirname, "../data/formerDeployers/hand-over-cuts-replicas/setup.sh"),
+    "utf8",
+  );
   // The start of that script installs a stand-in for the CRD.
   await run(setup.slice(0, setup.indexOf("kubectl create namespace")));
   write("listed.yaml", printConfigMap("listed", "a: x, b: x"));
-  const labels = ", labels: {kustomize.toolkit.fluxcd.io/name: listing, kustomize.toolkit.fluxcd.io/namespace: default}";
+  const labels =
+    ", labels: {kustomize.toolkit.fluxcd.io/name: listing, kustomize.toolkit.fluxcd.io/namespace: default}";
   write("old.yaml", printConfigMap("listed", "a: x, b: x, old: x", labels));
   await run("kubectl apply --server-side --field-manager kustomize-controller -f old.yaml");
   const flags = "-f listed.yaml --server-side --field-manager ci";
@@ -226,7 +265,9 @@ test("a Kustomization that still lists the object is retired first", async () =>
     `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: listing, namespace: default}\nstatus: ${status}\n`,
   );
   await run("kubectl apply --server-side -f unit.yaml");
-  expect((await check(flags))[0]?.advice).toMatch(/^Kustomization listing still lists this object\. First .*prune: false/);
+  expect((await check(flags))[0]?.advice).toMatch(
+    /^Kustomization listing still lists this object\. First .*prune: false/,
+  );
 });
 
 const printService = (name: string): string =>
@@ -255,10 +296,16 @@ test("a port whose number was edited gets the file's number back, and keeps its 
   const { write, run, check, get } = await open();
   write("web.yaml", printService("renumbered"));
   const apply = "kubectl apply --server-side --field-manager ci -f web.yaml";
-  await run(`${apply} && kubectl patch service/renumbered --type=json -p '[{"op":"replace","path":"/spec/ports/0/port","value":8080}]'`);
+  await run(
+    `${apply} && kubectl patch service/renumbered --type=json -p '[{"op":"replace","path":"/spec/ports/0/port","value":8080}]'`,
+  );
   const nodePort = await get("service/renumbered", ".spec.ports[*].nodePort");
   const findings = await check("-f web.yaml --server-side --field-manager ci");
-  expect(findings).toMatchObject([{ code: "invalid-field", message: expect.stringContaining("the number of ports[http] was changed") }]);
+  expect(findings).toMatchObject([
+    { code: "invalid-field", message: expect.stringContaining("the number of ports[http] was changed") },
+  ]);
   await run(`${findings[0]?.command} && ${apply}`);
-  expect(JSON.parse(await get("service/renumbered", ".spec.ports"))).toMatchObject([{ port: 80, nodePort: Number(nodePort) }]);
+  expect(JSON.parse(await get("service/renumbered", ".spec.ports"))).toMatchObject([
+    { port: 80, nodePort: Number(nodePort) },
+  ]);
 });

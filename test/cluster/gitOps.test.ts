@@ -1,6 +1,6 @@
 /**
- * A repository as Flux applies it: one Kustomization applies and patches the others, which set variables, components, images
- * and a namespace. We must render the same objects as Flux's own library, and trace their fields to the source.
+ * A repository as Flux applies it: one Kustomization applies and patches the others, which set variables, components,
+ * images and a namespace. We must render the same objects as Flux's own library, and trace their fields to the source.
  */
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -47,7 +47,9 @@ test("a Flux repository", { timeout: 600_000 }, async () => {
   expect(objects.map(({ value }) => textOf(value)).sort()).toEqual(applied.map(textOf).sort());
 
   // The Kustomization that applies it is itself patched.
-  expect(wholes.map(({ deployer }) => valueAt(deployer?.value, "spec", "postBuild", "substituteFrom") !== undefined)).toContain(true);
+  expect(
+    wholes.map(({ deployer }) => valueAt(deployer?.value, "spec", "postBuild", "substituteFrom") !== undefined),
+  ).toContain(true);
 
   const deployment = objects.find(({ value }) => stringAt(value, "kind") === "Deployment");
   const written = Object.keys(places).map((at) => {
@@ -63,7 +65,9 @@ test("a Flux repository", { timeout: 600_000 }, async () => {
 function textOf(value: Value): string {
   const sorted = (one: Value): Value => {
     if (isList(one)) return one.map(sorted);
-    return isMap(one) ? new Map([...one].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, below]) => [key, sorted(below)])) : one;
+    return isMap(one)
+      ? new Map([...one].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, below]) => [key, sorted(below)]))
+      : one;
   };
   return printJson(sorted(value));
 }

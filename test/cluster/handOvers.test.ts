@@ -1,4 +1,7 @@
-/** Moves between deploy tools, with the real kubectl, Helm and Flux's library. `TEST_ALL_HAND_OVERS=1` adds every other pair of tools. */
+/**
+ * Moves between deploy tools, with the real kubectl, Helm and Flux's library. `TEST_ALL_HAND_OVERS=1` adds every other
+ * pair of tools.
+ */
 import { randomUUID } from "node:crypto";
 import { afterAll, expect, inject, test } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
@@ -22,7 +25,10 @@ const otherCases = toolIds
   // The real Pulumi takes over what kubectl set, which its imitation does not.
   .filter(({ from, to }) => to !== "pulumi" || !from.startsWith("kubectl"));
 
-const cases = [...sampleInShortRun("hand-overs", matrixCases, 5), ...(process.env.TEST_ALL_HAND_OVERS === "1" ? otherCases : [])];
+const cases = [
+  ...sampleInShortRun("hand-overs", matrixCases, 5),
+  ...(process.env.TEST_ALL_HAND_OVERS === "1" ? otherCases : []),
+];
 
 test.each(cases)("$from to $to, with the edit $timing", async ({ from, to, timing, stays }) => {
   const namespace = `move-${randomUUID().slice(0, 8)}`;

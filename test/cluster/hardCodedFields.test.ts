@@ -1,4 +1,7 @@
-/** A field that a remote chart's template sets: what its version line shows, and that the advice works with the real Helm and kustomize. */
+/**
+ * A field that a remote chart's template sets: what its version line shows, and that the advice works with the real
+ * Helm and kustomize.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, inject, onTestFinished, test } from "vitest";
@@ -14,7 +17,8 @@ const cluster = sharedServer();
 const namespace = "hard-coded";
 const timeout = 120_000;
 const programs = (root: string) => programsIn(root, cluster, inject("deployers"));
-const kubectl = (line: string): Promise<string> => programs(cluster.folder).must("kubectl", [...line.split(" "), "-n", namespace]);
+const kubectl = (line: string): Promise<string> =>
+  programs(cluster.folder).must("kubectl", [...line.split(" "), "-n", namespace]);
 const editMode = (name: string, manager = "kubectl-edit"): Promise<string> =>
   kubectl(`patch configmap/${name} -p {"data":{"mode":"other"}} --field-manager=${manager}`);
 const readMode = (name: string): Promise<string> => kubectl(`get configmap/${name} -o jsonpath={.data.mode}`);
@@ -41,7 +45,10 @@ async function publishChart(): Promise<string> {
 
 /** Returns what the editor shows in a file, with the hover at the chart's version. */
 async function inspect(root: string, name: string, apply = {}) {
-  const env = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
+  const env = {
+    ...createSourceEnvironment(path.join(inject("deployers"), "helm4")),
+    KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
+  };
   const session = openSession({
     settings: readSettings({ apply, cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace } }),
     disk: { roots: [root], liveGlobs: [] },
@@ -56,7 +63,9 @@ async function inspect(root: string, name: string, apply = {}) {
   session.setVisible([file]);
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);
-  const findings = (await session.getDiagnostics(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
+  const findings = (await session.getDiagnostics(file)).filter(
+    ({ managers, severity }) => managers.length > 0 && severity !== "hint",
+  );
   return {
     messages: findings.map(({ message }) => message),
     related: findings.flatMap(({ related }) => related.map(({ message }) => message)),
@@ -131,7 +140,8 @@ test.each([
   {
     release: "search",
     manager: "kubectl-edit",
-    advice: "To undo that edit, apply once with --force-conflicts. To keep it, set it with a patch in the kustomization",
+    advice:
+      "To undo that edit, apply once with --force-conflicts. To keep it, set it with a patch in the kustomization",
     patches: keepingPatches,
   },
   {
@@ -140,24 +150,29 @@ test.each([
     advice: 'Remove the field with a patch in the kustomization to keep "other"',
     patches: formatPatches({ op: "remove", path: "/data/mode" }),
   },
-])("an entry of helmCharts is patched after a write by $manager", { timeout }, async ({ release, manager, advice, patches }) => {
-  const kustomization = `helmCharts:\n- name: cache\n  repo: ${await publishChart()}\n  version: 1.0.0\n  releaseName: ${release}\n`;
-  const { root, write } = folderWith({ "app/kustomization.yaml": kustomization });
-  const build = ["kustomize", "--enable-helm", `--helm-command=${path.join(inject("deployers"), "helm3")}`, "app"];
-  const apply = async (): Promise<string> =>
-    kubectl(`apply --server-side -f ${write("built.txt", await programs(root).must("kubectl", build))}`);
-  const inspectOverlay = () => inspect(root, "app/kustomization.yaml", { manager: "kubectl", with: "server-side", force: "off" });
-  await apply();
-  await editMode(release, manager);
-  await expect(apply()).rejects.toThrow("conflict");
-  expect(await inspectOverlay()).toMatchObject({
-    messages: [expect.stringContaining(`(live "other", chart "fixed"). ${advice}`)],
-    related: ["the template sets it here"],
-    notes: [],
-    lenses: ["Preview app: 1 apply conflict"],
-  });
-  write("app/kustomization.yaml", `${kustomization}patches: ${patches}\n`);
-  expect((await inspectOverlay()).messages).toEqual([]);
-  await apply();
-  expect(await readMode(release)).toBe("other");
-});
+])(
+  "an entry of helmCharts is patched after a write by $manager",
+  { timeout },
+  async ({ release, manager, advice, patches }) => {
+    const kustomization = `helmCharts:\n- name: cache\n  repo: ${await publishChart()}\n  version: 1.0.0\n  releaseName: ${release}\n`;
+    const { root, write } = folderWith({ "app/kustomization.yaml": kustomization });
+    const build = ["kustomize", "--enable-helm", `--helm-command=${path.join(inject("deployers"), "helm3")}`, "app"];
+    const apply = async (): Promise<string> =>
+      kubectl(`apply --server-side -f ${write("built.txt", await programs(root).must("kubectl", build))}`);
+    const inspectOverlay = () =>
+      inspect(root, "app/kustomization.yaml", { manager: "kubectl", with: "server-side", force: "off" });
+    await apply();
+    await editMode(release, manager);
+    await expect(apply()).rejects.toThrow("conflict");
+    expect(await inspectOverlay()).toMatchObject({
+      messages: [expect.stringContaining(`(live "other", chart "fixed"). ${advice}`)],
+      related: ["the template sets it here"],
+      notes: [],
+      lenses: ["Preview app: 1 apply conflict"],
+    });
+    write("app/kustomization.yaml", `${kustomization}patches: ${patches}\n`);
+    expect((await inspectOverlay()).messages).toEqual([]);
+    await apply();
+    expect(await readMode(release)).toBe("other");
+  },
+);

@@ -14,7 +14,10 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   async function install() {
     const project = createHelmProject(cluster, helm);
     project.write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
-    project.write("chart/templates/a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: b{{ .Values.a }}}\n");
+    project.write(
+      "chart/templates/a.yaml",
+      "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: b{{ .Values.a }}}\n",
+    );
     await project.helm("install shop chart --create-namespace");
     async function compare(flags = ""): Promise<readonly string[]> {
       const ours = await project.check(`--helm chart --release shop ${flags}`.trim());
@@ -39,10 +42,15 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   test("flags", async () => {
     const { write, compare } = await install();
     write("prod.yaml", "a: c\n");
-    expect(await compare("-i --wait --timeout 1m --atomic --history-max 3 --no-hooks --skip-crds -f prod.yaml")).toEqual([]);
+    expect(
+      await compare("-i --wait --timeout 1m --atomic --history-max 3 --no-hooks --skip-crds -f prod.yaml"),
+    ).toEqual([]);
     await compare(helm === "helm3" ? "--force" : "--force-conflicts");
     const refusedFlags =
-      helm === "helm3" ? ["--rollback-on-failure", "--force-conflicts"] : ["--force", "--server-side=false --force-conflicts"];
-    for (const flags of refusedFlags) expect(await compare(flags)).toEqual([expect.stringContaining("error refused-flag")]);
+      helm === "helm3"
+        ? ["--rollback-on-failure", "--force-conflicts"]
+        : ["--force", "--server-side=false --force-conflicts"];
+    for (const flags of refusedFlags)
+      expect(await compare(flags)).toEqual([expect.stringContaining("error refused-flag")]);
   });
 });

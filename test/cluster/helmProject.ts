@@ -41,11 +41,18 @@ export interface HelmProject {
 /** `fixture` names a folder in test/data/chartFaults. */
 export function createHelmProject(cluster: ClusterAddress, helm: "helm3" | "helm4", fixture?: string): HelmProject {
   const { root, write } = folderWith();
-  if (fixture !== undefined) cpSync(path.join(import.meta.dirname, "../data/chartFaults", fixture), root, { recursive: true });
+  if (fixture !== undefined)
+    cpSync(path.join(import.meta.dirname, "../data/chartFaults", fixture), root, { recursive: true });
   const programs = programsIn(root, cluster, inject("deployers"));
-  const environment = { ...createSourceEnvironment(path.join(inject("deployers"), helm)), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
+  const environment = {
+    ...createSourceEnvironment(path.join(inject("deployers"), helm)),
+    KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
+  };
   const namespace = `chart-${randomUUID().slice(0, 8)}`;
-  const split = (line: string): readonly string[] => [...line.split(" "), ...(line.includes(" -n ") ? [] : ["-n", namespace])];
+  const split = (line: string): readonly string[] => [
+    ...line.split(" "),
+    ...(line.includes(" -n ") ? [] : ["-n", namespace]),
+  ];
   return {
     root,
     namespace,
@@ -67,7 +74,9 @@ export function createHelmProject(cluster: ClusterAddress, helm: "helm3" | "helm
         ...result,
         findings: findings.map(({ file, range, severity, code }) => `${file}:${range.start.line} ${severity} ${code}`),
         actions: Object.fromEntries(
-          units.flatMap(({ objects }) => objects.map(({ object, action }) => [`${object.kind} ${object.name}`, action])),
+          units.flatMap(({ objects }) =>
+            objects.map(({ object, action }) => [`${object.kind} ${object.name}`, action]),
+          ),
         ),
         gaps: units.flatMap(({ notChecked }) => notChecked.map(({ reason }) => reason)),
       };

@@ -1,4 +1,7 @@
-/** Upgrades that were recorded with the real tools. Each folder has its command line, and the real Helm renders its chart. */
+/**
+ * Upgrades that were recorded with the real tools. Each folder has its command line, and the real Helm renders its
+ * chart.
+ */
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
@@ -47,7 +50,10 @@ test("the release of a HelmRelease is read in its storage namespace", { timeout:
   const { metadata, ...secret } = JSON.parse((await cluster.request({ path: secretPath })).text);
   await cluster.must({ method: "DELETE", path: secretPath });
   await cluster.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: "helm-storage" } });
-  await cluster.create({ ...secret, metadata: { name: metadata.name, labels: metadata.labels, namespace: "helm-storage" } });
+  await cluster.create({
+    ...secret,
+    metadata: { name: metadata.name, labels: metadata.labels, namespace: "helm-storage" },
+  });
   expect((await check()).objects).toMatchObject([
     { as: { manager: "helm-controller", with: "helm3" }, release: { name: "shop", isKnown: true } },
   ]);

@@ -40,7 +40,12 @@ const collections = [
 ];
 
 /** Installs a chart with this one template as the release `shop`, in a namespace of its own. */
-export async function installRelease(installer: Helm, scenario: string, template: string, values: string): Promise<TestRelease> {
+export async function installRelease(
+  installer: Helm,
+  scenario: string,
+  template: string,
+  values: string,
+): Promise<TestRelease> {
   const cluster = sharedServer();
   const namespace = `upgrade-${scenario}-${installer}`;
   const { root, write } = folderWith({
@@ -71,7 +76,11 @@ export async function installRelease(installer: Helm, scenario: string, template
       const list: { kind: string; items: readonly ClusterObject[] } = JSON.parse(text);
       for (const { metadata, ...content } of list.items) {
         if (metadata.deletionTimestamp !== undefined || metadata.name.startsWith("sh.helm.")) continue;
-        objects.set(`${list.kind.replace(/List$/, "")} ${metadata.name}`, [content, metadata.labels, metadata.annotations]);
+        objects.set(`${list.kind.replace(/List$/, "")} ${metadata.name}`, [
+          content,
+          metadata.labels,
+          metadata.annotations,
+        ]);
       }
     }
     return objects;
@@ -87,7 +96,10 @@ export async function installRelease(installer: Helm, scenario: string, template
       expect(await runProgram("/bin/sh", ["-ec", command], { environment })).toMatchObject({ code: 0 });
     },
     async upgrade({ flags = [], helm = installer, fails = false, needsRelease = false } = {}) {
-      const reports = await Promise.all([...(needsRelease ? [] : [check(...flags)]), check(...flags, "--read-release")]);
+      const reports = await Promise.all([
+        ...(needsRelease ? [] : [check(...flags)]),
+        check(...flags, "--read-release"),
+      ]);
       const before = await readObjects();
       const { code, stderr } = await programs.run(helm, ["upgrade", "shop", "chart", ...common, ...flags]);
       expect(code !== 0, stderr).toBe(fails);
@@ -113,6 +125,8 @@ function listFailures(objects: ReadonlyMap<string, unknown>, stderr: string): re
 }
 
 function listChanges(before: ReadonlyMap<string, unknown>, after: ReadonlyMap<string, unknown>): readonly string[] {
-  const changed = [...new Set([...before.keys(), ...after.keys()])].filter((id) => !isDeepStrictEqual(before.get(id), after.get(id)));
+  const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
+    (id) => !isDeepStrictEqual(before.get(id), after.get(id)),
+  );
   return changed.map((id) => `${id}: ${!before.has(id) ? "create" : after.has(id) ? "update" : "delete"}`).sort();
 }

@@ -1,4 +1,7 @@
-/** Upgrades by the real Helm 3 and 4. `upgrade()` compares the plan with what happened, with and without reading the release. */
+/**
+ * Upgrades by the real Helm 3 and 4. `upgrade()` compares the plan with what happened, with and without reading the
+ * release.
+ */
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { gadgetGroup, installRelease } from "./helmUpgrade.ts";
@@ -12,7 +15,12 @@ const object = (apiVersion: string, kind: string, metadata: string, body: string
 const configMap = (metadata: string): string => object("v1", "ConfigMap", metadata, "data: {a: x}");
 const gadget = (name: string, spec: string): string => object(`${gadgetGroup}/v1`, "Gadget", name, `spec: ${spec}`);
 const claim = (metadata: string): string =>
-  object("v1", "PersistentVolumeClaim", metadata, "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}");
+  object(
+    "v1",
+    "PersistentVolumeClaim",
+    metadata,
+    "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}",
+  );
 const when = (condition: string, text: string): string => `{{- if ${condition} }}\n${text}{{- end }}\n`;
 const deployment = (spec: string, podMetadata = ""): string =>
   object(
@@ -30,13 +38,16 @@ const deployment = (spec: string, podMetadata = ""): string =>
       containers: [{name: web, image: "example/web:1"}]`,
   );
 const scalable = deployment("replicas: {{ .Values.replicas }}");
-const codesOf = ({ findings }: JsonReport): readonly string[] => findings.map(({ code, severity }) => `${severity} ${code}`);
+const codesOf = ({ findings }: JsonReport): readonly string[] =>
+  findings.map(({ code, severity }) => `${severity} ${code}`);
 
 beforeAll(async () => {
   const cluster = sharedServer();
   const name = `gadgets.${gadgetGroup}`;
   const spec = { type: "object", properties: { size: { type: "integer" }, color: { type: "string" } } };
-  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties: { spec } } } }];
+  const versions = [
+    { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties: { spec } } } },
+  ];
   await cluster.create({
     ...{ apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name } },
     spec: { group: gadgetGroup, scope: "Namespaced", names: { kind: "Gadget", plural: "gadgets" }, versions },
@@ -58,7 +69,12 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       when(".Values.extras", extras.join("")),
       when("not .Values.extras", gadget("new", "{size: 1}")),
     ];
-    const release = await installRelease(helm, "deletes", template.join(""), 'replicas: 1\nexistingClaim: ""\nextras: true\n');
+    const release = await installRelease(
+      helm,
+      "deletes",
+      template.join(""),
+      'replicas: 1\nexistingClaim: ""\nextras: true\n',
+    );
     release.writeValues("replicas: 2\nexistingClaim: data\nextras: false\n");
     const advice = (await release.check()).findings.find(({ object }) => object?.name === "rescued")?.advice ?? "";
     await release.paste(advice.split("`")[1] ?? "false");
@@ -112,7 +128,12 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
 
 test("Helm 4 migrates a Helm 3 release to server-side apply, and removes what the chart dropped", async () => {
   const settings = object("v1", "ConfigMap", "settings", "data: {a: x{{ if .Values.b }}, b: x{{ end }}}");
-  const release = await installRelease("helm3", "migrates", scalable + settings + configMap("same"), "replicas: 2\nb: true\n");
+  const release = await installRelease(
+    "helm3",
+    "migrates",
+    scalable + settings + configMap("same"),
+    "replicas: 2\nb: true\n",
+  );
   release.writeValues("replicas: 3\nb: false\n");
   for (const { findings } of await release.upgrade({ helm: "helm4", flags: ["--server-side=true"] })) {
     expect(findings.map(({ message }) => message)).toEqual([expect.stringContaining("will delete data.b")]);
@@ -132,7 +153,9 @@ test("Helm 3 leaves an empty map alone, and deletes what others put below a null
 
 test("Helm 3 patches a custom resource only where the chart changed", async () => {
   const template =
-    gadget("edited", "{size: 1}") + gadget("emptied", "{size: 1, color: red}") + gadget("resized", "{size: {{ .Values.size }}}");
+    gadget("edited", "{size: 1}") +
+    gadget("emptied", "{size: 1, color: red}") +
+    gadget("resized", "{size: {{ .Values.size }}}");
   const release = await installRelease("helm3", "two-way", template, "size: 1\n");
   for (const name of ["edited", "resized"])
     await release.kubectl("patch", `gadgets.${gadgetGroup}/${name}`, "--type=merge", "-p", '{"spec":{"size":5}}');
@@ -143,18 +166,29 @@ test("Helm 3 patches a custom resource only where the chart changed", async () =
   expect(units[0]?.objects.filter(({ action }) => action === "unchanged")).toEqual([]);
   const [report] = await release.upgrade({ needsRelease: true });
   const unsent = report?.findings.filter(({ code }) => code === "unpatched-field");
-  expect(unsent?.map(({ object, path }) => `${object?.name} ${path}`)).toEqual(["edited .spec.size", "emptied .spec.color"]);
+  expect(unsent?.map(({ object, path }) => `${object?.name} ${path}`)).toEqual([
+    "edited .spec.size",
+    "emptied .spec.color",
+  ]);
 });
 
 test("a first install needs its namespace, or --create-namespace", async () => {
   const release = await installRelease("helm4", "first", configMap("settings"), "{}\n");
   const elsewhere = ["--namespace", `${release.namespace}-new`];
   expect(codesOf(await release.check(...elsewhere))).toEqual(["error namespace-missing"]);
-  expect((await release.check(...elsewhere, "--create-namespace")).units[0]?.summary).toMatchObject({ create: 1, fail: 0 });
+  expect((await release.check(...elsewhere, "--create-namespace")).units[0]?.summary).toMatchObject({
+    create: 1,
+    fail: 0,
+  });
 });
 
 test("Helm 4 fails on a null that the CRD does not allow, and a finding says where", async () => {
-  const release = await installRelease("helm4", "null", gadget("one", "{{ toJson .Values.spec }}"), "spec: {size: 1}\n");
+  const release = await installRelease(
+    "helm4",
+    "null",
+    gadget("one", "{{ toJson .Values.spec }}"),
+    "spec: {size: 1}\n",
+  );
   release.writeValues("spec: null\n");
   for (const { findings } of await release.upgrade({ fails: true }))
     expect(findings.filter(({ severity }) => severity === "error")).toMatchObject([
@@ -163,6 +197,11 @@ test("Helm 4 fails on a null that the CRD does not allow, and a finding says whe
 });
 
 test("Helm 3 keeps the default below a null that it sent before", async () => {
-  const release = await installRelease("helm3", "default", deployment("strategy: {type: RollingUpdate, rollingUpdate: null}"), "{}\n");
+  const release = await installRelease(
+    "helm3",
+    "default",
+    deployment("strategy: {type: RollingUpdate, rollingUpdate: null}"),
+    "{}\n",
+  );
   for (const report of await release.upgrade()) expect(codesOf(report)).toEqual([]);
 });

@@ -19,7 +19,9 @@ const firstBlockOf = (page: string): string => /```\w+\n(.*?)```/s.exec(read("do
 let programs: string;
 
 beforeAll(async () => {
-  programs = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), "nvim", "actionlint"], { encoding: "utf8" }).trim();
+  programs = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), "nvim", "actionlint"], {
+    encoding: "utf8",
+  }).trim();
   await playHistory(cluster, {
     history: [
       { by: "ci", apply: deployment("integrated", { spec: "replicas: 2" }) },
@@ -35,7 +37,11 @@ test("the workflows, the documented one and the Action's inputs pass actionlint"
     ...Object.fromEntries([...own, "action.yml"].map((name) => [name, read(name)])),
     ".github/workflows/plan.yml": findDocumentedBlock("runs-on:").replace("OWNER/REPOSITORY@REF", "./"),
   });
-  expect(await runProgram(path.join(programs, "actionlint"), [], { folder: root })).toEqual({ code: 0, stdout: "", stderr: "" });
+  expect(await runProgram(path.join(programs, "actionlint"), [], { folder: root })).toEqual({
+    code: 0,
+    stdout: "",
+    stderr: "",
+  });
 });
 
 const neovimScript = `

@@ -64,7 +64,8 @@ const chart = (env = envFromList, defaultEnv = "[]"): Files => ({
     "  {{- with .Values.annotations }}\n  annotations: {{ toJson . }}\n  {{- end }}\n",
     env,
   ),
-  "web/templates/key.yaml": "apiVersion: v1\nkind: Secret\nmetadata: {name: key}\nstringData:\n  key: {{ randAlphaNum 9 }}\n",
+  "web/templates/key.yaml":
+    "apiVersion: v1\nkind: Secret\nmetadata: {name: key}\nstringData:\n  key: {{ randAlphaNum 9 }}\n",
 });
 const values: Files = { "prod.yaml": "replicaCount: 3\npassword: planted\n" };
 const source = "sourceRef: {kind: GitRepository, name: flux-system}";
@@ -99,7 +100,9 @@ const byHelm =
   ({ must }, namespace) =>
     must(helm, ["upgrade", "-i", "web", "web", "-f", "prod.yaml", "-n", namespace]);
 const byFlux: Deploy = async ({ must }, namespace, root) => {
-  const input = await must("fluxBuild", [root], { input: JSON.stringify({ spec: { path: "./prod", targetNamespace: namespace } }) });
+  const input = await must("fluxBuild", [root], {
+    input: JSON.stringify({ spec: { path: "./prod", targetNamespace: namespace } }),
+  });
   return must("flux", ["web", "flux-system"], { input });
 };
 const byArgo: Deploy = async (tools, namespace) =>
@@ -113,10 +116,13 @@ const byHelmRelease: Deploy = ({ must }, namespace, root) => {
 
 async function setUp(name: string, givenFiles: Files, deployWith: Deploy) {
   const namespace = `keep-${name}`;
-  const files = Object.fromEntries(Object.entries(givenFiles).map(([file, text]) => [file, text.replaceAll("NAMESPACE", namespace)]));
+  const files = Object.fromEntries(
+    Object.entries(givenFiles).map(([file, text]) => [file, text.replaceAll("NAMESPACE", namespace)]),
+  );
   const folder = folderWith(files);
   const { root } = folder;
-  const kubectl = (line: string): Promise<string> => programs(root).must("kubectl", [...line.split(" "), "-n", namespace]);
+  const kubectl = (line: string): Promise<string> =>
+    programs(root).must("kubectl", [...line.split(" "), "-n", namespace]);
   const deploy = (): Promise<unknown> => deployWith(programs(root), namespace, root);
   await cluster.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
   await deploy();
@@ -141,13 +147,29 @@ test.each([
   { name: "client-side", ...inFile, deploy: byKubectl("-f web.yaml") },
   { name: "server-side", ...inFile, deploy: byKubectl("--server-side -f web.yaml") },
   { name: "overlay", ...inOverlay, files: overlays, deploy: byKubectl("--server-side -k prod") },
-  { name: "flux", ...inOverlay, files: { ...overlays, "app.yaml": fluxKustomization }, inputs: "-f app.yaml", deploy: byFlux },
-  { name: "argo", ...inOverlay, files: { ...overlays, "app.yaml": application }, inputs: "-f app.yaml", deploy: byArgo },
+  {
+    name: "flux",
+    ...inOverlay,
+    files: { ...overlays, "app.yaml": fluxKustomization },
+    inputs: "-f app.yaml",
+    deploy: byFlux,
+  },
+  {
+    name: "argo",
+    ...inOverlay,
+    files: { ...overlays, "app.yaml": application },
+    inputs: "-f app.yaml",
+    deploy: byArgo,
+  },
   { name: "helm3", ...inChart, files: { ...chart(envFromMap, "{}"), ...values }, deploy: byHelm("helm3") },
   { name: "helm4", ...inChart, files: { ...chart(), ...values }, deploy: byHelm("helm4") },
   {
     name: "helm-release",
-    ...{ files: { ...chart(), "app.yaml": helmRelease }, inputs: "-f app.yaml --field-manager helm", edited: "app.yaml" },
+    ...{
+      files: { ...chart(), "app.yaml": helmRelease },
+      inputs: "-f app.yaml --field-manager helm",
+      edited: "app.yaml",
+    },
     deploy: byHelmRelease,
   },
 ])("$name", async ({ name, files, inputs, edited, deploy: deployWith }) => {
@@ -177,7 +199,8 @@ test.each([
 });
 
 test("an uncommitted edit of the same field in an overlay is kept, unless the field is named", async () => {
-  const withTag = (tag: string): string => `resources: [../base]\nimages:\n- {name: example.test/app, newTag: "${tag}"}\n`;
+  const withTag = (tag: string): string =>
+    `resources: [../base]\nimages:\n- {name: example.test/app, newTag: "${tag}"}\n`;
   const files = { ...overlays, "prod/kustomization.yaml": withTag("2.0") };
   const { folder, kubectl, fix, read } = await setUp("own-edit", files, byKubectl("--server-side -k prod"));
   repositoryIn(folder).commit();
@@ -212,8 +235,14 @@ test("an env item that no value of the chart takes is reported", async () => {
 });
 
 test("the editor adds an env item that was set by hand to the chart's values", async () => {
-  const config = { ".field-ownership.yaml": "paths:\n- {path: web/**, release: web, namespace: NAMESPACE, values: prod.yaml}\n" };
-  const { folder, namespace, kubectl, read } = await setUp("editor", { ...chart(), ...values, ...config }, byHelm("helm4"));
+  const config = {
+    ".field-ownership.yaml": "paths:\n- {path: web/**, release: web, namespace: NAMESPACE, values: prod.yaml}\n",
+  };
+  const { folder, namespace, kubectl, read } = await setUp(
+    "editor",
+    { ...chart(), ...values, ...config },
+    byHelm("helm4"),
+  );
   await kubectl("set env deploy/web DEBUG=1");
   const session = openSession({
     settings: readSettings({ cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace } }),
@@ -228,7 +257,8 @@ test("the editor adds an env item that was set by hand to the chart's values", a
   session.setVisible([file]);
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);
-  const { range } = (await session.getDiagnostics(file)).find(({ code }) => code === "edited-by-hand") ?? expect.unreachable();
+  const { range } =
+    (await session.getDiagnostics(file)).find(({ code }) => code === "edited-by-hand") ?? expect.unreachable();
   const [{ title, otherFile, edits } = expect.unreachable()] = await listMenu(session, file, range);
   expect(title).toBe("Take theirs: add env[DEBUG] to the file");
   writeFileSync(otherFile?.path ?? file, applyEdits(otherFile?.text ?? "", edits));

@@ -22,7 +22,9 @@ test.each(kubeconfigCases)("$name", ({ files, list, means, refused }) => {
   );
   const env = { KUBECONFIG: listed.join(path.delimiter), HOME: root };
   const view = (): View =>
-    JSON.parse(execFileSync(kubectlPath, ["config", "view", "--raw", "-o", "json"], { env, stdio: "pipe", encoding: "utf8" }));
+    JSON.parse(
+      execFileSync(kubectlPath, ["config", "view", "--raw", "-o", "json"], { env, stdio: "pipe", encoding: "utf8" }),
+    );
   if (refused !== undefined) {
     expect(view).toThrow(/error loading config file|error: /);
     return;

@@ -1,6 +1,6 @@
 /**
- * Kustomizations built by the real kubectl: we must render the same objects, and trace each field to its source, so that
- * editing that text changes that field and no other.
+ * Kustomizations built by the real kubectl: we must render the same objects, and trace each field to its source, so
+ * that editing that text changes that field and no other.
  */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -38,7 +38,9 @@ test.each(kustomizations)("%s", { timeout }, async (folder) => {
   });
   expect(rendered.refusal).toBeUndefined();
   const before = await built(path.join(root, folder));
-  expect(rendered.objects.map(({ value }) => printJson(value)).sort()).toEqual(before.map((value) => printJson(value)).sort());
+  expect(rendered.objects.map(({ value }) => printJson(value)).sort()).toEqual(
+    before.map((value) => printJson(value)).sort(),
+  );
 
   const fields = rendered.objects.flatMap((object) => fieldsIn(object, object.value, ""));
   expect(fields.filter(({ source }) => source === undefined)).toEqual([]);
@@ -55,37 +57,52 @@ test.each(kustomizations)("%s", { timeout }, async (folder) => {
     const expected = new Map(fields.map(({ at, value }) => [at, value]));
     const texts = new Map<string, string>();
     // Edit from the end of each file, so that earlier offsets stay valid.
-    const edits = changed.flatMap(([field]) => (field?.source === undefined ? [] : [{ ...field, source: field.source }]));
+    const edits = changed.flatMap(([field]) =>
+      field?.source === undefined ? [] : [{ ...field, source: field.source }],
+    );
     for (const { source, value } of edits.sort((a, b) => b.source.value.start - a.source.value.start)) {
       const text = texts.get(source.file) ?? readFileSync(source.file, "utf8");
       texts.set(source.file, edited(text, source, value));
     }
     for (const field of changed.flat()) expected.set(field.at, changedValue(field));
     for (const [file, text] of texts) writeFileSync(file, text);
-    const after = (await built(path.join(root, folder))).flatMap((value) => fieldsIn({ value, sources: new Map() }, value, ""));
+    const after = (await built(path.join(root, folder))).flatMap((value) =>
+      fieldsIn({ value, sources: new Map() }, value, ""),
+    );
     expect(new Map(after.map(({ at, value }) => [at, value]))).toEqual(expected);
     for (const file of texts.keys()) cpSync(path.join(repository, path.relative(root, file)), file);
   }
 });
 
-test.each(kustomizations)("%s has the same objects and origins without tracing its fields", { timeout }, async (folder) => {
-  const renderer = createKustomizeRenderer();
-  const options = { top: repository, roots: [repository], trusted: true, env: { PATH: path.dirname(kubectl) } };
-  const originsBy = async (trace: "objects" | "fields") => {
-    const { objects } = await renderer.render(path.join(repository, folder), { ...options, trace });
-    return objects.map(({ value, sources }) => [printJson(value), sources.get("")?.file, sources.get("")?.value.start]);
-  };
-  const untraced = await originsBy("objects");
-  expect(untraced.length).toBeGreaterThan(0);
-  expect(untraced).toEqual(await originsBy("fields"));
-});
+test.each(kustomizations)(
+  "%s has the same objects and origins without tracing its fields",
+  { timeout },
+  async (folder) => {
+    const renderer = createKustomizeRenderer();
+    const options = { top: repository, roots: [repository], trusted: true, env: { PATH: path.dirname(kubectl) } };
+    const originsBy = async (trace: "objects" | "fields") => {
+      const { objects } = await renderer.render(path.join(repository, folder), { ...options, trace });
+      return objects.map(({ value, sources }) => [
+        printJson(value),
+        sources.get("")?.file,
+        sources.get("")?.value.start,
+      ]);
+    };
+    const untraced = await originsBy("objects");
+    expect(untraced.length).toBeGreaterThan(0);
+    expect(untraced).toEqual(await originsBy("fields"));
+  },
+);
 
 test("files give the same objects in our copy, where most of them are joined", { timeout }, async () => {
   const script = (name: string, end: string): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  run: |+\n    ls${end}`;
-  const oneLine = (name: string): string => `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "${name}"}}`;
+  const oneLine = (name: string): string =>
+    `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "${name}"}}`;
   const shapes: readonly ((name: string) => string)[] = [
-    ...["", "\n", "\n\n", "\n---\n", "\n---", "\n...\n", "\n# the end\n"].map((end) => (name: string) => script(name, end)),
+    ...["", "\n", "\n\n", "\n---\n", "\n---", "\n...\n", "\n# the end\n"].map(
+      (end) => (name: string) => script(name, end),
+    ),
     ...["---\n", "--- # the first\n", "\uFEFF"].map((start) => (name: string) => `${start}${script(name, "\n")}`),
     (name) => script(name, "\n").replaceAll("\n", "\r\n"),
     (name) => `${oneLine(name)}\n`,
@@ -108,11 +125,16 @@ test("files give the same objects in our copy, where most of them are joined", {
 test("where a marked copy can't be built, kustomize says from which files the objects come", { timeout }, async () => {
   const { root } = folderWith();
   cpSync(repository, root, { recursive: true });
-  const program = folderWith().write("kubectl", `#!/bin/sh\n/bin/grep -qr ownsource . && exit 1\nexec '${kubectl}' "$@"\n`, 0o755);
+  const program = folderWith().write(
+    "kubectl",
+    `#!/bin/sh\n/bin/grep -qr ownsource . && exit 1\nexec '${kubectl}' "$@"\n`,
+    0o755,
+  );
   const options = { top: root, roots: [root], trusted: true, env: { PATH: path.dirname(program) }, maxMs: 600_000 };
   const { objects } = await createKustomizeRenderer().render(path.join(root, "overlays/dev"), options);
   const placesOf = (kind: string) => {
-    const { sources = new Map<string, FieldSource>() } = objects.find(({ value }) => isMap(value) && value.get("kind") === kind) ?? {};
+    const { sources = new Map<string, FieldSource>() } =
+      objects.find(({ value }) => isMap(value) && value.get("kind") === kind) ?? {};
     return (at: string) => {
       const { file = "", value: { start, end } = { start: 0, end: 0 } } = sources.get(at) ?? {};
       return file === "" ? undefined : `${path.relative(root, file)}: ${readFileSync(file, "utf8").slice(start, end)}`;
@@ -125,7 +147,8 @@ test("where a marked copy can't be built, kustomize says from which files the ob
 });
 
 /** kustomize or the cluster uses these as references, so changing one changes several fields. */
-const findsOthers = /\/(?:apiVersion|kind|apiGroup|name|namespace|containerPort|port|mountPath|key|serviceAccountName|tier)$/;
+const findsOthers =
+  /\/(?:apiVersion|kind|apiGroup|name|namespace|containerPort|port|mountPath|key|serviceAccountName|tier)$/;
 
 async function built(folder: string): Promise<readonly Value[]> {
   const { code, stdout, stderr } = await runProgram(kubectl, ["kustomize", folder]);
@@ -137,8 +160,11 @@ async function built(folder: string): Promise<readonly Value[]> {
 function fieldsIn(object: RenderedObject, value: Value, at: string): readonly Field[] {
   const name = `${printJson(identityOf(object.value))}${at}`;
   if (isMap(value) && value.size > 0)
-    return [...value].flatMap(([key, below]) => fieldsIn(object, below, `${at}/${key.replaceAll("~", "~0").replaceAll("/", "~1")}`));
-  if (isList(value) && value.length > 0) return value.flatMap((item, index) => fieldsIn(object, item, `${at}/${index}`));
+    return [...value].flatMap(([key, below]) =>
+      fieldsIn(object, below, `${at}/${key.replaceAll("~", "~0").replaceAll("/", "~1")}`),
+    );
+  if (isList(value) && value.length > 0)
+    return value.flatMap((item, index) => fieldsIn(object, item, `${at}/${index}`));
   return [{ at: name, value: withoutHash(value), source: object.sources.get(at) }];
 }
 
@@ -155,7 +181,10 @@ function withoutHash(value: Value): Value {
 function edited(text: string, { value: { start, end } }: FieldSource, value: Value): string {
   const written = text.slice(start, end);
   const quote = /["']$/.exec(written)?.[0] ?? "";
-  const next = typeof value === "string" ? `${written.slice(0, written.length - quote.length)}xx${quote}` : String(changedScalar(value));
+  const next =
+    typeof value === "string"
+      ? `${written.slice(0, written.length - quote.length)}xx${quote}`
+      : String(changedScalar(value));
   return text.slice(0, start) + next + text.slice(end);
 }
 

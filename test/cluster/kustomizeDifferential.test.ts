@@ -1,6 +1,6 @@
 /**
- * Whether we build a kustomization in process or through a copy, the result is that of `kubectl kustomize`: the same objects, or a failure.
- * `KUSTOMIZE_CASES` sets the number of random cases, and `PROPERTY_SEED` picks others.
+ * Whether we build a kustomization in process or through a copy, the result is that of `kubectl kustomize`: the same
+ * objects, or a failure. `KUSTOMIZE_CASES` sets the number of random cases, and `PROPERTY_SEED` picks others.
  */
 
 import path from "node:path";
@@ -21,7 +21,14 @@ const seed = Number(process.env.PROPERTY_SEED ?? 1);
 const printObjects = (objects: readonly Value[]): readonly string[] => objects.map((value) => printJson(value)).sort();
 
 function render(root: string, trusted: boolean) {
-  const options = { top: root, roots: [root], trusted, env: { PATH: path.dirname(kubectl) }, maxMs: 600_000, trace: "objects" } as const;
+  const options = {
+    top: root,
+    roots: [root],
+    trusted,
+    env: { PATH: path.dirname(kubectl) },
+    maxMs: 600_000,
+    trace: "objects",
+  } as const;
   return createKustomizeRenderer().render(path.join(root, "overlay"), options);
 }
 
@@ -31,9 +38,10 @@ async function expectAgreement(tree: Readonly<Record<string, string>>): Promise<
     render(root, true),
     runProgram(kubectl, ["kustomize", path.join(root, "overlay")]),
   ]);
-  expect(refusal ? "fails" : printObjects(objects.map(({ value }) => value)), `${refusal?.message ?? ""}${stderr}`).toEqual(
-    code === 0 ? printObjects(readDocumentsAsKubectl(stdout).documents) : "fails",
-  );
+  expect(
+    refusal ? "fails" : printObjects(objects.map(({ value }) => value)),
+    `${refusal?.message ?? ""}${stderr}`,
+  ).toEqual(code === 0 ? printObjects(readDocumentsAsKubectl(stdout).documents) : "fails");
 }
 
 test("the tree without mutations is built in process", async () => {

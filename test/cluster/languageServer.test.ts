@@ -1,4 +1,6 @@
-/** Which user queries the cluster, and what the editor shows when that fails: a status bar message, never a diagnostic. */
+/**
+ * Which user queries the cluster, and what the editor shows when that fails: a status bar message, never a diagnostic.
+ */
 import { beforeAll, describe, expect, test } from "vitest";
 import { workspaceTrustedNotification } from "../../shared/messages.ts";
 import type { LspClient } from "../support/lspClient.ts";
@@ -71,7 +73,12 @@ const asked: readonly {
     because: "Unauthorized",
   },
   { title: "a closed port", context: "closed", status: "closed unreachable", because: "127.0.0.1:1" },
-  { title: "a context that is not in the kubeconfig", context: "elsewhere", status: "not checked", because: "elsewhere" },
+  {
+    title: "a context that is not in the kubeconfig",
+    context: "elsewhere",
+    status: "not checked",
+    because: "elsewhere",
+  },
   {
     title: "a missing object",
     context: "reader",
@@ -95,19 +102,21 @@ const asked: readonly {
   },
 ];
 
-test.each(asked)("$title", ({ context, manifest: text = manifest, status, because = "", conflicts = [], others = [] }) =>
-  withEditor(context, async (editor) => {
-    const shown = await show(editor, text);
-    expect(shown.status.text).toContain(status);
-    expect(shown.status.tooltip).toContain(because);
-    expect(shown.conflicts.map(({ path }) => path)).toEqual(conflicts);
-    // The namespace is read only after the object was found to be absent.
-    const found = await editor.until(
-      () => editor.diagnostics(shown.uri),
-      (diagnostics) => diagnostics.length >= conflicts.length + others.length,
-    );
-    expect(found.map(({ code }) => code).filter((code) => code !== "apply-conflict")).toEqual(others);
-  }),
+test.each(asked)(
+  "$title",
+  ({ context, manifest: text = manifest, status, because = "", conflicts = [], others = [] }) =>
+    withEditor(context, async (editor) => {
+      const shown = await show(editor, text);
+      expect(shown.status.text).toContain(status);
+      expect(shown.status.tooltip).toContain(because);
+      expect(shown.conflicts.map(({ path }) => path)).toEqual(conflicts);
+      // The namespace is read only after the object was found to be absent.
+      const found = await editor.until(
+        () => editor.diagnostics(shown.uri),
+        (diagnostics) => diagnostics.length >= conflicts.length + others.length,
+      );
+      expect(found.map(({ code }) => code).filter((code) => code !== "apply-conflict")).toEqual(others);
+    }),
 );
 
 test("no cluster is asked until the workspace is trusted", () =>
@@ -145,7 +154,11 @@ describe("hover", () => {
   test("takes a custom resource's list type from the server's schema", async () => {
     const text = widget("hovered", "plain:\n    - name: a");
     await playHistory(cluster, { definitions: [widgets], history: [{ by: "operator", apply: text }], manifest: text });
-    const markdown = await hovered("reader", `# field-manager: ci\n${text.replace("- name: a", "- name: b")}`, "name: b");
+    const markdown = await hovered(
+      "reader",
+      `# field-manager: ci\n${text.replace("- name: a", "- name: b")}`,
+      "name: b",
+    );
     for (const fact of ["`plain` is an atomic", "operator"]) expect(markdown).toContain(fact);
   });
 });

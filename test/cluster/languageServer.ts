@@ -7,11 +7,17 @@ import { type LspClient, type LspClientOptions, startLspClient } from "../suppor
 
 export async function startLanguageServer(options: LspClientOptions): Promise<LspClient> {
   const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
-  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
   const kill = (): boolean => child.kill("SIGKILL");
   process.once("exit", kill);
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-  const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), options);
+  const client = await startLspClient(
+    new StreamMessageReader(child.stdout),
+    new StreamMessageWriter(child.stdin),
+    options,
+  );
   return {
     ...client,
     async stop() {

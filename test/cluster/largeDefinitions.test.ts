@@ -1,6 +1,6 @@
 /**
- * The predicted update of a large CRD equals what the server stores. The CRD embeds the server's own schema of a Deployment, as the CRDs
- * of operators do. CRD_FOLDER=… adds the CRDs in the YAML files of a folder.
+ * The predicted update of a large CRD equals what the server stores. The CRD embeds the server's own schema of a
+ * Deployment, as the CRDs of operators do. CRD_FOLDER=… adds the CRDs in the YAML files of a folder.
  */
 import { globSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -16,14 +16,26 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 
 test("a CRD that embeds a Deployment", async () => {
-  const { components } = (await cluster.must({ path: "/openapi/v3/apis/apps/v1" })) as { components: { schemas: Record<string, Schema> } };
+  const { components } = (await cluster.must({ path: "/openapi/v3/apis/apps/v1" })) as {
+    components: { schemas: Record<string, Schema> };
+  };
   const spec = inlineReferences({ $ref: "io.k8s.api.apps.v1.DeploymentSpec" }, components.schemas);
-  const version = { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties: { spec } } } };
+  const version = {
+    name: "v1",
+    served: true,
+    storage: true,
+    schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
+  };
   await compareUpdate({
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
     metadata: { name: "fleets.large.example.test" },
-    spec: { group: "large.example.test", scope: "Namespaced", names: { kind: "Fleet", plural: "fleets" }, versions: [version] },
+    spec: {
+      group: "large.example.test",
+      scope: "Namespaced",
+      names: { kind: "Fleet", plural: "fleets" },
+      versions: [version],
+    },
   });
 });
 
@@ -35,14 +47,18 @@ for (const file of process.env.CRD_FOLDER === undefined ? [] : globSync(`${proce
 async function compareUpdate(crd: ClusterObject): Promise<void> {
   const path = await cluster.pathOf(crd);
   const request = { method: "PATCH", path, contentType: "application/apply-patch+yaml", manager: "ci" };
-  const older = JSON.stringify(crd, (key, value) => (key === "description" && typeof value === "string" ? undefined : value));
+  const older = JSON.stringify(crd, (key, value) =>
+    key === "description" && typeof value === "string" ? undefined : value,
+  );
   const live = parseJson(JSON.stringify(await cluster.must({ ...request, body: older }))).value;
   const stored = (await cluster.must({ ...request, body: crd, query: { dryRun: "All" } })) as ClusterObject;
   await cluster.must({ method: "DELETE", path });
   const document = parseDocument(JSON.stringify(crd));
   const predictedSpecs = document.objects.map((object) => {
     const given = snapshot(document, object, savedLive(live), applier("ci"));
-    return JSON.parse(printJson(valueAt(withDefaults(given, [], predict(given).result?.object ?? null, live).value, "spec") ?? null));
+    return JSON.parse(
+      printJson(valueAt(withDefaults(given, [], predict(given).result?.object ?? null, live).value, "spec") ?? null),
+    );
   });
   expect(predictedSpecs).toEqual([stored.spec]);
 }
@@ -72,6 +88,7 @@ function inlineReferences(schema: Schema, schemas: Readonly<Record<string, Schem
     required: [],
     items: items && inline(items),
     additionalProperties: additionalProperties && inline(additionalProperties),
-    properties: properties && Object.fromEntries(Object.entries(properties).map(([name, child]) => [name, inline(child)])),
+    properties:
+      properties && Object.fromEntries(Object.entries(properties).map(([name, child]) => [name, inline(child)])),
   };
 }

@@ -1,6 +1,7 @@
 /**
- * "Leave it to its owner" in each setup, with the real tools: after the first fix, applies succeed and keep what the owner wrote, and the
- * same sources install in an empty namespace. The quick fix and `fix --unowned` make the same edit.
+ * "Leave it to its owner" in each setup, with the real tools: after the first fix, applies succeed and keep what the
+ * owner wrote, and the same sources install in an empty namespace. The quick fix and `fix --unowned` make the same
+ * edit.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
@@ -45,14 +46,18 @@ const autoscaler: Owner = {
 
 function createWebhookOwner(manager: string, keys: readonly string[], getValue: Owner["getValue"]): Owner {
   const resource = (namespace: string): string => `mutatingwebhookconfiguration/${namespace}`;
-  const patch = (round: number): string => JSON.stringify([{ op: "add", path: `/webhooks/0/${keys.join("/")}`, value: getValue(round) }]);
+  const patch = (round: number): string =>
+    JSON.stringify([{ op: "add", path: `/webhooks/0/${keys.join("/")}`, value: getValue(round) }]);
   return {
     getValue,
-    write: (namespace, round) => kubectl(`patch ${resource(namespace)} --type=json -p ${patch(round)} --field-manager=${manager}`),
+    write: (namespace, round) =>
+      kubectl(`patch ${resource(namespace)} --type=json -p ${patch(round)} --field-manager=${manager}`),
     read: (namespace) => kubectl(`get ${resource(namespace)} -o jsonpath={.webhooks[0].${keys.join(".")}}`),
   };
 }
-const injector = createWebhookOwner("cert-manager-cainjector", ["clientConfig", "caBundle"], (round) => btoa(`authority ${round}`));
+const injector = createWebhookOwner("cert-manager-cainjector", ["clientConfig", "caBundle"], (round) =>
+  btoa(`authority ${round}`),
+);
 const istio = createWebhookOwner("pilot-discovery", ["failurePolicy"], () => "Fail");
 
 const deployment = (replicasLines: string): string => `apiVersion: apps/v1
@@ -94,10 +99,12 @@ const chart = (template: string, more: Files = {}): Files => ({
 });
 /** What the switch of a chart from `helm create` also does: it renders a further object. */
 const furtherObject = {
-  "web/templates/hpa.yaml": "{{- if .Values.autoscaling.enabled }}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: hpa}\n{{- end }}\n",
+  "web/templates/hpa.yaml":
+    "{{- if .Values.autoscaling.enabled }}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: hpa}\n{{- end }}\n",
 };
 const randomSecret = {
-  "web/templates/key.yaml": "apiVersion: v1\nkind: Secret\nmetadata: {name: key}\nstringData:\n  key: {{ randAlphaNum 9 }}\n",
+  "web/templates/key.yaml":
+    "apiVersion: v1\nkind: Secret\nmetadata: {name: key}\nstringData:\n  key: {{ randAlphaNum 9 }}\n",
 };
 const release = (chartPath: string, values = ""): Files => ({
   ".field-ownership.yaml": `paths:\n- {path: "${chartPath}", release: web, namespace: NAMESPACE${values && `, values: ${values}`}}\n`,
@@ -141,17 +148,25 @@ const byHelm =
   ({ must }, namespace) =>
     must("helm4", ["upgrade", "-i", "web", ...args.split(" "), "-n", namespace]);
 const byFlux: Deploy = async ({ must }, namespace, root) => {
-  const input = await must("fluxBuild", [root], { input: JSON.stringify({ spec: { path: "./prod", targetNamespace: namespace } }) });
+  const input = await must("fluxBuild", [root], {
+    input: JSON.stringify({ spec: { path: "./prod", targetNamespace: namespace } }),
+  });
   return must("flux", ["web", "flux-system"], { input });
 };
 const byArgo: Deploy = async (programs, namespace) =>
-  applyAsArgo(programs, await programs.must("kubectl", ["kustomize", "prod"]), { name: "web", namespace, serverSide: true });
+  applyAsArgo(programs, await programs.must("kubectl", ["kustomize", "prod"]), {
+    name: "web",
+    namespace,
+    serverSide: true,
+  });
 
 /** Helm and kustomize stand in for helm-controller, which links both. */
 const byHelmRelease: Deploy = async ({ must }, namespace, root) => {
   const { values, postRenderers = [] } = parse(readFileSync(`${root}/app.yaml`, "utf8")).spec;
   const output = folderWith({
-    "rendered.yaml": await must("helm4", ["template", "web", "web", "-n", namespace, "-f", "-"], { input: stringify(values) }),
+    "rendered.yaml": await must("helm4", ["template", "web", "web", "-n", namespace, "-f", "-"], {
+      input: stringify(values),
+    }),
     "kustomization.yaml": stringify({ resources: ["rendered.yaml"], ...postRenderers[0]?.kustomize }),
     "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
   });
@@ -174,7 +189,11 @@ interface Setup {
   readonly unaffected?: readonly ["kubectl" | "helm4", string];
 }
 
-const overlay = { opened: "prod/kustomization.yaml", inputs: "-k prod", unaffected: ["kubectl", "kustomize dev"] } as const;
+const overlay = {
+  opened: "prod/kustomization.yaml",
+  inputs: "-k prod",
+  unaffected: ["kubectl", "kustomize dev"],
+} as const;
 const inHelmRelease = { opened: "app.yaml", deploy: byHelmRelease, inputs: "-f app.yaml --field-manager helm" };
 const driftDetection = "  driftDetection:\n    mode: enabled\n";
 const ignoreRule = "    ignore:\n    - paths:\n      - /spec/replicas\n";
@@ -225,8 +244,15 @@ const setups: readonly Setup[] = [
   {
     name: "chart-two-files",
     files: { ...chart(deployment(replicasLine)), ...release("web/**", "prod.yaml") },
-    ...{ opened: "prod.yaml", deploy: byHelm("web -f prod.yaml"), inputs: "--helm web --release web --values prod.yaml" },
-    edited: { "prod.yaml": "omitReplicas: true", "web/templates/web.yaml": `{{- if not $.Values.omitReplicas }}\n${replicasLine}` },
+    ...{
+      opened: "prod.yaml",
+      deploy: byHelm("web -f prod.yaml"),
+      inputs: "--helm web --release web --values prod.yaml",
+    },
+    edited: {
+      "prod.yaml": "omitReplicas: true",
+      "web/templates/web.yaml": `{{- if not $.Values.omitReplicas }}\n${replicasLine}`,
+    },
     unaffected: ["helm4", "template web web"],
   },
   {
@@ -285,7 +311,9 @@ async function findFirstResolution(root: string, name: string, namespace: string
   session.setVisible([file]);
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);
-  const finding = (await session.getDiagnostics(file)).find(({ code }) => code === "apply-conflict" || code === "takes-over");
+  const finding = (await session.getDiagnostics(file)).find(
+    ({ code }) => code === "apply-conflict" || code === "takes-over",
+  );
   const resolutions = await listResolutions(session, file, finding ?? expect.unreachable());
   return resolutions[0] ?? expect.unreachable();
 }
@@ -304,7 +332,8 @@ test.each(setups)(
     await Promise.all([namespace, emptyNamespace].map((created) => kubectl(`create namespace ${created}`)));
     const files = withNamespace(setup.files, namespace);
     const { root } = folderWith(files);
-    const renderUnaffected = async (): Promise<unknown> => unaffected && programs(root).must(unaffected[0], unaffected[1].split(" "));
+    const renderUnaffected = async (): Promise<unknown> =>
+      unaffected && programs(root).must(unaffected[0], unaffected[1].split(" "));
     const unaffectedBefore = await renderUnaffected();
     await deploy(programs(root), namespace, root);
     await owner.write(namespace, 0);
@@ -335,7 +364,10 @@ test.each(setups)(
     });
 
     if (fix.copies !== undefined) {
-      const environment = { PATH: `${path.dirname(cluster.kubectlPath)}${path.delimiter}${process.env.PATH}`, HOME: cluster.folder };
+      const environment = {
+        PATH: `${path.dirname(cluster.kubectlPath)}${path.delimiter}${process.env.PATH}`,
+        HOME: cluster.folder,
+      };
       expect(await runProgram("sh", ["-c", fix.copies], { environment })).toMatchObject({ code: 0 });
     }
     for (const round of [0, 1]) {
@@ -345,7 +377,9 @@ test.each(setups)(
     }
 
     const fresh = folderWith(
-      Object.fromEntries(Object.entries(fixedFiles).map(([file, text]) => [file, text.replaceAll(namespace, emptyNamespace)])),
+      Object.fromEntries(
+        Object.entries(fixedFiles).map(([file, text]) => [file, text.replaceAll(namespace, emptyNamespace)]),
+      ),
     );
     await deploy(programs(fresh.root), emptyNamespace, fresh.root);
     expect(await owner.read(emptyNamespace)).toBe(owner === autoscaler ? "1" : owner === istio ? "Fail" : "");
@@ -355,43 +389,59 @@ test.each(setups)(
 test.each([
   ["helm4", "web-server"],
   ["helm3", "pilot-discovery"],
-] as const)("%s: a failurePolicy that %s sets is rendered on install only", { timeout: 180_000 }, async (helm, manager) => {
-  const namespace = `leave-policy-${helm}`;
-  await kubectl(`create namespace ${namespace}`);
-  const template = webhook("{{ .Release.Namespace }}");
-  const { root } = folderWith(withNamespace({ ...chart(template), ...release("web/**") }, namespace));
-  const server = createWebhookOwner(manager, ["failurePolicy"], () => "Fail");
-  const deploy = async (target: string): Promise<string> => {
-    await programs(root).must(helm, ["upgrade", "-i", "web", "web", "-n", target, "--create-namespace"]);
-    return server.read(target);
-  };
-  await deploy(namespace);
-  await server.write(namespace, 0);
-  expect((await runCommand("check --helm web --release web", root, namespace)).stdout).toContain("inside {{- if .Release.IsInstall }}");
-  const fix = await findFirstResolution(root, "web/templates/web.yaml", namespace);
-  expect(fix.resolution?.editTexts).toEqual([expect.stringContaining("inside {{- if .Release.IsInstall }}")]);
-  writeFix(path.join(root, "web/templates/web.yaml"), fix);
-  expect([await deploy(namespace), await deploy(namespace), await deploy(`${namespace}-new`)]).toEqual(["Fail", "Fail", "Ignore"]);
-});
+] as const)(
+  "%s: a failurePolicy that %s sets is rendered on install only",
+  { timeout: 180_000 },
+  async (helm, manager) => {
+    const namespace = `leave-policy-${helm}`;
+    await kubectl(`create namespace ${namespace}`);
+    const template = webhook("{{ .Release.Namespace }}");
+    const { root } = folderWith(withNamespace({ ...chart(template), ...release("web/**") }, namespace));
+    const server = createWebhookOwner(manager, ["failurePolicy"], () => "Fail");
+    const deploy = async (target: string): Promise<string> => {
+      await programs(root).must(helm, ["upgrade", "-i", "web", "web", "-n", target, "--create-namespace"]);
+      return server.read(target);
+    };
+    await deploy(namespace);
+    await server.write(namespace, 0);
+    expect((await runCommand("check --helm web --release web", root, namespace)).stdout).toContain(
+      "inside {{- if .Release.IsInstall }}",
+    );
+    const fix = await findFirstResolution(root, "web/templates/web.yaml", namespace);
+    expect(fix.resolution?.editTexts).toEqual([expect.stringContaining("inside {{- if .Release.IsInstall }}")]);
+    writeFix(path.join(root, "web/templates/web.yaml"), fix);
+    expect([await deploy(namespace), await deploy(namespace), await deploy(`${namespace}-new`)]).toEqual([
+      "Fail",
+      "Fail",
+      "Ignore",
+    ]);
+  },
+);
 
 /** Installs a packed chart with the values of prod.yaml, and lets the owner write. */
 async function installPackedChart(namespace: string, chartFiles: Files, owner: Owner) {
   await kubectl(`create namespace ${namespace}`);
   const { root } = folderWith({ "prod.yaml": "team: books\n" });
   await programs(root).must("helm4", ["package", `${folderWith(chartFiles).root}/web`]);
-  const upgrade = (flags = ""): Promise<unknown> => byHelm(`web-1.0.0.tgz -f prod.yaml${flags}`)(programs(root), namespace, root);
+  const upgrade = (flags = ""): Promise<unknown> =>
+    byHelm(`web-1.0.0.tgz -f prod.yaml${flags}`)(programs(root), namespace, root);
   await upgrade();
   await owner.write(namespace, 0);
   await expect(upgrade()).rejects.toThrow("conflict");
-  const run = (command: string) => runCommand(`${command} --helm web-1.0.0.tgz --release web --values prod.yaml`, root, namespace);
+  const run = (command: string) =>
+    runCommand(`${command} --helm web-1.0.0.tgz --release web --values prod.yaml`, root, namespace);
   return { root, upgrade, run };
 }
 
 test("a packed chart gets the value that switches the field off", { timeout: 180_000 }, async () => {
   const namespace = "leave-packed";
-  const template = deployment(`  {{- with .Values.autoscaling }}\n  {{- if not .enabled }}\n  replicas: 2\n  {{- end }}\n  {{- end }}`);
+  const template = deployment(
+    `  {{- with .Values.autoscaling }}\n  {{- if not .enabled }}\n  replicas: 2\n  {{- end }}\n  {{- end }}`,
+  );
   const { root, upgrade, run } = await installPackedChart(namespace, chart(template), autoscaler);
-  expect((await run("check")).stdout).toContain("help: To leave it to the autoscaler, set autoscaling.enabled: true in prod.yaml");
+  expect((await run("check")).stdout).toContain(
+    "help: To leave it to the autoscaler, set autoscaling.enabled: true in prod.yaml",
+  );
   await run("fix --unowned --write");
   expect(readFileSync(`${root}/prod.yaml`, "utf8")).toBe("team: books\nautoscaling:\n  enabled: true\n");
   await autoscaler.write(namespace, 1);
@@ -402,8 +452,20 @@ test("a packed chart gets the value that switches the field off", { timeout: 180
 });
 
 test.each([
-  ["no-value", chart(webhook("{{ .Release.Namespace }}")), injector, "no value of the chart is known to remove it", "Cg=="],
-  ["side-effect", chart(guardedDeployment, furtherObject), autoscaler, "true removes it, but also changes ConfigMap hpa", "2"],
+  [
+    "no-value",
+    chart(webhook("{{ .Release.Namespace }}")),
+    injector,
+    "no value of the chart is known to remove it",
+    "Cg==",
+  ],
+  [
+    "side-effect",
+    chart(guardedDeployment, furtherObject),
+    autoscaler,
+    "true removes it, but also changes ConfigMap hpa",
+    "2",
+  ],
 ])(
   "a packed chart is left as it is, and force resets the field: %s",
   { timeout: 180_000 },

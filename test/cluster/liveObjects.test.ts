@@ -48,7 +48,12 @@ async function namespace(server: ClusterClient, name: string): Promise<void> {
 }
 
 async function put(server: ClusterClient, name: string, inNamespace: string, value = "live"): Promise<void> {
-  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: inNamespace }, data: { key: value } };
+  const object = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name, namespace: inNamespace },
+    data: { key: value },
+  };
   await server.create(object, "others");
 }
 
@@ -69,13 +74,18 @@ async function counted(server: ClusterClient): Promise<Readonly<Record<string, n
   const counts: Record<string, number> = {};
   for (const [, labels = "", count = ""] of text.matchAll(/^apiserver_request_total\{(.*)\} (\S+)$/gm)) {
     const verb = /\bverb="(\w+)"/.exec(labels)?.[1];
-    if (verb !== undefined && labels.includes('resource="configmaps"')) counts[verb] = (counts[verb] ?? 0) + Number(count);
+    if (verb !== undefined && labels.includes('resource="configmaps"'))
+      counts[verb] = (counts[verb] ?? 0) + Number(count);
   }
   return counts;
 }
 
 const states = async (session: Session): Promise<readonly string[]> => [
-  ...new Set((await listObjectReports(session, uri)).map(({ live }) => (live.state === "live" && live.stale ? "stale" : live.state))),
+  ...new Set(
+    (await listObjectReports(session, uri)).map(({ live }) =>
+      live.state === "live" && live.stale ? "stale" : live.state,
+    ),
+  ),
 ];
 
 describe("500 objects in one file", () => {
@@ -84,7 +94,8 @@ describe("500 objects in one file", () => {
 
   test("are read with a few LISTs, share a watch, and update on a change", async () => {
     await namespace(shared, "many");
-    for (let at = 0; at < names.length; at += 20) await Promise.all(names.slice(at, at + 20).map((name) => put(shared, name, "many")));
+    for (let at = 0; at < names.length; at += 20)
+      await Promise.all(names.slice(at, at + 20).map((name) => put(shared, name, "many")));
     const before = await counted(shared);
     const start = performance.now();
     const session = await open(shared, "reader", text);
@@ -171,7 +182,9 @@ test("live objects are stale during a server restart, and the watch resumes afte
     });
     await change(server, "restart", "default", "again");
     const start = performance.now();
-    await vi.waitFor(async () => expect((await session.getDiagnostics(uri))[0]?.message).toContain("again"), { timeout: 90_000 });
+    await vi.waitFor(async () => expect((await session.getDiagnostics(uri))[0]?.message).toContain("again"), {
+      timeout: 90_000,
+    });
     console.info(`after the restart a change was seen within ${Math.round(performance.now() - start)} ms`);
   } finally {
     await server.stop();

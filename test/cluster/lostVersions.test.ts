@@ -1,4 +1,7 @@
-/** managedFields at an old version of a custom kind: the server rejects every apply if the CRD omits that version, or if it lacks a field. */
+/**
+ * managedFields at an old version of a custom kind: the server rejects every apply if the CRD omits that version, or if
+ * it lacks a field.
+ */
 import { expect, test, vi } from "vitest";
 import { findingsFor } from "./ask.ts";
 import { createHelmProject } from "./helmProject.ts";
@@ -8,7 +11,8 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 const project = createHelmProject(cluster, "helm4");
 
-const schema = "{openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {a: {type: string}, b: {type: string}}}}}}";
+const schema =
+  "{openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {a: {type: string}, b: {type: string}}}}}}";
 const definition = (...others: readonly string[]): string => `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: losts.shop.example.org}
@@ -63,50 +67,63 @@ test("managedFields at a CRD version that is served, then unserved, then removed
   await answers(object("v1", "{b: mine}"), "serverside-applied");
 });
 
-test.each([true, false])("an entry at a version that lacks a new field blocks the apply, with served: %s", async (served) => {
-  const plural = `queues${Number(served)}`;
-  const kind = `Queue${Number(served)}`;
-  const version = (name: string, isServed: boolean, fields: readonly string[]) => ({
-    name,
-    served: isServed,
-    storage: name === "v1",
-    schema: {
-      openAPIV3Schema: {
-        type: "object",
-        properties: { spec: { type: "object", properties: Object.fromEntries(fields.map((field) => [field, { type: "string" }])) } },
-      },
-    },
-  });
-  const queueDefinition = (isOldServed: boolean): string =>
-    JSON.stringify({
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: `${plural}.shop.example.org` },
-      spec: {
-        group: "shop.example.org",
-        scope: "Namespaced",
-        names: { plural, kind },
-        versions: [version("v1", true, ["size", "a", "b", "zone"]), version("v1beta1", isOldServed, ["size", "a", "b"])],
+test.each([true, false])(
+  "an entry at a version that lacks a new field blocks the apply, with served: %s",
+  async (served) => {
+    const plural = `queues${Number(served)}`;
+    const kind = `Queue${Number(served)}`;
+    const version = (name: string, isServed: boolean, fields: readonly string[]) => ({
+      name,
+      served: isServed,
+      storage: name === "v1",
+      schema: {
+        openAPIV3Schema: {
+          type: "object",
+          properties: {
+            spec: {
+              type: "object",
+              properties: Object.fromEntries(fields.map((field) => [field, { type: "string" }])),
+            },
+          },
+        },
       },
     });
-  const queue = (spec: string): string => object("v1", spec).replace("Lost", kind);
-  await define(cluster, queueDefinition(true));
-  await answers(queue("{size: small}"), "serverside-applied");
-  // One manager with an entry at each version, which the repair must merge.
-  for (const [apiVersion, field] of [
-    ["v1beta1", "a"],
-    ["v1", "b"],
-  ])
-    await project.kubectl(
-      `patch ${plural}.${apiVersion}.shop.example.org one -n default --type=merge --field-manager=operator -p {"spec":{"${field}":"x"}}`,
+    const queueDefinition = (isOldServed: boolean): string =>
+      JSON.stringify({
+        apiVersion: "apiextensions.k8s.io/v1",
+        kind: "CustomResourceDefinition",
+        metadata: { name: `${plural}.shop.example.org` },
+        spec: {
+          group: "shop.example.org",
+          scope: "Namespaced",
+          names: { plural, kind },
+          versions: [
+            version("v1", true, ["size", "a", "b", "zone"]),
+            version("v1beta1", isOldServed, ["size", "a", "b"]),
+          ],
+        },
+      });
+    const queue = (spec: string): string => object("v1", spec).replace("Lost", kind);
+    await define(cluster, queueDefinition(true));
+    await answers(queue("{size: small}"), "serverside-applied");
+    // One manager with an entry at each version, which the repair must merge.
+    for (const [apiVersion, field] of [
+      ["v1beta1", "a"],
+      ["v1", "b"],
+    ])
+      await project.kubectl(
+        `patch ${plural}.${apiVersion}.shop.example.org one -n default --type=merge --field-manager=operator -p {"spec":{"${field}":"x"}}`,
+      );
+    await kubectlApply(cluster, queueDefinition(served), "setup");
+    const edited = queue("{size: small, zone: east}");
+    await answers(edited, "field not declared in schema");
+    await runRepair(edited);
+    await answers(edited, "serverside-applied");
+    const { metadata } = JSON.parse(
+      await project.kubectl(`get ${plural} one -n default --show-managed-fields -o json`),
     );
-  await kubectlApply(cluster, queueDefinition(served), "setup");
-  const edited = queue("{size: small, zone: east}");
-  await answers(edited, "field not declared in schema");
-  await runRepair(edited);
-  await answers(edited, "serverside-applied");
-  const { metadata } = JSON.parse(await project.kubectl(`get ${plural} one -n default --show-managed-fields -o json`));
-  expect(metadata.managedFields).toContainEqual(
-    expect.objectContaining({ manager: "operator", fieldsV1: { "f:spec": { "f:a": {}, "f:b": {} } } }),
-  );
-});
+    expect(metadata.managedFields).toContainEqual(
+      expect.objectContaining({ manager: "operator", fieldsV1: { "f:spec": { "f:a": {}, "f:b": {} } } }),
+    );
+  },
+);

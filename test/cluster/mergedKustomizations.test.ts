@@ -52,13 +52,25 @@ const unusualTrees = [
   tree(patch("path: /missing/field, value: 1")),
 ];
 
-async function expectSameAsAlone(trees: readonly Record<string, string>[], trace: "objects" | "fields"): Promise<number> {
+async function expectSameAsAlone(
+  trees: readonly Record<string, string>[],
+  trace: "objects" | "fields",
+): Promise<number> {
   const { root, write } = folderWith(
-    Object.fromEntries(trees.flatMap((files, index) => Object.entries(files).map(([name, text]) => [`${index}/${name}`, text]))),
+    Object.fromEntries(
+      trees.flatMap((files, index) => Object.entries(files).map(([name, text]) => [`${index}/${name}`, text])),
+    ),
   );
   const log = folderWith().write("runs", "");
   const wrapper = write("bin/kubectl", `#!/bin/sh\necho "$2" >>${log}\nexec ${kubectl} "$@"\n`, 0o755);
-  const options = { top: root, roots: [root], trusted: true, env: { KUBECTL_OWNERSHIP_KUBECTL: wrapper }, maxMs: 600_000, trace };
+  const options = {
+    top: root,
+    roots: [root],
+    trusted: true,
+    env: { KUBECTL_OWNERSHIP_KUBECTL: wrapper },
+    maxMs: 600_000,
+    trace,
+  };
   const folders = trees.map((_, index) => path.join(root, String(index), "overlay"));
   const renderer = createKustomizeRenderer();
   const together = await Promise.all(folders.map((folder) => renderer.render(folder, options)));

@@ -1,6 +1,6 @@
 /**
- * The migration to server-side apply on the real server, by the commands that `migrate` prints: values and managedFields match
- * the prediction, and the undo file restores the previous managedFields.
+ * The migration to server-side apply on the real server, by the commands that `migrate` prints: values and
+ * managedFields match the prediction, and the undo file restores the previous managedFields.
  */
 
 import { symlinkSync } from "node:fs";
@@ -11,7 +11,10 @@ import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { conflictsOnlyWithMigratedEntries, type ServerSideMigration } from "../../shared/ownership/consequences/migration.ts";
+import {
+  conflictsOnlyWithMigratedEntries,
+  type ServerSideMigration,
+} from "../../shared/ownership/consequences/migration.ts";
 import { maskSecret } from "../../shared/ownership/model/secrets.ts";
 import { folderWith } from "../support/folder.ts";
 import { isShortRun } from "../support/shortRun.ts";
@@ -40,12 +43,15 @@ test.each(migrations)("$title", async (scenario) => {
   const { migrate, inShell, undo } = userOf(manifest, manager);
   if (scenario.isHarmful) {
     expect(await migrate()).toEqual([]);
-    expect(await inShell(`kubectl --kubeconfig ${cluster.kubeconfig} apply --server-side -f object.yaml`)).toMatchObject({ code: 0 });
+    expect(
+      await inShell(`kubectl --kubeconfig ${cluster.kubeconfig} apply --server-side -f object.yaml`),
+    ).toMatchObject({ code: 0 });
     await expectAsPredicted(manifest, move);
     return;
   }
   const isContested = conflicts.length > 0 && !conflictsOnlyWithMigratedEntries(move);
-  if (isContested) expect((await inShell((await migrate()).join("\n"))).stderr).toContain(`${conflicts.length} conflict`);
+  if (isContested)
+    expect((await inShell((await migrate()).join("\n"))).stderr).toContain(`${conflicts.length} conflict`);
   const { code, stderr } = await inShell((await migrate(...(isContested ? ["--force-conflicts"] : []))).join("\n"));
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   await expectAsPredicted(manifest, move);
@@ -58,14 +64,29 @@ test.each(migrations)("$title", async (scenario) => {
 function userOf(manifest: string, manager: string | undefined) {
   const { root } = folderWith({ "object.yaml": manifest });
   const inShell = (text: string) =>
-    runProgram("sh", ["-s"], { input: text, folder: root, environment: { PATH: `${programs}:/usr/bin:/bin`, HOME: programs } });
+    runProgram("sh", ["-s"], {
+      input: text,
+      folder: root,
+      environment: { PATH: `${programs}:/usr/bin:/bin`, HOME: programs },
+    });
   return {
     inShell,
     /** The commands that it prints. */
     async migrate(...more: string[]): Promise<readonly string[]> {
       const cli = join(import.meta.dirname, "..", "..", "dist", "cli.cjs");
       const named = manager === undefined ? [] : ["--field-manager", manager];
-      const args = [cli, "migrate", "-f", "object.yaml", "--kubeconfig", cluster.kubeconfig, "-o", "json", ...named, ...more];
+      const args = [
+        cli,
+        "migrate",
+        "-f",
+        "object.yaml",
+        "--kubeconfig",
+        cluster.kubeconfig,
+        "-o",
+        "json",
+        ...named,
+        ...more,
+      ];
       const { stdout, stderr } = await runProgram(process.execPath, args, { folder: root });
       expect(stderr).toBe("");
       return (JSON.parse(stdout) as { readonly commands: readonly string[] }).commands;
@@ -95,7 +116,9 @@ async function expectAsPredicted(manifest: string, { after }: ServerSideMigratio
 function withoutNotes(object: ClusterObject): object {
   const { managedFields, resourceVersion, generation, ...metadata } = object.metadata;
   // The server maintains a DaemonSet's template generation.
-  const { "deprecated.daemonset.template.generation": _, ...others } = (metadata.annotations ?? {}) as Readonly<Record<string, unknown>>;
+  const { "deprecated.daemonset.template.generation": _, ...others } = (metadata.annotations ?? {}) as Readonly<
+    Record<string, unknown>
+  >;
   const annotations = Object.entries(others).map(([key, text]) => [key, String(text).trimEnd()]);
   // A Secret's annotation loses its line break when we mask it.
   return { ...object, metadata: { ...metadata, annotations: Object.fromEntries(annotations) } };
@@ -108,11 +131,14 @@ function recordsIn(live: string | undefined): readonly string[] {
 /** As text, without the timestamps that determine their order. */
 function recordsOf(list: Value | undefined): readonly string[] {
   if (!isList(list)) return [];
-  return list.map((entry) => printJson(new Map([...(entry as ReadonlyMap<string, Value>)].filter(([key]) => key !== "time")))).sort();
+  return list
+    .map((entry) => printJson(new Map([...(entry as ReadonlyMap<string, Value>)].filter(([key]) => key !== "time"))))
+    .sort();
 }
 
 describe("other tools", () => {
-  const data = (name: string, values: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${values}\n`;
+  const data = (name: string, values: string): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${values}\n`;
 
   test("from Helm 3 to Helm 4", async () => {
     const { root, write } = folderWith({
@@ -140,7 +166,8 @@ describe("other tools", () => {
   });
 
   test("from kubectl to Argo CD", async () => {
-    const tracked = 'name: mv-argo, namespace: default, annotations: {argocd.argoproj.io/tracking-id: "shop:/ConfigMap:default/mv-argo"}';
+    const tracked =
+      'name: mv-argo, namespace: default, annotations: {argocd.argoproj.io/tracking-id: "shop:/ConfigMap:default/mv-argo"}';
     const manifest = data("mv-argo", '{a: "2"}').replace("name: mv-argo", tracked);
     await playHistory(cluster, {
       history: [{ by: "kubectl-client-side-apply", applyClientSide: manifest.replace('a: "2"', 'a: "1", gone: x') }],
@@ -163,7 +190,8 @@ describe("other tools", () => {
   });
 
   test("from kubectl to Flux, which also takes over the fields of kubectl edit", async () => {
-    const labels = "labels: {kustomize.toolkit.fluxcd.io/name: apps, kustomize.toolkit.fluxcd.io/namespace: flux-system}";
+    const labels =
+      "labels: {kustomize.toolkit.fluxcd.io/name: apps, kustomize.toolkit.fluxcd.io/namespace: flux-system}";
     const manifest = data("mv-flux", '{a: "2"}').replace("name: mv-flux", `name: mv-flux, ${labels}`);
     const history = [
       { by: "kubectl-client-side-apply", applyClientSide: data("mv-flux", '{a: "1", gone: x}') },
@@ -195,7 +223,8 @@ describe("other tools", () => {
     await expectRemovalsNoticed(manifest);
   });
 
-  const dataOf = async (manifest: string): Promise<unknown> => JSON.parse((await readLive(cluster, manifest)) ?? "").data;
+  const dataOf = async (manifest: string): Promise<unknown> =>
+    JSON.parse((await readLive(cluster, manifest)) ?? "").data;
 
   /** A client-side apply removes what is no longer in the file. */
   async function expectRemovalsNoticed(manifest: string): Promise<void> {
@@ -224,13 +253,17 @@ describe("every kind", () => {
       const manifest = JSON.stringify(applied.half);
       const move = await migrationFor(cluster.kubeconfig, manifest, manager);
       // An apply that is finally rejected may conflict first.
-      const force = move === undefined || ("conflicts" in move && move.conflicts.length === 0) ? [] : ["--force-conflicts"];
+      const force =
+        move === undefined || ("conflicts" in move && move.conflicts.length === 0) ? [] : ["--force-conflicts"];
       const args = ["apply", "--server-side", `--field-manager=${manager}`, ...force, "-f", "-"];
       const { code, stderr } = await cluster.kubectl(args, manifest);
       expect(code, stderr).toBe(0);
       const isRefused = stderr.includes("failed to re-apply");
       if (isRefused)
-        expect(move, stderr).toMatchObject({ isRefused: true, problem: expect.stringMatching(/^every later apply will fail/) });
+        expect(move, stderr).toMatchObject({
+          isRefused: true,
+          problem: expect.stringMatching(/^every later apply will fail/),
+        });
       else if (move === undefined || "problem" in move) expect.unreachable(move?.problem);
       else await expectAsPredicted(manifest, move);
     },
@@ -246,7 +279,8 @@ async function fullObject(
   const half = structuredClone(all);
   const path = (await cluster.pathOf(all)).replace(/\/[^/]*$/, "");
   const isTaken = async (body: object): Promise<boolean> =>
-    (await cluster.request({ method: "POST", path, body, query: { dryRun: "All", fieldValidation: "Strict" } })).status === 201;
+    (await cluster.request({ method: "POST", path, body, query: { dryRun: "All", fieldValidation: "Strict" } }))
+      .status === 201;
   if (!(await isTaken(all))) return undefined;
   let taken = 0;
   for (const [field, values] of Object.entries(options)) {

@@ -55,11 +55,35 @@ const binding = (kind: string, subject: string): string =>
 /** One case for each way in which kustomize differs from a naive reading. */
 export const pitfalls: readonly Mutation[] = [
   ...[
-    ...['images: [{name: "nginx:1", newTag: "2"}]', 'images: [{name: nginx, newtag: "2"}]', 'images: [{name: nginx, tag: "2"}]'],
-    ...['images: {name: nginx, newTag: "2"}', 'images: [{name: ng.nx, newTag: "2"}]', "labels: {team: a}", "labels: [team]"],
-    ...["labels: [{pairs: {v: }}]", "labels: [{pairs: {v: 1}}]", "apiVersion: kustomize.config.k8s.io/v1", "kind: Kustomize"],
-    ...["generatorOptions: {disableNameSuffix: true}", "sortOptions: {order: random}", "patches: {}", "metadata: {foo: b}"],
-    ...["bases: [../component]", "resources: extra.yaml", "resources: [extra.yaml, 1]", "configMapGenerator: [{name: a, literals: a=b}]"],
+    ...[
+      'images: [{name: "nginx:1", newTag: "2"}]',
+      'images: [{name: nginx, newtag: "2"}]',
+      'images: [{name: nginx, tag: "2"}]',
+    ],
+    ...[
+      'images: {name: nginx, newTag: "2"}',
+      'images: [{name: ng.nx, newTag: "2"}]',
+      "labels: {team: a}",
+      "labels: [team]",
+    ],
+    ...[
+      "labels: [{pairs: {v: }}]",
+      "labels: [{pairs: {v: 1}}]",
+      "apiVersion: kustomize.config.k8s.io/v1",
+      "kind: Kustomize",
+    ],
+    ...[
+      "generatorOptions: {disableNameSuffix: true}",
+      "sortOptions: {order: random}",
+      "patches: {}",
+      "metadata: {foo: b}",
+    ],
+    ...[
+      "bases: [../component]",
+      "resources: extra.yaml",
+      "resources: [extra.yaml, 1]",
+      "configMapGenerator: [{name: a, literals: a=b}]",
+    ],
   ].map((line) => setField(overlay, line)),
   [component, "", "kind: Component\n"],
   [base, "kind: Kustomization\n", /.*/s],
@@ -78,8 +102,46 @@ export const pitfalls: readonly Mutation[] = [
 ];
 
 const scalars = fc.constantFrom(
-  ...["a", '""', "", "~", "null", "Null", "true", "True", "yes", "n", "off", '"yes"', '"true"', '"null"', '"1"', '"1.0"', '"010"', '"1e3"'],
-  ...["1", "-1", "+1", "-0", "0", "010", "08", "0o7", "0x1F", "0b1", "1_000", "1e3", "1.5", "1.0", "1.", ".5", "0.000001", "12:30"],
+  ...[
+    "a",
+    '""',
+    "",
+    "~",
+    "null",
+    "Null",
+    "true",
+    "True",
+    "yes",
+    "n",
+    "off",
+    '"yes"',
+    '"true"',
+    '"null"',
+    '"1"',
+    '"1.0"',
+    '"010"',
+    '"1e3"',
+  ],
+  ...[
+    "1",
+    "-1",
+    "+1",
+    "-0",
+    "0",
+    "010",
+    "08",
+    "0o7",
+    "0x1F",
+    "0b1",
+    "1_000",
+    "1e3",
+    "1.5",
+    "1.0",
+    "1.",
+    ".5",
+    "0.000001",
+    "12:30",
+  ],
   ...[
     "9007199254740993",
     "1.2.3",
@@ -126,10 +188,30 @@ const images = fc.constantFrom(
     "ng.nx",
     "nginx.*",
   ],
-  ...["example.org/log", "example-org/log", "example.org", "example.org:5000/log", "example.org/log/a", "library/nginx", ""],
+  ...[
+    "example.org/log",
+    "example-org/log",
+    "example.org",
+    "example.org:5000/log",
+    "example.org/log/a",
+    "library/nginx",
+    "",
+  ],
 );
 const fieldNames = fc.constantFrom(
-  ...["apiVersion", "kind", "metadata", "resources", "bases", "components", "namespace", "namePrefix", "labels", "images", "commonLabels"],
+  ...[
+    "apiVersion",
+    "kind",
+    "metadata",
+    "resources",
+    "bases",
+    "components",
+    "namespace",
+    "namePrefix",
+    "labels",
+    "images",
+    "commonLabels",
+  ],
   ...[
     "commonAnnotations",
     "patches",
@@ -144,20 +226,41 @@ const fieldNames = fc.constantFrom(
   ],
 );
 const kustomizationLines = fc.oneof(
-  fc.tuple(fieldNames, fc.oneof(scalars, fc.constantFrom("", "[]", "{}", '""', "[{}]"))).map(([name, value]) => `${name}: ${value}`),
+  fc
+    .tuple(fieldNames, fc.oneof(scalars, fc.constantFrom("", "[]", "{}", '""', "[{}]")))
+    .map(([name, value]) => `${name}: ${value}`),
   fill(
     [
-      ...["namespace: %", "labels: [{pairs: {team: %}}]", "labels: [{pairs: {% : a}}]", "labels: [{pairs: %}]", "metadata: {name: %}"],
-      ...["labels: [{pairs: {a: b}, includeSelectors: %}]", "images: [{name: nginx, newTag: %}]", "images: [{name: nginx, newName: %}]"],
+      ...[
+        "namespace: %",
+        "labels: [{pairs: {team: %}}]",
+        "labels: [{pairs: {% : a}}]",
+        "labels: [{pairs: %}]",
+        "metadata: {name: %}",
+      ],
+      ...[
+        "labels: [{pairs: {a: b}, includeSelectors: %}]",
+        "images: [{name: nginx, newTag: %}]",
+        "images: [{name: nginx, newName: %}]",
+      ],
       ...["images: [{name: nginx, digest: %}]", "generatorOptions: {immutable: %}", "sortOptions: {order: %}"],
     ],
     scalars,
   ),
   fill(
-    ['images: [{name: "%", newTag: "2"}]', 'images: [{name: nginx, newName: "%"}]', 'images: [{name: "%", digest: "sha256:cd"}]'],
+    [
+      'images: [{name: "%", newTag: "2"}]',
+      'images: [{name: nginx, newName: "%"}]',
+      'images: [{name: "%", digest: "sha256:cd"}]',
+    ],
     images,
   ),
-  fc.constantFrom("namespace: prod", "namespace: default", "sortOptions: {order: fifo}", "apiVersion: kustomize.config.k8s.io/v1beta1"),
+  fc.constantFrom(
+    "namespace: prod",
+    "namespace: default",
+    "sortOptions: {order: fifo}",
+    "apiVersion: kustomize.config.k8s.io/v1beta1",
+  ),
 );
 const objects = fc.oneof(
   fill(
@@ -174,11 +277,26 @@ const objects = fc.oneof(
   ),
   fill(
     [
-      object("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", "name: a", "webhooks: [{clientConfig: {%}}]"),
+      object(
+        "admissionregistration.k8s.io/v1",
+        "ValidatingWebhookConfiguration",
+        "name: a",
+        "webhooks: [{clientConfig: {%}}]",
+      ),
       object("apiregistration.k8s.io/v1", "APIService", "name: a", "spec: {%}"),
-      object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "name: a", "spec: {conversion: {webhook: {clientConfig: {%}}}}"),
+      object(
+        "apiextensions.k8s.io/v1",
+        "CustomResourceDefinition",
+        "name: a",
+        "spec: {conversion: {webhook: {clientConfig: {%}}}}",
+      ),
     ],
-    fc.constantFrom("", "service: {name: web}", "service: {name: web, namespace: shop}", "service: {name: web, namespace: default}"),
+    fc.constantFrom(
+      "",
+      "service: {name: web}",
+      "service: {name: web, namespace: shop}",
+      "service: {name: web, namespace: default}",
+    ),
   ),
   fc
     .tuple(
@@ -191,27 +309,38 @@ const objects = fc.oneof(
         ["flowcontrol.apiserver.k8s.io/v1", "FlowSchema"],
         ["storage.k8s.io/v1", "StorageClass"],
       ),
-      fc.constantFrom("name: settings", "name: settings, namespace: default", "name: a, namespace: a", "generateName: a"),
+      fc.constantFrom(
+        "name: settings",
+        "name: settings, namespace: default",
+        "name: a, namespace: a",
+        "generateName: a",
+      ),
     )
     .map(([[apiVersion, kind], metadata]) => object(apiVersion, kind, metadata)),
 );
 const mutation: fc.Arbitrary<Mutation> = fc.oneof(
   {
     weight: 3,
-    arbitrary: fc.tuple(fc.constantFrom(overlay, base, component), kustomizationLines).map(([file, line]) => setField(file, line)),
+    arbitrary: fc
+      .tuple(fc.constantFrom(overlay, base, component), kustomizationLines)
+      .map(([file, line]) => setField(file, line)),
   },
   { weight: 2, arbitrary: fc.tuple(fc.constantFrom(extra, deployment), objects) },
   {
     weight: 2,
-    arbitrary: fill(["  a: %", "  % : a", "  b: [%]", "  c: &c %\n  d: *c"], scalars).map((line): Mutation => [settings, line]),
+    arbitrary: fill(["  a: %", "  % : a", "  b: [%]", "  c: &c %\n  d: *c"], scalars).map(
+      (line): Mutation => [settings, line],
+    ),
   },
-  fill(["annotations: %", "annotations: {a: %}", "labels: %", "labels: {team: %}", "labels: {a: %}", "namespace: %"], scalars).map(
-    addMetadata,
-  ),
+  fill(
+    ["annotations: %", "annotations: {a: %}", "labels: %", "labels: {team: %}", "labels: {a: %}", "namespace: %"],
+    scalars,
+  ).map(addMetadata),
   fc.tuple(fc.constant(deployment), images, fc.constantFrom("nginx:1", "example.org/log:1")),
-  fill(["      %:", "      %: []"], fc.constantFrom("volumes", "initContainers", "imagePullSecrets", "serviceAccountName")).map(
-    (line): Mutation => [deployment, `${line}\n      containers:`, "      containers:"],
-  ),
+  fill(
+    ["      %:", "      %: []"],
+    fc.constantFrom("volumes", "initContainers", "imagePullSecrets", "serviceAccountName"),
+  ).map((line): Mutation => [deployment, `${line}\n      containers:`, "      containers:"]),
   fc.constantFrom<Mutation>(
     [settings, "metadata:\n  labels: &labels {a: b}\n  annotations: *labels\n", "metadata:\n"],
     [settings, "  <<: {a: b}"],

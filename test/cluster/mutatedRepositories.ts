@@ -1,4 +1,7 @@
-/** Generates small repositories, and changes them at random: any scalar, and any file or folder deleted, renamed or moved. */
+/**
+ * Generates small repositories, and changes them at random: any scalar, and any file or folder deleted, renamed or
+ * moved.
+ */
 import path from "node:path";
 import fc from "fast-check";
 
@@ -24,7 +27,16 @@ export interface Mutation {
   readonly updatesReferences: boolean;
 }
 
-const mutationKinds = ["edit", "comment", "copy", "delete", "rename", "move", "delete folder", "rename folder"] as const;
+const mutationKinds = [
+  "edit",
+  "comment",
+  "copy",
+  "delete",
+  "rename",
+  "move",
+  "delete folder",
+  "rename folder",
+] as const;
 const choice = fc.noBias(fc.nat(9_999));
 
 export const changes: fc.Arbitrary<{ readonly layout: Layout; readonly mutations: readonly Mutation[] }> = fc.noBias(
@@ -37,7 +49,11 @@ export const changes: fc.Arbitrary<{ readonly layout: Layout; readonly mutations
     }),
     mutations: fc.array(
       fc.record({
-        kind: fc.oneof(fc.constant("edit" as const), fc.constantFrom(...mutationKinds), fc.constantFrom(...mutationKinds)),
+        kind: fc.oneof(
+          fc.constant("edit" as const),
+          fc.constantFrom(...mutationKinds),
+          fc.constantFrom(...mutationKinds),
+        ),
         target: choice,
         detail: choice,
         isIndirect: fc.boolean(),
@@ -90,7 +106,13 @@ function printHook(name: string, event: string, argument: string): string {
           args:
             - ${argument}
 `;
-  return printObject("batch/v1", "Job", name, spec, `${inNamespace("shop")}  annotations:\n    helm.sh/hook: ${event}\n`);
+  return printObject(
+    "batch/v1",
+    "Job",
+    name,
+    spec,
+    `${inNamespace("shop")}  annotations:\n    helm.sh/hook: ${event}\n`,
+  );
 }
 
 function printFluxKustomization(name: string, folder: string, prunes: boolean): string {
@@ -136,7 +158,12 @@ function generateIndirectInputs({ indirectInputs, overlaysBy }: Layout, tree: Tr
   if (indirectInputs === "transformer")
     return {
       "overlays/west/kustomization.yaml": `${tree["overlays/west/kustomization.yaml"]}transformers:\n  - naming.yaml\n`,
-      "overlays/west/naming.yaml": printObject("builtin", "PatchTransformer", "naming", "path: name.json\ntarget: {name: orders}\n"),
+      "overlays/west/naming.yaml": printObject(
+        "builtin",
+        "PatchTransformer",
+        "naming",
+        "path: name.json\ntarget: {name: orders}\n",
+      ),
       "overlays/west/name.json": '[{"op": "replace", "path": "/metadata/name", "value": "sales"\n}]\n',
     };
   if (indirectInputs === "built variables" && overlaysBy !== "kubectl")
@@ -150,7 +177,13 @@ function generateIndirectInputs({ indirectInputs, overlaysBy }: Layout, tree: Tr
     };
   const inOwnNamespace = inNamespace("{{ .Release.Namespace }}");
   return {
-    "argo/tenants.yaml": printObject("argoproj.io/v1alpha1", "ApplicationSet", "tenants", tenantSet, inNamespace("argocd")),
+    "argo/tenants.yaml": printObject(
+      "argoproj.io/v1alpha1",
+      "ApplicationSet",
+      "tenants",
+      tenantSet,
+      inNamespace("argocd"),
+    ),
     "charts/tenant/Chart.yaml": "apiVersion: v2\nname: tenant\nversion: 1.0.0\n",
     "charts/tenant/plan.txt": "plan=small\n",
     "charts/tenant/templates/plan.yaml": printConfigMap(
@@ -181,11 +214,16 @@ function generateDirectInputs({ overlaysBy, chartBy, hasGenerator }: Layout): Tr
     "overlays/east/kustomization.yaml": `namespace: east\nresources:\n  - ../../common\n  - local.yaml\n${generator}`,
     "overlays/east/local.yaml": printConfigMap("local", "eastern"),
     ...(hasGenerator && { "overlays/east/options.yaml": "level: info\n" }),
-    "overlays/west/kustomization.yaml": "namespace: west\nresources:\n  - ../../common\npatches:\n  - path: scale.yaml\n",
+    "overlays/west/kustomization.yaml":
+      "namespace: west\nresources:\n  - ../../common\npatches:\n  - path: scale.yaml\n",
     "overlays/west/scale.yaml": printObject("apps/v1", "Deployment", "web", "spec:\n  replicas: 5\n"),
     "charts/shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
     "charts/shop/values.yaml": "mode: quiet\ntask: check\n",
-    "charts/shop/templates/settings.yaml": printConfigMap("settings", "{{ .Values.mode | quote }}", inNamespace("shop")),
+    "charts/shop/templates/settings.yaml": printConfigMap(
+      "settings",
+      "{{ .Values.mode | quote }}",
+      inNamespace("shop"),
+    ),
     "charts/shop/templates/storage.yaml": printClaim("storage", inNamespace("shop")),
     "charts/shop/templates/migrate.yaml": printHook("migrate", "pre-upgrade", "{{ .Values.task | quote }}"),
     "charts/shop/templates/purge.yaml": printHook("purge", "pre-delete", "backup"),
@@ -196,7 +234,15 @@ function generateDirectInputs({ overlaysBy, chartBy, hasGenerator }: Layout): Tr
       "cluster/west.yaml": printFluxKustomization("west", "overlays/west", prunes),
     }),
     ...(chartBy === "argo"
-      ? { "argo/shop.yaml": printObject("argoproj.io/v1alpha1", "Application", "shop", application, inNamespace("argocd")) }
+      ? {
+          "argo/shop.yaml": printObject(
+            "argoproj.io/v1alpha1",
+            "Application",
+            "shop",
+            application,
+            inNamespace("argocd"),
+          ),
+        }
       : {
           ".field-ownership.yaml":
             "paths:\n  - path: charts/shop/\n    release: shop\n    namespace: shop\n    values: releases/live.yaml\n",
@@ -204,13 +250,18 @@ function generateDirectInputs({ overlaysBy, chartBy, hasGenerator }: Layout): Tr
   };
 }
 
-/** The files that say what is deployed. They change only where they refer to a path, since no real deployer runs here. */
+/**
+ * The files that say what is deployed. They change only where they refer to a path, since no real deployer runs here.
+ */
 function isDeclaration(name: string): boolean {
   return /^(?:cluster|argo)\/|^\.field-ownership/.test(name);
 }
 
 /** Returns the changed tree, and what was done. */
-export function mutate(tree: Tree, { kind, target, detail, isIndirect, updatesReferences }: Mutation): readonly [Tree, string] {
+export function mutate(
+  tree: Tree,
+  { kind, target, detail, isIndirect, updatesReferences }: Mutation,
+): readonly [Tree, string] {
   const names = Object.keys(tree).filter((name) => !isDeclaration(name));
   const listFolders = (files: readonly string[]): readonly string[] =>
     [...new Set(files.map(path.posix.dirname))].filter((folder) => !folder.startsWith("."));
@@ -227,8 +278,13 @@ export function mutate(tree: Tree, { kind, target, detail, isIndirect, updatesRe
   switch (kind) {
     case "edit": {
       const { index, 0: scalar } = pick([...text.matchAll(/(?<=: |- |=|: ")[\w./:-]+(?="?$)/gm)], detail);
-      const edited = /\d/.test(scalar) ? scalar.replace(/\d+(?=\D*$)/, (digits) => `${Number(digits) + 1}`) : `${scalar}x`;
-      return [{ ...tree, [file]: text.slice(0, index) + edited + text.slice(index + scalar.length) }, `edit ${scalar} in ${file}`];
+      const edited = /\d/.test(scalar)
+        ? scalar.replace(/\d+(?=\D*$)/, (digits) => `${Number(digits) + 1}`)
+        : `${scalar}x`;
+      return [
+        { ...tree, [file]: text.slice(0, index) + edited + text.slice(index + scalar.length) },
+        `edit ${scalar} in ${file}`,
+      ];
     }
     case "comment":
       return [{ ...tree, [file]: `# A comment\n${text}` }, `comment in ${file}`];
@@ -258,7 +314,10 @@ function pick<Item>(items: readonly Item[], index: number): Item {
 function movePath(tree: Tree, from: string, to: string | undefined): Tree {
   const isMoved = (name: string): boolean => name === from || name.startsWith(`${from}/`);
   const entries = Object.entries(tree);
-  const moved = to === undefined ? [] : entries.flatMap(([name, text]) => (isMoved(name) ? [[to + name.slice(from.length), text]] : []));
+  const moved =
+    to === undefined
+      ? []
+      : entries.flatMap(([name, text]) => (isMoved(name) ? [[to + name.slice(from.length), text]] : []));
   return Object.fromEntries([...entries.filter(([name]) => !isMoved(name)), ...moved]);
 }
 

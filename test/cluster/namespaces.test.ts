@@ -1,4 +1,7 @@
-/** Namespaces that are missing, being deleted, or not that of `-n`: refused with the same message as by the server or kubectl. */
+/**
+ * Namespaces that are missing, being deleted, or not that of `-n`: refused with the same message as by the server or
+ * kubectl.
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommandLine } from "../../server/cli/run.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
@@ -20,7 +23,13 @@ beforeAll(async () => {
   await cluster.must({ method: "DELETE", path: "/api/v1/namespaces/going" });
 });
 // There is no controller that would empty the namespace, so its finalizer is removed to delete it.
-afterAll(() => cluster.must({ method: "PUT", path: "/api/v1/namespaces/going/finalize", body: { ...going, spec: { finalizers: [] } } }));
+afterAll(() =>
+  cluster.must({
+    method: "PUT",
+    path: "/api/v1/namespaces/going/finalize",
+    body: { ...going, spec: { finalizers: [] } },
+  }),
+);
 
 test.each([
   ["missing", "namespace-missing", 404, configMap("nowhere")],
@@ -30,8 +39,13 @@ test.each([
 ])("a namespace that is %s", async (_, code, status, manifest) => {
   const verdict = await verdictOf(cluster, manifest, "ci");
   expect(verdict.status).toBe(status);
-  expect(await predictionOf(cluster.kubeconfig, manifest)).toMatchObject({ verdict: "refused", serverMessage: verdict.message });
-  expect((await findingsFor(cluster.kubeconfig, manifest, { force: "off" })).map((finding) => finding.code)).toEqual([code]);
+  expect(await predictionOf(cluster.kubeconfig, manifest)).toMatchObject({
+    verdict: "refused",
+    serverMessage: verdict.message,
+  });
+  expect((await findingsFor(cluster.kubeconfig, manifest, { force: "off" })).map((finding) => finding.code)).toEqual([
+    code,
+  ]);
 });
 
 test.each(["nowhere", "going"])("a dry run in namespace %s matches the prediction", async (namespace) =>
@@ -63,7 +77,9 @@ test("a mismatch of -n and the manifest's namespace is reported exactly when kub
     const result = await cluster.kubectl(args, manifest);
     expect(result.code, result.stderr).toBe(refused);
     if (refused > 0)
-      expect(result.stderr).toContain('the namespace from the provided object "default" does not match the namespace "kube-system"');
+      expect(result.stderr).toContain(
+        'the namespace from the provided object "default" does not match the namespace "kube-system"',
+      );
     expect(await mismatches(manifest)).toBe(refused);
   }
 });

@@ -41,12 +41,16 @@ test("a renamed claim is a loss of data in the editor and in the command line", 
   await expect.poll(() => getLenses("lone/values.yaml"), { timeout: 60_000 }).toEqual([expect.stringContaining(lens)]);
   await type("lone/values.yaml", "data", "store");
   await viewWith("lone-data");
-  await expect.poll(() => getSquiggles("lone/values.yaml"), { timeout: 60_000 }).toContainEqual(expect.stringContaining("Data loss"));
+  await expect
+    .poll(() => getSquiggles("lone/values.yaml"), { timeout: 60_000 })
+    .toContainEqual(expect.stringContaining("Data loss"));
 
   await save("lone/values.yaml");
   for (const inputs of ["-R -f .", "--helm lone"]) {
     const { stdout, stderr } = await programs.run("check", inputs.split(" "), { environment: { PATH } });
     expect(stdout).toContain("Data loss: Apply of archive will delete PersistentVolumeClaim only-release/lone-data");
-    expect(stdout + stderr).toContain("release archive in namespace only-release, the only one of this chart in the cluster");
+    expect(stdout + stderr).toContain(
+      "release archive in namespace only-release, the only one of this chart in the cluster",
+    );
   }
 });

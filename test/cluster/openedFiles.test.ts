@@ -1,4 +1,7 @@
-/** strace shows which files the real kustomize and Helm open. A complete set of inputs has them all, and a change of any is accounted for. */
+/**
+ * strace shows which files the real kustomize and Helm open. A complete set of inputs has them all, and a change of any
+ * is accounted for.
+ */
 import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
@@ -28,7 +31,20 @@ const variables = { ...createSourceEnvironment(helm), KUBECTL_OWNERSHIP_KUBECTL:
 async function listOpenedFiles({ tree, command }: Case): Promise<readonly string[]> {
   const root = realpathSync(folderWith(tree).root);
   const log = path.join(folderWith().root, "log");
-  const tracing = ["-f", "--seccomp-bpf", "-qq", "-y", "-s", "4096", "-e", "trace=?open,openat", "-e", "signal=none", "-o", log];
+  const tracing = [
+    "-f",
+    "--seccomp-bpf",
+    "-qq",
+    "-y",
+    "-s",
+    "4096",
+    "-e",
+    "trace=?open,openat",
+    "-e",
+    "signal=none",
+    "-o",
+    log,
+  ];
   const { code, stderr } = await runProgram("strace", [...tracing, ...command], { folder: root });
   expect(code, stderr).toBe(0);
   const openedPaths = new Set([...readFileSync(log, "utf8").matchAll(/ = \d+<([^>\n]*)>$/gm)].map(([, file]) => file));
@@ -36,7 +52,12 @@ async function listOpenedFiles({ tree, command }: Case): Promise<readonly string
 }
 
 function createOverlayCase(kustomization: string, files: Tree, isComplete: boolean): Case {
-  const unit = deployerObject("Kustomization", "web", "path: ./web", "sourceRef: {kind: GitRepository, name: flux-system}");
+  const unit = deployerObject(
+    "Kustomization",
+    "web",
+    "path: ./web",
+    "sourceRef: {kind: GitRepository, name: flux-system}",
+  );
   return {
     tree: {
       "unit.yaml": unit,
@@ -49,9 +70,11 @@ function createOverlayCase(kustomization: string, files: Tree, isComplete: boole
   };
 }
 
-const printBuiltin = (kind: string, rest: string): string => `apiVersion: builtin\nkind: ${kind}\nmetadata: {name: own}\n${rest}\n`;
+const printBuiltin = (kind: string, rest: string): string =>
+  `apiVersion: builtin\nkind: ${kind}\nmetadata: {name: own}\n${rest}\n`;
 const jsonPatch = '[{"op": "add", "path": "/data/patched", "value": "yes"}]\n';
-const replacement = "source: {name: settings, fieldPath: data.mode}\ntargets: [{select: {name: settings}, fieldPaths: [data.copy]}]\n";
+const replacement =
+  "source: {name: settings, fieldPath: data.mode}\ntargets: [{select: {name: settings}, fieldPaths: [data.copy]}]\n";
 const helmSource = `source:
     repoURL: https://git.example.org/ops/platform.git
     path: chart
@@ -80,7 +103,10 @@ replacements: [{path: copy.txt}]
     {
       "shared/kinds.json": "{}\n",
       "shared/names": "namePrefix: [{path: metadata/name}]\n",
-      "shared/labels.txt": printBuiltin("LabelTransformer", "labels: {a: b}\nfieldSpecs: [{path: metadata/labels, create: true}]"),
+      "shared/labels.txt": printBuiltin(
+        "LabelTransformer",
+        "labels: {a: b}\nfieldSpecs: [{path: metadata/labels, create: true}]",
+      ),
     },
     true,
   ),
@@ -113,7 +139,10 @@ replacements: [{path: copy.txt}]
       "chart/values.schema.json": "{}\n",
       "chart/files/motd": "Hello\n",
       "chart/templates/_names.tpl": '{{- define "name" }}settings{{ end }}\n',
-      "chart/templates/settings.yaml": configMap('{{ include "name" . }}', '{motd: {{ .Files.Get "files/motd" | quote }} }'),
+      "chart/templates/settings.yaml": configMap(
+        '{{ include "name" . }}',
+        '{motd: {{ .Files.Get "files/motd" | quote }} }',
+      ),
       "chart/charts/db/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",
       "chart/charts/db/templates/db.txt": configMap("db"),
       "envs/.prod": "mode: fast\n",
@@ -130,9 +159,14 @@ test.for(Object.entries(cases))("%s", async ([name, given]) => {
 
   const catalog = await openCatalog(given.tree, { env: variables });
   const rendered = await catalog.render("unit.yaml");
-  const isComplete = hasCompleteInputs({ selection: { unit: rendered.unit, inputs: [], isWhole: true }, rendered, children: [] });
+  const isComplete = hasCompleteInputs({
+    selection: { unit: rendered.unit, inputs: [], isWhole: true },
+    rendered,
+    children: [],
+  });
   expect(isComplete, rendered.rendering.refusal?.message).toBe(given.isComplete);
-  if (isComplete) expect(openedNames.filter((file) => !rendered.rendering.files.has(path.join(catalog.root, file)))).toEqual([]);
+  if (isComplete)
+    expect(openedNames.filter((file) => !rendered.rendering.files.has(path.join(catalog.root, file)))).toEqual([]);
 
   const { root, write } = repositoryWith(given.tree);
   for (const file of sampleInShortRun(`files of ${name}`, openedNames, 3)) {
@@ -141,6 +175,8 @@ test.for(Object.entries(cases))("%s", async ([name, given]) => {
     const { stdout } = await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root, variables });
     write(file, text);
     const { changedFiles }: JsonReport = JSON.parse(stdout);
-    expect(changedFiles).toMatchObject([{ file, status: expect.stringMatching(isComplete ? /shown|noEffect/ : /notChecked/) }]);
+    expect(changedFiles).toMatchObject([
+      { file, status: expect.stringMatching(isComplete ? /shown|noEffect/ : /notChecked/) },
+    ]);
   }
 });

@@ -11,8 +11,8 @@ interface Fields {
 }
 
 /**
- * The fields and values of each manager other than the applier. An object without managedFields gets them on its first apply,
- * so `recordedLater` is the object after that apply.
+ * The fields and values of each manager other than the applier. An object without managedFields gets them on its first
+ * apply, so `recordedLater` is the object after that apply.
  */
 export function othersFields(
   live: string,

@@ -4,11 +4,15 @@ import { createHelmProject, type HelmProject } from "./helmProject.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
-const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata: {a: b}\n`;
+const configMap = (name: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata: {a: b}\n`;
 
 function createChart(helm: "helm3" | "helm4", files: Readonly<Record<string, string>>): HelmProject {
   const project = createHelmProject(sharedServer(), helm);
-  const chart = { "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "chart/templates/web.yaml": configMap("web") };
+  const chart = {
+    "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "chart/templates/web.yaml": configMap("web"),
+  };
   for (const [name, text] of Object.entries({ ...chart, "prod.yaml": "a: 1\n", ...files })) project.write(name, text);
   return project;
 }
@@ -28,9 +32,15 @@ test.each([
   const project = createHelmProject(sharedServer(), "helm4");
   const files = { a: configMap("a"), copy: configMap("a"), b: configMap("b"), values: "replicas: 3\n", kustomization };
   for (const [name, text] of Object.entries(files)) project.write(`app/${name}.yaml`, text);
-  expect((await programsIn(project.root, sharedServer(), inject("deployers")).run("kubectl", ["kustomize", "app"])).code).toBe(1);
+  expect(
+    (await programsIn(project.root, sharedServer(), inject("deployers")).run("kubectl", ["kustomize", "app"])).code,
+  ).toBe(1);
   await project.kubectl(`create namespace ${project.namespace}`);
-  expect(await project.check("-k app")).toMatchObject({ code: 1, findings: [`${location} error build-fails`], gaps: [] });
+  expect(await project.check("-k app")).toMatchObject({
+    code: 1,
+    findings: [`${location} error build-fails`],
+    gaps: [],
+  });
 });
 
 describe.each(["helm3", "helm4"] as const)("%s", (helm) => {

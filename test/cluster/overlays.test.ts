@@ -1,6 +1,6 @@
 /**
- * A repository of overlays, applied by the real `kubectl apply -k`: unmodified it has no findings; a manual edit is reported at
- * the line that sets the field, in whichever file; and after each fix the server accepts the apply.
+ * A repository of overlays, applied by the real `kubectl apply -k`: unmodified it has no findings; a manual edit is
+ * reported at the line that sets the field, in whichever file; and after each fix the server accepts the apply.
  */
 
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
@@ -53,7 +53,11 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
       fixes: ["take-theirs"],
     },
     // The annotation is shared by all objects.
-    { kubectl: "annotate service/dev-store contact=me --overwrite", at: "overlays/dev/kustomization.yaml: contact: team-store", fixes: [] },
+    {
+      kubectl: "annotate service/dev-store contact=me --overwrite",
+      at: "overlays/dev/kustomization.yaml: contact: team-store",
+      fixes: [],
+    },
     {
       kubectl: `patch promotion/dev-autumn --type=merge -p {"spec":{"percent":50}}`,
       at: "base/access.yaml: percent: 15",
@@ -66,7 +70,11 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
       at: "overlays/prod/bigger.yaml: replicas: 6",
       fixes: ["leave", "take-theirs"],
     },
-    { kubectl: "set env deployment/store --containers=web MODE=closed", at: "base/access.yaml: host: shop.example.org", fixes: [] },
+    {
+      kubectl: "set env deployment/store --containers=web MODE=closed",
+      at: "base/access.yaml: host: shop.example.org",
+      fixes: [],
+    },
     {
       kubectl: "set env deployment/store --containers=web REGION=south",
       at: "overlays/prod/bigger.yaml: value: north",
@@ -82,14 +90,22 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
       at: "overlays/prod/bigger.yaml: memory: 1Gi",
       fixes: ["take-theirs"],
     },
-    { kubectl: "label service/store stage=test --overwrite", at: "overlays/prod/kustomization.yaml: stage: prod", fixes: [] },
+    {
+      kubectl: "label service/store stage=test --overwrite",
+      at: "overlays/prod/kustomization.yaml: stage: prod",
+      fixes: [],
+    },
     {
       kubectl: `patch promotion/autumn --type=merge -p {"spec":{"percent":50}}`,
       at: "overlays/prod/kustomization.yaml: value: 5",
       fixes: ["take-theirs"],
     },
     // Without the list a replacement has no target, and the build fails.
-    { kubectl: `patch promotion/autumn --type=merge -p {"spec":{"steps":[]}}`, at: "base/access.yaml: steps:", fixes: [] },
+    {
+      kubectl: `patch promotion/autumn --type=merge -p {"spec":{"steps":[]}}`,
+      at: "base/access.yaml: steps:",
+      fixes: [],
+    },
     {
       kubectl: `patch deployment/store -p {"spec":{"minReadySeconds":1}}`,
       at: `overlays/prod/kustomization.yaml: patch: '[{"op": "add", "path": "/spec/minReadySeconds", "value": 12}]'`,
@@ -136,7 +152,10 @@ function inCluster(overlay: string, args: string): Promise<ProgramResult> {
 }
 
 function apply(overlay: string, ...more: readonly string[]): Promise<ProgramResult> {
-  return inCluster(overlay, ["apply --server-side --field-manager=ci -k", path.join(root, "overlays", overlay), ...more].join(" "));
+  return inCluster(
+    overlay,
+    ["apply --server-side --field-manager=ci -k", path.join(root, "overlays", overlay), ...more].join(" "),
+  );
 }
 
 beforeAll(async () => {
@@ -158,7 +177,9 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
   const folder = path.join(root, "overlays", overlay);
   const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   const session = createSession({
-    settings: readSettings({ cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace: namespaces[overlay] } }),
+    settings: readSettings({
+      cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace: namespaces[overlay] },
+    }),
     trusted: true,
     files,
     renderings: createCatalog(files, { only: folder }),
@@ -276,7 +297,10 @@ const definitions = ["Promotion", "Monitor"]
             served: true,
             storage: true,
             schema: {
-              openAPIV3Schema: { type: "object", properties: { spec: { type: "object", "x-kubernetes-preserve-unknown-fields": true } } },
+              openAPIV3Schema: {
+                type: "object",
+                properties: { spec: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+              },
             },
           },
         ],

@@ -1,4 +1,7 @@
-/** Fixes that go into an overlay's patch or a release's values: the real kubectl or Helm fails before them and succeeds after them. */
+/**
+ * Fixes that go into an overlay's patch or a release's values: the real kubectl or Helm fails before them and succeeds
+ * after them.
+ */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -24,14 +27,22 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 const namespace = "overrides";
 const programs = (root: string) => programsIn(root, cluster, inject("deployers"));
-const kubectl = (line: string): Promise<string> => programs(cluster.folder).must("kubectl", [...line.split(" "), "-n", namespace]);
-const readSpec = async (name: string): Promise<unknown> => JSON.parse(await kubectl(`get deployment/${name} -o json`)).spec;
+const kubectl = (line: string): Promise<string> =>
+  programs(cluster.folder).must("kubectl", [...line.split(" "), "-n", namespace]);
+const readSpec = async (name: string): Promise<unknown> =>
+  JSON.parse(await kubectl(`get deployment/${name} -o json`)).spec;
 
 beforeAll(() => kubectl(`create namespace ${namespace}`).then(() => undefined));
 
-/** Opens a file and keeps the live value of each contested field, until none has a way to. Returns what was edited where. */
+/**
+ * Opens a file and keeps the live value of each contested field, until none has a way to. Returns what was edited
+ * where.
+ */
 async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): Promise<readonly string[]> {
-  const env = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
+  const env = {
+    ...createSourceEnvironment(path.join(inject("deployers"), "helm4")),
+    KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
+  };
   const file = path.join(root, name);
   const edits: string[] = [];
   while (edits.length < 6) {
@@ -47,7 +58,9 @@ async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): 
     session.setVisible([file]);
     await session.getDiagnostics(file);
     await session.waitForLiveReads(file);
-    const findings = (await session.getDiagnostics(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
+    const findings = (await session.getDiagnostics(file)).filter(
+      ({ managers, severity }) => managers.length > 0 && severity !== "hint",
+    );
     const menus = await Promise.all(findings.map(({ range }) => listMenu(session, file, range)));
     const fix = menus.flat().find(({ id, preferred }) => preferred || id === "take-theirs");
     if (fix === undefined) break;
@@ -87,7 +100,9 @@ const patchesIn = (fileOfReplicas: string): readonly string[] => [
 ];
 
 async function changeInCluster(name: string, scaler: string): Promise<unknown> {
-  await kubectl(`patch deployment/${name} --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=${scaler}`);
+  await kubectl(
+    `patch deployment/${name} --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=${scaler}`,
+  );
   await kubectl(`set image deployment/${name} app=example.test/app:1.10`);
   const toleration = { op: "add", path: "/spec/template/spec/tolerations/-", value: { key: "spot" } };
   await kubectl(`patch deployment/${name} --type=json -p ${JSON.stringify([toleration])}`);
@@ -125,13 +140,18 @@ test.each([
 test.each(["repository", "file"])(
   "a conflict in a remote %s is patched in the overlay",
   async (form) => {
-    const base = { "kustomization.yaml": "resources: [web.yaml]\n", "web.yaml": deployment("web", "2", "1.9", "[{key: pool}]") };
+    const base = {
+      "kustomization.yaml": "resources: [web.yaml]\n",
+      "web.yaml": deployment("web", "2", "1.9", "[{key: pool}]"),
+    };
     const git = await startGitServer();
     git.publish("acme/web", base, "v1");
     const site = "https://files.example.test";
     const files = await startHttpServer((_, response) => response.end(base["web.yaml"]));
     const address = form === "file" ? `${site}/web.yaml` : `${git.url}/acme/web.git?ref=v1`;
-    const { root } = folderWith({ "prod/kustomization.yaml": `resources:\n- ${address}\nnamespace: ${namespace}\nnamePrefix: ${form}-\n` });
+    const { root } = folderWith({
+      "prod/kustomization.yaml": `resources:\n- ${address}\nnamespace: ${namespace}\nnamePrefix: ${form}-\n`,
+    });
     // Files are fetched over HTTPS or from a mirror, and kustomize knows no mirrors.
     const apply = (): Promise<string> => {
       const text = readFileSync(`${root}/prod/kustomization.yaml`, "utf8").replace(site, files.url);
@@ -141,7 +161,9 @@ test.each(["repository", "file"])(
     const before = await changeInCluster(`${form}-web`, "kube-controller-manager");
     await expect(apply()).rejects.toThrow("3 conflicts");
 
-    expect(await fixErrors(root, "prod/kustomization.yaml", {}, { [site]: files.url })).toEqual(patchesIn("kustomization.yaml"));
+    expect(await fixErrors(root, "prod/kustomization.yaml", {}, { [site]: files.url })).toEqual(
+      patchesIn("kustomization.yaml"),
+    );
     await apply();
     expect(await readSpec(`${form}-web`)).toEqual(before);
   },
@@ -160,11 +182,18 @@ describe("a chart's default is overridden in the user's values", () => {
     ),
   };
   const local = Object.fromEntries(Object.entries(chart).map(([name, text]) => [`web/${name}`, text]));
-  const editsIn = (file: string): readonly string[] => ["image", "replicas", "tolerations"].map((name) => `take-theirs ${name} in ${file}`);
+  const editsIn = (file: string): readonly string[] =>
+    ["image", "replicas", "tolerations"].map((name) => `take-theirs ${name} in ${file}`);
 
   /** `fix` returns Helm's further arguments. */
-  async function upgradeAfter(root: string, release: string, folder: string, fix: () => Promise<readonly string[]>): Promise<void> {
-    const upgrade = (args: readonly string[]) => programs(root).must("helm4", ["upgrade", "-i", release, folder, "-n", namespace, ...args]);
+  async function upgradeAfter(
+    root: string,
+    release: string,
+    folder: string,
+    fix: () => Promise<readonly string[]>,
+  ): Promise<void> {
+    const upgrade = (args: readonly string[]) =>
+      programs(root).must("helm4", ["upgrade", "-i", release, folder, "-n", namespace, ...args]);
     await upgrade([]);
     const before = await changeInCluster(release, "ops");
     await expect(upgrade([])).rejects.toThrow("3 conflicts");
@@ -223,7 +252,10 @@ describe("a chart's default is overridden in the user's values", () => {
     ])(
       "%s, beside another release of the chart",
       async (release, options, file) => {
-        const { apply, before, fix } = await deploy(release, `helmCharts:\n${entry(`${release}-other`)}${entry(release, options)}`);
+        const { apply, before, fix } = await deploy(
+          release,
+          `helmCharts:\n${entry(`${release}-other`)}${entry(release, options)}`,
+        );
         const other = await readSpec(`${release}-other`);
         await expect(apply()).rejects.toThrow("3 conflicts");
         expect(await fix()).toEqual(editsIn(file));
@@ -281,7 +313,11 @@ ${helm}  destination: {namespace: ${namespace}, server: "https://kubernetes.defa
   test.each([
     ["by-flux", helmRelease, ["spec", "values"]],
     ["by-argo", application("by-argo", ""), ["spec", "source", "helm", "valuesObject"]],
-    ["by-argo-text", application("by-argo-text", "    helm:\n      values: |\n        other: 1\n"), ["spec", "source", "helm", "values"]],
+    [
+      "by-argo-text",
+      application("by-argo-text", "    helm:\n      values: |\n        other: 1\n"),
+      ["spec", "source", "helm", "values"],
+    ],
   ])(
     "a fetched chart, %s",
     async (release, declare, keys) => {
@@ -291,7 +327,9 @@ ${helm}  destination: {namespace: ${namespace}, server: "https://kubernetes.defa
       const { root, write } = folderWith({ "app.yaml": declare(repository.url) });
       await upgradeAfter(root, release, folderWith(chart).root, async () => {
         // Helm stands in for the controller.
-        expect(await fixErrors(root, "app.yaml", { manager: "helm", with: "server-side", force: "off" })).toEqual(editsIn("app.yaml"));
+        expect(await fixErrors(root, "app.yaml", { manager: "helm", with: "server-side", force: "off" })).toEqual(
+          editsIn("app.yaml"),
+        );
         const values = parseAllDocuments(readFileSync(`${root}/app.yaml`, "utf8"))[0]?.getIn(keys);
         return ["--values", write("given.yaml", typeof values === "string" ? values : stringify(values))];
       });

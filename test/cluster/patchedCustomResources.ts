@@ -1,4 +1,7 @@
-/** Trees whose patches set fields of a custom resource, with the spellings and shapes at which kustomize differs from a plain merge. */
+/**
+ * Trees whose patches set fields of a custom resource, with the spellings and shapes at which kustomize differs from a
+ * plain merge.
+ */
 import fc from "fast-check";
 
 export interface PatchCase {
@@ -54,13 +57,50 @@ const releases = { group: "helm.toolkit.fluxcd.io", kind: "HelmRelease" };
 /** What a cluster's defaults and an application's components usually look like. */
 export const usualPatches: PatchCase = {
   field: "timeout: 1m",
-  overlay: [{ patch: mergePatch("timeout: 10m\n  install: {crds: CreateReplace}\n  rollback: {recreate: true}"), target: releases }],
+  overlay: [
+    {
+      patch: mergePatch("timeout: 10m\n  install: {crds: CreateReplace}\n  rollback: {recreate: true}"),
+      target: releases,
+    },
+  ],
   component: [{ patch: addition("/spec/dependsOn/-", "{name: storage}"), target: { ...releases, version: "v2" } }],
 };
 
-const plainValues = ["a", "10m", '"a b"', "1", "1000000", "1.5", "true", "{a: b}", "{a: {b: 1}}", "[a]", "{}", "[]", '"1"', '"true"', '""'];
+const plainValues = [
+  "a",
+  "10m",
+  '"a b"',
+  "1",
+  "1000000",
+  "1.5",
+  "true",
+  "{a: b}",
+  "{a: {b: 1}}",
+  "[a]",
+  "{}",
+  "[]",
+  '"1"',
+  '"true"',
+  '""',
+];
 const oddValues = [
-  ...["", "null", "~", "yes", '"yes"', '"on"', "010", '"010"', '"1e3"', "1.0", '"2024-01-02"', "2024-01-02", '" a "', '"a\\nb"', '"<<"'],
+  ...[
+    "",
+    "null",
+    "~",
+    "yes",
+    '"yes"',
+    '"on"',
+    "010",
+    '"010"',
+    '"1e3"',
+    "1.0",
+    '"2024-01-02"',
+    "2024-01-02",
+    '" a "',
+    '"a\\nb"',
+    '"<<"',
+  ],
   ...[
     '"null"',
     '"~"',
@@ -85,9 +125,19 @@ const oddValues = [
 const values = fc.oneof({ weight: 2, arbitrary: fc.constantFrom(...plainValues) }, fc.constantFrom(...oddValues));
 
 const targets = fc.oneof(
-  { weight: 3, arbitrary: fc.constantFrom(releases, { kind: "HelmRelease", name: "web" }, { ...releases, version: "v2" }) },
+  {
+    weight: 3,
+    arbitrary: fc.constantFrom(releases, { kind: "HelmRelease", name: "web" }, { ...releases, version: "v2" }),
+  },
   fc.constantFrom<object | undefined>(
-    ...[undefined, { kind: "Service" }, { kind: "Helm" }, { kind: "Helm.*" }, { name: "web" }, { kind: "HelmRelease", name: "w.b" }],
+    ...[
+      undefined,
+      { kind: "Service" },
+      { kind: "Helm" },
+      { kind: "Helm.*" },
+      { name: "web" },
+      { kind: "HelmRelease", name: "w.b" },
+    ],
     ...[
       { ...releases, namespace: "shop" },
       { ...releases, labelSelector: "a=b" },
@@ -96,22 +146,52 @@ const targets = fc.oneof(
   ),
 );
 const pointers = fc.constantFrom(
-  ...["/spec/a", "/spec/a", "/spec/a/b", "/spec/a/-", "/spec/a/0", "/spec/dependsOn/-", "/spec/install/retries", "/spec/upgrade/a"],
+  ...[
+    "/spec/a",
+    "/spec/a",
+    "/spec/a/b",
+    "/spec/a/-",
+    "/spec/a/0",
+    "/spec/dependsOn/-",
+    "/spec/install/retries",
+    "/spec/upgrade/a",
+  ],
   ...["/spec/values/fullnameOverride", "/spec/a~1b", "/metadata/name"],
 );
 const patchTexts = fc.oneof(
   { weight: 4, arbitrary: values.map((value) => mergePatch(`a: ${value}`)) },
   { weight: 4, arbitrary: fc.tuple(pointers, values).map(([pointer, value]) => addition(pointer, value)) },
-  fc.tuple(fc.constantFrom("install", "upgrade"), values).map(([name, value]) => mergePatch(`${name}:\n    retries: ${value}`)),
+  fc
+    .tuple(fc.constantFrom("install", "upgrade"), values)
+    .map(([name, value]) => mergePatch(`${name}:\n    retries: ${value}`)),
   fc.constantFrom(
-    ...[mergePatch("a: b", "name: web, labels: {a: b}"), mergePatch("a: b", ""), mergePatch("a: b\n  a: c"), `${mergePatch("a: b")}---\n`],
-    ...[`---\n${addition("/spec/a", "b")}`, `# note\n---\n${addition("/spec/a", "b")}`, ` ${addition("/spec/a", "b")}`, "[]", "a", "{}"],
-    ...['[{"op": "add", "path": "/spec/a", "value": 1}]', "[{op: add, path: /spec/a, value: 1}]", "- {op: remove, path: /spec/install}"],
+    ...[
+      mergePatch("a: b", "name: web, labels: {a: b}"),
+      mergePatch("a: b", ""),
+      mergePatch("a: b\n  a: c"),
+      `${mergePatch("a: b")}---\n`,
+    ],
+    ...[
+      `---\n${addition("/spec/a", "b")}`,
+      `# note\n---\n${addition("/spec/a", "b")}`,
+      ` ${addition("/spec/a", "b")}`,
+      "[]",
+      "a",
+      "{}",
+    ],
+    ...[
+      '[{"op": "add", "path": "/spec/a", "value": 1}]',
+      "[{op: add, path: /spec/a, value: 1}]",
+      "- {op: remove, path: /spec/install}",
+    ],
     mergePatch("values: {fullnameOverride: other}"),
   ),
 );
 const entries = fc
-  .tuple(fc.oneof({ weight: 9, arbitrary: patchTexts.map((patch) => ({ patch })) }, fc.constant({ path: "patch.yaml" })), targets)
+  .tuple(
+    fc.oneof({ weight: 9, arbitrary: patchTexts.map((patch) => ({ patch })) }, fc.constant({ path: "patch.yaml" })),
+    targets,
+  )
   .map(([source, target]) => ({ ...source, target }));
 
 export const patchCases: fc.Arbitrary<PatchCase> = fc.record({

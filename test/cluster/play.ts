@@ -15,7 +15,10 @@ export interface Verdict {
 }
 
 /** Makes the scenario's earlier writes. */
-export async function playHistory(cluster: ClusterClient, scenario: Pick<Scenario, "definitions" | "history" | "manifest">): Promise<void> {
+export async function playHistory(
+  cluster: ClusterClient,
+  scenario: Pick<Scenario, "definitions" | "history" | "manifest">,
+): Promise<void> {
   for (const definition of scenario.definitions ?? []) await define(cluster, definition);
   for (const write of scenario.history) await playWrite(cluster, write, parse(scenario.manifest));
 }
@@ -38,8 +41,14 @@ export async function verdictOf(cluster: ClusterClient, manifest: string, manage
 }
 
 /** Really applies, and returns the response as text. */
-export async function applyNow(cluster: ClusterClient, manifest: string, manager: string, force: boolean): Promise<string> {
-  return (await cluster.request({ ...(await applyRequest(cluster, manifest, manager)), query: { force: `${force}` } })).text;
+export async function applyNow(
+  cluster: ClusterClient,
+  manifest: string,
+  manager: string,
+  force: boolean,
+): Promise<string> {
+  return (await cluster.request({ ...(await applyRequest(cluster, manifest, manager)), query: { force: `${force}` } }))
+    .text;
 }
 
 /** Applies by kubectl, as a user would. */
@@ -48,8 +57,8 @@ export function kubectlApply(cluster: ClusterClient, manifest: string, manager: 
 }
 
 /**
- * Reads the conflicts out of the server's message: one is `conflict with "M" …: .path`, several are `conflicts with "M" …:` and a line for
- * each.
+ * Reads the conflicts out of the server's message: one is `conflict with "M" …: .path`, several are
+ * `conflicts with "M" …:` and a line for each.
  */
 function conflictsIn(message: string): { manager: string; path: string }[] {
   const groups = message.split(/^conflicts? with |: conflicts? with /m).slice(1);
@@ -69,13 +78,20 @@ export async function playWrite(cluster: ClusterClient, write: Write, target: Cl
   const patch = (contentType: string, body: unknown, below = ""): Promise<unknown> =>
     cluster.must({ method: "PATCH", path: path + below, body, contentType, manager });
   if ("apply" in write)
-    await cluster.must({ ...(await applyRequest(cluster, write.apply, manager)), query: { force: `${write.force === true}` } });
+    await cluster.must({
+      ...(await applyRequest(cluster, write.apply, manager)),
+      query: { force: `${write.force === true}` },
+    });
   else if ("create" in write) await cluster.create(parse(write.create), manager);
   else if ("strategic" in write) await patch("application/strategic-merge-patch+json", parse(write.strategic));
   else if ("define" in write) await define(cluster, write.define, write.served);
   else if ("delete" in write) await cluster.must({ method: "DELETE", path });
   else if ("merge" in write) {
-    await patch("application/merge-patch+json", parse(write.merge), write.subresource === undefined ? "" : `/${write.subresource}`);
+    await patch(
+      "application/merge-patch+json",
+      parse(write.merge),
+      write.subresource === undefined ? "" : `/${write.subresource}`,
+    );
   } else if ("forgetOwners" in write) {
     await patch("application/json-patch+json", [{ op: "replace", path: "/metadata/managedFields", value: [{}] }]);
   } else {
@@ -84,11 +100,17 @@ export async function playWrite(cluster: ClusterClient, write: Write, target: Cl
   }
 }
 
-async function applyRequest(cluster: ClusterClient, manifest: string, manager: string): Promise<Parameters<ClusterClient["must"]>[0]> {
+async function applyRequest(
+  cluster: ClusterClient,
+  manifest: string,
+  manager: string,
+): Promise<Parameters<ClusterClient["must"]>[0]> {
   const object = parse(manifest) as ClusterObject;
   const path = await cluster.pathOf(object);
   // Like kubectl: with the namespace of the context, and as JSON.
-  const body = path.includes("/namespaces/") ? { ...object, metadata: { namespace: "default", ...object.metadata } } : object;
+  const body = path.includes("/namespaces/")
+    ? { ...object, metadata: { namespace: "default", ...object.metadata } }
+    : object;
   return { method: "PATCH", path, body, contentType: "application/apply-patch+yaml", manager };
 }
 
@@ -104,7 +126,8 @@ export async function waitForCrd(cluster: ClusterClient, name: string, served = 
   const { spec } = (await cluster.must({ path })) as Definition;
   const groupVersion = `apis/${spec.group}/${spec.versions[0].name}`;
   for (const until = Date.now() + 100_000; Date.now() < until; await sleep(100)) {
-    // First the CRD is established, then objects can be written, and a moment later the OpenAPI documents have the kind.
+    // First the CRD is established, then objects can be written, and a moment later the OpenAPI documents have the
+    // kind.
     const conditions = ((await cluster.must({ path })) as Definition).status?.conditions ?? [];
     if (!conditions.some(({ type, status }) => type === "Established" && status === "True")) continue;
     if ((await cluster.request({ path: `/${groupVersion}/${spec.names.plural}` })).status !== 200) continue;
@@ -116,9 +139,13 @@ export async function waitForCrd(cluster: ClusterClient, name: string, served = 
 
 /** The OpenAPI document of a group version, by the link of the index. The index is updated later than the document. */
 async function describedText(cluster: ClusterClient, groupVersion: string): Promise<string> {
-  const { paths } = (await cluster.must({ path: "/openapi/v3" })) as { paths: Readonly<Record<string, { serverRelativeURL: string }>> };
+  const { paths } = (await cluster.must({ path: "/openapi/v3" })) as {
+    paths: Readonly<Record<string, { serverRelativeURL: string }>>;
+  };
   const [path = "", query] = paths[groupVersion]?.serverRelativeURL.split("?") ?? [];
-  return path === "" ? "" : (await cluster.request({ path, query: Object.fromEntries(new URLSearchParams(query)) })).text;
+  return path === ""
+    ? ""
+    : (await cluster.request({ path, query: Object.fromEntries(new URLSearchParams(query)) })).text;
 }
 
 interface Definition {

@@ -17,12 +17,20 @@ const createInDryRun = (namespace: string, body: object) =>
 
 /** Mostly the usual value, so that many pods have one violation or none. */
 const mostly = (usual: unknown, ...others: readonly unknown[]): fc.Arbitrary<unknown> =>
-  fc.oneof({ weight: 24, arbitrary: fc.constant(usual) }, { weight: others.length, arbitrary: fc.constantFrom(...others) });
+  fc.oneof(
+    { weight: 24, arbitrary: fc.constant(usual) },
+    { weight: others.length, arbitrary: fc.constantFrom(...others) },
+  );
 
 const commonContext = {
   runAsUser: mostly(undefined, 0, 1000),
   appArmorProfile: mostly(undefined, { type: "Unconfined" }, { type: "RuntimeDefault" }),
-  seLinuxOptions: mostly(undefined, { type: "container_engine_t" }, { type: "container_t", level: "s0" }, { user: "u" }),
+  seLinuxOptions: mostly(
+    undefined,
+    { type: "container_engine_t" },
+    { type: "container_t", level: "s0" },
+    { user: "u" },
+  ),
 };
 const securedContainer = (name: string) =>
   fc.record({
@@ -63,7 +71,9 @@ const securedPod = fc.record({
   containers: fc.tuple(securedContainer("main")),
 });
 
-const standards = ["baseline", "restricted"].flatMap((level) => ["latest", "v1.30", "v1.21"].map((version) => [level, version] as const));
+const standards = ["baseline", "restricted"].flatMap((level) =>
+  ["latest", "v1.30", "v1.21"].map((version) => [level, version] as const),
+);
 
 test.each(standards)("Pod Security %s:%s", async (level, version) => {
   const name = `pods-${seed}-${level}-${version.replace(".", "-")}`;
@@ -75,8 +85,12 @@ test.each(standards)("Pod Security %s:%s", async (level, version) => {
     const { status, text } = await createInDryRun(name, pod);
     // An invalid pod never reaches admission.
     if (status === 422) continue;
-    const reasons = findSecurityViolations(toTemplate(pod), toValue(namespace), { namespace: name }).map(({ reason }) => reason);
-    expect(reasons.length > 0, `${JSON.stringify(pod)}\n${text}\n${reasons}`).toBe(text.includes("violates PodSecurity"));
+    const reasons = findSecurityViolations(toTemplate(pod), toValue(namespace), { namespace: name }).map(
+      ({ reason }) => reason,
+    );
+    expect(reasons.length > 0, `${JSON.stringify(pod)}\n${text}\n${reasons}`).toBe(
+      text.includes("violates PodSecurity"),
+    );
     answers.add(status);
   }
   expect([...answers].sort()).toEqual([201, 403]);
@@ -118,7 +132,12 @@ const sizedPod = fc.record({
 });
 const defaults = { type: "Container", default: { cpu: "500m", memory: "1Gi" }, defaultRequest: { cpu: "100m" } };
 
-test.each<{ index: number; limits?: readonly object[]; hard?: Readonly<Record<string, string>>; scopes?: readonly string[] }>(
+test.each<{
+  index: number;
+  limits?: readonly object[];
+  hard?: Readonly<Record<string, string>>;
+  scopes?: readonly string[];
+}>(
   [
     { limits: [defaults] },
     { limits: [{ type: "Container", min: { cpu: "100m" }, max: { memory: "800Mi" } }] },
@@ -136,7 +155,8 @@ test.each<{ index: number; limits?: readonly object[]; hard?: Readonly<Record<st
     ...(limits ? [{ apiVersion: "v1", kind: "LimitRange", metadata, spec: { limits } }] : []),
     ...(hard ? [{ apiVersion: "v1", kind: "ResourceQuota", metadata, spec: { hard, scopes } }] : []),
   ];
-  for (const object of [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, ...policies]) await cluster.create(object);
+  for (const object of [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, ...policies])
+    await cluster.create(object);
   if (hard !== undefined) {
     // The server enforces a quota's status, which the controller manager would write.
     const body = { status: { hard, used: Object.fromEntries(Object.keys(hard).map((key) => [key, "0"])) } };
@@ -144,13 +164,21 @@ test.each<{ index: number; limits?: readonly object[]; hard?: Readonly<Record<st
     await cluster.must({ method: "PATCH", path, contentType: "application/merge-patch+json", body });
     const containers = [{ name: "a", image: "a", resources: { limits: { cpu: "9", memory: "9Gi" } } }];
     const oversized = toPod({ containers, activeDeadlineSeconds: scopes?.includes("Terminating") ? 1 : undefined });
-    await vi.waitUntil(async () => (await createInDryRun(namespace, oversized)).text.includes("exceeded quota"), { timeout: 60_000 });
+    await vi.waitUntil(async () => (await createInDryRun(namespace, oversized)).text.includes("exceeded quota"), {
+      timeout: 60_000,
+    });
   }
   const answers = new Set<boolean>();
   for (const pod of fc.sample(sizedPod.map(toPod), { seed: seed + index, numRuns: 40 })) {
     const { status, text } = await createInDryRun(namespace, pod);
-    const violations = findResourceViolations(toTemplate(pod), { after: policies.map(toValue), knowsLimitRanges: true }, 1);
-    expect(violations.length === 0, `${JSON.stringify(pod)}\n${text}\n${violations.map(({ reason }) => reason)}`).toBe(status === 201);
+    const violations = findResourceViolations(
+      toTemplate(pod),
+      { after: policies.map(toValue), knowsLimitRanges: true },
+      1,
+    );
+    expect(violations.length === 0, `${JSON.stringify(pod)}\n${text}\n${violations.map(({ reason }) => reason)}`).toBe(
+      status === 201,
+    );
     answers.add(status === 201);
   }
   expect(answers.size).toBe(2);

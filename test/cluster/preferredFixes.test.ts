@@ -1,7 +1,7 @@
 /**
- * After a preferred fix the file still creates the same objects on an empty cluster. If the file was refused before, it creates objects
- * now. The same holds for an object whose fields were all set by the deployer. Tried on the real server with every preferred fix of every
- * fixture.
+ * After a preferred fix the file still creates the same objects on an empty cluster. If the file was refused before, it
+ * creates objects now. The same holds for an object whose fields were all set by the deployer. Tried on the real server
+ * with every preferred fix of every fixture.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -50,7 +50,16 @@ interface Given {
 const data = path.resolve(import.meta.dirname, "../data");
 const read = (...file: readonly string[]): string => readFileSync(path.join(data, ...file), "utf8");
 const scenarios = [
-  ...[...deployments, ...otherKinds, ...customResources, ...spellings, ...effects, ...immutable, ...lockedFields, ...textEffects],
+  ...[
+    ...deployments,
+    ...otherKinds,
+    ...customResources,
+    ...spellings,
+    ...effects,
+    ...immutable,
+    ...lockedFields,
+    ...textEffects,
+  ],
   ...[...exportEffects, ...spelledEffects, ...textFixes, ...liveFixes, ...copiedCommands],
 ];
 
@@ -87,7 +96,8 @@ test("preferred fixes do not change the objects created on an empty cluster", as
       const space = `alone-${tried.size}`;
       await server.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: space } });
       for (const problem of await compare(one.text, text, space)) {
-        // Removing an autoscaler's replicas changes a new object, but the title of the fix says so, and it is never done on save.
+        // Removing an autoscaler's replicas changes a new object, but the title of the fix says so, and it is never
+        // done on save.
         if (!asked || problem !== "/spec/replicas") wrong.push(`${one.id}: ${problem}`);
       }
     }
@@ -119,11 +129,18 @@ function reported(): readonly Given[] {
 
 function recorded(): readonly Given[] {
   return readdirSync(path.join(data, "applies")).map((id) => {
-    return { id, text: read("applies", id, "manifest.yaml"), live: [objectOf(read("applies", id, "live.yaml"))], apply: {} };
+    return {
+      id,
+      text: read("applies", id, "manifest.yaml"),
+      live: [objectOf(read("applies", id, "live.yaml"))],
+      apply: {},
+    };
   });
 }
 
-/** The edits that the test repositories describe, as if another manager had set everything before. Only built-in kinds. */
+/**
+ * The edits that the test repositories describe, as if another manager had set everything before. Only built-in kinds.
+ */
 async function edits(): Promise<readonly Given[]> {
   const given: Given[] = [];
   for (const name of readdirSync(path.join(data, "repositories")).filter((file) => file.endsWith(".json"))) {
@@ -134,11 +151,22 @@ async function edits(): Promise<readonly Given[]> {
       if (!existsSync(path.join(data, "repositories", repository, file))) continue;
       const before = read("repositories", repository, file);
       const objects = objectsIn(before);
-      if (objects.length === 0 || objects.some(({ apiVersion, kind }) => findBundledKind(apiVersion, kind) === undefined)) continue;
-      const live = await Promise.all(objects.map((object) => applyTo("empty", object, { dryRun: true, manager: "ops" })));
+      if (
+        objects.length === 0 ||
+        objects.some(({ apiVersion, kind }) => findBundledKind(apiVersion, kind) === undefined)
+      )
+        continue;
+      const live = await Promise.all(
+        objects.map((object) => applyTo("empty", object, { dryRun: true, manager: "ops" })),
+      );
       const text = inFiles.filter((edit) => edit.file === file).reduce(edited, before);
       const apply = { manager: "ci", with: "server-side", force: "off" };
-      given.push({ id: `${repository}/${file}`, text, live: live.map((object) => parseJson(JSON.stringify(object)).value), apply });
+      given.push({
+        id: `${repository}/${file}`,
+        text,
+        live: live.map((object) => parseJson(JSON.stringify(object)).value),
+        apply,
+      });
     }
   }
   expect(given.length).toBeGreaterThan(5);
@@ -146,7 +174,11 @@ async function edits(): Promise<readonly Given[]> {
 }
 
 /** The file after each preferred fix, and after "fix all that is safe". `asked`: never done on save. */
-async function preferredTexts({ text, live, apply }: Given): Promise<readonly { readonly text: string; readonly asked: boolean }[]> {
+async function preferredTexts({
+  text,
+  live,
+  apply,
+}: Given): Promise<readonly { readonly text: string; readonly asked: boolean }[]> {
   const liveOf = ({ kind, name }: { readonly kind: string; readonly name: string }): Value | undefined =>
     live.find((one) => kind === stringAt(one, "kind") && name === stringAt(one, "metadata", "name"));
   const { cluster } = liveCluster(liveOf, described, now);
@@ -156,17 +188,24 @@ async function preferredTexts({ text, live, apply }: Given): Promise<readonly { 
     session.setVisible(["a.yaml"]);
     await session.getDiagnostics("a.yaml");
     await session.waitForLiveReads("a.yaml");
-    const fixes = (await session.fixesAt("a.yaml", { start: 0, end: text.length })).filter(({ preferred }) => preferred);
+    const fixes = (await session.fixesAt("a.yaml", { start: 0, end: text.length })).filter(
+      ({ preferred }) => preferred,
+    );
     const all = await session.getFixAll("a.yaml", true);
     const saved = await session.getFixAll("a.yaml", false);
-    const asked = [...fixes, ...(all === undefined ? [] : [all])].map(({ edits }) => ({ text: applied(text, edits), asked: true }));
+    const asked = [...fixes, ...(all === undefined ? [] : [all])].map(({ edits }) => ({
+      text: applied(text, edits),
+      asked: true,
+    }));
     return saved === undefined ? asked : [...asked, { text: applied(text, saved.edits), asked: false }];
   } finally {
     session.dispose();
   }
 }
 
-const scenarioKinds = scenarios.flatMap(({ definitions: texts = [] }) => texts.flatMap((text) => parseCrds(text, undefined).definitions));
+const scenarioKinds = scenarios.flatMap(({ definitions: texts = [] }) =>
+  texts.flatMap((text) => parseCrds(text, undefined).definitions),
+);
 
 function described(apiVersion: string, kind: string) {
   const own = findKindInCrds(scenarioKinds, apiVersion, kind);
@@ -185,20 +224,25 @@ async function compare(before: string, after: string, space: string): Promise<re
     const was = await applyTo("empty", object, { dryRun: true });
     const is = await applyTo("empty", next, { dryRun: true });
     // The file may have several faults. One that was there before is not the fault of this fix.
-    if (typeof is === "string" && is !== was) problems.push(`${is} (before: ${typeof was === "string" ? was : "accepted"})`);
+    if (typeof is === "string" && is !== was)
+      problems.push(`${is} (before: ${typeof was === "string" ? was : "accepted"})`);
     if (typeof is === "string" || typeof was === "string") continue;
     // The deployer applied the file as it was, and now applies the fixed one.
     await applyTo(space, object, { dryRun: false });
     const then = await applyTo(space, next, { dryRun: true });
     if (typeof then === "string") problems.push(then);
-    for (const other of [is, then]) problems.push(...differences(withoutFilled(was), withoutFilled(other), isSameValue));
+    for (const other of [is, then])
+      problems.push(...differences(withoutFilled(was), withoutFilled(other), isSameValue));
   }
   return [...new Set(problems)];
 }
 
 /** Quantities, and durations of custom resources, are stored as they are written. They are compared by their value. */
 function isSameValue(a: unknown, b: unknown): boolean {
-  return a === b || (typeof a === "string" && typeof b === "string" && (isSameQuantity(a, b) || secondsOf(a) === secondsOf(b)));
+  return (
+    a === b ||
+    (typeof a === "string" && typeof b === "string" && (isSameQuantity(a, b) || secondsOf(a) === secondsOf(b)))
+  );
 }
 
 function secondsOf(text: string): number {
@@ -208,7 +252,9 @@ function secondsOf(text: string): number {
 
 /** The objects of a text, as kubectl reads and sends them. */
 function objectsIn(text: string): readonly ClusterObject[] {
-  return documentsOf(text).flatMap(({ objects }) => objects.map(({ value }) => completed(JSON.parse(printJson(value)))));
+  return documentsOf(text).flatMap(({ objects }) =>
+    objects.map(({ value }) => completed(JSON.parse(printJson(value)))),
+  );
 }
 
 /** The stored object after an apply to a new namespace or name, or the server's message if it refuses. */
@@ -218,8 +264,17 @@ async function applyTo(
   { dryRun, manager = "ci" }: { readonly dryRun: boolean; readonly manager?: string },
 ): Promise<ClusterObject | string> {
   const body = moved(object, space);
-  const request = { method: "PATCH", path: await server.pathOf(body), body, contentType: "application/apply-patch+yaml", manager };
-  const { status, text } = await server.request({ ...request, query: { force: "true", ...(dryRun && { dryRun: "All" }) } });
+  const request = {
+    method: "PATCH",
+    path: await server.pathOf(body),
+    body,
+    contentType: "application/apply-patch+yaml",
+    manager,
+  };
+  const { status, text } = await server.request({
+    ...request,
+    query: { force: "true", ...(dryRun && { dryRun: "All" }) },
+  });
   const answer = JSON.parse(text);
   return status < 300 ? answer : answer.message;
 }
@@ -228,9 +283,15 @@ async function applyTo(
 function completed(object: ClusterObject): ClusterObject {
   const spec = object.spec as Record<string, unknown> | undefined;
   if (!/^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind)) return object;
-  const template = (spec?.template ?? {}) as { readonly metadata?: object; readonly spec?: { readonly containers?: readonly object[] } };
+  const template = (spec?.template ?? {}) as {
+    readonly metadata?: object;
+    readonly spec?: { readonly containers?: readonly object[] };
+  };
   const labels = { app: object.metadata.name };
-  const containers = (template.spec?.containers ?? [{ name: "added" }]).map((container) => ({ image: "added", ...container }));
+  const containers = (template.spec?.containers ?? [{ name: "added" }]).map((container) => ({
+    image: "added",
+    ...container,
+  }));
   return {
     ...object,
     spec: {
@@ -240,24 +301,47 @@ function completed(object: ClusterObject): ClusterObject {
   };
 }
 
-/** The object with a new identity: its own namespace, name, or CRD group. Webhooks select no object, so they are never called. */
+/**
+ * The object with a new identity: its own namespace, name, or CRD group. Webhooks select no object, so they are never
+ * called.
+ */
 function moved(object: ClusterObject, space: string): ClusterObject {
   const { group } = (object.spec ?? {}) as { readonly group?: string };
-  if (object.kind === "CustomResourceDefinition") return JSON.parse(JSON.stringify(object).replaceAll(`${group}`, `${space}.${group}`));
+  if (object.kind === "CustomResourceDefinition")
+    return JSON.parse(JSON.stringify(object).replaceAll(`${group}`, `${space}.${group}`));
   if (findBundledKind(object.apiVersion, object.kind)?.namespaced !== false)
     return { ...object, metadata: { ...object.metadata, namespace: space } };
   const webhooks = (object.webhooks as readonly object[] | undefined)?.map((webhook) => ({
     ...webhook,
     objectSelector: { matchLabels: { no: "one" } },
   }));
-  return { ...object, metadata: { ...object.metadata, name: `${space}-${object.metadata.name}` }, ...(webhooks && { webhooks }) };
+  return {
+    ...object,
+    metadata: { ...object.metadata, name: `${space}-${object.metadata.name}` },
+    ...(webhooks && { webhooks }),
+  };
 }
 
 /** Without per-object fields set by the server, and fields that another manager fills in. */
 function withoutFilled(object: ClusterObject | string): unknown {
   const { aggregationRule } = object as ClusterObject;
-  const filled = new Set(["managedFields", "uid", "resourceVersion", "creationTimestamp", "generation", "name", "namespace", "caBundle"]);
-  for (const name of ["clusterIP", "clusterIPs", "nodePort", "healthCheckNodePort", ...(aggregationRule === undefined ? [] : ["rules"])])
+  const filled = new Set([
+    "managedFields",
+    "uid",
+    "resourceVersion",
+    "creationTimestamp",
+    "generation",
+    "name",
+    "namespace",
+    "caBundle",
+  ]);
+  for (const name of [
+    "clusterIP",
+    "clusterIPs",
+    "nodePort",
+    "healthCheckNodePort",
+    ...(aggregationRule === undefined ? [] : ["rules"]),
+  ])
     filled.add(name);
   return JSON.parse(JSON.stringify(object, (key, value) => (filled.has(key) ? undefined : value)));
 }

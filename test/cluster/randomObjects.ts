@@ -16,7 +16,8 @@ const some = (...values: readonly unknown[]): Random => fc.subarray([...values])
 /** All of the first fields, and some of the others. */
 const object = (always: Fields, optional: Fields): Random =>
   fc.record({ ...always, ...optional }, { requiredKeys: Object.keys(always) as never[] });
-const mapOf = (value: Random, ...keys: readonly string[]): Random => object({}, Object.fromEntries(keys.map((key) => [key, value])));
+const mapOf = (value: Random, ...keys: readonly string[]): Random =>
+  object({}, Object.fromEntries(keys.map((key) => [key, value])));
 /** List items with different merge keys, in any order. */
 const items = (key: string, names: readonly unknown[], rest: Random, atLeast = 0): Random =>
   fc
@@ -72,12 +73,17 @@ export const randomKinds: readonly RandomKind[] = [
   kind("apps/v1", "StatefulSet", {
     spec: object(
       { selector, template, serviceName: one("s") },
-      { replicas: one(1, 2), volumeClaimTemplates: one([{ metadata: { name: "d" }, spec: { accessModes: ["ReadWriteOnce"] } }]) },
+      {
+        replicas: one(1, 2),
+        volumeClaimTemplates: one([{ metadata: { name: "d" }, spec: { accessModes: ["ReadWriteOnce"] } }]),
+      },
     ),
   }),
   kind("v1", "Service", {
     spec: object(
-      { ports: items("port", [80, 443, 53], object({ targetPort: one(1, 2) }, { protocol: one("TCP") }), 1).map(named) },
+      {
+        ports: items("port", [80, 443, 53], object({ targetPort: one(1, 2) }, { protocol: one("TCP") }), 1).map(named),
+      },
       { selector: labels, externalIPs: some("1.2.3.4", "1.2.3.5"), sessionAffinity: one("None", "ClientIP") },
     ),
   }),
@@ -92,18 +98,31 @@ export const randomKinds: readonly RandomKind[] = [
     ),
   }),
   kind("rbac.authorization.k8s.io/v1", "Role", {
-    rules: one([{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }], [{ apiGroups: [""], resources: ["pods"], verbs: ["list"] }]),
+    rules: one(
+      [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }],
+      [{ apiGroups: [""], resources: ["pods"], verbs: ["list"] }],
+    ),
   }),
   kind("autoscaling/v2", "HorizontalPodAutoscaler", {
     spec: object(
-      { scaleTargetRef: one("a", "b").map((name) => ({ apiVersion: "apps/v1", kind: "Deployment", name })), maxReplicas: one(3, 4) },
+      {
+        scaleTargetRef: one("a", "b").map((name) => ({ apiVersion: "apps/v1", kind: "Deployment", name })),
+        maxReplicas: one(3, 4),
+      },
       { minReplicas: one(1, 2) },
     ),
   }),
   kind("shop.example.org/v1", "Widget", {
     spec: object(
       {},
-      { size: one(1, 2), color: one("red", "blue"), plain, tags: some("a", "b", "c"), parts, limits: mapOf(one(1, 2), "cpu", "gpu") },
+      {
+        size: one(1, 2),
+        color: one("red", "blue"),
+        plain,
+        tags: some("a", "b", "c"),
+        parts,
+        limits: mapOf(one(1, 2), "cpu", "gpu"),
+      },
     ),
   }),
 ];

@@ -1,6 +1,6 @@
 /**
- * Random writes of several managers to random objects, then a random apply: we must predict whether the server reports a conflict, and its
- * message. The same writes each time; another seed draws others.
+ * Random writes of several managers to random objects, then a random apply: we must predict whether the server reports
+ * a conflict, and its message. The same writes each time; another seed draws others.
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -26,7 +26,8 @@ test.each(randomKinds)("$kind", async (kind) => {
   const answers = { refused: 0, accepted: 0 };
   for (const { history, manifest, manager } of fc.sample(runs(kind), { seed, numRuns: runsPerKind })) {
     const refusedWrites: string[] = [];
-    for (const write of history) await playWrite(cluster, write, JSON.parse(manifest)).catch((error) => refusedWrites.push(`${error}`));
+    for (const write of history)
+      await playWrite(cluster, write, JSON.parse(manifest)).catch((error) => refusedWrites.push(`${error}`));
     const verdict = await verdictOf(cluster, manifest, manager);
     const prediction = await predictionOf(cluster.kubeconfig, `# field-manager: ${manager}\n${manifest}`);
     const context = JSON.stringify({ history, refusedWrites, manifest, manager }, undefined, 2);
@@ -44,7 +45,12 @@ function runs(kind: RandomKind): fc.Arbitrary<Run> {
   return fc.nat().chain((number) => {
     const text = (body: unknown): string => {
       const { metadata, ...rest } = body as { metadata: object };
-      return JSON.stringify({ apiVersion: kind.apiVersion, kind: kind.kind, metadata: { name: `random-${number}`, ...metadata }, ...rest });
+      return JSON.stringify({
+        apiVersion: kind.apiVersion,
+        kind: kind.kind,
+        metadata: { name: `random-${number}`, ...metadata },
+        ...rest,
+      });
     };
     const applied = fc.record({ by: manager, apply: kind.body.map(text), force: fc.constant(true as const) });
     const created = fc.record({ by: manager, create: kind.body.map(text) });
@@ -54,8 +60,14 @@ function runs(kind: RandomKind): fc.Arbitrary<Run> {
       merge: fc.constantFrom("spec: {replicas: 4}"),
       subresource: fc.constant("scale" as const),
     });
-    const later = fc.oneof(applied, patched, ...(["Deployment", "StatefulSet", "Widget"].includes(kind.kind) ? [scaled] : []));
-    const history = fc.tuple(fc.oneof(applied, created), fc.array(later, { maxLength: 3 })).map(([first, more]) => [first, ...more]);
+    const later = fc.oneof(
+      applied,
+      patched,
+      ...(["Deployment", "StatefulSet", "Widget"].includes(kind.kind) ? [scaled] : []),
+    );
+    const history = fc
+      .tuple(fc.oneof(applied, created), fc.array(later, { maxLength: 3 }))
+      .map(([first, more]) => [first, ...more]);
     return fc.record({ history, manifest: kind.body.map(text), manager });
   });
 }

@@ -1,4 +1,7 @@
-/** The role, the workflow and the GitLab job of docs/ci.md, run as they are written there, for manifests, an overlay and a chart. */
+/**
+ * The role, the workflow and the GitLab job of docs/ci.md, run as they are written there, for manifests, an overlay and
+ * a chart.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, inject, test } from "vitest";
@@ -26,11 +29,17 @@ interface WorkflowStep {
 
 const checkout = path.resolve(import.meta.dirname, "../..");
 const cluster = sharedServer();
-const object = (kind: string, name: string, rest = ""): string => `apiVersion: v1\nkind: ${kind}\nmetadata: {name: ${name}}\n${rest}`;
-const web = (spec: string): string => deployment("web", { spec }).replace(/^metadata:\n/m, "metadata:\n  namespace: recipes\n");
+const object = (kind: string, name: string, rest = ""): string =>
+  `apiVersion: v1\nkind: ${kind}\nmetadata: {name: ${name}}\n${rest}`;
+const web = (spec: string): string =>
+  deployment("web", { spec }).replace(/^metadata:\n/m, "metadata:\n  namespace: recipes\n");
 const overlay = (mode: string): string =>
   `namespace: recipes\nresources: [../base]\npatches: [{target: {name: mail}, patch: '[{"op": "add", "path": "/data/mode", "value": "${mode}"}]'}]\n`;
-const claim = object("PersistentVolumeClaim", "data", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n");
+const claim = object(
+  "PersistentVolumeClaim",
+  "data",
+  "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n",
+);
 const repository = repositoryWith({
   ".field-ownership.yaml": "paths:\n- {path: deploy/chart/**, release: shop, namespace: recipes}\n",
   "deploy/manifests/web.yaml": web("replicas: 2"),
@@ -49,7 +58,12 @@ let planKubeconfig = "";
 
 /** Runs a script in the repository, as a job does: with a new home folder, and the tools of a runner on PATH. */
 function runScript(script: string, variables: Variables): Promise<ProgramResult> {
-  const environment = { HOME: folderWith().root, KUBECONFIG: "", PATH: `${tools.root}:${process.env.PATH}`, ...variables };
+  const environment = {
+    HOME: folderWith().root,
+    KUBECONFIG: "",
+    PATH: `${tools.root}:${process.env.PATH}`,
+    ...variables,
+  };
   return runProgram("bash", ["-eo", "pipefail", "-c", script], { folder: repository.root, environment });
 }
 
@@ -95,7 +109,10 @@ async function runWorkflow(
     Object.fromEntries(
       Object.entries(variables).map(([name, text]) => [
         name,
-        text.replace(/\$\{\{ (.*?) \}\}/g, (_, expression: string) => context[expression] ?? expect.unreachable(expression)),
+        text.replace(
+          /\$\{\{ (.*?) \}\}/g,
+          (_, expression: string) => context[expression] ?? expect.unreachable(expression),
+        ),
       ]),
     );
   const runStep = ({ run = "", env }: WorkflowStep): Promise<ProgramResult> =>
@@ -108,8 +125,12 @@ async function runWorkflow(
       GITHUB_OUTPUT: path.join(runner.root, "output"),
       ...evaluate(env),
     });
-  for (const step of steps.filter(({ run }) => run !== undefined)) expect(await runStep(step)).toMatchObject({ code: 0 });
-  const defaults = Object.entries<{ readonly default: string }>(action.inputs).map(([name, input]) => [name, input.default]);
+  for (const step of steps.filter(({ run }) => run !== undefined))
+    expect(await runStep(step)).toMatchObject({ code: 0 });
+  const defaults = Object.entries<{ readonly default: string }>(action.inputs).map(([name, input]) => [
+    name,
+    input.default,
+  ]);
   const inputs = evaluate({ ...Object.fromEntries(defaults), ...steps.at(-1)?.with, ...inputOverrides });
   for (const [name, value] of Object.entries(inputs)) context[`inputs.${name}`] = value;
   const result = await runStep(action.runs.steps.find(({ id }: WorkflowStep) => id === "check"));
@@ -133,7 +154,9 @@ const changeOfAll = {
 };
 
 test("the kubeconfig for the pipeline has none of the administrator's credentials", () => {
-  expect(parse(planKubeconfig).users).toEqual([{ name: "field-ownership", user: { token: expect.stringMatching(/^ey/) } }]);
+  expect(parse(planKubeconfig).users).toEqual([
+    { name: "field-ownership", user: { token: expect.stringMatching(/^ey/) } },
+  ]);
 });
 
 test("the workflow keeps one comment while a pull request changes", async () => {
@@ -149,7 +172,10 @@ test("the workflow keeps one comment while a pull request changes", async () => 
 
   commitOnBase({ "deploy/manifests/web.yaml": web("replicas: many") });
   const broken = await runWorkflow(github);
-  expect(broken).toMatchObject({ code: 1, stdout: expect.stringMatching(/^::error file=deploy\/manifests\/web.yaml,/) });
+  expect(broken).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/^::error file=deploy\/manifests\/web.yaml,/),
+  });
   expect(github.comments).toMatchObject([{ body: expect.stringContaining("### Apply will fail") }]);
 
   commitOnBase({ "notes.txt": "hello" });
@@ -160,7 +186,8 @@ test("the workflow keeps one comment while a pull request changes", async () => 
 test("the Action checks a chart that its arguments name, and posts nothing for an empty plan", async () => {
   const github = await startGithub();
   commitOnBase({});
-  const args = "--helm=deploy/chart\n--release=shop\n--namespace=recipes\n--strict\n--out-of-scope=Secret,unlisted-kinds\n";
+  const args =
+    "--helm=deploy/chart\n--release=shop\n--namespace=recipes\n--strict\n--out-of-scope=Secret,unlisted-kinds\n";
   const result = await runWorkflow(github, { args, "changed-since": "" });
   expect(result).toMatchObject({ code: 0, summary: expect.stringContaining("No changes: 2 unchanged") });
   expect(github.comments).toEqual([]);
@@ -186,7 +213,9 @@ test("the workflow without credentials fails on data loss", async () => {
 test.skipIf(isShortRun)("the workflow without credentials plans a fork's chart bump on its merge commit", async () => {
   const [github, charts] = await Promise.all([startGithub(), startChartRepository()]);
   for (const version of ["1.0.0", "1.1.0"])
-    charts.publish("cache", version, { "templates/a.yaml": object("ConfigMap", "cache", `data: {release: v${version}}\n`) });
+    charts.publish("cache", version, {
+      "templates/a.yaml": object("ConfigMap", "cache", `data: {release: v${version}}\n`),
+    });
   const sourceRef = { kind: "HelmRepository", name: "charts" };
   const filesAt = (version: string): Variables => ({
     "clusters/prod/apps.yaml": kustomization("apps").replace("prune:", "decryption: {provider: sops}, $&"),
@@ -197,7 +226,10 @@ test.skipIf(isShortRun)("the workflow without credentials plans a fork's chart b
       }),
     ),
     "apps/login.sops.yaml": printObjects(
-      createObject("v1", "Secret", "login", { data: { a: `ENC[AES256_GCM,data:${btoa(version)}]` }, sops: { version: "3.9.0" } }),
+      createObject("v1", "Secret", "login", {
+        data: { a: `ENC[AES256_GCM,data:${btoa(version)}]` },
+        sops: { version: "3.9.0" },
+      }),
     ),
   });
   const getHead = (): string => repository.git("rev-parse", "HEAD").trim();
@@ -211,24 +243,50 @@ test.skipIf(isShortRun)("the workflow without credentials plans a fork's chart b
     return getHead();
   });
   repository.git("checkout", "--quiet", "--detach");
-  repository.git("-c", "user.name=GitHub", "-c", "user.email=noreply@example.org", "merge", "--quiet", "--no-edit", source);
+  repository.git(
+    "-c",
+    "user.name=GitHub",
+    "-c",
+    "user.email=noreply@example.org",
+    "merge",
+    "--quiet",
+    "--no-edit",
+    source,
+  );
   const { steps } = parse(findDocumentedBlock("on: pull_request")).jobs.plan;
-  const variables = { ...github.variables, GITHUB_SHA: getHead(), GITHUB_EVENT_NAME: "pull_request", GITHUB_EVENT_PATH: "" };
+  const variables = {
+    ...github.variables,
+    GITHUB_SHA: getHead(),
+    GITHUB_EVENT_NAME: "pull_request",
+    GITHUB_EVENT_PATH: "",
+  };
   const { code, stdout, summary } = await runWorkflow({ ...github, variables }, {}, steps, { base, token: "fork" });
   expect(summary).toMatch(
     /^### Apply plan: 2 to update, 1 unchanged, 1 out of scope \(encrypted\); 1 changed file out of scope\n.*the target of this merge.*\+ {2}release: v1.1.0/s,
   );
-  expect([code, github.comments, stdout]).toEqual([0, [], expect.stringContaining("::warning::The comment was not posted")]);
+  expect([code, github.comments, stdout]).toEqual([
+    0,
+    [],
+    expect.stringContaining("::warning::The comment was not posted"),
+  ]);
 });
 
 test("the GitLab job passes on the default branch, and its log says why a merge request fails", async () => {
-  expect(parse(findDocumentedBlock("codequality:"))["apply-plan"].rules).toContainEqual({ if: "$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH" });
+  expect(parse(findDocumentedBlock("codequality:"))["apply-plan"].rules).toContainEqual({
+    if: "$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH",
+  });
   commitOnBase({});
-  expect(await runGitlabJob({})).toMatchObject({ code: 0, stderr: expect.stringMatching(/4 unchanged.*no findings\n$/) });
+  expect(await runGitlabJob({})).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/4 unchanged.*no findings\n$/),
+  });
   commitOnBase({ ...changeOfAll, "deploy/manifests/web.yaml": web("replicas: many") });
   const { code, stderr, issues } = await runGitlabJob({ CI_MERGE_REQUEST_DIFF_BASE_SHA: baseCommit });
   expect(stderr).toMatch(/replicas must be a number.*^Apply will fail/ms);
-  expect(issues.slice(0, 2)).toMatchObject([{ check_name: "wrong-type", severity: "critical" }, { check_name: "removes-object" }]);
+  expect(issues.slice(0, 2)).toMatchObject([
+    { check_name: "wrong-type", severity: "critical" },
+    { check_name: "removes-object" },
+  ]);
   expect(code).toBe(1);
 });
 
@@ -242,7 +300,10 @@ test("--as, --as-group and --as-uid reach the server", async () => {
     run(`${check} --as ann --as-group other --as-group readers`),
     run(`${check} --as-group readers`),
   ]);
-  expect(documented).toMatchObject({ code: 0, stdout: expect.stringContaining("out of scope (not-permitted, unlisted-kinds)") });
+  expect(documented).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("out of scope (not-permitted, unlisted-kinds)"),
+  });
   expect(stranger).toMatchObject({ code: 3, stderr: expect.stringContaining('User "ann" cannot get') });
   expect(reader).toMatchObject({ code: 0, stdout: expect.stringContaining("1 unchanged") });
   expect(nobody).toMatchObject({ code: 3, stderr: expect.stringContaining("add --as USER") });

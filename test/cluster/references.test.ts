@@ -1,4 +1,7 @@
-/** Collisions, early hooks, missing targets and refused pods with the real tools. The server is its own, because it runs controllers. */
+/**
+ * Collisions, early hooks, missing targets and refused pods with the real tools. The server is its own, because it runs
+ * controllers.
+ */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -6,7 +9,15 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { cli } from "../support/cli.ts";
 import { eventually } from "../support/eventually.ts";
-import { autoscaler, configMap, createObject, deployment, fromConfigMap, printObjects, service } from "../support/linkedObjects.ts";
+import {
+  autoscaler,
+  configMap,
+  createObject,
+  deployment,
+  fromConfigMap,
+  printObjects,
+  service,
+} from "../support/linkedObjects.ts";
 import { createHelmProject, type HelmProject } from "./helmProject.ts";
 import { startServer, type TestServer } from "./server.ts";
 
@@ -15,7 +26,9 @@ let controllers: ChildProcess;
 
 beforeAll(async () => {
   const packages = ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd"];
-  const programs = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), ...packages], { encoding: "utf8" }).trim();
+  const programs = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), ...packages], {
+    encoding: "utf8",
+  }).trim();
   cluster = await startServer(programs, true);
   const flags = [
     "--controllers=horizontalpodautoscaling,deployment,replicaset,resourcequota,serviceaccount",
@@ -23,9 +36,13 @@ beforeAll(async () => {
     "--leader-elect=false",
     "--secure-port=0",
   ];
-  controllers = spawn(path.join(programs, "kube-controller-manager"), [`--kubeconfig=${cluster.kubeconfig}`, ...flags], {
-    stdio: "ignore",
-  });
+  controllers = spawn(
+    path.join(programs, "kube-controller-manager"),
+    [`--kubeconfig=${cluster.kubeconfig}`, ...flags],
+    {
+      stdio: "ignore",
+    },
+  );
 });
 
 afterAll(async () => {
@@ -40,7 +57,8 @@ async function startProject(helm: "helm3" | "helm4" = "helm4"): Promise<HelmProj
   return project;
 }
 
-const withoutNamespace = (...objects: readonly object[]): string => printObjects(...objects).replaceAll("  namespace: shop\n", "");
+const withoutNamespace = (...objects: readonly object[]): string =>
+  printObjects(...objects).replaceAll("  namespace: shop\n", "");
 const explain = async (stdin: string): Promise<string> => (await cli("explain", { stdin })).stdout;
 
 /** Runs the command of the only finding. */
@@ -106,7 +124,10 @@ test.each([
 test("an autoscaler finds its target only under the nearest name", async () => {
   const { write, check, kubectl } = await startProject();
   const waitForCondition = (status: string) =>
-    eventually(async () => expect(await kubectl("get hpa web -o jsonpath={.status.conditions[0].status}")).toBe(status), 200);
+    eventually(
+      async () => expect(await kubectl("get hpa web -o jsonpath={.status.conditions[0].status}")).toBe(status),
+      200,
+    );
   write("web.yaml", withoutNamespace(autoscaler("wep"), deployment()));
   expect((await check("-f web.yaml")).stdout).toContain("Did you mean web?");
   await kubectl("apply -f web.yaml");
@@ -125,7 +146,13 @@ const withCpuLimit = (cpu: string): object => deployment({ resources: { limits: 
 
 test.each<[string, string, object, object, object]>([
   ["pod-security", "Pod Security", configMap("a"), deployment({}, { hostNetwork: true }), deployment()],
-  ["pod-resources", "ResourceQuota", policy("ResourceQuota", { hard: { "limits.cpu": "1" } }), deployment(), withCpuLimit("1")],
+  [
+    "pod-resources",
+    "ResourceQuota",
+    policy("ResourceQuota", { hard: { "limits.cpu": "1" } }),
+    deployment(),
+    withCpuLimit("1"),
+  ],
   [
     "pod-resources",
     "LimitRange",
@@ -140,25 +167,31 @@ test.each<[string, string, object, object, object]>([
     deployment({}, { serviceAccountName: "robt" }),
     deployment({}, { serviceAccountName: "robot" }),
   ],
-])("%s: no pod starts because of the %s, until the advice is followed", async (code, cause, surroundings, refused, advised) => {
-  const { namespace, write, check, kubectl } = await startProject();
-  await kubectl(`label namespace ${namespace} pod-security.kubernetes.io/enforce=baseline`);
-  write("other.yaml", withoutNamespace(surroundings));
-  await kubectl("apply -f other.yaml");
-  // A quota counts only once its controller has written the status.
-  if (cause === "ResourceQuota")
-    await eventually(async () => expect(await kubectl("get quota policy -o jsonpath={.status.used}")).not.toBe(""), 200);
-  write("web.yaml", withoutNamespace(refused));
-  expect((await check("-f web.yaml")).findings).toEqual([expect.stringContaining(`warning ${code}`)]);
-  await kubectl("apply -f web.yaml");
-  const readFailure = () => kubectl("get replicasets -o jsonpath={.items[*].status.conditions[*].message}");
-  await eventually(async () => expect(await explain(await readFailure())).toContain(cause), 200);
-  expect(await kubectl("get pods -o name")).toBe("");
-  write("web.yaml", withoutNamespace(advised));
-  expect((await check("-f web.yaml")).findings.filter((finding) => finding.includes(code))).toEqual([]);
-  await kubectl("apply -f web.yaml");
-  await eventually(async () => expect(await kubectl("get pods -o name")).toContain("pod/web-"), 200);
-});
+])(
+  "%s: no pod starts because of the %s, until the advice is followed",
+  async (code, cause, surroundings, refused, advised) => {
+    const { namespace, write, check, kubectl } = await startProject();
+    await kubectl(`label namespace ${namespace} pod-security.kubernetes.io/enforce=baseline`);
+    write("other.yaml", withoutNamespace(surroundings));
+    await kubectl("apply -f other.yaml");
+    // A quota counts only once its controller has written the status.
+    if (cause === "ResourceQuota")
+      await eventually(
+        async () => expect(await kubectl("get quota policy -o jsonpath={.status.used}")).not.toBe(""),
+        200,
+      );
+    write("web.yaml", withoutNamespace(refused));
+    expect((await check("-f web.yaml")).findings).toEqual([expect.stringContaining(`warning ${code}`)]);
+    await kubectl("apply -f web.yaml");
+    const readFailure = () => kubectl("get replicasets -o jsonpath={.items[*].status.conditions[*].message}");
+    await eventually(async () => expect(await explain(await readFailure())).toContain(cause), 200);
+    expect(await kubectl("get pods -o name")).toBe("");
+    write("web.yaml", withoutNamespace(advised));
+    expect((await check("-f web.yaml")).findings.filter((finding) => finding.includes(code))).toEqual([]);
+    await kubectl("apply -f web.yaml");
+    await eventually(async () => expect(await kubectl("get pods -o name")).toContain("pod/web-"), 200);
+  },
+);
 
 test("a node port is taken in all namespaces, and also by a Service of the same apply", async () => {
   const first = await startProject();
@@ -166,7 +199,9 @@ test("a node port is taken in all namespaces, and also by a Service of the same 
   first.write("service.yaml", withoutNamespace(service("a", { nodePort: 30082 }), service("b", { nodePort: 30082 })));
   second.write("service.yaml", withoutNamespace(service("c", { nodePort: 30082 })));
   for (const { check, kubectl } of [first, second]) {
-    expect((await check("-f service.yaml")).stdout).toContain(`Service ${first.namespace}/a already has node port 30082. Choose another`);
+    expect((await check("-f service.yaml")).stdout).toContain(
+      `Service ${first.namespace}/a already has node port 30082. Choose another`,
+    );
     await expect(kubectl("apply -f service.yaml")).rejects.toThrow("already allocated");
   }
 });
@@ -176,10 +211,15 @@ test.each([
   ["before-hook-creation", true],
 ])("a workload and a ConfigMap that is a hook with the delete policy %s", async (deletePolicy, isKept) => {
   const { write, check, helm, kubectl } = await startProject();
-  const hook = configMap("settings", undefined, { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": deletePolicy });
+  const hook = configMap("settings", undefined, {
+    "helm.sh/hook": "pre-install",
+    "helm.sh/hook-delete-policy": deletePolicy,
+  });
   write("web/Chart.yaml", "{apiVersion: v2, name: web, version: 1.0.0}");
   write("web/templates/all.yaml", withoutNamespace(hook, deployment(fromConfigMap("settings"))));
-  expect((await check("--helm web --release web")).findings).toEqual(isKept ? [] : [expect.stringContaining("warning broken-reference")]);
+  expect((await check("--helm web --release web")).findings).toEqual(
+    isKept ? [] : [expect.stringContaining("warning broken-reference")],
+  );
   await helm("install web ./web");
   expect(await kubectl("get configmaps -o name")).toBe(isKept ? "configmap/settings\n" : "");
 });

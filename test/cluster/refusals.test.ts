@@ -1,6 +1,6 @@
 /**
- * Findings other than conflicts, on a real server: if a rule says that an apply is refused, kubectl or the server refuses it with that
- * message and accepts it after the fix. If a rule says what happens to a value, that happens.
+ * Findings other than conflicts, on a real server: if a rule says that an apply is refused, kubectl or the server
+ * refuses it with that message and accepts it after the fix. If a rule says what happens to a value, that happens.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -41,7 +41,8 @@ const head = (kind: string, name: string, more = ""): string =>
   `apiVersion: ${kind === "Deployment" ? "apps/v1" : kind === "PodDisruptionBudget" ? "policy/v1" : "v1"}\nkind: ${kind}\nmetadata:\n  name: ${name}\n${more}`;
 const deployment = (name: string, spec: string, container = ""): string =>
   `${head("Deployment", name)}spec:\n${spec}  selector: {matchLabels: {app: a}}\n  template:\n    metadata: {labels: {app: a}}\n    spec:\n      containers:\n        - name: a\n          image: a\n${container}`;
-const data = (name: string, value: string, more = ""): string => `${head("ConfigMap", name, more)}data:\n  a: ${value}\n`;
+const data = (name: string, value: string, more = ""): string =>
+  `${head("ConfigMap", name, more)}data:\n  a: ${value}\n`;
 const written = (name: string): readonly Write[] => [{ by: "ci", apply: data(name, "x") }];
 
 const cases: readonly Case[] = [
@@ -75,7 +76,11 @@ const cases: readonly Case[] = [
   {
     code: "server-set-field",
     history: written("rules-export"),
-    manifest: data("rules-export", "new", "  managedFields: []\n  uid: 11111111-0000-4000-8000-000000000000\n  resourceVersion: '1'\n"),
+    manifest: data(
+      "rules-export",
+      "new",
+      "  managedFields: []\n  uid: 11111111-0000-4000-8000-000000000000\n  resourceVersion: '1'\n",
+    ),
     severity: error,
     refused: "metadata.managedFields must be nil",
     fixed: true,
@@ -133,34 +138,38 @@ const cases: readonly Case[] = [
   },
 ];
 
-describe.each(cases)("$code: $manifest", ({ code, history = [], manifest, manager = "ci", severity, refused, fixed, holds }) => {
-  test("the server behaves as the finding predicts", async () => {
-    const text = `# field-manager: ${manager}\n${manifest}`;
-    await playHistory(cluster, { history, manifest });
-    const shown = await show(editor, text);
-    const found = await editor.until(
-      async () => (await editor.diagnostics(shown.uri)).filter((diagnostic) => diagnostic.code === code),
-      (diagnostics) => diagnostics.some((diagnostic) => diagnostic.severity === severity),
-    );
-    const [finding] = found.filter((diagnostic) => diagnostic.severity === severity);
-    if (finding === undefined) throw new Error("nothing found");
+describe.each(cases)(
+  "$code: $manifest",
+  ({ code, history = [], manifest, manager = "ci", severity, refused, fixed, holds }) => {
+    test("the server behaves as the finding predicts", async () => {
+      const text = `# field-manager: ${manager}\n${manifest}`;
+      await playHistory(cluster, { history, manifest });
+      const shown = await show(editor, text);
+      const found = await editor.until(
+        async () => (await editor.diagnostics(shown.uri)).filter((diagnostic) => diagnostic.code === code),
+        (diagnostics) => diagnostics.some((diagnostic) => diagnostic.severity === severity),
+      );
+      const [finding] = found.filter((diagnostic) => diagnostic.severity === severity);
+      if (finding === undefined) throw new Error("nothing found");
 
-    let applied = text;
-    if (refused !== undefined) {
-      const answer = await kubectlApply(cluster, text, manager);
-      expect(answer.stderr).toContain(refused);
-      expect(answer.code).toBe(1);
-    }
-    if (fixed) {
-      const [first] = await editor.fixes(shown.uri, finding.range, [finding]);
-      if (first === undefined) throw new Error("no fix is offered");
-      applied = editor.edited(shown.uri, first);
-    }
-    if (refused === undefined || fixed) expect(await kubectlApply(cluster, applied, manager)).toMatchObject({ code: 0 });
-    if (holds !== undefined) expect(await readLive(cluster, applied)).toContain(holds);
-    await editor.close(shown.uri);
-  });
-});
+      let applied = text;
+      if (refused !== undefined) {
+        const answer = await kubectlApply(cluster, text, manager);
+        expect(answer.stderr).toContain(refused);
+        expect(answer.code).toBe(1);
+      }
+      if (fixed) {
+        const [first] = await editor.fixes(shown.uri, finding.range, [finding]);
+        if (first === undefined) throw new Error("no fix is offered");
+        applied = editor.edited(shown.uri, first);
+      }
+      if (refused === undefined || fixed)
+        expect(await kubectlApply(cluster, applied, manager)).toMatchObject({ code: 0 });
+      if (holds !== undefined) expect(await readLive(cluster, applied)).toContain(holds);
+      await editor.close(shown.uri);
+    });
+  },
+);
 
 test("one forced apply resolves a self-conflict", async () => {
   const text = data("rules-self", "new");
@@ -175,7 +184,10 @@ test("an object that is being deleted accepts no new finalizer", async () => {
   await cluster.must({ method: "DELETE", path: await cluster.pathOf(parse(manifest) as ClusterObject) });
   const text = `# field-manager: ci\n${manifest.replace("/a]", "/a, example.dev/b]")}`;
   const shown = await show(editor, text);
-  expect(shown.diagnostics.filter(({ code }) => code === "being-deleted").map(({ severity }) => severity)).toEqual([warning, error]);
+  expect(shown.diagnostics.filter(({ code }) => code === "being-deleted").map(({ severity }) => severity)).toEqual([
+    warning,
+    error,
+  ]);
   const answer = await kubectlApply(cluster, text, "ci");
   expect(answer.stderr).toContain("no new finalizers can be added if the object is being deleted");
 });

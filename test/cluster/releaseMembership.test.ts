@@ -1,4 +1,7 @@
-/** Objects that enter or leave a Helm release in unusual ways, and the commands for a stuck release, compared with the real Helm. */
+/**
+ * Objects that enter or leave a Helm release in unusual ways, and the commands for a stuck release, compared with the
+ * real Helm.
+ */
 import { gunzipSync, gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { sampleInShortRun } from "../support/shortRun.ts";
@@ -45,9 +48,13 @@ async function upgrade(project: HelmProject, template: string): Promise<void> {
 async function setStatusOfUpgrade(project: HelmProject, status: string): Promise<void> {
   for (const [index, newStatus] of ["deployed", status].entries()) {
     const secret = `secret/sh.helm.release.v1.shop.v${index + 1}`;
-    const json = gunzipSync(Buffer.from(atob(await project.kubectl(`get ${secret} -o jsonpath={.data.release}`)), "base64")).toString();
+    const json = gunzipSync(
+      Buffer.from(atob(await project.kubectl(`get ${secret} -o jsonpath={.data.release}`)), "base64"),
+    ).toString();
     const release = btoa(gzipSync(json.replace(/"status":"\w+"/, `"status":"${newStatus}"`)).toString("base64"));
-    await project.kubectl(`patch ${secret} -p ${JSON.stringify({ metadata: { labels: { status: newStatus } }, data: { release } })}`);
+    await project.kubectl(
+      `patch ${secret} -p ${JSON.stringify({ metadata: { labels: { status: newStatus } }, data: { release } })}`,
+    );
   }
 }
 
@@ -107,7 +114,11 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const project = await install(helm, configMap("settings"));
     await project.kubectl("replace --field-manager shop-operator -f chart/templates/all.yaml");
     project.write("released.yaml", await project.helm("get manifest shop"));
-    expect(await project.check(check)).toMatchObject({ code: 0, findings: [], actions: { "ConfigMap settings": "notChecked" } });
+    expect(await project.check(check)).toMatchObject({
+      code: 0,
+      findings: [],
+      actions: { "ConfigMap settings": "notChecked" },
+    });
     for (const flag of ["--read-release", "--released released.yaml"])
       expect(await project.check(`${check} ${flag} --strict`)).toMatchObject({ code: 0, findings: [] });
     await project.helm("upgrade shop chart");
@@ -129,7 +140,10 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
     await setStatusOfUpgrade(project, "pending-upgrade");
     for (const flags of ["", " --read-release"]) {
       const finding = findFinding(await project.check(check + flags), "release-blocked");
-      expect([finding?.command, finding?.message]).toEqual([undefined, expect.stringContaining("delete PersistentVolumeClaim data")]);
+      expect([finding?.command, finding?.message]).toEqual([
+        undefined,
+        expect.stringContaining("delete PersistentVolumeClaim data"),
+      ]);
     }
     await project.kubectl("annotate pvc data helm.sh/resource-policy=keep");
     await project.runCommand(findFinding(await project.check(check), "release-blocked")?.command);
@@ -156,8 +170,13 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const project = await install(helm, configMap("settings"));
     await project.kubectl("create service clusterip db --tcp=5432");
     await upgrade(project, configMap("settings", "", data.join(", ")));
-    expect(await project.kubectl("get configmap settings -o jsonpath={.data.one},{.data.all}")).toBe("kubectl-create,kubectl-create");
-    expect(await project.check(`${check} --strict`)).toMatchObject({ code: 0, actions: { "ConfigMap settings": "unchanged" } });
+    expect(await project.kubectl("get configmap settings -o jsonpath={.data.one},{.data.all}")).toBe(
+      "kubectl-create,kubectl-create",
+    );
+    expect(await project.check(`${check} --strict`)).toMatchObject({
+      code: 0,
+      actions: { "ConfigMap settings": "unchanged" },
+    });
   });
 });
 
@@ -166,14 +185,18 @@ describe.concurrent("Helm 3 without its last release", () => {
     const project = await install("helm3", deployment(1, "main"));
     await upgrade(project, deployment(1, "main", "tracer"));
     project.write("chart/templates/all.yaml", deployment(1, "main"));
-    expect(findFinding(await project.check(check), "removes-field")?.message).toContain("will delete containers[tracer]");
+    expect(findFinding(await project.check(check), "removes-field")?.message).toContain(
+      "will delete containers[tracer]",
+    );
     await setStatusOfUpgrade(project, "failed");
     expect(findFinding(await project.check(check), "removes-field")).toMatchObject({
       severity: "warning",
       message: expect.stringMatching(/may delete containers\[tracer\].*failed revision 2.*helm rollback/),
     });
     await project.helm("rollback shop");
-    expect(await project.kubectl("get deployment web -o jsonpath={.spec.template.spec.containers[*].name}")).toBe("main");
+    expect(await project.kubectl("get deployment web -o jsonpath={.spec.template.spec.containers[*].name}")).toBe(
+      "main",
+    );
   });
 
   test("a dropped field that was edited by hand is no all-clear", async () => {

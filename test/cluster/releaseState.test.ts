@@ -58,7 +58,10 @@ test("a dependency that charts/ lacks gets a note until it is built", async () =
   const dependency = "{name: lib, version: 1.0.0, repository: file://../lib}";
   project.write("chart/Chart.yaml", `apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [${dependency}]\n`);
   project.write("lib/Chart.yaml", "apiVersion: v2\nname: lib\nversion: 1.0.0\n");
-  expect(await project.check(checkLine)).toMatchObject({ code: 0, stderr: expect.stringContaining("charts/ lacks lib") });
+  expect(await project.check(checkLine)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("charts/ lacks lib"),
+  });
   expect((await project.tryHelm("install shop chart")).stderr).toContain("missing in charts/ directory");
   await project.helm("dependency build chart");
   expect((await project.check(checkLine)).stderr).not.toContain("charts/ lacks");

@@ -1,4 +1,7 @@
-/** Kustomizations with remote bases and `helmCharts`, against the real kustomize, which fetches from the same servers on loopback. */
+/**
+ * Kustomizations with remote bases and `helmCharts`, against the real kustomize, which fetches from the same servers on
+ * loopback.
+ */
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
@@ -6,7 +9,12 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { configMap, openCatalog } from "../support/catalog.ts";
 import { folderWith } from "../support/folder.ts";
-import { createLoopbackResolver, createSourceEnvironment, startChartRepository, startGitServer } from "../support/remoteSources.ts";
+import {
+  createLoopbackResolver,
+  createSourceEnvironment,
+  startChartRepository,
+  startGitServer,
+} from "../support/remoteSources.ts";
 import { createHelmProject } from "./helmProject.ts";
 import { programsIn } from "./repositories/programs.ts";
 
@@ -26,8 +34,10 @@ for (const version of ["1.0.0", "1.1.0"]) {
   charts.publish("shop", version, chartFiles(version));
   const files = {
     "base/kustomization.yaml": "resources: [all.yaml]",
-    "base/all.yaml": configMap("settings", "{color: blue, size: small}") + configMap("versioned", `{version: v${version}}`),
-    "part/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\ncommonAnnotations: {a: b}",
+    "base/all.yaml":
+      configMap("settings", "{color: blue, size: small}") + configMap("versioned", `{version: v${version}}`),
+    "part/kustomization.yaml":
+      "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\ncommonAnnotations: {a: b}",
     "escape/kustomization.yaml": "resources: [../..]",
   };
   git.publish("bases", files, version);
@@ -36,7 +46,8 @@ for (const version of ["1.0.0", "1.1.0"]) {
 const base = (folder: string, version = "1.0.0"): string => `"${git.url}/bases.git//${folder}?ref=${version}"`;
 const chart = (more: string, version = "1.0.0"): string =>
   `helmCharts:\n- name: shop\n  repo: ${charts.url}\n  version: ${version}\n  ${more}\n`;
-const byName = (objects: readonly Value[]): unknown => new Map(objects.map((object) => [stringAt(object, "metadata", "name"), object]));
+const byName = (objects: readonly Value[]): unknown =>
+  new Map(objects.map((object) => [stringAt(object, "metadata", "name"), object]));
 
 function buildForReal(files: Files): Promise<string> {
   const programs = programsIn(folderWith(files).root, cluster, inject("deployers"));
@@ -55,13 +66,18 @@ test.each([
     "values from all places",
     `namespace: shop\n${chart("valuesFile: a.yaml\n  valuesInline: {color: green, size: big}\n  additionalValuesFiles: [b.yaml]")}`,
   ],
-  ["valuesMerge: merge", chart("valuesMerge: merge\n  valuesInline: {color: green}\n  releaseName: web\n  namespace: other")],
+  [
+    "valuesMerge: merge",
+    chart("valuesMerge: merge\n  valuesInline: {color: green}\n  releaseName: web\n  namespace: other"),
+  ],
   ["valuesMerge: replace", chart("valuesMerge: replace\n  valuesFile: a.yaml\n  valuesInline: {size: big}")],
   ["a null value", chart("valuesInline: {size: null, color: green}")],
   ["a local chart in a base", "namespace: shop\nnameSuffix: -x\nresources: [../base]"],
 ])("%s", async (name, kustomization) => {
   const files = {
-    ...Object.fromEntries(Object.entries(chartFiles("2.0.0")).map(([file, text]) => [`base/charts/shop/${file}`, text])),
+    ...Object.fromEntries(
+      Object.entries(chartFiles("2.0.0")).map(([file, text]) => [`base/charts/shop/${file}`, text]),
+    ),
     "base/kustomization.yaml": "helmCharts: [{name: shop}]",
     "app/kustomization.yaml": kustomization,
     "app/a.yaml": "color: red\n",
@@ -76,7 +92,10 @@ test.each([
 
 test("a fetched base cannot read outside its checkout", async () => {
   const rendering = await render({ "app/kustomization.yaml": `resources: [${base("escape")}]` });
-  expect(rendering?.refusal).toMatchObject({ code: "outside", file: expect.stringMatching(/app.kustomization\.yaml$/) });
+  expect(rendering?.refusal).toMatchObject({
+    code: "outside",
+    file: expect.stringMatching(/app.kustomization\.yaml$/),
+  });
 });
 
 const patch = "patches:\n- target: {name: settings}\n  patch: |\n    - {op: add, path: /data/color, value: green}\n";
@@ -87,7 +106,11 @@ test.each([
     (version: string) => `resources: [${base("base", version)}]\n${patch}`,
     ["kustomization.yaml:2", "kustomization.yaml:6"],
   ],
-  ["helmCharts", (version: string) => chart("valuesFile: values.yaml", version), ["kustomization.yaml:5", "values.yaml:1"]],
+  [
+    "helmCharts",
+    (version: string) => chart("valuesFile: values.yaml", version),
+    ["kustomization.yaml:5", "values.yaml:1"],
+  ],
 ])("the plan for %s is what the real apply does", { timeout: 120_000 }, async (_, kustomization, locations) => {
   const project = createHelmProject(cluster, "helm3");
   const flags = "--server-side --field-manager ci";
@@ -96,7 +119,8 @@ test.each([
       "app/kustomization.yaml": `namespace: ${project.namespace}\n${kustomization(version)}`,
       "app/values.yaml": "color: green\n",
     };
-    for (const [name, text] of Object.entries({ ...files, "built.txt": await buildForReal(files) })) project.write(name, text);
+    for (const [name, text] of Object.entries({ ...files, "built.txt": await buildForReal(files) }))
+      project.write(name, text);
   }
   await project.kubectl(`create namespace ${project.namespace}`);
   await choose("1.0.0");

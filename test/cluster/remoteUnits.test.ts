@@ -1,6 +1,7 @@
 /**
- * For each way to name a remote source: install for real, see no findings, change the cluster and the version, and compare the plan with
- * the real upgrade. Helm 4 stands in for helm-controller and helmfile, and kubectl for Argo CD. All servers are on loopback.
+ * For each way to name a remote source: install for real, see no findings, change the cluster and the version, and
+ * compare the plan with the real upgrade. Helm 4 stands in for helm-controller and helmfile, and kubectl for Argo CD.
+ * All servers are on loopback.
  */
 import { randomUUID } from "node:crypto";
 import path from "node:path";
@@ -9,18 +10,34 @@ import { parseAllDocuments } from "yaml";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { configMap, deployerObject } from "../support/catalog.ts";
 import { folderWith } from "../support/folder.ts";
-import { createSourceEnvironment, startChartRepository, startGitServer, startOciRegistry } from "../support/remoteSources.ts";
+import {
+  createSourceEnvironment,
+  startChartRepository,
+  startGitServer,
+  startOciRegistry,
+} from "../support/remoteSources.ts";
 import { define } from "./play.ts";
 import { applyAsArgo } from "./repositories/deployers.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { installedText } from "./repositories/repository.ts";
-import { type Form, type FormInputs, forms, liveApplication, ownRepository, password, unknownValueForms } from "./scenarios/remoteUnits.ts";
+import {
+  type Form,
+  type FormInputs,
+  forms,
+  liveApplication,
+  ownRepository,
+  password,
+  unknownValueForms,
+} from "./scenarios/remoteUnits.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 type Files = Readonly<Record<string, string>>;
 
 const cluster = inject("clusterAddress");
-const environment = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
+const environment = {
+  ...createSourceEnvironment(path.join(inject("deployers"), "helm4")),
+  KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
+};
 const programs = programsIn(folderWith().root, cluster, inject("deployers"));
 const kubectl = (line: string, input = ""): Promise<string> => programs.must("kubectl", line.split(" "), { input });
 let servers: Pick<FormInputs, "http" | "oci" | "git">;
@@ -28,7 +45,9 @@ let servers: Pick<FormInputs, "http" | "oci" | "git">;
 const template = (name: string, data: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  labels: {{ toJson .Values.labels }}\ndata:\n  ${data}\n`;
 const manifests = (version: string): string =>
-  configMap("settings", "{color: green}") + configMap("versioned", `{version: v${version}}`) + configMap("same", "{a: b}");
+  configMap("settings", "{color: green}") +
+  configMap("versioned", `{version: v${version}}`) +
+  configMap("same", "{a: b}");
 
 beforeAll(async () => {
   const [repository, registry, git] = await Promise.all([startChartRepository(), startOciRegistry(), startGitServer()]);
@@ -50,7 +69,10 @@ beforeAll(async () => {
   }
   servers = { http: repository.url, oci: registry.url, git: `${git.url}/charts` };
   // Other suites on this server define the same CRD.
-  await define(sharedServer(), String(parseAllDocuments(installedText()).find((one) => one.getIn(["spec", "group"]) === "argoproj.io")));
+  await define(
+    sharedServer(),
+    String(parseAllDocuments(installedText()).find((one) => one.getIn(["spec", "group"]) === "argoproj.io")),
+  );
 });
 
 async function createNamespace(): Promise<FormInputs> {
@@ -64,9 +86,14 @@ async function check(files: Files, namespace: string, flags: readonly string[] =
   const { "<stdin>": input, ...saved } = files;
   const { root } = folderWith({ ...saved, ".git/config": `[remote "origin"]\nurl = ${ownRepository}\n` });
   const args = [...(input ? ["--helmfile", "-"] : ["-R", "-f", "."]), "--fetch=127.0.0.1", "-o", "json", ...flags];
-  const { stdout, stderr } = await programsIn(root, cluster, inject("deployers")).run("check", args, { environment, input: input ?? "" });
+  const { stdout, stderr } = await programsIn(root, cluster, inject("deployers")).run("check", args, {
+    environment,
+    input: input ?? "",
+  });
   const report: JsonReport = JSON.parse(stdout);
-  const isOwn = ({ object }: JsonReport["units"][number]["objects"][number] | JsonReport["findings"][number]): boolean =>
+  const isOwn = ({
+    object,
+  }: JsonReport["units"][number]["objects"][number] | JsonReport["findings"][number]): boolean =>
     object?.kind === "ConfigMap" && object?.name !== "values" && (object?.namespace ?? namespace) === namespace;
   const objects = report.units.flatMap((unit) => unit.objects).filter(isOwn);
   return {
@@ -74,7 +101,9 @@ async function check(files: Files, namespace: string, flags: readonly string[] =
     output: stdout + stderr,
     actions: Object.fromEntries(objects.map(({ object, action }) => [object.name, action])),
     lines: Object.fromEntries(
-      report.findings.filter(isOwn).map(({ object, file, range }) => [object?.name, files[file]?.split("\n")[range.start.line - 1]]),
+      report.findings
+        .filter(isOwn)
+        .map(({ object, file, range }) => [object?.name, files[file]?.split("\n")[range.start.line - 1]]),
     ),
   };
 }
@@ -82,9 +111,8 @@ async function check(files: Files, namespace: string, flags: readonly string[] =
 /** What a real apply does to each ConfigMap. */
 async function observe(namespace: string, apply: () => Promise<unknown>): Promise<Files> {
   const read = async (): Promise<Files> => {
-    const { items }: { items: { metadata: { name: string; deletionTimestamp?: string }; data: unknown }[] } = JSON.parse(
-      await kubectl(`get configmaps -n ${namespace} -o json`),
-    );
+    const { items }: { items: { metadata: { name: string; deletionTimestamp?: string }; data: unknown }[] } =
+      JSON.parse(await kubectl(`get configmaps -n ${namespace} -o json`));
     // The test server has no garbage collector to finish a foreground deletion.
     return Object.fromEntries(
       items
@@ -103,7 +131,9 @@ async function deploy(tool: Form["tool"], inputs: FormInputs): Promise<void> {
   const chart = ["shop", "shop", "--repo", http, "--version", version, "-n", namespace, "--set", "color=green"];
   if (tool !== "argo") {
     const labels =
-      tool === "flux" ? ["--set-json", 'labels={"helm.toolkit.fluxcd.io/name":"shop","helm.toolkit.fluxcd.io/namespace":"default"}'] : [];
+      tool === "flux"
+        ? ["--set-json", 'labels={"helm.toolkit.fluxcd.io/name":"shop","helm.toolkit.fluxcd.io/namespace":"default"}']
+        : [];
     await programs.must("helm4", ["upgrade", "--install", "--force-conflicts", ...chart, ...labels], { environment });
     return;
   }
@@ -111,12 +141,15 @@ async function deploy(tool: Form["tool"], inputs: FormInputs): Promise<void> {
   const rendered = await programs.must("helm4", ["template", ...chart], { environment });
   const synced = await applyAsArgo(programs, rendered, { name: namespace, namespace });
   const resources = synced.map(({ kind, metadata: { name } }) => ({ group: "", version: "v1", kind, namespace, name }));
-  await kubectl(`patch application ${namespace} -n default --type=merge -p ${JSON.stringify({ status: { resources } })}`);
+  await kubectl(
+    `patch application ${namespace} -n default --type=merge -p ${JSON.stringify({ status: { resources } })}`,
+  );
   const kept = resources.map(({ name }) => `metadata.name!=${name}`).join();
   await kubectl(`delete configmaps -n ${namespace} --field-selector=${kept}`);
 }
 
-const editByHand = (namespace: string): Promise<string> => kubectl(`patch configmap settings -n ${namespace} -p {"data":{"color":"red"}}`);
+const editByHand = (namespace: string): Promise<string> =>
+  kubectl(`patch configmap settings -n ${namespace} -p {"data":{"color":"red"}}`);
 const asHelm = ["--field-manager", "helm", "--server-side", "--force-conflicts"];
 
 test.each(["flux", "argo", "helmfile"] as const)("charts of %s", { timeout: 300_000 }, async (tool) => {
@@ -127,11 +160,16 @@ test.each(["flux", "argo", "helmfile"] as const)("charts of %s", { timeout: 300_
     Promise.all(
       forms
         .filter((form) => form.tool === tool)
-        .map(async ({ name, files }) => ({ name, ...(await check(files(inputs), namespace, tool === "argo" ? [] : asHelm)) })),
+        .map(async ({ name, files }) => ({
+          name,
+          ...(await check(files(inputs), namespace, tool === "argo" ? [] : asHelm)),
+        })),
     );
   await deploy(tool, installed);
   for (const { name, actions, lines } of await checkAll(installed))
-    expect.soft({ actions, lines }, name).toEqual({ actions: { old: "unchanged", same: "unchanged", settings: "unchanged" }, lines: {} });
+    expect
+      .soft({ actions, lines }, name)
+      .toEqual({ actions: { old: "unchanged", same: "unchanged", settings: "unchanged" }, lines: {} });
 
   await editByHand(namespace);
   if (tool === "argo") await kubectl("apply -f -", liveApplication(upgraded));
@@ -139,7 +177,9 @@ test.each(["flux", "argo", "helmfile"] as const)("charts of %s", { timeout: 300_
   const real = await observe(namespace, () => deploy(tool, upgraded));
   expect(real).toEqual({ old: "delete", new: "create", same: "unchanged", settings: "update" });
   for (const { name, actions, lines } of plans)
-    expect.soft({ actions, line: lines.settings }, name).toEqual({ actions: real, line: expect.stringContaining("green") });
+    expect
+      .soft({ actions, line: lines.settings }, name)
+      .toEqual({ actions: real, line: expect.stringContaining("green") });
   if (tool === "argo") await kubectl(`delete application ${namespace} -n default`);
 });
 
@@ -169,10 +209,15 @@ test("a Kustomization for a folder of another Git repository", { timeout: 120_00
     ),
   });
   const apply = (version: string): Promise<string> =>
-    programs.must("flux", ["plain", "default"], { input: manifests(version).replaceAll("{name:", `{namespace: ${namespace}, name:`) });
+    programs.must("flux", ["plain", "default"], {
+      input: manifests(version).replaceAll("{name:", `{namespace: ${namespace}, name:`),
+    });
   await apply("1.0.0");
   const { actions, lines } = await check(files("1.0.0"), namespace);
-  expect({ actions, lines }).toEqual({ actions: { same: "unchanged", settings: "unchanged", versioned: "unchanged" }, lines: {} });
+  expect({ actions, lines }).toEqual({
+    actions: { same: "unchanged", settings: "unchanged", versioned: "unchanged" },
+    lines: {},
+  });
   await editByHand(namespace);
   const plan = await check(files("1.1.0"), namespace);
   expect(plan.actions).toEqual(await observe(namespace, () => apply("1.1.0")));

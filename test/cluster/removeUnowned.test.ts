@@ -1,4 +1,7 @@
-/** "Remove Fields I Don't Own" ends in an apply that works with the real kubectl and Helm, on this cluster and on an empty one. */
+/**
+ * "Remove Fields I Don't Own" ends in an apply that works with the real kubectl and Helm, on this cluster and on an
+ * empty one.
+ */
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, onTestFinished, test } from "vitest";
@@ -21,7 +24,9 @@ const createEnvironment = (): Record<string, string> =>
   }) as Record<string, string>;
 
 function moveFiles(files: Readonly<Record<string, string>>, from: string, to: string): Record<string, string> {
-  return Object.fromEntries(Object.entries(files).map(([name, text]) => [name, text.replaceAll(`namespace: ${from}`, `namespace: ${to}`)]));
+  return Object.fromEntries(
+    Object.entries(files).map(([name, text]) => [name, text.replaceAll(`namespace: ${from}`, `namespace: ${to}`)]),
+  );
 }
 
 /** Runs the command in an open file and writes what starts ticked. Returns the heading of the preview. */
@@ -39,7 +44,8 @@ async function fixInEditor(root: string, name: string): Promise<string | undefin
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);
   const { edits = [], furtherFiles = [], verdict } = (await session.getUnownedFields(file, {})) ?? {};
-  for (const edited of [{ path: file, text, edits }, ...furtherFiles]) writeFileSync(edited.path, applyEdits(edited.text, edited.edits));
+  for (const edited of [{ path: file, text, edits }, ...furtherFiles])
+    writeFileSync(edited.path, applyEdits(edited.text, edited.edits));
   return verdict?.text;
 }
 
@@ -73,7 +79,8 @@ const withOwnValues = {
 } as const;
 const ownValues = { ...declareRelease(", values: prod.yaml"), "prod.yaml": `replicaCount: 2\n${tolerations}` };
 const fixedOwnValues = `${tolerations}- {key: spot, operator: Exists, effect: NoSchedule}\nomitReplicas: true\nresources:\n  requests:\n    cpu: null\n`;
-const sizeConfigMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: size}\ndata: {size: '{{ .Values.replicaCount }}'}\n";
+const sizeConfigMap =
+  "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: size}\ndata: {size: '{{ .Values.replicaCount }}'}\n";
 
 const setups: readonly Setup[] = [
   {
@@ -116,35 +123,43 @@ const setups: readonly Setup[] = [
   },
 ];
 
-test.each(setups)("$title", { timeout: 180_000 }, async ({ title, name, moreFiles, opened, inputs, expected = {}, ...setup }) => {
-  const namespace = `unowned-${title}`;
-  const emptyNamespace = `unowned-${title}-new`;
-  const heading = new RegExp(`After these edits, the apply.* ${setup.verdict ?? "will succeed"}`);
-  const [program, deployLine] = setup.deploy;
-  const files = moveFiles({ ...sharedFieldFiles, ...moreFiles }, "shop", namespace);
-  const { root } = folderWith(files);
-  const getPrograms = (folder: string) => programsIn(folder, cluster, inject("deployers"));
-  const deploy = (folder: string, target: string) => getPrograms(folder).must(program, [...deployLine.split(" "), "-n", target]);
-  const kubectl = (...args: readonly string[]) => getPrograms(root).must("kubectl", args);
-  const jsonPath = "{.spec.replicas} {..requests.cpu} {..requests.memory} {.spec.template.spec.tolerations[*].key}";
-  const readFields = (target: string) => kubectl("get", "deployment", name, "-n", target, `-o=jsonpath=${jsonPath}`);
-  for (const created of [namespace, emptyNamespace]) await kubectl("create", "namespace", created);
-  await deploy(root, namespace);
-  for (const patch of otherManagersPatches) await kubectl("patch", "deployment", name, "-n", namespace, ...patch);
-  await expect(deploy(root, namespace)).rejects.toThrow("3 conflicts");
+test.each(setups)(
+  "$title",
+  { timeout: 180_000 },
+  async ({ title, name, moreFiles, opened, inputs, expected = {}, ...setup }) => {
+    const namespace = `unowned-${title}`;
+    const emptyNamespace = `unowned-${title}-new`;
+    const heading = new RegExp(`After these edits, the apply.* ${setup.verdict ?? "will succeed"}`);
+    const [program, deployLine] = setup.deploy;
+    const files = moveFiles({ ...sharedFieldFiles, ...moreFiles }, "shop", namespace);
+    const { root } = folderWith(files);
+    const getPrograms = (folder: string) => programsIn(folder, cluster, inject("deployers"));
+    const deploy = (folder: string, target: string) =>
+      getPrograms(folder).must(program, [...deployLine.split(" "), "-n", target]);
+    const kubectl = (...args: readonly string[]) => getPrograms(root).must("kubectl", args);
+    const jsonPath = "{.spec.replicas} {..requests.cpu} {..requests.memory} {.spec.template.spec.tolerations[*].key}";
+    const readFields = (target: string) => kubectl("get", "deployment", name, "-n", target, `-o=jsonpath=${jsonPath}`);
+    for (const created of [namespace, emptyNamespace]) await kubectl("create", "namespace", created);
+    await deploy(root, namespace);
+    for (const patch of otherManagersPatches) await kubectl("patch", "deployment", name, "-n", namespace, ...patch);
+    await expect(deploy(root, namespace)).rejects.toThrow("3 conflicts");
 
-  const copy = folderWith(files);
-  const options = { cwd: copy.root, client: createCluster(), variables: createEnvironment() };
-  const { stderr } = await cli(`fix --unowned --write ${inputs} -n ${namespace} --kubeconfig ${cluster.kubeconfig}`, options);
-  expect(stderr).toMatch(heading);
-  expect(await fixInEditor(root, opened)).toMatch(heading);
-  const fixedFiles = readFilesBelow(root);
-  expect(fixedFiles).toEqual(readFilesBelow(copy.root));
-  expect(fixedFiles).toMatchObject(expected);
+    const copy = folderWith(files);
+    const options = { cwd: copy.root, client: createCluster(), variables: createEnvironment() };
+    const { stderr } = await cli(
+      `fix --unowned --write ${inputs} -n ${namespace} --kubeconfig ${cluster.kubeconfig}`,
+      options,
+    );
+    expect(stderr).toMatch(heading);
+    expect(await fixInEditor(root, opened)).toMatch(heading);
+    const fixedFiles = readFilesBelow(root);
+    expect(fixedFiles).toEqual(readFilesBelow(copy.root));
+    expect(fixedFiles).toMatchObject(expected);
 
-  await deploy(root, namespace);
-  await deploy(root, namespace);
-  expect(await readFields(namespace)).toBe("5 250m 128Mi dedicated spot");
-  await deploy(folderWith(moveFiles(fixedFiles, namespace, emptyNamespace)).root, emptyNamespace);
-  expect(await readFields(emptyNamespace)).toBe("1  128Mi dedicated spot");
-});
+    await deploy(root, namespace);
+    await deploy(root, namespace);
+    expect(await readFields(namespace)).toBe("5 250m 128Mi dedicated spot");
+    await deploy(folderWith(moveFiles(fixedFiles, namespace, emptyNamespace)).root, emptyNamespace);
+    expect(await readFields(emptyNamespace)).toBe("1  128Mi dedicated spot");
+  },
+);

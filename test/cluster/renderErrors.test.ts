@@ -10,22 +10,46 @@ symlinkSync(inject("clusterAddress").kubectlPath, path.join(tools, "kubectl"));
 symlinkSync(path.join(inject("deployers"), "helm4"), path.join(tools, "helm"));
 
 async function check(line: string, files: Readonly<Record<string, string>>): Promise<string> {
-  const { root } = folderWith({ "live.yaml": "apiVersion: v1\nkind: Namespace\nmetadata: {name: default}\n", ...files });
+  const { root } = folderWith({
+    "live.yaml": "apiVersion: v1\nkind: Namespace\nmetadata: {name: default}\n",
+    ...files,
+  });
   const { stdout, stderr } = await cli(`check ${line} --live live.yaml`, { cwd: root, variables: { PATH: tools } });
   return stdout + stderr;
 }
 
 const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {pw: canary1}\n";
-const patching = (patch: string): string => `resources: [secret.yaml]\npatches: [{target: {kind: Secret}, patch: '${patch}'}]\n`;
+const patching = (patch: string): string =>
+  `resources: [secret.yaml]\npatches: [{target: {kind: Secret}, patch: '${patch}'}]\n`;
 
 test.each([
-  ["a literal without a key", "secretGenerator: [{name: db, literals: [pw=canary1, canary2]}]\n", "not of the form key=value"],
+  [
+    "a literal without a key",
+    "secretGenerator: [{name: db, literals: [pw=canary1, canary2]}]\n",
+    "not of the form key=value",
+  ],
   ["a repeated literal", "secretGenerator: [{name: db, literals: [pw=canary1, pw=canary2]}]\n", "repeats the key"],
   ["an inline patch without a kind", patching("stringData: {pw: canary2}"), "unable to parse SM or JSON patch"],
-  ["a JSON patch beyond the object", patching('[{"op": "add", "path": "/a/b", "value": "canary2"}]'), "a patch changes /a/b"],
-  ["a generator without a base", "secretGenerator: [{name: db, behavior: merge, literals: [pw=canary1]}]\n", "no base has db"],
-  ["a list in place of a map", patching("{kind: Secret, metadata: {name: db}, stringData: [canary2]}"), "wrong node kind"],
-  ["an inline patch that is taken for a file", "resources: [secret.yaml]\npatchesStrategicMerge: ['data: {pw: canary2}']\n", "not checked"],
+  [
+    "a JSON patch beyond the object",
+    patching('[{"op": "add", "path": "/a/b", "value": "canary2"}]'),
+    "a patch changes /a/b",
+  ],
+  [
+    "a generator without a base",
+    "secretGenerator: [{name: db, behavior: merge, literals: [pw=canary1]}]\n",
+    "no base has db",
+  ],
+  [
+    "a list in place of a map",
+    patching("{kind: Secret, metadata: {name: db}, stringData: [canary2]}"),
+    "wrong node kind",
+  ],
+  [
+    "an inline patch that is taken for a file",
+    "resources: [secret.yaml]\npatchesStrategicMerge: ['data: {pw: canary2}']\n",
+    "not checked",
+  ],
   [
     "a replacement beyond a value",
     `resources: [secret.yaml]
@@ -46,7 +70,12 @@ test.each([
   ["a tag", "{{ .Values.pw }}", "!!int canary", "cannot decode"],
   ["a map as a key", "{{ .Values.pw }}", "{{canary}}", "invalid map key"],
   ["a template", "{{ tpl .Values.pw . }}", "a{{canary}}", "not defined"],
-  ["quoted by the chart", '{{ fail (printf "%s is too short for %s" .Values.pw .Values.user) }}', "my-canary", "is too short for admin"],
+  [
+    "quoted by the chart",
+    '{{ fail (printf "%s is too short for %s" .Values.pw .Values.user) }}',
+    "my-canary",
+    "is too short for admin",
+  ],
 ])("Helm: a password that is %s", async (_, template, password, cause) => {
   const files = {
     "chart/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",

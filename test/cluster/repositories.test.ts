@@ -1,6 +1,6 @@
 /**
- * Whole repositories, deployed by the real tools: when they are first opened there is no finding at all, not even a hint. After an edit, of
- * the live object or of a file, there are exactly the findings that it causes.
+ * Whole repositories, deployed by the real tools: when they are first opened there is no finding at all, not even a
+ * hint. After an edit, of the live object or of a file, there are exactly the findings that it causes.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,11 +15,23 @@ import { runControllers } from "./repositories/controllers.ts";
 import { deploy } from "./repositories/deployers.ts";
 import { type OpenRepository, openRepository } from "./repositories/editor.ts";
 import { type Programs, programsIn } from "./repositories/programs.ts";
-import { checkOut, type Expected, edited, expectationOf, type HandEdit, installedText, type Said } from "./repositories/repository.ts";
+import {
+  checkOut,
+  type Expected,
+  edited,
+  expectationOf,
+  type HandEdit,
+  installedText,
+  type Said,
+} from "./repositories/repository.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
-const names = sampleInShortRun("repositories", ["kubectl-client", "kubectl-server", "flux", "argocd-client", "argocd-server", "helm"], 3);
+const names = sampleInShortRun(
+  "repositories",
+  ["kubectl-client", "kubectl-server", "flux", "argocd-client", "argocd-server", "helm"],
+  3,
+);
 
 /** A repository that was deployed and opened for the first time. */
 interface Deployed {
@@ -73,7 +85,9 @@ async function check(programs: Programs): Promise<JsonReport> {
 
 async function editByHand(programs: Programs, edits: readonly HandEdit[]): Promise<void> {
   for (const { kubectl, edit } of edits) {
-    await programs.must("kubectl", kubectl, { environment: edit === undefined ? {} : { KUBE_EDITOR: `sed -i '${edit}'` } });
+    await programs.must("kubectl", kubectl, {
+      environment: edit === undefined ? {} : { KUBE_EDITOR: `sed -i '${edit}'` },
+    });
   }
 }
 
@@ -94,7 +108,9 @@ describe.each(names)("%s", (name) => {
 
   test("field managers are inferred", () => {
     const wrong = it.first.objects.filter(({ file, object, as }) => {
-      const wanted = it.expected.as.find(({ path, kind }) => file.startsWith(path) && (kind ?? object.kind) === object.kind);
+      const wanted = it.expected.as.find(
+        ({ path, kind }) => file.startsWith(path) && (kind ?? object.kind) === object.kind,
+      );
       return as.manager !== wanted?.manager || as.with !== (wanted.with ?? null) || as.force !== (wanted.force ?? null);
     });
     expect(wrong).toEqual([]);
@@ -129,7 +145,12 @@ describe.each(names)("%s", (name) => {
   test("manual cluster edits give the expected findings", async () => {
     await editByHand(it.programs, it.expected.byHand);
     const { findings } = await check(it.programs);
-    const said = findings.map(({ file, code, path, managers }) => ({ file, code, path, managers: managers.map(({ manager }) => manager) }));
+    const said = findings.map(({ file, code, path, managers }) => ({
+      file,
+      code,
+      path,
+      managers: managers.map(({ manager }) => manager),
+    }));
     expect(sorted(said)).toEqual(sorted(it.expected.afterByHand));
   });
 

@@ -1,4 +1,7 @@
-/** How many requests the check of a 100-object chart sends, and how many of them are refused. TEST_CRD_COUNT sets the number of CRDs. */
+/**
+ * How many requests the check of a 100-object chart sends, and how many of them are refused. TEST_CRD_COUNT sets the
+ * number of CRDs.
+ */
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { deployment, printObjects } from "../support/linkedObjects.ts";
@@ -12,10 +15,14 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 const project = createHelmProject(cluster, "helm4");
 const { namespace } = project;
-const groups = Array.from({ length: Number(process.env.TEST_CRD_COUNT ?? 8) }, (_, index) => `g${1_000 + index}.counted.example`);
+const groups = Array.from(
+  { length: Number(process.env.TEST_CRD_COUNT ?? 8) },
+  (_, index) => `g${1_000 + index}.counted.example`,
+);
 /** The group that the user adds to the role. Discovery lists it last. */
 const deployedGroup = groups.at(-1);
-const podSpec = "selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}";
+const podSpec =
+  "selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}";
 const roleRef = (kind: string): string => `roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ${kind}, name: none}`;
 const chartKinds: readonly (readonly [count: number, apiVersion: string, kind: string, fields?: string])[] = [
   [22, "v1", "ConfigMap", 'data: {first: "{{ .Release.IsInstall | toString | len | min 1 }}"}'],
@@ -55,10 +62,13 @@ beforeAll(async () => {
     });
   }
   const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-  await vi.waitUntil(async () => (await cluster.request({ path: "/apis", accept })).text.includes(`"${deployedGroup}"`), {
-    timeout: 200_000,
-    interval: 500,
-  });
+  await vi.waitUntil(
+    async () => (await cluster.request({ path: "/apis", accept })).text.includes(`"${deployedGroup}"`),
+    {
+      timeout: 200_000,
+      interval: 500,
+    },
+  );
   project.write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
   for (const [count, apiVersion, kind, fields = ""] of chartKinds) {
     const manifest = `---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: ${namespace}-{{ $index }}\n${fields.replace(".Release", "$.Release")}`;
@@ -76,14 +86,22 @@ beforeAll(async () => {
 afterAll(async () => {
   await proxy.close();
   for (const group of groups)
-    await cluster.must({ method: "DELETE", path: `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/counteds.${group}` });
+    await cluster.must({
+      method: "DELETE",
+      path: `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/counteds.${group}`,
+    });
 });
 
 const asRole = `--out-of-scope Secret --as system:serviceaccount:default:${namespace}`;
 
 test.each([
   { title: "an administrator who reads the release", flags: "--read-release", maxRequests: 60, isSearched: false },
-  { title: "the documented role with the last manifest", flags: `${asRole} --released released.yaml`, maxRequests: 60, isSearched: false },
+  {
+    title: "the documented role with the last manifest",
+    flags: `${asRole} --released released.yaml`,
+    maxRequests: 60,
+    isSearched: false,
+  },
   { title: "the documented role alone", flags: asRole, maxRequests: 120, isSearched: true },
 ])("$title finds the deletions with few requests", async ({ title, flags, maxRequests, isSearched }) => {
   const start = proxy.requests.length;
@@ -99,7 +117,8 @@ test.each([
   expect(requests.filter(({ method }) => method !== "GET")).toEqual([]);
 });
 
-const isForAdmission = (path: string): boolean => /(?:resourcequotas|limitranges)\?limit|namespaces\/[\w-]+$/.test(path);
+const isForAdmission = (path: string): boolean =>
+  /(?:resourcequotas|limitranges)\?limit|namespaces\/[\w-]+$/.test(path);
 const cliPath = `${import.meta.dirname}/../../dist/cli.cjs`;
 
 test.skipIf(isShortRun).each(["--read-release", `${asRole} --released released.yaml`, asRole])(
@@ -120,7 +139,10 @@ test.skipIf(isShortRun)("many units share their lists of policies", async () => 
   for (const name of names) {
     await cluster.create({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
     for (const unit of ["a", "b"]) {
-      project.write(`units/${name}-${unit}/kustomization.yaml`, `namespace: ${name}\nnamePrefix: ${unit}\nresources: [web.yaml]\n`);
+      project.write(
+        `units/${name}-${unit}/kustomization.yaml`,
+        `namespace: ${name}\nnamePrefix: ${unit}\nresources: [web.yaml]\n`,
+      );
       project.write(`units/${name}-${unit}/web.yaml`, printObjects(deployment()));
     }
   }
@@ -131,9 +153,13 @@ test.skipIf(isShortRun)("many units share their lists of policies", async () => 
     spec: { hard: { pods: "0" } },
   });
   const start = proxy.requests.length;
-  const { stdout } = await runProgram(process.execPath, [cliPath, ..."check -R -f units --kubeconfig kubeconfig".split(" ")], {
-    folder: project.root,
-  });
+  const { stdout } = await runProgram(
+    process.execPath,
+    [cliPath, ..."check -R -f units --kubeconfig kubeconfig".split(" ")],
+    {
+      folder: project.root,
+    },
+  );
   const paths = proxy.requests.slice(start).map(({ path }) => path);
   console.info(`12 units in 6 namespaces: ${paths.length} requests`);
   expect(stdout).toMatch(/ResourceQuota none allows 0 pods.*12 to create; 2 warnings/s);

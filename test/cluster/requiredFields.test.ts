@@ -1,6 +1,8 @@
 /**
- * Drops each field of valid manifests in turn, and applies the rest as a dry run, to a new object and to an existing one.
- * Where the server says "Required value" we must report an error, and where it accepts the manifest we must report none.
+ * Drops each field of valid manifests in turn, and applies the rest as a dry run, to a new object and to an existing
+ * one.
+ * Where the server says "Required value" we must report an error, and where it accepts the manifest we must report
+ * none.
  */
 import { beforeAll, expect, test } from "vitest";
 import { checkSnapshot } from "../../server/checks/rules/check.ts";
@@ -13,8 +15,28 @@ import { sharedServer } from "./sharedServer.ts";
 import { tries } from "./tables/tries.ts";
 
 const mostUsedKinds = [
-  ...["Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob", "Pod", "Service", "Ingress", "NetworkPolicy", "ConfigMap", "Secret"],
-  ...["ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding", "PersistentVolumeClaim", "Namespace"],
+  ...[
+    "Deployment",
+    "StatefulSet",
+    "DaemonSet",
+    "Job",
+    "CronJob",
+    "Pod",
+    "Service",
+    "Ingress",
+    "NetworkPolicy",
+    "ConfigMap",
+    "Secret",
+  ],
+  ...[
+    "ServiceAccount",
+    "Role",
+    "RoleBinding",
+    "ClusterRole",
+    "ClusterRoleBinding",
+    "PersistentVolumeClaim",
+    "Namespace",
+  ],
   ...["HorizontalPodAutoscaler", "PodDisruptionBudget"],
 ];
 const cluster = sharedServer();
@@ -29,7 +51,10 @@ test.each(mostUsedKinds)("%s", async (kind) => {
   for (const [index, { object }] of tries.entries()) {
     if (object.kind !== kind) continue;
     const name = `required-${index}`;
-    const manifest = { ...object, metadata: { ...object.metadata, name, ...(!/^(Cluster|Namespace)/.test(kind) && { namespace }) } };
+    const manifest = {
+      ...object,
+      metadata: { ...object.metadata, name, ...(!/^(Cluster|Namespace)/.test(kind) && { namespace }) },
+    };
     const created = await apply(manifest, {});
     if (created.status >= 300) continue;
     const live = savedLive(parseJson(created.text).value);
@@ -51,7 +76,14 @@ test.each(mostUsedKinds)("%s", async (kind) => {
 
 async function apply(object: ClusterObject, query: Record<string, string>) {
   const path = await cluster.pathOf(object);
-  return cluster.request({ method: "PATCH", path, body: object, contentType: "application/apply-patch+yaml", manager: "ci", query });
+  return cluster.request({
+    method: "PATCH",
+    path,
+    body: object,
+    contentType: "application/apply-patch+yaml",
+    manager: "ci",
+    query,
+  });
 }
 
 async function compare(manifest: ClusterObject, live: LiveLookupResult): Promise<string | undefined> {
@@ -60,20 +92,28 @@ async function compare(manifest: ClusterObject, live: LiveLookupResult): Promise
   const errors = document.objects
     .flatMap((object) => checkSnapshot(snapshot(document, object, live, applier("ci"))))
     .filter(({ severity }) => severity === "error");
-  if (reply.status < 300) return errors.length === 0 ? undefined : `${live.state}: accepted, but we say ${errors[0]?.message}`;
+  if (reply.status < 300)
+    return errors.length === 0 ? undefined : `${live.state}: accepted, but we say ${errors[0]?.message}`;
   return errors.length === 0 && reply.text.includes("Required value")
     ? `${live.state}: we miss ${JSON.parse(reply.text).message}`
     : undefined;
 }
 
-function* listFields(value: unknown, path: readonly string[]): Generator<{ readonly path: readonly string[]; readonly siblings: string }> {
+function* listFields(
+  value: unknown,
+  path: readonly string[],
+): Generator<{ readonly path: readonly string[]; readonly siblings: string }> {
   if (typeof value !== "object" || value === null) return;
-  const siblings = Object.entries(value).map(([key, child]) => (/^(type|kind|operator)$/.test(key) ? `${key}=${child}` : key));
+  const siblings = Object.entries(value).map(([key, child]) =>
+    /^(type|kind|operator)$/.test(key) ? `${key}=${child}` : key,
+  );
   for (const [key, child] of Object.entries(value)) {
     if (path.length === 0 && ["apiVersion", "kind", "metadata"].includes(key)) continue;
     // The many fields of a pod or a spec rarely depend on each other, and would multiply the requests.
     const relevantSiblings =
-      /^(spec|\d+)$/.test(path.at(-1) ?? "") && siblings.length > 2 ? siblings.filter((one) => one.includes("=")) : siblings;
+      /^(spec|\d+)$/.test(path.at(-1) ?? "") && siblings.length > 2
+        ? siblings.filter((one) => one.includes("="))
+        : siblings;
     if (!Array.isArray(value)) yield { path: [...path, key], siblings: relevantSiblings.join() };
     yield* listFields(child, [...path, key]);
   }

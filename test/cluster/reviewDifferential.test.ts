@@ -1,6 +1,6 @@
 /**
- * No change slips through `check --base`, and none is invented: its report is compared with what the real kustomize and Helm render on both
- * sides. `REVIEW_CASES` sets the number of random changes, and `PROPERTY_SEED` picks others.
+ * No change slips through `check --base`, and none is invented: its report is compared with what the real kustomize and
+ * Helm render on both sides. `REVIEW_CASES` sets the number of random changes, and `PROPERTY_SEED` picks others.
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -31,7 +31,9 @@ const toId = ({ kind, namespace, name }: Omit<ObjectKey, "apiVersion">): string 
 function readObjects(text: string): ReadonlyMap<string, unknown> {
   const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
   return new Map(
-    objects.flatMap((object) => (object.apiVersion && object.metadata ? [[toId({ ...object.metadata, ...object }), object]] : [])),
+    objects.flatMap((object) =>
+      object.apiVersion && object.metadata ? [[toId({ ...object.metadata, ...object }), object]] : [],
+    ),
   );
 }
 
@@ -39,7 +41,9 @@ function readObjects(text: string): ReadonlyMap<string, unknown> {
 function substituteMode(build: Build, configMap: unknown): Build {
   if (build === undefined || configMap === undefined) return undefined;
   const mode = (configMap as { readonly data?: { readonly MODE?: string } }).data?.MODE ?? "unset";
-  return new Map([...build].map(([id, object]) => [id, JSON.parse(JSON.stringify(object).replaceAll(`\${MODE:=unset}`, mode))]));
+  return new Map(
+    [...build].map(([id, object]) => [id, JSON.parse(JSON.stringify(object).replaceAll(`\${MODE:=unset}`, mode))]),
+  );
 }
 
 /** Most builds of the cases have the same inputs, so the base's are kept. */
@@ -58,8 +62,13 @@ async function buildTargets(tree: Tree, { overlaysBy }: Layout): Promise<Readonl
   const kustomizeFlags = overlaysBy === "kubectl" ? [] : ["--load-restrictor=LoadRestrictionsNone"];
   const builds = new Map<string, Build>();
   for (const name of ["east", "west"]) {
-    const ownFolder = Object.keys(tree).find((file) => new RegExp(`^overlays/${name}[^/]*/kustomization.yaml$`).test(file));
-    const folder = overlaysBy === "kubectl" ? ownFolder && path.dirname(ownFolder) : parse(tree[`cluster/${name}.yaml`] ?? "")?.spec.path;
+    const ownFolder = Object.keys(tree).find((file) =>
+      new RegExp(`^overlays/${name}[^/]*/kustomization.yaml$`).test(file),
+    );
+    const folder =
+      overlaysBy === "kubectl"
+        ? ownFolder && path.dirname(ownFolder)
+        : parse(tree[`cluster/${name}.yaml`] ?? "")?.spec.path;
     builds.set(name, folder === undefined ? new Map() : await run(kubectl, "kustomize", ...kustomizeFlags, folder));
   }
   if (tree["cluster/east.yaml"]?.includes("postBuild")) {
@@ -76,14 +85,22 @@ async function buildTargets(tree: Tree, { overlaysBy }: Layout): Promise<Readonl
       const flags = [`--namespace=${tenant}`, ...(values in tree ? [`--values=${values}`] : [])];
       tenantBuilds.push(await run(helm, "template", tenant, `./${tenantChart.path}`, ...flags));
     }
-    builds.set("tenants", tenantBuilds.includes(undefined) ? undefined : new Map(tenantBuilds.flatMap((build) => [...(build ?? [])])));
+    builds.set(
+      "tenants",
+      tenantBuilds.includes(undefined) ? undefined : new Map(tenantBuilds.flatMap((build) => [...(build ?? [])])),
+    );
   }
   const source = parse(tree["argo/shop.yaml"] ?? "")?.spec.source;
   const release = source
     ? { path: source.path, values: `.${source.helm.valueFiles[0]}` }
     : parse(tree[".field-ownership.yaml"] ?? "").paths[0];
-  builds.set("shop", await run(helm, "template", "shop", `./${release.path}`, "--namespace=shop", `--values=${release.values}`));
-  const plainTexts = Object.entries(tree).flatMap(([name, text]) => (name.startsWith("plain") && !text.includes("{{") ? text : []));
+  builds.set(
+    "shop",
+    await run(helm, "template", "shop", `./${release.path}`, "--namespace=shop", `--values=${release.values}`),
+  );
+  const plainTexts = Object.entries(tree).flatMap(([name, text]) =>
+    name.startsWith("plain") && !text.includes("{{") ? text : [],
+  );
   return builds.set("plain", readObjects(plainTexts.join("---\n")));
 }
 
@@ -94,10 +111,13 @@ async function review(before: Tree, after: Tree): Promise<{ readonly report: Jso
   for (const [name, text] of Object.entries(after)) write(name, text);
   const variables = { ...createSourceEnvironment(helm), KUBECTL_OWNERSHIP_KUBECTL: kubectl };
   const commentFile = path.join(folderWith().root, "comment.md");
-  const { stdout } = await cli(`check -R -f . --base HEAD --changed-since HEAD -o json --markdown-file ${commentFile}`, {
-    cwd: root,
-    variables,
-  });
+  const { stdout } = await cli(
+    `check -R -f . --base HEAD --changed-since HEAD -o json --markdown-file ${commentFile}`,
+    {
+      cwd: root,
+      variables,
+    },
+  );
   return { report: JSON.parse(stdout), comment: readFileSync(commentFile, "utf8") };
 }
 
@@ -113,8 +133,10 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
   for (const [name, build] of builds) {
     const former = formerBuilds?.get(name);
     expect(former?.size, `${name} builds in the base`).toBeGreaterThan(0);
-    // The objects of a removed Kustomization that does not prune stay as they are, and without a rendering they cannot be named.
-    const isOrphaned = layout.overlaysBy === "flux without pruning" && name === "west" && after["cluster/west.yaml"] === undefined;
+    // The objects of a removed Kustomization that does not prune stay as they are, and without a rendering they cannot
+    // be named.
+    const isOrphaned =
+      layout.overlaysBy === "flux without pruning" && name === "west" && after["cluster/west.yaml"] === undefined;
     if (isOrphaned && layout.indirectInputs === "transformer") continue;
     for (const id of build === undefined ? [] : [...build.keys(), ...(former?.keys() ?? [])])
       (isDeepStrictEqual(build?.get(id), former?.get(id)) ? equalIds : differingIds).add(id);
@@ -124,7 +146,9 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
 
   // Every changed input is accounted for, and documentation and CI configuration are not.
   const isInput = (name: string): boolean =>
-    /^[^.].*\.yaml$/.test(name) && !name.includes("/.") && (before[name] ?? after[name]) !== before[".github/workflows/test.yaml"];
+    /^[^.].*\.yaml$/.test(name) &&
+    !name.includes("/.") &&
+    (before[name] ?? after[name]) !== before[".github/workflows/test.yaml"];
   const accountedNames = changedFiles.map(({ file }) => file);
   expect(accountedNames, comment).toEqual(expect.arrayContaining(changedNames.filter(isInput)));
   expect(accountedNames.filter((name) => name === "README.md" || name.startsWith(".github"))).toEqual([]);
@@ -135,7 +159,10 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
 
   // An object that differs is in the plan, unless its unit fails or is listed as removed.
   const planned = units.flatMap(({ objects }) => objects);
-  const visibleKeys = [...planned.filter(({ action }) => action !== "unchanged"), ...units.flatMap(({ unapplied = [] }) => unapplied)];
+  const visibleKeys = [
+    ...planned.filter(({ action }) => action !== "unchanged"),
+    ...units.flatMap(({ unapplied = [] }) => unapplied),
+  ];
   // Only kubectl leaves out the predecessor of a generated object, which it never deletes.
   const withoutHash = (id: string): string => id.replace(/(?<=options)-\w{10}$/, "");
   const visibleIds = new Set(visibleKeys.map(({ object }) => withoutHash(toId(object))));
@@ -153,7 +180,9 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
 
   // An object that is equal does not change, and a build that works does not fail.
   const isPhantom = ({ object, action }: (typeof planned)[number]): boolean =>
-    ["create", "update", "replace", "fail"].includes(action) && equalIds.has(toId(object)) && !differingIds.has(toId(object));
+    ["create", "update", "replace", "fail"].includes(action) &&
+    equalIds.has(toId(object)) &&
+    !differingIds.has(toId(object));
   expect(planned.filter(isPhantom), comment).toEqual([]);
   if (!breaksBuild)
     expect(

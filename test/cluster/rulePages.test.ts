@@ -1,6 +1,7 @@
 /**
- * The examples of the rules that need Helm and a cluster print the report that their pages show. In an example, `do` and `given` are shell
- * commands, of which the page shows only the former. After rewording, `-u` updates the reports, and `npm run generate` the pages.
+ * The examples of the rules that need Helm and a cluster print the report that their pages show. In an example, `do`
+ * and `given` are shell commands, of which the page shows only the former. After rewording, `-u` updates the reports,
+ * and `npm run generate` the pages.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -29,5 +30,7 @@ test.for(readdirSync(folder))("%s", async (name, { expect }) => {
   const { stdout } = await project.printReport(line);
   const report = stdout.replaceAll(project.root, "/repo").replaceAll(namespace, "shop");
   expect(report).toContain(`[${path.basename(name, ".txt")}]`);
-  await expect(example.replace(/(^\/\/- run [^\n]*\n).*/ms, (_, command) => command + report)).toMatchFileSnapshot(file);
+  await expect(example.replace(/(^\/\/- run [^\n]*\n).*/ms, (_, command) => command + report)).toMatchFileSnapshot(
+    file,
+  );
 });

@@ -18,7 +18,11 @@ export interface ProgramOptions {
 }
 
 /** Returns a result whatever the exit code is. */
-export function runProgram(command: string, args: readonly string[], options: ProgramOptions = {}): Promise<ProgramResult> {
+export function runProgram(
+  command: string,
+  args: readonly string[],
+  options: ProgramOptions = {},
+): Promise<ProgramResult> {
   const { input = "", environment, folder, name = command } = options;
   return new Promise((resolve, reject) => {
     const env = { ...process.env, ...environment };

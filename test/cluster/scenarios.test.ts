@@ -1,6 +1,6 @@
 /**
- * Each scenario runs on a real server. Then the session, the language server and the API server are queried about the same
- * manifest: we must predict kubectl's result, and after our fix an apply must not change any other owner's field.
+ * Each scenario runs on a real server. Then the session, the language server and the API server are queried about the
+ * same manifest: we must predict kubectl's result, and after our fix an apply must not change any other owner's field.
  */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -35,8 +35,10 @@ const scenarios = [
 const cluster = sharedServer();
 let editor: LspClient;
 beforeAll(async () => {
-  // Before the editor's first query: it caches discovery for five seconds, and a fast machine reaches the next kind sooner.
-  for (const definition of new Set(scenarios.flatMap(({ definitions = [] }) => definitions))) await define(cluster, definition);
+  // Before the editor's first query: it caches discovery for five seconds, and a fast machine reaches the next kind
+  // sooner.
+  for (const definition of new Set(scenarios.flatMap(({ definitions = [] }) => definitions)))
+    await define(cluster, definition);
   editor = await startLanguageServer({ settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } } });
 });
 afterAll(() => editor.stop());
@@ -64,7 +66,10 @@ describe.each(scenarios)("$title", (scenario) => {
     runInProcess(connection, [...args, "-f", "-", "--kubeconfig", cluster.kubeconfig, "--context", "getter"], text);
 
   test("with read access only, diff shows the values that an administrator's kubectl diff shows", async () => {
-    const theirs = await cluster.kubectl(["diff", "--server-side", "--force-conflicts", `--field-manager=${manager}`, "-f", "-"], text);
+    const theirs = await cluster.kubectl(
+      ["diff", "--server-side", "--force-conflicts", `--field-manager=${manager}`, "-f", "-"],
+      text,
+    );
     const ours = await command("diff", "--force-conflicts");
     if (prediction.verdict === "undecided" || prediction.uncertain.length > 0)
       return expect([ours.code, ours.stderr]).toEqual([4, expect.stringContaining("1 not checked")]);
@@ -77,7 +82,8 @@ describe.each(scenarios)("$title", (scenario) => {
   test("the output of save gives the same report offline, except for Secrets", async () => {
     const saved = folderWith().write("saved.json", (await command("save")).stdout);
     const offline = await command("check", "-o", "json", "--live", saved);
-    if (before !== undefined && text.includes("kind: Secret")) expect(offline.stdout).toContain("Secret values are not saved");
+    if (before !== undefined && text.includes("kind: Secret"))
+      expect(offline.stdout).toContain("Secret values are not saved");
     else expect(sortInsertedLines(offline)).toEqual(sortInsertedLines(await command("check", "-o", "json")));
   });
 
@@ -89,7 +95,11 @@ describe.each(scenarios)("$title", (scenario) => {
 
   if (expected.answer === "undecided") {
     test("the verdict is undecided, with no conflicts", async () => {
-      expect(prediction).toMatchObject({ verdict: "undecided", serverMessage: undefined, uncertain: [expect.any(String)] });
+      expect(prediction).toMatchObject({
+        verdict: "undecided",
+        serverMessage: undefined,
+        uncertain: [expect.any(String)],
+      });
       expect(shown.conflicts).toEqual([]);
     });
     return;
@@ -98,7 +108,9 @@ describe.each(scenarios)("$title", (scenario) => {
   test("the prediction is the server's answer, byte for byte", () => {
     expect(prediction.serverMessage ?? "").toBe(verdict.message);
     expect(prediction.uncertain).toEqual([]);
-    expect(prediction.verdict).toMatch(expected.answer === "accepted" ? /^(creates|changes|unchanged)$/ : expected.answer);
+    expect(prediction.verdict).toMatch(
+      expected.answer === "accepted" ? /^(creates|changes|unchanged)$/ : expected.answer,
+    );
   });
 
   test("the diagnostics match the server's conflicts", () => {

@@ -26,8 +26,13 @@ function connection(
     const asked = acceptOf(accept);
     const { pathname, searchParams } = new URL(path, server.url);
     const query = Object.fromEntries(searchParams);
-    const { status, text } = await server.request({ path: pathname, query, ...(asked !== undefined && { accept: asked }) });
-    if (status === 200) return { state: "ok", body: (parse?.(text, Number.POSITIVE_INFINITY) ?? parseJson(text)).value };
+    const { status, text } = await server.request({
+      path: pathname,
+      query,
+      ...(asked !== undefined && { accept: asked }),
+    });
+    if (status === 200)
+      return { state: "ok", body: (parse?.(text, Number.POSITIVE_INFINITY) ?? parseJson(text)).value };
     return status === 404 ? { state: "notFound", name: undefined, message: text } : { state: "denied", message: text };
   };
   return {
@@ -51,7 +56,8 @@ async function listedKinds(): Promise<readonly { readonly apiVersion: string; re
   const versions = ["v1", ...groups.groups.flatMap((group) => group.versions.map(({ groupVersion }) => groupVersion))];
   const lists = await Promise.all(
     versions.map(
-      async (version) => (await server.must({ path: version.includes("/") ? `/apis/${version}` : `/api/${version}` })) as Listed,
+      async (version) =>
+        (await server.must({ path: version.includes("/") ? `/apis/${version}` : `/api/${version}` })) as Listed,
     ),
   );
   return lists.flatMap(({ groupVersion, resources }) =>
@@ -72,7 +78,9 @@ test("aggregated and legacy discovery agree on every kind", async () => {
     // Each list has only the kinds of its own group version.
     const { served, ...resource } = found.resource;
     if (apiVersion.includes("/")) expect(served, `${apiVersion} ${kind}`).toContain(apiVersion);
-    expect({ state: "found", resource }, `${apiVersion} ${kind}`).toEqual(await fromEach.findResource(apiVersion, kind, never));
+    expect({ state: "found", resource }, `${apiVersion} ${kind}`).toEqual(
+      await fromEach.findResource(apiVersion, kind, never),
+    );
   }
   expect(aggregated.requests.sort()).toEqual(["/api", "/apis"]);
   expect(legacy.requests).toContain("/apis/apps/v1");
@@ -85,7 +93,11 @@ test("discovery matches the bundled resource of every built-in kind", async () =
     const found = await discovery.findResource(apiVersion, kind, never);
     expect(found, `${apiVersion} ${kind}`).toMatchObject({
       state: "found",
-      resource: { resource: bundled?.resource, namespaced: bundled?.namespaced, verbs: expect.arrayContaining(["get", "patch"]) },
+      resource: {
+        resource: bundled?.resource,
+        namespaced: bundled?.namespaced,
+        verbs: expect.arrayContaining(["get", "patch"]),
+      },
     });
     expect(found?.state === "found" && [...found.resource.subresources].sort(), `${apiVersion} ${kind}`).toEqual(
       [...(bundled?.subresources ?? [])].sort(),
@@ -159,7 +171,9 @@ test.each([
     expect(equalTypes(own.type, served), own.apiVersion).toBe(true);
     const found = await createDiscoveryClient(connection()).findResource(own.apiVersion, own.kind, never);
     const { resource, namespaced, subresources } = own;
-    expect(found).toMatchObject({ resource: { resource, namespaced, subresources: expect.arrayContaining([...subresources]) } });
+    expect(found).toMatchObject({
+      resource: { resource, namespaced, subresources: expect.arrayContaining([...subresources]) },
+    });
   }
 });
 

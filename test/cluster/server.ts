@@ -1,6 +1,6 @@
 /**
- * Starts a real kube-apiserver with its etcd on loopback. There are no nodes and no controllers, so nothing scales, rolls out or is garbage
- * collected: a test writes to `/scale` and `/status` itself.
+ * Starts a real kube-apiserver with its etcd on loopback. There are no nodes and no controllers, so nothing scales,
+ * rolls out or is garbage collected: a test writes to `/scale` and `/status` itself.
  *
  * Invariant: both programs end with this process, unless it is killed by SIGKILL.
  */
@@ -21,8 +21,14 @@ export interface TestServer extends ClusterClient {
   stop(): Promise<void>;
 }
 
-/** Starts a new, empty server and waits until it is ready. `programs`: the folder of the programs; without it they are built if missing. */
-export async function startServer(programs: string = buildKubernetes(), hasServiceAccounts = false): Promise<TestServer> {
+/**
+ * Starts a new, empty server and waits until it is ready. `programs`: the folder of the programs; without it they are
+ * built if missing.
+ */
+export async function startServer(
+  programs: string = buildKubernetes(),
+  hasServiceAccounts = false,
+): Promise<TestServer> {
   const folder = mkdtempSync(join(tmpdir(), "field-ownership-cluster-"));
   const [port, etcdPort, peerPort] = await freePorts();
   const address: ClusterAddress = {
@@ -37,7 +43,12 @@ export async function startServer(programs: string = buildKubernetes(), hasServi
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   writeFileSync(join(folder, "sa.key"), privateKey.export({ type: "pkcs1", format: "pem" }), { mode: 0o600 });
   const startApiserver = (): ChildProcess =>
-    start(join(programs, "kube-apiserver"), apiserverArguments(port, etcdPort, hasServiceAccounts), folder, "apiserver.log");
+    start(
+      join(programs, "kube-apiserver"),
+      apiserverArguments(port, etcdPort, hasServiceAccounts),
+      folder,
+      "apiserver.log",
+    );
   let apiserver = startApiserver();
 
   const kill = (): void => {
@@ -73,7 +84,10 @@ export async function startServer(programs: string = buildKubernetes(), hasServi
 }
 
 export function buildKubernetes(): string {
-  return execFileSync("bash", [join(import.meta.dirname, "build.sh")], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();
+  return execFileSync("bash", [join(import.meta.dirname, "build.sh")], {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "inherit"],
+  }).trim();
 }
 
 function etcdArguments(port: number, peerPort: number): string[] {
@@ -103,7 +117,11 @@ function apiserverArguments(port: number, etcdPort: number, hasServiceAccounts: 
 function start(program: string, args: string[], folder: string, log: string): ChildProcess {
   const output = openSync(join(folder, log), "a");
   // Collecting garbage less often leaves more of the processor to the tests.
-  const child = spawn(program, args, { cwd: folder, env: { GOGC: "400", ...process.env }, stdio: ["ignore", output, output] });
+  const child = spawn(program, args, {
+    cwd: folder,
+    env: { GOGC: "400", ...process.env },
+    stdio: ["ignore", output, output],
+  });
   child.once("error", (error) => writeFileSync(join(folder, log), `${error}\n`, { flag: "a" }));
   return child;
 }

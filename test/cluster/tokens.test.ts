@@ -1,5 +1,6 @@
 /**
- * A token that expires: the editor says that the user is signed out, claims nothing about live objects, and recovers with the next token.
+ * A token that expires: the editor says that the user is signed out, claims nothing about live objects, and recovers
+ * with the next token.
  */
 import { afterAll, expect, test, vi } from "vitest";
 import { folderWith } from "../support/folder.ts";
@@ -31,7 +32,12 @@ test("a token file whose token expires is read again", async () => {
     roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "read-only" },
     subjects: [{ kind: "ServiceAccount", name: "robot", namespace: "default" }],
   });
-  const live = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "tokens", namespace: "default" }, data: { key: "live" } };
+  const live = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "tokens", namespace: "default" },
+    data: { key: "live" },
+  };
   await cluster.create(live, "others");
   const folder = folderWith({ token: await newToken() });
   const kubeconfig = folder.write(
@@ -61,12 +67,18 @@ test("a token file whose token expires is read again", async () => {
     await editor.save(uri);
     return editor.statuses.get(uri)?.text;
   };
-  await vi.waitFor(async () => expect(await saved()).toMatch(/^signed out of robot$/), { timeout: 100_000, interval: 500 });
+  await vi.waitFor(async () => expect(await saved()).toMatch(/^signed out of robot$/), {
+    timeout: 100_000,
+    interval: 500,
+  });
   expect(editor.statuses.get(uri)?.tooltip).toContain(`takes its token from ${folder.root}/token`);
   expect(await editor.diagnostics(uri)).toEqual([]);
 
   await cluster.create(account);
   folder.write("token", await newToken());
-  await vi.waitFor(async () => expect(await saved()).toBe("1 apply conflict · robot"), { timeout: 100_000, interval: 500 });
+  await vi.waitFor(async () => expect(await saved()).toBe("1 apply conflict · robot"), {
+    timeout: 100_000,
+    interval: 500,
+  });
   expect(await editor.diagnostics(uri)).toHaveLength(1);
 });

@@ -51,7 +51,10 @@ export async function prepare(cluster: ClusterClient): Promise<void> {
   });
 }
 
-export async function createTroubledEditor(cluster: ClusterClient, limits: Partial<RequestLimits> = {}): Promise<TroubledEditor> {
+export async function createTroubledEditor(
+  cluster: ClusterClient,
+  limits: Partial<RequestLimits> = {},
+): Promise<TroubledEditor> {
   const proxy = await startFaultProxy(cluster);
   const text = JSON.stringify({
     apiVersion: "v1",

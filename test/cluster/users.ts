@@ -1,4 +1,7 @@
-/** Users of the test server and their rights: its token file, the contexts of its kubeconfig, and the roles of those who may only read. */
+/**
+ * Users of the test server and their rights: its token file, the contexts of its kubeconfig, and the roles of those who
+ * may only read.
+ */
 
 /** Contexts of the kubeconfig, and the users behind them. */
 export const contexts = {
@@ -26,8 +29,14 @@ export const tokensFile: string = Object.values(contexts)
 
 /** The kubeconfig, as JSON. Besides the contexts above it has `closed`, a server at port 1, where nothing listens. */
 export function kubeconfigText(server: { readonly url: string; readonly authority: string }): string {
-  const cluster = (name: string, url: string): object => ({ name, cluster: { server: url, "certificate-authority": server.authority } });
-  const context = (name: string, to: string, user: string): object => ({ name, context: { cluster: to, user, namespace: "default" } });
+  const cluster = (name: string, url: string): object => ({
+    name,
+    cluster: { server: url, "certificate-authority": server.authority },
+  });
+  const context = (name: string, to: string, user: string): object => ({
+    name,
+    context: { cluster: to, user, namespace: "default" },
+  });
   return JSON.stringify(
     {
       apiVersion: "v1",

@@ -44,7 +44,8 @@ ${annotations}spec:
 test("the annotation is advised in full, and fix writes it", async () => {
   const { root } = folderWith({
     "app.yaml": application(),
-    "app/Chart.yaml": "apiVersion: v2\nname: platform\nversion: 1.0.0\ndependencies:\n  - {name: operator, version: 1.0.0}\n",
+    "app/Chart.yaml":
+      "apiVersion: v2\nname: platform\nversion: 1.0.0\ndependencies:\n  - {name: operator, version: 1.0.0}\n",
     "operator/Chart.yaml": "apiVersion: v2\nname: operator\nversion: 1.0.0\n",
     "operator/templates/operator.yaml": deployment,
   });

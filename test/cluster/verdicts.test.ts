@@ -1,4 +1,7 @@
-/** Typos and changes to immutable fields: we report an error exactly where the real kubectl fails, client-side and server-side. */
+/**
+ * Typos and changes to immutable fields: we report an error exactly where the real kubectl fails, client-side and
+ * server-side.
+ */
 import { describe, expect, inject, test } from "vitest";
 import { findingsFor } from "./ask.ts";
 import { programsIn } from "./repositories/programs.ts";

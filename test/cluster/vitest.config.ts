@@ -5,10 +5,15 @@ import { SlowFirstSequencer } from "../support/slowFirst.ts";
 
 const all = ["test/cluster/**/*.test.ts"];
 
-/** These count the requests of the whole server or depend on timeouts, so no other test of the server runs beside them. */
+/**
+ * These count the requests of the whole server or depend on timeouts, so no other test of the server runs beside them.
+ */
 const exclusive = ["test/cluster/{faults,liveObjects}.test.ts"];
 
-/** These learn the tables of shared/schema, which change only with the server's version. They take minutes, and run on request. */
+/**
+ * These learn the tables of shared/schema, which change only with the server's version. They take minutes, and run on
+ * request.
+ */
 const tables = ["test/cluster/tables/*.test.ts"];
 
 const common = {
@@ -16,7 +21,9 @@ const common = {
     // Schemas are cached here, not in the developer's own cache folder.
     XDG_CACHE_HOME: join(tmpdir(), "field-ownership-test-cache"),
     // The programs stay where the global setup built them.
-    KUBE_CACHE: process.env.KUBE_CACHE ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubernetes-field-ownership"),
+    KUBE_CACHE:
+      process.env.KUBE_CACHE ??
+      join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubernetes-field-ownership"),
   },
   setupFiles: ["test/support/shortRunSetup.ts", "test/cluster/fileSetup.ts"],
   isolate: false,
@@ -33,9 +40,15 @@ const config: ViteUserConfig = defineConfig({
     globalSetup: ["test/support/temporaryRoot.ts", "test/cluster/globalSetup.ts"],
     sequence: { sequencer: SlowFirstSequencer },
     projects: [
-      { extends: false, test: { ...common, name: "shared", include: all, exclude: [...exclusive, ...tables], maxWorkers: 3 } },
+      {
+        extends: false,
+        test: { ...common, name: "shared", include: all, exclude: [...exclusive, ...tables], maxWorkers: 3 },
+      },
       { extends: false, test: { ...common, name: "tables", include: tables, maxWorkers: 2 } },
-      { extends: false, test: { ...common, name: "exclusive", include: exclusive, maxWorkers: 1, sequence: { groupOrder: 1 } } },
+      {
+        extends: false,
+        test: { ...common, name: "exclusive", include: exclusive, maxWorkers: 1, sequence: { groupOrder: 1 } },
+      },
     ],
   },
 });

@@ -1,4 +1,7 @@
-/** A message or a hover says what happens to a field when the file no longer sets it. On the real server that happens, whoever set it. */
+/**
+ * A message or a hover says what happens to a field when the file no longer sets it. On the real server that happens,
+ * whoever set it.
+ */
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { findingsFor, hoverFor } from "./ask.ts";

@@ -1,6 +1,6 @@
 /**
- * Writes of all kinds on the real server: the predicted values, managedFields and rejections must equal the server's. Each row
- * has its own object, made by the same history.
+ * Writes of all kinds on the real server: the predicted values, managedFields and rejections must equal the server's.
+ * Each row has its own object, made by the same history.
  */
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -24,8 +24,8 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 
 /**
- * Kind of object, kind of write (with its subresource), the server's status, the row's title, and the body as YAML. For a PUT
- * the body lists only the changes to the live object, by path (null removes).
+ * Kind of object, kind of write (with its subresource), the server's status, the row's title, and the body as YAML. For
+ * a PUT the body lists only the changes to the live object, by path (null removes).
  */
 type Row = readonly [
   kind: keyof typeof histories,
@@ -74,10 +74,16 @@ spec:
 /** The history of the objects; NAME stands for each object's name. */
 const histories = {
   ConfigMap: [
-    { by: "ci", apply: "{apiVersion: v1, kind: ConfigMap, metadata: {name: NAME, labels: {app: shop}}, data: {a: '1', b: '1', c: '1'}}" },
+    {
+      by: "ci",
+      apply:
+        "{apiVersion: v1, kind: ConfigMap, metadata: {name: NAME, labels: {app: shop}}, data: {a: '1', b: '1', c: '1'}}",
+    },
     { by: "kubectl-edit", merge: "data: {b: '2', d: '2'}" },
   ],
-  Secret: [{ by: "ci", apply: "{apiVersion: v1, kind: Secret, metadata: {name: NAME}, type: Opaque, data: {a: MQ==}}" }],
+  Secret: [
+    { by: "ci", apply: "{apiVersion: v1, kind: Secret, metadata: {name: NAME}, type: Opaque, data: {a: MQ==}}" },
+  ],
   Deployment: [
     {
       by: "ci",
@@ -85,12 +91,16 @@ const histories = {
         metadata: {labels: {app: x}}, spec: {containers: [{name: web, image: 'example.org/web:1', env: [{name: A, value: '1'}]}]}}}}`,
     },
     { by: "hpa", merge: "spec: {replicas: 5}", subresource: "scale" },
-    { by: "kubectl-set", strategic: "spec: {template: {spec: {containers: [{name: web, image: 'example.org/web:2'}]}}}" },
+    {
+      by: "kubectl-set",
+      strategic: "spec: {template: {spec: {containers: [{name: web, image: 'example.org/web:2'}]}}}",
+    },
   ],
   Service: [
     {
       by: "ci",
-      apply: "{apiVersion: v1, kind: Service, metadata: {name: NAME}, spec: {selector: {app: x}, ports: [{port: 80, name: http}]}}",
+      apply:
+        "{apiVersion: v1, kind: Service, metadata: {name: NAME}, spec: {selector: {app: x}, ports: [{port: 80, name: http}]}}",
     },
   ],
   PodDisruptionBudget: [
@@ -136,9 +146,21 @@ const rows: readonly Row[] = [
   ["Deployment", "replace", 200, "without replicas", "spec.replicas: null"],
   ["Deployment", "replace", 200, "without defaults", "{spec.strategy: null, metadata.resourceVersion: null}"],
   ["Deployment", "replace", 200, "with another status", "status: {replicas: 9}"],
-  ["Deployment", "replace", 422, "another selector", "{spec.selector.matchLabels.app: y, spec.template.metadata.labels.app: y}"],
+  [
+    "Deployment",
+    "replace",
+    422,
+    "another selector",
+    "{spec.selector.matchLabels.app: y, spec.template.metadata.labels.app: y}",
+  ],
   ["Service", "replace", 200, "without its assigned cluster IP", "{spec.clusterIP: null, spec.clusterIPs: null}"],
-  ["PodDisruptionBudget", "replace", 422, "of a kind that requires a resourceVersion", "metadata.resourceVersion: null"],
+  [
+    "PodDisruptionBudget",
+    "replace",
+    422,
+    "of a kind that requires a resourceVersion",
+    "metadata.resourceVersion: null",
+  ],
   ["Role", "replace", 200, "other rules", "rules: [{apiGroups: [''], resources: [pods], verbs: [list]}]"],
   ["Gadget", "replace", 200, "a custom resource", "spec: {args: [b]}"],
   ["Gadget", "replace", 422, "a custom resource without resourceVersion", "metadata.resourceVersion: null"],
@@ -159,8 +181,20 @@ const rows: readonly Row[] = [
   ["Gadget", "merge", 200, "a keyed list", "spec: {parts: [{name: door}]}"],
   ["Gadget", "merge", 200, "a value with a default", "spec: {color: null}"],
 
-  ["Deployment", "strategic", 200, "one container's image", "spec: {template: {spec: {containers: [{name: web, image: c}]}}}"],
-  ["Deployment", "strategic", 200, "one more container", "spec: {template: {spec: {containers: [{name: b, image: c}]}}}"],
+  [
+    "Deployment",
+    "strategic",
+    200,
+    "one container's image",
+    "spec: {template: {spec: {containers: [{name: web, image: c}]}}}",
+  ],
+  [
+    "Deployment",
+    "strategic",
+    200,
+    "one more container",
+    "spec: {template: {spec: {containers: [{name: b, image: c}]}}}",
+  ],
   [
     "Deployment",
     "strategic",
@@ -186,7 +220,13 @@ const rows: readonly Row[] = [
   ["Deployment", "merge status", 200, "as its controller", "status: {observedGeneration: 1, replicas: 5}"],
   ["Deployment", "merge status", 200, "with more than that", "{spec: {replicas: 1}, metadata: {annotations: {a: b}}}"],
   ["Deployment", "replace status", 200, "whole", "{status: {replicas: 2}, spec.replicas: 1}"],
-  ["Gadget", "merge status", 200, "with more than that", "{status: {phase: Bad}, spec: {replicas: 9}, metadata: {labels: {a: b}}}"],
+  [
+    "Gadget",
+    "merge status",
+    200,
+    "with more than that",
+    "{status: {phase: Bad}, spec: {replicas: 9}, metadata: {labels: {a: b}}}",
+  ],
   ["Gadget", "replace status", 200, "whole", "status: {replicas: 1}"],
   ["Gadget", "apply status", 409, "a field that another manager set", "status: {phase: Bad}", { by: "other" }],
   ["ConfigMap", "merge status", 404, "that it doesn't have", "status: {}"],
@@ -198,8 +238,22 @@ const rows: readonly Row[] = [
   ["Deployment", "merge scale", 409, "for an older version", "metadata: {resourceVersion: '1'}"],
   ["Gadget", "merge scale", 200, "more replicas", "spec: {replicas: 7}"],
   ["Gadget", "apply scale", 409, "a field that another manager applies", "spec: {replicas: 7}", { by: "other" }],
-  ["Deployment", "apply scale", 200, "a field that another manager set, by force", "spec: {replicas: 7}", { by: "other", force: true }],
-  ["Gadget", "apply scale", 500, "a field that another manager applies, by force", "spec: {replicas: 7}", { by: "other", force: true }],
+  [
+    "Deployment",
+    "apply scale",
+    200,
+    "a field that another manager set, by force",
+    "spec: {replicas: 7}",
+    { by: "other", force: true },
+  ],
+  [
+    "Gadget",
+    "apply scale",
+    500,
+    "a field that another manager applies, by force",
+    "spec: {replicas: 7}",
+    { by: "other", force: true },
+  ],
 ];
 
 const [gadget] = readCrdKinds(value(parse(gadgets)));
@@ -211,7 +265,9 @@ test.each(rows.map((row, index) => [`${row.slice(0, 4).join(" ")}`, row, index] 
   async (_, [kind, write, code, , body, { by, force = false } = { by: "writer" }], index) => {
     const [how = "", subresource = ""] = write.split(" ");
     if (!isWay(how)) throw new Error(`${how} is no kind of write`);
-    const history = JSON.parse(JSON.stringify(histories[kind]).replaceAll("NAME", `write-${index}`)) as readonly Write[];
+    const history = JSON.parse(
+      JSON.stringify(histories[kind]).replaceAll("NAME", `write-${index}`),
+    ) as readonly Write[];
     const [first] = history;
     const object = parse(first !== undefined && "apply" in first ? first.apply : "") as ClusterObject;
     for (const write of history) await playWrite(cluster, write, object);
@@ -241,7 +297,9 @@ test.each(rows.map((row, index) => [`${row.slice(0, 4).join(" ")}`, row, index] 
     expect(outcome.verdict, JSON.stringify(outcome)).toBe("accepted");
     if (outcome.verdict !== "accepted") return;
     expect(plain(outcome.object)).toEqual(plain(hidden(after)));
-    expect(recordsOf(encodeManagedFields(outcome.managedFields))).toEqual(recordsOf(valueAt(hidden(after), "metadata", "managedFields")));
+    expect(recordsOf(encodeManagedFields(outcome.managedFields))).toEqual(
+      recordsOf(valueAt(hidden(after), "metadata", "managedFields")),
+    );
   },
 );
 
@@ -267,7 +325,12 @@ function changed(live: ClusterObject, changes: Readonly<Record<string, unknown>>
 }
 
 /** An apply must identify its object. */
-function bodyOf(body: string, how: WriteRequest["how"], subresource: string, { apiVersion, kind, metadata }: ClusterObject): unknown {
+function bodyOf(
+  body: string,
+  how: WriteRequest["how"],
+  subresource: string,
+  { apiVersion, kind, metadata }: ClusterObject,
+): unknown {
   if (how !== "apply") return parse(body);
   const named = subresource === "scale" ? { apiVersion: "autoscaling/v1", kind: "Scale" } : { apiVersion, kind };
   return { ...named, metadata: { name: metadata.name }, ...parse(body) };
@@ -307,5 +370,7 @@ function plain(object: Value): unknown {
 /** Without times, and sorted, because the server sorts by time. */
 function recordsOf(list: Value | undefined): readonly string[] {
   if (!isList(list)) return [];
-  return list.map((entry) => printJson(isMap(entry) ? new Map([...entry].filter(([key]) => key !== "time")) : entry)).sort();
+  return list
+    .map((entry) => printJson(isMap(entry) ? new Map([...entry].filter(([key]) => key !== "time")) : entry))
+    .sort();
 }

@@ -12,14 +12,18 @@ describe("recorded cases of every supported operation", () => {
   test.each(claimed)("%s", (op) => {
     const ofOp = cases.filter((vector) => vector.op === op);
     expect(ofOp.length).toBeGreaterThan(0);
-    const failures = ofOp.map((vector) => ({ id: vector.id, ...judge(vector) })).filter((judgement) => !judgement.passed);
+    const failures = ofOp
+      .map((vector) => ({ id: vector.id, ...judge(vector) }))
+      .filter((judgement) => !judgement.passed);
     expect(failures.map(({ id, difference }) => `${id}\n${difference}`)).toEqual([]);
   });
 });
 
 test("no past difference from the Go implementation recurs", () => {
   const found = readCases(regressionFile);
-  const failures = found.map((vector) => ({ id: vector.id, ...judge(vector) })).filter((judgement) => !judgement.passed);
+  const failures = found
+    .map((vector) => ({ id: vector.id, ...judge(vector) }))
+    .filter((judgement) => !judgement.passed);
   expect(found.length).toBeGreaterThan(0);
   expect(failures.map(({ id, difference }) => `${id}\n${difference}`)).toEqual([]);
 });

@@ -45,12 +45,15 @@ export function openApiDocument(version: string, name: string): Value {
 /** The names of a version's OpenAPI documents by apiVersion. */
 export function openApiIndex(version: string): ReadonlyMap<string, string> {
   const index = openApiDocument(version, "index");
-  return new Map([...(isMap(index) ? index : [])].map(([apiVersion, file]) => [apiVersion, String(file).replace(/\.json$/, "")]));
+  return new Map(
+    [...(isMap(index) ? index : [])].map(([apiVersion, file]) => [apiVersion, String(file).replace(/\.json$/, "")]),
+  );
 }
 
 /** Whether a result is the expected one; error texts are not compared. */
 export function sameOut(expected: ValueMap, actual: ValueMap): boolean {
-  if (expected.get("error") === true || actual.get("error") === true) return expected.get("error") === actual.get("error");
+  if (expected.get("error") === true || actual.get("error") === true)
+    return expected.get("error") === actual.get("error");
   return equalValues(withoutErrorTexts(expected), actual);
 }
 
@@ -58,7 +61,9 @@ export function sameOut(expected: ValueMap, actual: ValueMap): boolean {
 function withoutErrorTexts(value: Value): Value {
   if (isList(value)) return value.map(withoutErrorTexts);
   if (!isMap(value)) return value;
-  return new Map([...value].filter(([key]) => key !== "errorText").map(([key, item]) => [key, withoutErrorTexts(item)]));
+  return new Map(
+    [...value].filter(([key]) => key !== "errorText").map(([key, item]) => [key, withoutErrorTexts(item)]),
+  );
 }
 
 function readCase(line: string, file: string, at: number): Case {
@@ -68,7 +73,8 @@ function readCase(line: string, file: string, at: number): Case {
   const out = valueAt(value, "out");
   const id = stringAt(value, "id");
   const op = stringAt(value, "op");
-  if (id === undefined || op === undefined || !isMap(input) || !isMap(out)) throw new Error(`${file}:${at}: not a case`);
+  if (id === undefined || op === undefined || !isMap(input) || !isMap(out))
+    throw new Error(`${file}:${at}: not a case`);
   return { id, op, file, in: input, out };
 }
 

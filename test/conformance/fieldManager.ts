@@ -1,6 +1,6 @@
 /**
- * `fieldmanager.write`: one apply or update of a custom resource through the API server's whole field manager chain, from
- * decoding managedFields to encoding them. Storage effects and timestamps are left out.
+ * `fieldmanager.write`: one apply or update of a custom resource through the API server's whole field manager chain,
+ * from decoding managedFields to encoding them. Storage effects and timestamps are left out.
  */
 import { formatConflictCause } from "../../shared/apply/conflictText.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
@@ -39,7 +39,10 @@ function decoded(live: Value): ObjectWithManagedFields | undefined {
   return { object: live, managedFields: entries, problems };
 }
 
-/** The chain refuses a live object that does not fit the schema; for the prediction the schema may be the one that is wrong. */
+/**
+ * The chain refuses a live object that does not fit the schema; for the prediction the schema may be the one that is
+ * wrong.
+ */
 function applied(outcome: ApplyOutcome, withObject: boolean): ValueMap {
   switch (outcome.verdict) {
     case "accepted":
@@ -73,10 +76,14 @@ function accepted(entries: readonly ManagedFieldsEntry[], object: Value | undefi
   return object === undefined ? out : out.set("object", withoutEmptyMetadata(object));
 }
 
-/** Metadata is stored through a Go type, which omits empty values; the prediction does not cover what was already stored. */
+/**
+ * Metadata is stored through a Go type, which omits empty values; the prediction does not cover what was already
+ * stored.
+ */
 function withoutEmptyMetadata(object: Value): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata)) return object;
-  const isEmpty = (value: Value): boolean => value === null || (isMap(value) && value.size === 0) || (isList(value) && value.length === 0);
+  const isEmpty = (value: Value): boolean =>
+    value === null || (isMap(value) && value.size === 0) || (isList(value) && value.length === 0);
   return new Map(object).set("metadata", new Map([...metadata].filter(([, value]) => !isEmpty(value))));
 }

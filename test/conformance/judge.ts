@@ -75,7 +75,10 @@ export function differenceOf(expected: ValueMap, actual: ValueMap): string {
   return [...keys]
     .map((key) => [key, text(expected.get(key)), text(actual.get(key))] as const)
     .filter(([, wanted, got]) => wanted !== got)
-    .map(([key, wanted, got]) => `  ${key}: wanted ${excerpt(wanted, got)}\n  ${" ".repeat(key.length)}     got ${excerpt(got, wanted)}`)
+    .map(
+      ([key, wanted, got]) =>
+        `  ${key}: wanted ${excerpt(wanted, got)}\n  ${" ".repeat(key.length)}     got ${excerpt(got, wanted)}`,
+    )
     .join("\n");
 }
 

@@ -10,7 +10,15 @@ import { createStrategicPatch, type ThreeWayDiffInputs } from "../../shared/clie
 import { compareValues } from "../../shared/fieldpath/compare.ts";
 import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { difference, type FieldSet, intersection, iteratePaths, leaves, recursiveDifference, union } from "../../shared/fieldpath/set.ts";
+import {
+  difference,
+  type FieldSet,
+  intersection,
+  iteratePaths,
+  leaves,
+  recursiveDifference,
+  union,
+} from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
@@ -55,14 +63,21 @@ const ops: ReadonlyMap<string, Op> = new Map<string, Op>([
   ["typed.remove", (input) => onValid(input, (value, set, type) => out({ value: removeItems(value, set, type) }))],
   [
     "typed.extract",
-    (input) => onValid(input, (value, set, type) => out({ value: extractItems(value, set, type, input.get("withKeys") === true) })),
+    (input) =>
+      onValid(input, (value, set, type) =>
+        out({ value: extractItems(value, set, type, input.get("withKeys") === true) }),
+      ),
   ],
   ["typed.reconcile", (input) => onValid(input, reconcileSet)],
   ["merge.sequence", (_, vector) => out({ steps: runSequence(vector, typeOf) })],
   ["strategic.threeway", strategicPatch],
   [
     "strategic.apply",
-    (input) => patched("object", applyStrategicPatch(mapAt(input, "current"), mapAt(input, "patch"), patchTypeOf(input, "current"))),
+    (input) =>
+      patched(
+        "object",
+        applyStrategicPatch(mapAt(input, "current"), mapAt(input, "patch"), patchTypeOf(input, "current")),
+      ),
   ],
   ["jsonmerge.threeway", (input) => patched("patch", createJsonMergePatch(appliedIn(input)))],
   ["jsonmerge.apply", (input) => out({ object: applyJsonMergePatch(mapAt(input, "current"), mapAt(input, "patch")) })],
@@ -137,8 +152,12 @@ function patched(key: string, answer: PatchResult): ValueMap {
 /** The case's inline schema with patch strategies, or that of the built-in kind. */
 function patchTypeOf(input: ValueMap, object: string): SchemaType {
   const inline = input.get("patchMeta");
-  if (inline !== undefined) return { schema: schemaFromDefinitions(new Map([["root", inline]]), false).schema, type: { named: "root" } };
-  return findBundledKind(stringAt(input, object, "apiVersion") ?? "", stringAt(input, object, "kind") ?? "")?.type ?? deducedType;
+  if (inline !== undefined)
+    return { schema: schemaFromDefinitions(new Map([["root", inline]]), false).schema, type: { named: "root" } };
+  return (
+    findBundledKind(stringAt(input, object, "apiVersion") ?? "", stringAt(input, object, "kind") ?? "")?.type ??
+    deducedType
+  );
 }
 
 function upgrade(input: ValueMap): ValueMap {

@@ -27,10 +27,15 @@ import { isList, isMap, type Value, type ValueList, type ValueMap } from "../../
 import type { SchemaType, StructField, TypeRef } from "../../shared/schema/model.ts";
 
 /**
- * Returns the patch if it agrees with other writers' changes on every field that both touch. Lists of scalars that both replace come out
- * sorted, because kubectl sorts them for the comparison.
+ * Returns the patch if it agrees with other writers' changes on every field that both touch. Lists of scalars that both
+ * replace come out sorted, because kubectl sorts them for the comparison.
  */
-function requireNoConflictsWithLive(walk: PatchTraversal, patch: ValueMap, liveChanges: ValueMap, type: TypeRef): ValueMap {
+function requireNoConflictsWithLive(
+  walk: PatchTraversal,
+  patch: ValueMap,
+  liveChanges: ValueMap,
+  type: TypeRef,
+): ValueMap {
   let result: Map<string, Value> | undefined;
   for (const [key, value] of patch) {
     const liveChange = liveChanges.get(key);
@@ -48,7 +53,12 @@ function requireNoConflictsWithLive(walk: PatchTraversal, patch: ValueMap, liveC
   return result ?? patch;
 }
 
-function checkFieldConflicts(walk: PatchTraversal, value: Value, liveChange: Value, field: StructField | undefined): Value {
+function checkFieldConflicts(
+  walk: PatchTraversal,
+  value: Value,
+  liveChange: Value,
+  field: StructField | undefined,
+): Value {
   const { name: strategy } = getPatchStrategy(walk, field?.patch);
   if (field !== undefined && isMap(value)) return checkMapConflicts(walk, value, liveChange, field.type, strategy);
   if (field === undefined || !isList(value)) return equalValues(value, liveChange) ? value : failWithConflict(walk);
@@ -64,16 +74,29 @@ function checkFieldConflicts(walk: PatchTraversal, value: Value, liveChange: Val
   return mapItemsIfChanged(value, (item, index) => checkMapConflicts(walk, item, liveChange[index] as Value, type, ""));
 }
 
-function checkMapConflicts(walk: PatchTraversal, value: Value, liveChange: Value, type: TypeRef, strategy: string): Value {
+function checkMapConflicts(
+  walk: PatchTraversal,
+  value: Value,
+  liveChange: Value,
+  type: TypeRef,
+  strategy: string,
+): Value {
   if (!isMap(value) || !isMap(liveChange) || value.get(patchDirectiveKey) !== liveChange.get(patchDirectiveKey))
     return failWithConflict(walk);
   return strategy === "replace" ? value : requireNoConflictsWithLive(walk, value, liveChange, type);
 }
 
-function checkMergedListConflicts(walk: PatchTraversal, items: ValueList, liveChanges: ValueList, type: TypeRef, mergeKey: string): Value {
+function checkMergedListConflicts(
+  walk: PatchTraversal,
+  items: ValueList,
+  liveChanges: ValueList,
+  type: TypeRef,
+  mergeKey: string,
+): Value {
   const printKey = (item: Value): string => {
     const key = isMap(item) ? item.get(mergeKey) : undefined;
-    if (key === undefined) return failPatch(walk, `cannot find merge key \`${mergeKey}\` in merging list element:${formatAsGoValue(item)}`);
+    if (key === undefined)
+      return failPatch(walk, `cannot find merge key \`${mergeKey}\` in merging list element:${formatAsGoValue(item)}`);
     return `${getGoTypeName(key)} ${formatAsGoValue(key)}`;
   };
   // If several list items have the same merge key, only the last one is compared.
@@ -97,8 +120,8 @@ function checkScalarListConflicts(walk: PatchTraversal, items: ValueList, liveIt
 }
 
 /**
- * Deduplicates scalars and sorts them by their printed value. `length` counts the distinct items; those after it reproduce the leftovers in
- * Go's backing array.
+ * Deduplicates scalars and sorts them by their printed value. `length` counts the distinct items; those after it
+ * reproduce the leftovers in Go's backing array.
  */
 function dedupeAndSortScalars(list: ValueList): { readonly items: ValueList; readonly length: number } {
   const items = [...list];
@@ -123,6 +146,11 @@ export function createPatchWithoutOverwrite(inputs: ThreeWayDiffInputs, schemaTy
   if (!isMap(patch)) return result;
   return catchPatchFailure(() => {
     const walk = { schema, steps: [], includeChanges: true, includeDeletions: true, includeListOrder: false };
-    return requireNoConflictsWithLive({ schema, steps: [] }, patch, diffMaps(walk, inputs.original, inputs.current, type, false), type);
+    return requireNoConflictsWithLive(
+      { schema, steps: [] },
+      patch,
+      diffMaps(walk, inputs.original, inputs.current, type, false),
+      type,
+    );
   });
 }

@@ -44,7 +44,10 @@ function filesOf(path: string): readonly string[] {
 }
 
 function isWanted(vector: Case): boolean {
-  return (options.op === undefined || vector.op === options.op) && (options.id === undefined || vector.id.startsWith(options.id));
+  return (
+    (options.op === undefined || vector.op === options.op) &&
+    (options.id === undefined || vector.id.startsWith(options.id))
+  );
 }
 
 function notes(judgements: readonly Judgement[]): readonly string[] {

@@ -18,8 +18,8 @@ interface State {
 }
 
 /**
- * Whether sets are written and read again after each step, as a server does, so that integers in them become floats: recorded
- * cases say it by their file's name, our own by `stored`.
+ * Whether sets are written and read again after each step, as a server does, so that integers in them become floats:
+ * recorded cases say it by their file's name, our own by `stored`.
  */
 export function isStored({ in: input, file }: Case): boolean {
   const stored = input.get("stored");
@@ -54,7 +54,15 @@ function runStep(
   const object = step.get("value") ?? null;
   if (!isValid(object, type, verb === "update")) return failed;
   const self = stringAt(step, "manager") ?? "";
-  const write = { live: value, object, type, apiVersion: stringAt(step, "version") ?? "", owners, self, filter: <T>(set: T): T => set };
+  const write = {
+    live: value,
+    object,
+    type,
+    apiVersion: stringAt(step, "version") ?? "",
+    owners,
+    self,
+    filter: <T>(set: T): T => set,
+  };
   const outcome = verb === "update" ? update(write) : apply(write, verb === "forceApply");
   if (outcome.kind === "failed") return failed;
   if (outcome.kind === "written") return { next: { type, value: outcome.object, owners: outcome.owners } };
@@ -78,11 +86,15 @@ function isValid(value: Value, type: SchemaType, allowDuplicates: boolean): bool
 }
 
 function storeAndRead(owners: OwnedSetsByManager): OwnedSetsByManager {
-  return new Map([...owners].map(([key, owned]) => [key, { ...owned, set: parseFieldsV1(printFieldsV1(owned.set)).set }]));
+  return new Map(
+    [...owners].map(([key, owned]) => [key, { ...owned, set: parseFieldsV1(printFieldsV1(owned.set)).set }]),
+  );
 }
 
 function describe({ value, owners }: State): Value {
-  const managers = [...owners].sort(([a], [b]) => compareUtf8Strings(a, b)).map(([manager, owned]) => describeOwner(manager, owned));
+  const managers = [...owners]
+    .sort(([a], [b]) => compareUtf8Strings(a, b))
+    .map(([manager, owned]) => describeOwner(manager, owned));
   return new Map<string, Value>([
     ["value", value],
     ["managers", managers],

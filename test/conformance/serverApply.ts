@@ -142,7 +142,8 @@ function kindOf(input: ValueMap, apiVersion: string, kind: string): KindOfCase {
     };
   }
   const folder = stringAt(input, "openapi") ?? "";
-  const typeAt = (version: string): SchemaType | undefined => openApiOf(folder, version)?.kinds.get(toKindKey(version, kind));
+  const typeAt = (version: string): SchemaType | undefined =>
+    openApiOf(folder, version)?.kinds.get(toKindKey(version, kind));
   return {
     typeAt,
     versions: [...openApiIndex(folder).keys()].filter((version) => typeAt(version) !== undefined),

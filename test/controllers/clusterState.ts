@@ -27,17 +27,24 @@ export function findScenarioId({ metadata }: Manifest): string | undefined {
 /** Whether all scenarios see the object: a StorageClass, or a part of Argo CD's installation. */
 function isShared(object: Manifest): boolean {
   const { kind, metadata } = object;
-  const isOfArgo = (metadata.namespace ?? metadata.name) === "argocd" && kind !== "Secret" && findScenarioId(object) === undefined;
+  const isOfArgo =
+    (metadata.namespace ?? metadata.name) === "argocd" && kind !== "Secret" && findScenarioId(object) === undefined;
   return kind === "StorageClass" || isOfArgo;
 }
 
-/** Creates the CRDs that lie beside these programs and any others, and waits until a client can find their kinds and schemas. */
+/**
+ * Creates the CRDs that lie beside these programs and any others, and waits until a client can find their kinds and
+ * schemas.
+ */
 export async function installDefinitions(
   cluster: ClusterClient,
   programs: readonly string[],
   others: readonly Manifest[] = [],
 ): Promise<void> {
-  const manifests = [...others, ...programs.flatMap((program) => parseManifests(readFileSync(`${program}.crds.yaml`, "utf8")))];
+  const manifests = [
+    ...others,
+    ...programs.flatMap((program) => parseManifests(readFileSync(`${program}.crds.yaml`, "utf8"))),
+  ];
   const definitions = manifests.filter(({ kind }) => kind === "CustomResourceDefinition");
   for (const definition of definitions) await cluster.create(definition);
   await waitForAll(() => listUnpublished(cluster, definitions));
@@ -57,7 +64,8 @@ async function listUnpublished(cluster: ClusterClient, definitions: readonly Man
       groups.find((item) => getAt(item, "metadata.name") === group),
       "versions",
     ).some((version) => listAt(version, "resources").some((resource) => getAt(resource, "responseKind.kind") === kind));
-    const hasSchema = path in paths && (await cluster.request({ path: `/openapi/v3/${path}` })).text.includes(`"kind":"${kind}"`);
+    const hasSchema =
+      path in paths && (await cluster.request({ path: `/openapi/v3/${path}` })).text.includes(`"kind":"${kind}"`);
     return isDiscovered && hasSchema ? [] : metadata.name;
   });
   return unpublished.flat();
@@ -72,7 +80,11 @@ export async function listObjects(cluster: ClusterClient, path: string): Promise
   // The CRD of a listed resource may have been deleted since.
   if (status === 404) return [];
   if (status !== 200) throw new Error(`GET ${path}: ${status} ${text}`);
-  const { apiVersion, kind, items }: { apiVersion: string; kind: string; items: readonly Pick<Manifest, "metadata">[] } = JSON.parse(text);
+  const {
+    apiVersion,
+    kind,
+    items,
+  }: { apiVersion: string; kind: string; items: readonly Pick<Manifest, "metadata">[] } = JSON.parse(text);
   return items.map((item) => ({ apiVersion, kind: kind.replace(/List$/, ""), ...item }));
 }
 
@@ -80,11 +92,15 @@ async function listAllObjects(cluster: ClusterClient): Promise<readonly Manifest
   const listAll = async (paths: readonly string[]): Promise<Manifest[]> =>
     (await Promise.all(paths.map((path) => listObjects(cluster, path)))).flat();
   const builtIn = await listAll(
-    Object.entries(builtInResources).flatMap(([apiVersion, resources]) => resources.map((name) => `${toApiPath(apiVersion)}/${name}`)),
+    Object.entries(builtInResources).flatMap(([apiVersion, resources]) =>
+      resources.map((name) => `${toApiPath(apiVersion)}/${name}`),
+    ),
   );
   const customPaths = builtIn
     .filter(({ kind }) => kind === "CustomResourceDefinition")
-    .map(({ spec }) => `/apis/${getAt(spec, "group")}/${getAt(spec, "versions.0.name")}/${getAt(spec, "names.plural")}`);
+    .map(
+      ({ spec }) => `/apis/${getAt(spec, "group")}/${getAt(spec, "versions.0.name")}/${getAt(spec, "names.plural")}`,
+    );
   return [...builtIn, ...(await listAll(customPaths))];
 }
 
@@ -102,11 +118,15 @@ export async function readObjects(cluster: ClusterClient): Promise<(id: string) 
   return (id) => remaining.filter((object) => isShared(object) || findScenarioId(object) === id);
 }
 
-/** Reads the version, discovery and custom schemas, and returns a function that selects what one scenario needs of them. */
+/**
+ * Reads the version, discovery and custom schemas, and returns a function that selects what one scenario needs of them.
+ */
 export async function readDocuments(cluster: ClusterClient): Promise<(id: string) => ClusterState["documents"]> {
   const documents = new Map<string, Json>([["/version", (await cluster.must({ path: "/version" })) as Json]]);
   const discovery = await Promise.all(
-    ["/api", "/apis"].map(async (path) => [path, (await cluster.must({ path, accept: discoveryType })) as Json] as const),
+    ["/api", "/apis"].map(
+      async (path) => [path, (await cluster.must({ path, accept: discoveryType })) as Json] as const,
+    ),
   );
   for (const group of discovery.flatMap(([, list]) => listAt(list, "items")).filter(isCustomGroup)) {
     const path = `/openapi/v3/apis/${getAt(group, "metadata.name")}/${getAt(group, "versions.0.version")}`;
@@ -120,7 +140,9 @@ export async function readDocuments(cluster: ClusterClient): Promise<(id: string
     const isShown = (name: string): boolean => (findIdIn(name) ?? id) === id;
     const trimList = (list: Json): Json => ({
       ...list,
-      items: listAt(list, "items").flatMap((group) => (isShown(String(getAt(group, "metadata.name"))) ? trimGroup(group) : [])),
+      items: listAt(list, "items").flatMap((group) =>
+        isShown(String(getAt(group, "metadata.name"))) ? trimGroup(group) : [],
+      ),
     });
     return Object.fromEntries([
       ...[...documents].filter(([path]) => isShown(path)),
@@ -138,14 +160,24 @@ function trimGroup(group: Json): Json[] {
   if (isCustomGroup(group)) return [group];
   const versions = listAt(group, "versions").flatMap((version) => {
     const names = builtInResources[[getAt(group, "metadata.name"), version.version].filter(Boolean).join("/")];
-    return names ? { ...version, resources: listAt(version, "resources").filter(({ resource }) => names.includes(String(resource))) } : [];
+    return names
+      ? {
+          ...version,
+          resources: listAt(version, "resources").filter(({ resource }) => names.includes(String(resource))),
+        }
+      : [];
   });
   return versions.length > 0 ? [{ ...group, versions }] : [];
 }
 
-/** Keeps the schemas without their descriptions. Those of a tool's own kinds are not ours to copy, so they are left open. */
+/**
+ * Keeps the schemas without their descriptions. Those of a tool's own kinds are not ours to copy, so they are left
+ * open.
+ */
 function trimSchemas(text: string, isOfTool: boolean): Json {
-  const document = JSON.parse(text, (key, value) => (key === "description" && typeof value === "string" ? undefined : value));
+  const document = JSON.parse(text, (key, value) =>
+    key === "description" && typeof value === "string" ? undefined : value,
+  );
   const schemas: Record<string, Json> = document.components.schemas;
   for (const [name, { properties }] of Object.entries(schemas)) {
     if (!isOfTool || name.startsWith("io.k8s.") || !isJson(properties)) continue;

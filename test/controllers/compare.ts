@@ -13,7 +13,10 @@ import { bootstrapFolder } from "./tools/argoRepository.ts";
 import { isArgoObject } from "./tools/argoStatus.ts";
 
 export interface Difference {
-  /** `loss`: a claim, Namespace or CRD was deleted or replaced, and the plan does not say so. `noise`: a change in an untouched Application. */
+  /**
+   * `loss`: a claim, Namespace or CRD was deleted or replaced, and the plan does not say so. `noise`: a change in an
+   * untouched Application.
+   */
   readonly kind: "verdict" | "loss" | "noise" | "object" | "value" | "owner";
   readonly text: string;
 }
@@ -29,7 +32,10 @@ export interface Comparison {
 
 type Effect = "created" | "replaced" | "deleted" | "changed" | "untouched";
 
-/** An object in one plan. `isOpen`: the plan does not say what becomes of it, since it was not checked or its unit fails half-way. */
+/**
+ * An object in one plan. `isOpen`: the plan does not say what becomes of it, since it was not checked or its unit fails
+ * half-way.
+ */
 interface Entry {
   readonly planned: PlannedObject;
   readonly isOpen: boolean;
@@ -42,11 +48,19 @@ function isBookkeeping({ kind, type }: Manifest): boolean {
   return kind === "HelmChart" || type === "helm.sh/release.v1";
 }
 
-/** What Argo CD writes without syncing it: the Application of an ApplicationSet, and the Namespace of `CreateNamespace=true` or `managedNamespaceMetadata`. */
+/**
+ * What Argo CD writes without syncing it: the Application of an ApplicationSet, and the Namespace of
+ * `CreateNamespace=true` or `managedNamespaceMetadata`.
+ */
 function isImplied({ kind, metadata }: Manifest, effect: Effect): boolean {
   if (kind === "Application") return metadata.ownerReferences !== undefined;
   const isByArgo = listAt(metadata, "managedFields").some(({ manager }) => manager === "argocd-controller");
-  return kind === "Namespace" && effect !== "untouched" && isByArgo && !JSON.stringify(metadata.annotations ?? {}).includes("tracking-id");
+  return (
+    kind === "Namespace" &&
+    effect !== "untouched" &&
+    isByArgo &&
+    !JSON.stringify(metadata.annotations ?? {}).includes("tracking-id")
+  );
 }
 
 export function compareOutcome(outcome: Outcome, prediction: Prediction): Comparison {
@@ -60,7 +74,8 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
   ];
   // An Application can be blocked without an error, as while it waits for a confirmation.
   const isRight =
-    applications.verdicts.length === 0 && (predictsFailure ? hasFailed : !hasFailed || applications.judged.includes("blocked"));
+    applications.verdicts.length === 0 &&
+    (predictsFailure ? hasFailed : !hasFailed || applications.judged.includes("blocked"));
   const isUnchecked = !predictsFailure && gaps.length > 0 && applications.verdicts.length === 0;
   const verdict = isUnchecked ? "notChecked" : isRight ? "agrees" : "differs";
   if (verdict === "differs" && applications.verdicts.length === 0) {
@@ -70,11 +85,16 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     differences.push({ kind: "verdict", text });
   }
   const index = (objects: readonly Manifest[]): ReadonlyMap<string, Manifest> =>
-    new Map(objects.filter((object) => !isBookkeeping(object)).map((object) => [identify(object.kind, object.metadata), object]));
+    new Map(
+      objects
+        .filter((object) => !isBookkeeping(object))
+        .map((object) => [identify(object.kind, object.metadata), object]),
+    );
   const before = index(outcome.before.objects);
   const after = index(outcome.after);
   const entries = indexEntries(prediction.plans, outcome.commit);
-  // After a wrong verdict everything else differs too, and a unit that was not checked has no objects. Only losses count then.
+  // After a wrong verdict everything else differs too, and a unit that was not checked has no objects. Only losses
+  // count then.
   const comparesAll = isRight && prediction.plans.length > 0;
   const hasUnplannedUnit = prediction.plans.some((plan) => plan.gaps.length > 0 || willUnitFail(plan));
   const counts = { objects: 0, values: 0, losses: 0 };
@@ -86,10 +106,17 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     const isLost = old !== undefined && (effect === "deleted" || effect === "replaced");
     if (isLost && preciousKinds.has(old.kind)) counts.losses++;
     if (["created", "replaced", "deleted"].includes(effect)) counts.objects++;
-    if (isLost && listContainers(old, before).some((container) => entries.get(container)?.some(announcesLoss))) continue;
+    if (isLost && listContainers(old, before).some((container) => entries.get(container)?.some(announcesLoss)))
+      continue;
     if (own.length === 0 && !isLost && real !== undefined && isImplied(real, effect)) continue;
     // A hook that is deleted when it has succeeded leaves no trace.
-    if (old === undefined && real === undefined && outcome.commit.repository?.url && own.some(({ planned }) => planned.hook)) continue;
+    if (
+      old === undefined &&
+      real === undefined &&
+      outcome.commit.repository?.url &&
+      own.some(({ planned }) => planned.hook)
+    )
+      continue;
     // An object with generateName has no name in the plan.
     if (name.endsWith("/") || (old === undefined && real?.metadata.generateName !== undefined)) continue;
     const expected = listExpectedEffects(own, old !== undefined);
@@ -100,7 +127,13 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     else {
       const [entry, ...others] = own.filter(({ planned }) => !isDeferred(planned) && planned.action !== "delete");
       const states = entry?.planned.states;
-      if (states?.after === undefined || others.length > 0 || real === undefined || (isLost && states.before !== undefined)) continue;
+      if (
+        states?.after === undefined ||
+        others.length > 0 ||
+        real === undefined ||
+        (isLost && states.before !== undefined)
+      )
+        continue;
       // Argo CD normalizes the spec of its own objects after each apply.
       if (isArgoObject(real) || (entry?.planned.removal !== undefined && isImplied(real, effect))) continue;
       const { changedValues, values, owners } = compareFields(states, states.after, isLost ? undefined : old, real);
@@ -117,16 +150,25 @@ function listGaps({ plans, exitCode }: Prediction): readonly string[] {
     ...gaps,
     ...objects.flatMap(({ action, notChecked }) => (action !== "outOfScope" && notChecked) || []),
   ]);
-  return [...new Set(reasons.map(({ reason }) => reason)), ...(exitCode === exitCodes.unreachable ? ["the cluster did not answer"] : [])];
+  return [
+    ...new Set(reasons.map(({ reason }) => reason)),
+    ...(exitCode === exitCodes.unreachable ? ["the cluster did not answer"] : []),
+  ];
 }
 
 function describeFailure({ plans, stderr }: Prediction): string {
-  const findings = plans.flatMap((plan) => [...(plan.findings ?? []), ...plan.objects.flatMap((object) => object.findings)]);
+  const findings = plans.flatMap((plan) => [
+    ...(plan.findings ?? []),
+    ...plan.objects.flatMap((object) => object.findings),
+  ]);
   const error = findings.find(({ severity }) => severity === "error");
   return error === undefined ? stderr.trim() : `${error.code}: ${error.message}`;
 }
 
-function indexEntries(plans: readonly Plan[], { namespace: defaultNamespace, repository }: Commit): ReadonlyMap<string, readonly Entry[]> {
+function indexEntries(
+  plans: readonly Plan[],
+  { namespace: defaultNamespace, repository }: Commit,
+): ReadonlyMap<string, readonly Entry[]> {
   const entries = new Map<string, Entry[]>();
   for (const plan of plans) {
     const { objects } = plan;
@@ -138,7 +180,8 @@ function indexEntries(plans: readonly Plan[], { namespace: defaultNamespace, rep
       const name = identify(kind, { ...planned.object, namespace });
       // Of a failing sync, the plan says which objects are applied all the same.
       const isOpen =
-        !isDeferred(planned) && ((plan.unit.tool === "argo" ? planned.action === "fail" : fails) || planned.action === "notChecked");
+        !isDeferred(planned) &&
+        ((plan.unit.tool === "argo" ? planned.action === "fail" : fails) || planned.action === "notChecked");
       entries.set(name, [...(entries.get(name) ?? []), { planned, isOpen }]);
     }
   }
@@ -150,30 +193,41 @@ function describeEntry({ planned }: Entry): string {
 }
 
 function findEffect(before: Manifest | undefined, after: Manifest | undefined): Effect {
-  if (before === undefined || after === undefined) return after !== undefined ? "created" : before !== undefined ? "deleted" : "untouched";
+  if (before === undefined || after === undefined)
+    return after !== undefined ? "created" : before !== undefined ? "deleted" : "untouched";
   if (before.metadata.uid !== after.metadata.uid) return "replaced";
   return hasChanged(before, after) ? "changed" : "untouched";
 }
 
 function announcesLoss({ planned }: Entry): boolean {
-  return !isDeferred(planned) && (planned.action === "delete" || planned.action === "replace" || planned.isDeletedFirst === true);
+  return (
+    !isDeferred(planned) &&
+    (planned.action === "delete" || planned.action === "replace" || planned.isDeletedFirst === true)
+  );
 }
 
 /** The Namespace and the CRD whose deletion takes an object along. */
 function listContainers({ kind, metadata }: Manifest, objects: ReadonlyMap<string, Manifest>): readonly string[] {
-  const definitions = [...objects].filter(([, object]) => getAt(object, "spec.names.kind") === kind).map(([name]) => name);
+  const definitions = [...objects]
+    .filter(([, object]) => getAt(object, "spec.names.kind") === kind)
+    .map(([name]) => name);
   return [`Namespace ${metadata.namespace}`, ...definitions];
 }
 
-/** The effects that agree with all that the plans say of one object. Whether an update changes anything is left to its values. */
+/**
+ * The effects that agree with all that the plans say of one object. Whether an update changes anything is left to its
+ * values.
+ */
 function listExpectedEffects(entries: readonly Entry[], exists: boolean): readonly Effect[] {
   const acting = entries.filter(({ planned }) => !isDeferred(planned));
   const actions = new Set(acting.map(({ planned }) => planned.action));
   if (acting.length === 0) return ["untouched"];
   if (acting.some(({ planned }) => isUncertain(planned))) return ["replaced", "deleted", "changed", "untouched"];
-  // If one unit deletes what another applies, the object is lost either way, and only their timing decides whether it comes back.
+  // If one unit deletes what another applies, the object is lost either way, and only their timing decides whether it
+  // comes back.
   if (actions.has("delete")) return actions.size > 1 ? ["replaced", "deleted"] : [exists ? "deleted" : "untouched"];
-  if (actions.has("replace")) return acting[0]?.planned.object.kind === "Namespace" ? ["replaced", "deleted"] : ["replaced"];
+  if (actions.has("replace"))
+    return acting[0]?.planned.object.kind === "Namespace" ? ["replaced", "deleted"] : ["replaced"];
   if (actions.has("create")) return ["created"];
   const hasValues = acting.some(({ planned }) => planned.states?.after !== undefined);
   return actions.has("update") || hasValues ? ["changed", "untouched"] : ["untouched"];

@@ -1,4 +1,6 @@
-/** Compares the verdict that we give each Argo CD Application, and each ApplicationSet, with what the controllers did. */
+/**
+ * Compares the verdict that we give each Argo CD Application, and each ApplicationSet, with what the controllers did.
+ */
 import type { UnitDecision } from "../../server/repository/deployers/deployer.ts";
 import { listFindings, willUnitFail } from "../../server/unit/plan/summary.ts";
 import type { PlanFinding } from "../../server/unit/types/findings.ts";
@@ -33,7 +35,9 @@ function readVerdict({ unsettled = [] }: Outcome, before: Manifest | undefined, 
 }
 
 function fails(plan: Plan): boolean {
-  return willUnitFail(plan) || plan.objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived);
+  return (
+    willUnitFail(plan) || plan.objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived)
+  );
 }
 
 function hasGap({ gaps, objects }: Plan): boolean {
@@ -44,11 +48,15 @@ function readPlannedVerdict(plan: Plan): UnitDecision["verdict"] {
   return plan.decision?.verdict ?? (fails(plan) ? "blocked" : undefined);
 }
 
-/** Whether neither the commit nor anybody else has touched an Application that was Synced, and Argo CD left it alone. */
+/**
+ * Whether neither the commit nor anybody else has touched an Application that was Synced, and Argo CD left it alone.
+ */
 function isUntouched({ commit, isDisturbed }: Outcome, before: Manifest | undefined, after: Manifest): boolean {
   if (isDisturbed || !isSynced(before) || !isSynced(after) || hasStartedSync(before, after)) return false;
   const sources = [getAt(after, "spec.source") ?? [], listAt(after, "spec.sources")].flat();
-  const folders = [baseFolder, ...sources.map((source) => getAt(source, "path") ?? getAt(source, "ref"))].map((folder) => `${folder}/`);
+  const folders = [baseFolder, ...sources.map((source) => getAt(source, "path") ?? getAt(source, "ref"))].map(
+    (folder) => `${folder}/`,
+  );
   const { parent = {} } = commit.repository ?? {};
   const changed = Object.keys({ ...parent, ...commit.files }).filter((name) => parent[name] !== commit.files[name]);
   const hasSameSpec = JSON.stringify(before?.spec) === JSON.stringify(after.spec);
@@ -56,14 +64,23 @@ function isUntouched({ commit, isDisturbed }: Outcome, before: Manifest | undefi
 }
 
 export function compareApplications(outcome: Outcome, plans: readonly Plan[]): ApplicationComparison {
-  const [verdicts, unjudged, doubts, noise, judged]: [string[], string[], string[], string[], Verdict[]] = [[], [], [], [], []];
+  const [verdicts, unjudged, doubts, noise, judged]: [string[], string[], string[], string[], Verdict[]] = [
+    [],
+    [],
+    [],
+    [],
+    [],
+  ];
   let untouched = 0;
   const sets = outcome.after.filter(({ kind }) => kind === "ApplicationSet");
   for (const set of sets) {
     const error = findError(set);
-    const isPredicted = listFindings(plans).some(({ severity, file }) => severity === "error" && file.includes("applicationset-"));
+    const isPredicted = listFindings(plans).some(
+      ({ severity, file }) => severity === "error" && file.includes("applicationset-"),
+    );
     if (error !== undefined && !isPredicted && plans.some(hasGap)) unjudged.push(set.metadata.name);
-    else if (error !== undefined && !isPredicted) verdicts.push(`ApplicationSet ${set.metadata.name} was rejected, unpredicted: ${error}`);
+    else if (error !== undefined && !isPredicted)
+      verdicts.push(`ApplicationSet ${set.metadata.name} was rejected, unpredicted: ${error}`);
   }
   const hasRejectedSet = sets.some((set) => findError(set) !== undefined);
   for (const after of outcome.after.filter(({ kind }) => kind === "Application")) {
@@ -89,16 +106,26 @@ export function compareApplications(outcome: Outcome, plans: readonly Plan[]): A
       continue;
     }
     judged.push(real);
-    if (real !== predicted) verdicts.push(`Application ${name}: ${real}, predicted ${predicted ?? "nothing"}${explain(after, plan)}`);
+    if (real !== predicted)
+      verdicts.push(`Application ${name}: ${real}, predicted ${predicted ?? "nothing"}${explain(after, plan)}`);
     if (!isUntouched(outcome, before, after)) continue;
     untouched++;
-    const changes = plan?.objects.filter(({ action, hook }) => action !== "unchanged" && hook?.isCounted !== false) ?? [];
+    const changes =
+      plan?.objects.filter(({ action, hook }) => action !== "unchanged" && hook?.isCounted !== false) ?? [];
     if (changes.length > 0)
       noise.push(
         `Application ${name} is untouched, predicted ${changes.map(({ action, object }) => `${action} ${object.kind}`).join(", ")}`,
       );
   }
-  return { verdicts, unjudged, doubts, noise, judged, untouched, unexplained: plans.flatMap((plan) => findUnexplainedVerdict(plan) ?? []) };
+  return {
+    verdicts,
+    unjudged,
+    doubts,
+    noise,
+    judged,
+    untouched,
+    unexplained: plans.flatMap((plan) => findUnexplainedVerdict(plan) ?? []),
+  };
 }
 
 function findUnexplainedVerdict(plan: Plan): string | undefined {
@@ -106,7 +133,9 @@ function findUnexplainedVerdict(plan: Plan): string | undefined {
   if (verdict === "syncs" || verdict === "no-sync") return undefined;
   const givesReason = ({ severity, verdict: findingVerdict, code, message }: PlanFinding): boolean =>
     message.includes(reason) ||
-    (verdict === "blocked" ? severity === "error" || findingVerdict === "fails" : message.includes("OutOfSync") || code === "random-value");
+    (verdict === "blocked"
+      ? severity === "error" || findingVerdict === "fails"
+      : message.includes("OutOfSync") || code === "random-value");
   return listFindings([plan]).some(givesReason) ? undefined : `${plan.unit.name}: ${verdict} (${reason})`;
 }
 

@@ -33,7 +33,10 @@ export function hasChanged(before: Manifest, after: Manifest): boolean {
   return print(before) !== print(after);
 }
 
-/** `before` is undefined for a new object, of which only the predicted fields are compared: the server adds defaults and addresses. */
+/**
+ * `before` is undefined for a new object, of which only the predicted fields are compared: the server adds defaults and
+ * addresses.
+ */
 export function compareFields(
   states: BeforeAfterStates,
   predictedState: ObjectState,
@@ -42,7 +45,10 @@ export function compareFields(
 ): FieldComparison {
   const listFields = (state: ObjectState | undefined): ReadonlyMap<string, OwnedField> =>
     new Map(
-      Array.from(state ? listFieldOwners(state, states.type) : [], (field) => [printPath(field.path), field] as const).filter(
+      Array.from(
+        state ? listFieldOwners(state, states.type) : [],
+        (field) => [printPath(field.path), field] as const,
+      ).filter(
         ([path, { value }]) => !unpredictedPattern.test(path) && !["{}", "[]", "null"].includes(printJson(value)),
       ),
     );
@@ -74,6 +80,7 @@ function printOwners(field: OwnedField | undefined): string {
 
 function isContained(part: Value | undefined, whole: Value | undefined): boolean {
   if (isMap(part) && isMap(whole)) return [...part].every(([key, value]) => isContained(value, whole.get(key)));
-  if (isList(part) && isList(whole)) return part.length === whole.length && part.every((value, index) => isContained(value, whole[index]));
+  if (isList(part) && isList(whole))
+    return part.length === whole.length && part.every((value, index) => isContained(value, whole[index]));
   return part === whole;
 }

@@ -1,4 +1,7 @@
-/** Writes Git repositories as loose objects. That starts no process, and the same history has the same hashes everywhere. */
+/**
+ * Writes Git repositories as loose objects. That starts no process, and the same history has the same hashes
+ * everywhere.
+ */
 import { createHash } from "node:crypto";
 import { deflateSync } from "node:zlib";
 import type { Files, GitRepository } from "./model.ts";
@@ -15,7 +18,9 @@ function storeObject(store: Store, type: string, content: Buffer): string {
 function storeTree(store: Store, entries: readonly (readonly [path: string, mode: string, hash: string])[]): string {
   const names = new Set(entries.map(([path]) => path.replace(/\/.*/, "/")));
   const lines = [...names].sort().map((name) => {
-    const below = entries.flatMap(([path, ...rest]) => (path.startsWith(name) ? [[path.slice(name.length), ...rest] as const] : []));
+    const below = entries.flatMap(([path, ...rest]) =>
+      path.startsWith(name) ? [[path.slice(name.length), ...rest] as const] : [],
+    );
     const [, mode, hash] = entries.find(([path]) => path === name) ?? [name, "40000", storeTree(store, below)];
     return Buffer.concat([Buffer.from(`${mode} ${name.replace("/", "")}\0`), Buffer.from(hash, "hex")]);
   });
@@ -24,11 +29,21 @@ function storeTree(store: Store, entries: readonly (readonly [path: string, mode
 
 function storeCommit(store: Store, files: Files, parent?: string, submodules: Files = {}): string {
   const tree = storeTree(store, [
-    ...Object.entries(files).map(([path, text]) => [path, "100644", storeObject(store, "blob", Buffer.from(text))] as const),
+    ...Object.entries(files).map(
+      ([path, text]) => [path, "100644", storeObject(store, "blob", Buffer.from(text))] as const,
+    ),
     ...Object.entries(submodules).map(([path, hash]) => [path, "160000", hash] as const),
   ]);
   const person = "Test <test@example.test> 1767225600 +0000";
-  const lines = [`tree ${tree}`, ...(parent ? [`parent ${parent}`] : []), `author ${person}`, `committer ${person}`, "", "Update", ""];
+  const lines = [
+    `tree ${tree}`,
+    ...(parent ? [`parent ${parent}`] : []),
+    `author ${person}`,
+    `committer ${person}`,
+    "",
+    "Update",
+    "",
+  ];
   return storeObject(store, "commit", Buffer.from(lines.join("\n")));
 }
 
@@ -38,7 +53,11 @@ export function hashCommit(files: Files): string {
 }
 
 /** The content of a Git directory whose branch main has `files`. In a clone, that last commit is not pushed yet. */
-export function printGitDirectory({ url, tags = {}, parent, submodules }: GitRepository, files: Files, role: "bare" | "clone"): Store {
+export function printGitDirectory(
+  { url, tags = {}, parent, submodules }: GitRepository,
+  files: Files,
+  role: "bare" | "clone",
+): Store {
   const store: Store = { HEAD: "ref: refs/heads/main\n", config: `[core]\n\tbare = ${role === "bare"}\n` };
   for (const [tag, tagged] of Object.entries(tags)) store[`refs/tags/${tag}`] = `${storeCommit(store, tagged)}\n`;
   const parentHash = parent && storeCommit(store, parent, undefined, submodules);

@@ -21,7 +21,9 @@ export function isJson(value: unknown): value is Json {
 
 /** Returns the value at a path such as "spec.ports.0.name". */
 export function getAt(root: unknown, path: string): unknown {
-  return path.split(".").reduce((value, key) => (typeof value === "object" && value !== null ? (value as Json)[key] : undefined), root);
+  return path
+    .split(".")
+    .reduce((value, key) => (typeof value === "object" && value !== null ? (value as Json)[key] : undefined), root);
 }
 
 export function listAt(root: unknown, path: string): Json[] {
@@ -29,7 +31,10 @@ export function listAt(root: unknown, path: string): Json[] {
   return Array.isArray(list) ? list : [];
 }
 
-/** Applies a JSON merge patch in place. A missing target is left alone, since an earlier change of the commit may have removed it. */
+/**
+ * Applies a JSON merge patch in place. A missing target is left alone, since an earlier change of the commit may have
+ * removed it.
+ */
 export function merge(target: unknown, patch: Json): void {
   if (!isJson(target)) return;
   for (const [key, value] of Object.entries(patch)) {
@@ -43,6 +48,9 @@ export function merge(target: unknown, patch: Json): void {
 }
 
 /** Names an object regardless of its API version, such as "Deployment s1-shop/web". */
-export function identify(kind: string, { namespace, name }: { readonly namespace?: string | undefined; readonly name: string }): string {
+export function identify(
+  kind: string,
+  { namespace, name }: { readonly namespace?: string | undefined; readonly name: string },
+): string {
   return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 }

@@ -1,4 +1,7 @@
-/** The types of the comparison with real deployment tools. A new tool implements `Tool` and is listed in `tools/index.ts`. */
+/**
+ * The types of the comparison with real deployment tools. A new tool implements `Tool` and is listed in
+ * `tools/index.ts`.
+ */
 import type { ClusterClient } from "../cluster/connect.ts";
 import type { Draft, Step } from "./generate/draft.ts";
 import type { Json, Manifest } from "./manifest.ts";
@@ -14,7 +17,10 @@ export interface Recipe {
 
 /** A repository before and after a commit, and what happens to the cluster in between. */
 export interface Scenario {
-  /** Starts the name of each of its namespaces and is part of each cluster-wide name, so that many scenarios share a cluster. */
+  /**
+   * Starts the name of each of its namespaces and is part of each cluster-wide name, so that many scenarios share a
+   * cluster.
+   */
   readonly id: string;
   readonly recipe: Recipe;
   readonly before: Commit;
@@ -68,7 +74,10 @@ export interface Tool {
 export interface RunningTool {
   /** Deploys one commit of each scenario and waits until the tool is done. Returns the results by scenario id. */
   deploy(scenarios: readonly Scenario[], commit: "before" | "after"): Promise<ReadonlyMap<string, DeployResult>>;
-  /** Lets other managers write again and caches expire, and returns the controller objects that are then out of sync, or sync again. */
+  /**
+   * Lets other managers write again and caches expire, and returns the controller objects that are then out of sync, or
+   * sync again.
+   */
   listUnsettled?(scenarios: readonly Scenario[]): Promise<readonly Manifest[]>;
   stop(): Promise<void>;
 }
@@ -96,7 +105,10 @@ export interface Outcome {
   readonly before: ClusterState;
   readonly after: readonly Manifest[];
   readonly isDisturbed?: boolean;
-  /** The names of the controller objects that do not stay in sync, because another manager writes again or the rendering varies. */
+  /**
+   * The names of the controller objects that do not stay in sync, because another manager writes again or the rendering
+   * varies.
+   */
   readonly unsettled?: readonly string[];
   /** The tool's errors; none if it succeeded. */
   readonly errors: readonly string[];

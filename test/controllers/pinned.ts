@@ -1,4 +1,7 @@
-/** Scenarios that each run without `--seed` plays before the random ones, so that CI and the recordings cover each kind of decision. */
+/**
+ * Scenarios that each run without `--seed` plays before the random ones, so that CI and the recordings cover each kind
+ * of decision.
+ */
 export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
   helm3: [
     "pending-revision,bump-image",
@@ -85,7 +88,10 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
 
 const renamesSwitch = "rename-switch,set-renamed-value,drop-value";
 
-/** Commits that change a spec and its files, in both orders, and the commits that we advise instead. They follow the random ones, by seed. */
+/**
+ * Commits that change a spec and its files, in both orders, and the commits that we advise instead. They follow the
+ * random ones, by seed.
+ */
 export const pinnedRaces: Readonly<Record<string, Readonly<Record<number, string>>>> = {
   "kustomize-controller": {
     70000: "done:second-source,move-claim-from-component,spec-before-files",

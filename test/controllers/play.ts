@@ -1,4 +1,7 @@
-/** Plays scenarios with a real tool on a new cluster. Each step is taken for all of them together, which is what makes it quick. */
+/**
+ * Plays scenarios with a real tool on a new cluster. Each step is taken for all of them together, which is what makes
+ * it quick.
+ */
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createCliRequestLimits } from "../../server/io/cluster/model.ts";
 import type { ClusterClient } from "../cluster/connect.ts";
@@ -20,7 +23,10 @@ interface PlayOptions {
   readonly isBlind?: boolean;
 }
 
-/** Plays one batch and returns the scenarios that had an outcome. It may be called again, also with a seed that it has played. */
+/**
+ * Plays one batch and returns the scenarios that had an outcome. It may be called again, also with a seed that it has
+ * played.
+ */
 export type Play = (recipes: readonly Recipe[], options?: PlayOptions) => Promise<readonly Played[]>;
 
 const storageClass = {
@@ -30,7 +36,9 @@ const storageClass = {
   allowVolumeExpansion: true,
 };
 
-/** Starts a cluster with the tool, for the time of `work`. `programs.kubernetes` is the folder of the server's programs. */
+/**
+ * Starts a cluster with the tool, for the time of `work`. `programs.kubernetes` is the folder of the server's programs.
+ */
 export async function withCluster<T>(
   tool: Tool,
   programs: Programs,
@@ -81,15 +89,22 @@ async function playBatch(
   const timed = async <T>(step: string, work: Promise<T>): Promise<T> => {
     const start = performance.now();
     const result = await work;
-    console.error(`${tool.name}: ${step} ${batch.length} scenarios in ${Math.round((performance.now() - start) / 1000)} s`);
+    console.error(
+      `${tool.name}: ${step} ${batch.length} scenarios in ${Math.round((performance.now() - start) / 1000)} s`,
+    );
     return result;
   };
   /** Leaves out the scenarios that have no outcome, and says why. */
-  const keepPlayable = (all: readonly Scenario[], findErrors: (id: string) => readonly string[] | undefined): readonly Scenario[] =>
+  const keepPlayable = (
+    all: readonly Scenario[],
+    findErrors: (id: string) => readonly string[] | undefined,
+  ): readonly Scenario[] =>
     all.filter(({ id, recipe }) => {
       const errors = findErrors(id) ?? [];
       if (errors.length > 0)
-        console.log(`${tool.name} ${recipe.seed} could not be played: ${recipe.steps.join(",")}\n  ${errors.join("\n  ")}`);
+        console.log(
+          `${tool.name} ${recipe.seed} could not be played: ${recipe.steps.join(",")}\n  ${errors.join("\n  ")}`,
+        );
       return errors.length === 0;
     });
   const deployed = await timed("deployed", running.deploy(batch, "before"));
@@ -113,7 +128,9 @@ async function playBatch(
     .map(([{ id, recipe, before, after }, prediction]) => {
       const outcome: Outcome = {
         ...{ tool: tool.name, recipe, commit: after, after: objectsAfter(id), errors: results.get(id)?.errors ?? [] },
-        previousFiles: Object.fromEntries(Object.entries(before.files).filter(([name, text]) => after.files[name] !== text)),
+        previousFiles: Object.fromEntries(
+          Object.entries(before.files).filter(([name, text]) => after.files[name] !== text),
+        ),
         before: { objects: objectsBefore(id), documents: documents(id) },
         isDisturbed: tool.steps.some(({ name, phase }) => phase === "disturbance" && recipe.steps.includes(name)),
         unsettled: unsettled.filter((object) => findScenarioId(object) === id).map(({ metadata }) => metadata.name),
@@ -132,7 +149,10 @@ async function predictAll(
   const cluster = createCluster({ limits: createCliRequestLimits(120_000) });
   const context = { cluster, kubeconfig, kubectl: kubectlPath, helm: renderer && programs[renderer] };
   try {
-    return await mapConcurrently(scenarios, async (scenario) => [scenario, await predict(scenario.after, context)] as const);
+    return await mapConcurrently(
+      scenarios,
+      async (scenario) => [scenario, await predict(scenario.after, context)] as const,
+    );
   } finally {
     cluster.dispose();
   }

@@ -36,23 +36,30 @@ export function withCheckout<T>(
   work: (environment: CliEnvironment, clusterFlags: readonly string[]) => Promise<T>,
 ): Promise<T> {
   const gitFiles = Object.entries(repository ? printGitDirectory(repository, files, "clone") : { config: "" });
-  return withFiles({ ...files, ...Object.fromEntries(gitFiles.map(([name, content]) => [join(".git", name), content])) }, (cwd) => {
-    for (const folder of Object.keys(repository?.submodules ?? {})) mkdirSync(join(cwd, folder), { recursive: true });
-    return work(
-      {
-        cwd,
-        variables: { PATH: repository ? process.env.PATH : "", [toolPathEnvVariables.kubectl]: kubectl, [toolPathEnvVariables.helm]: helm },
-        isStdoutTerminal: false,
-        stdout: print,
-        stderr: print,
-        stdin: async () => Buffer.alloc(0),
-        now: Date.now,
-        cluster: async () => ({ ...cluster, dispose: () => undefined }),
-        version: () => "0.0.0",
-      },
-      ["--kubeconfig", kubeconfig],
-    );
-  });
+  return withFiles(
+    { ...files, ...Object.fromEntries(gitFiles.map(([name, content]) => [join(".git", name), content])) },
+    (cwd) => {
+      for (const folder of Object.keys(repository?.submodules ?? {})) mkdirSync(join(cwd, folder), { recursive: true });
+      return work(
+        {
+          cwd,
+          variables: {
+            PATH: repository ? process.env.PATH : "",
+            [toolPathEnvVariables.kubectl]: kubectl,
+            [toolPathEnvVariables.helm]: helm,
+          },
+          isStdoutTerminal: false,
+          stdout: print,
+          stderr: print,
+          stdin: async () => Buffer.alloc(0),
+          now: Date.now,
+          cluster: async () => ({ ...cluster, dispose: () => undefined }),
+          version: () => "0.0.0",
+        },
+        ["--kubeconfig", kubeconfig],
+      );
+    },
+  );
 }
 
 /** Stops short of printing, because no report holds both the verdicts and each object's values and owners. */
@@ -64,10 +71,15 @@ export function predict(commit: Commit, context: PlanningContext): Promise<Predi
     (text) => texts.push(text),
     async (environment, clusterFlags) => {
       const invocation = parseCommandLine(["check", ...commit.checkArguments, ...clusterFlags], [checkCommand]);
-      if (invocation.kind !== "run") throw new Error(`check refuses ${commit.checkArguments.join(" ")}: ${JSON.stringify(invocation)}`);
+      if (invocation.kind !== "run")
+        throw new Error(`check refuses ${commit.checkArguments.join(" ")}: ${JSON.stringify(invocation)}`);
       const options = invocation.options as CheckOptions;
       const run = await planInputs(options, environment, { states: true, isForReport: true });
-      return { plans: run?.plans ?? [], exitCode: run ? chooseExitCode(run, options) : exitCodes.usage, stderr: texts.join("") };
+      return {
+        plans: run?.plans ?? [],
+        exitCode: run ? chooseExitCode(run, options) : exitCodes.usage,
+        stderr: texts.join(""),
+      };
     },
   );
 }

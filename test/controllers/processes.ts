@@ -26,7 +26,13 @@ export function startController(
 ): Controller {
   const log = join(cluster.folder, `${basename(program)}.log`);
   const output = openSync(log, "a");
-  const env = { KUBECONFIG: cluster.kubeconfig, HOME: cluster.folder, TMPDIR: cluster.folder, GOGC: process.env.GOGC, ...variables };
+  const env = {
+    KUBECONFIG: cluster.kubeconfig,
+    HOME: cluster.folder,
+    TMPDIR: cluster.folder,
+    GOGC: process.env.GOGC,
+    ...variables,
+  };
   const launch = (): { readonly child: ChildProcess; readonly exited: Promise<unknown> } => {
     const child = spawn(program, args, { env, stdio: ["ignore", output, output] });
     return { child, exited: once(child, "exit") };
@@ -80,8 +86,15 @@ export function rerunOnLoopback(programs: object): number {
   return status ?? 1;
 }
 
-/** Builds a controller from the Go module in a folder below test/, and returns its path. Its CRDs are at that path plus `.crds.yaml`. */
-export function buildProgram(folder: string, name: string, source: { module: string; crds: string; mainPackage?: string }): string {
+/**
+ * Builds a controller from the Go module in a folder below test/, and returns its path. Its CRDs are at that path plus
+ * `.crds.yaml`.
+ */
+export function buildProgram(
+  folder: string,
+  name: string,
+  source: { module: string; crds: string; mainPackage?: string },
+): string {
   return runInstallScript(
     "cluster/buildProgram.sh",
     "-u",

@@ -1,6 +1,7 @@
 /**
  * Our plans, compared with what the real Helm, Flux and Argo CD did to recorded commits. A difference fails unless
- * data/knownDifferences.json lists it, and so does a listed one that is gone. Every other front end must give the answers of the whole run.
+ * data/knownDifferences.json lists it, and so does a listed one that is gone. Every other front end must give the
+ * answers of the whole run.
  */
 
 import { describe, expect, test } from "vitest";
@@ -38,8 +39,11 @@ describe.concurrent("recorded commits", () => {
       );
       expect(listDeviations(comparison)).toEqual(known[nameCase(recording)] ?? []);
       expect(comparison.applications.unexplained).toEqual([]);
-      const [selection, ...otherSelections] = frontEnds.flatMap(({ name, selects }) => (selects && answersByFrontEnd.get(name)) || []);
-      for (const other of otherSelections) expect(Object.keys(other).sort()).toEqual(Object.keys(selection ?? {}).sort());
+      const [selection, ...otherSelections] = frontEnds.flatMap(
+        ({ name, selects }) => (selects && answersByFrontEnd.get(name)) || [],
+      );
+      for (const other of otherSelections)
+        expect(Object.keys(other).sort()).toEqual(Object.keys(selection ?? {}).sort());
       for (const { name, selects } of frontEnds)
         for (const other of answersByFrontEnd.get(name) ?? []) {
           const expected = Object.entries(answers).filter(([id]) => !selects || id in other);

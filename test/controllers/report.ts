@@ -17,7 +17,10 @@ export function listDeviations({ verdict, differences, gaps }: Comparison): read
 }
 
 export function describeCase({ outcome, comparison }: Played): string {
-  return [`${nameCase(outcome)}: ${outcome.recipe.steps.join(",")}`, ...listDeviations(comparison).map((line) => `  ${line}`)].join("\n");
+  return [
+    `${nameCase(outcome)}: ${outcome.recipe.steps.join(",")}`,
+    ...listDeviations(comparison).map((line) => `  ${line}`),
+  ].join("\n");
 }
 
 export function printShare(part: number, whole: number): string {
@@ -26,14 +29,18 @@ export function printShare(part: number, whole: number): string {
 
 export function describeFigures(tool: string, played: readonly Played[]): string {
   const comparisons = played.map(({ comparison }) => comparison);
-  const countVerdicts = (wanted: Comparison["verdict"]): number => comparisons.filter(({ verdict }) => verdict === wanted).length;
+  const countVerdicts = (wanted: Comparison["verdict"]): number =>
+    comparisons.filter(({ verdict }) => verdict === wanted).length;
   const countDifferences = (wanted: string): number =>
     comparisons.flatMap(({ differences }) => differences).filter(({ kind }) => kind === wanted).length;
-  const sum = (key: keyof Comparison["counts"]): number => comparisons.reduce((total, { counts }) => total + counts[key], 0);
+  const sum = (key: keyof Comparison["counts"]): number =>
+    comparisons.reduce((total, { counts }) => total + counts[key], 0);
   const judged = comparisons.flatMap(({ applications }) => applications.judged);
   const sumApplications = (count: (applications: Comparison["applications"]) => number): number =>
     comparisons.reduce((total, { applications }) => total + count(applications), 0);
-  const realVerdicts = [...new Set(judged)].sort().map((verdict) => `${judged.filter((other) => other === verdict).length} ${verdict}`);
+  const realVerdicts = [...new Set(judged)]
+    .sort()
+    .map((verdict) => `${judged.filter((other) => other === verdict).length} ${verdict}`);
   const untouched = sumApplications((applications) => applications.untouched);
   const applicationLines = [
     `  Applications with a verdict: ${judged.length} (${realVerdicts.join(", ")}); wrong ${sumApplications(({ verdicts }) => verdicts.length)}, without one ${sumApplications(({ unjudged }) => unjudged.length)}`,

@@ -1,4 +1,7 @@
-/** `npm run test:controllers`: compares our plans of generated commits with what the real tools do. CONTRIBUTING.md has the options. */
+/**
+ * `npm run test:controllers`: compares our plans of generated commits with what the real tools do. CONTRIBUTING.md has
+ * the options.
+ */
 
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -63,7 +66,10 @@ function toRenderers({ tool }: Outcome, programs: Programs): Renderers {
   return { kubectl: `${programs.kubernetes}/kubectl`, helm: programs[findTool(tool).renderer ?? ""] };
 }
 
-/** Installs the programs, then runs this script again where only loopback exists, since a controller may listen or reach out anywhere. */
+/**
+ * Installs the programs, then runs this script again where only loopback exists, since a controller may listen or reach
+ * out anywhere.
+ */
 function runInNetworkNamespace(): number {
   const kubernetes = findKubernetes();
   const programsByTool: Record<string, Programs> = {};
@@ -84,12 +90,18 @@ function listRecipes(tool: Tool): readonly Recipe[] {
   const races = (isPinnedRun && pinnedRaces[tool.name]) || {};
   // Other recordings from seed 1000 are replayed by `npm test`, and played live only to record them again.
   const recordsAgain = options.record && isPinnedRun;
-  const recorded = recordsAgain && existsSync(toRecordingFile(tool.name)) ? readRecordings(toRecordingFile(tool.name)) : [];
+  const recorded =
+    recordsAgain && existsSync(toRecordingFile(tool.name)) ? readRecordings(toRecordingFile(tool.name)) : [];
   const recipes = [
     ...recorded.map(({ recipe }) => recipe).filter((recipe) => recipe.seed >= 1000 && !(recipe.seed in races)),
     ...written.map((names, index) => ({ seed: seed + index, steps: completeSteps(tool, names.split(",")) })),
-    ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => drawRecipe(tool, seed + written.length + index)),
-    ...Object.entries(races).map(([own, names]) => ({ seed: Number(own), steps: completeSteps(tool, names.split(",")) })),
+    ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) =>
+      drawRecipe(tool, seed + written.length + index),
+    ),
+    ...Object.entries(races).map(([own, names]) => ({
+      seed: Number(own),
+      steps: completeSteps(tool, names.split(",")),
+    })),
   ];
   return options.record ? recipes : sampleInShortRun(`commits of ${tool.name}`, recipes, 7);
 }
@@ -117,12 +129,15 @@ async function checkSettling(cluster: ClusterClient, running: RunningTool, progr
 
 async function playLive(tool: Tool, programs: Programs, recipes: readonly Recipe[]): Promise<readonly Played[]> {
   if (options.settling)
-    return withCluster(tool, programs, (_, cluster, running) => checkSettling(cluster, running, programs).then(() => []));
+    return withCluster(tool, programs, (_, cluster, running) =>
+      checkSettling(cluster, running, programs).then(() => []),
+    );
   const played: Played[] = [];
   for (let start = 0; start < recipes.length; start += batchSize) {
     await withCluster(tool, programs, async (play, cluster, running) => {
       played.push(...(await play(recipes.slice(start, start + batchSize), { isBlind: options.blind })));
-      const isLastOfPinnedRun = start + batchSize >= recipes.length && options.seed === undefined && options.steps === undefined;
+      const isLastOfPinnedRun =
+        start + batchSize >= recipes.length && options.seed === undefined && options.steps === undefined;
       if (tool === argoCd && isLastOfPinnedRun && !options.record) await checkSettling(cluster, running, programs);
     });
     writeRecordings(
@@ -132,9 +147,13 @@ async function playLive(tool: Tool, programs: Programs, recipes: readonly Recipe
   }
   if (options.blind) return played;
   reportCases(played);
-  const byKind = new Map(played.filter(hasNewDifference).map((one) => [one.comparison.differences.map(toSignature).join(), one]));
+  const byKind = new Map(
+    played.filter(hasNewDifference).map((one) => [one.comparison.differences.map(toSignature).join(), one]),
+  );
   const toShrink = [...byKind.values()].slice(0, options.record ? 0 : readCount("shrink"));
-  for (const one of toShrink.length > 0 ? await withCluster(tool, programs, (play) => shrink(tool, play, toShrink)) : []) {
+  for (const one of toShrink.length > 0
+    ? await withCluster(tool, programs, (play) => shrink(tool, play, toShrink))
+    : []) {
     const folder = join(options.out, tool.name, `${one.outcome.recipe.seed}-shrunk`);
     writeCase(folder, one);
     console.log(`Shrunk, in ${folder}: ${describeCase(one)}`);
@@ -150,8 +169,11 @@ async function playRecorded(outcomes: readonly Outcome[], programs: Programs): P
   }));
   for (const outcome of outcomes.length === 1 ? outcomes : []) {
     await withRecordedCluster(outcome.before, (context) =>
-      withCheckout(outcome.commit, { ...context, ...toRenderers(outcome, programs) }, console.log, (environment, flags) =>
-        runCommandLine(["diff", ...outcome.commit.checkArguments, ...flags], environment),
+      withCheckout(
+        outcome.commit,
+        { ...context, ...toRenderers(outcome, programs) },
+        console.log,
+        (environment, flags) => runCommandLine(["diff", ...outcome.commit.checkArguments, ...flags], environment),
       ),
     );
   }
@@ -165,7 +187,9 @@ async function record(tool: Tool, played: readonly Played[], programs: Programs)
     const result = await replayWithRenderings(outcome, {}, toRenderers(outcome, programs));
     const deviations = listDeviations(result.comparison);
     if (deviations.join() !== listDeviations(comparison).join())
-      throw new Error(`The replay differs from the live plan:\n${describeCase({ outcome, comparison: result.comparison })}`);
+      throw new Error(
+        `The replay differs from the live plan:\n${describeCase({ outcome, comparison: result.comparison })}`,
+      );
     return { recording: { ...outcome, renderings: result.renderings }, deviations };
   });
   writeRecordings(
@@ -173,7 +197,10 @@ async function record(tool: Tool, played: readonly Played[], programs: Programs)
     results.map(({ recording }) => recording),
   );
   const differing = results.filter(({ deviations }) => deviations.length > 0);
-  writeKnownDifferences(tool.name, Object.fromEntries(differing.map(({ recording, deviations }) => [nameCase(recording), deviations])));
+  writeKnownDifferences(
+    tool.name,
+    Object.fromEntries(differing.map(({ recording, deviations }) => [nameCase(recording), deviations])),
+  );
 }
 
 /** In a replay, `--steps` selects the commits that have all steps of one of its lists. */
@@ -190,7 +217,9 @@ async function runTools(programsByTool: Readonly<Record<string, Programs>>): Pro
     const readOutcomes = (): readonly Outcome[] =>
       positionals.length > 0 ? named.filter((outcome) => outcome.tool === name) : readRecordings(toRecordingFile(name));
     const recipes = options.replay || options.settling ? [] : listRecipes(tool);
-    const played = options.replay ? await playRecorded(readOutcomes().filter(isChosen), programs) : await playLive(tool, programs, recipes);
+    const played = options.replay
+      ? await playRecorded(readOutcomes().filter(isChosen), programs)
+      : await playLive(tool, programs, recipes);
     const playedSeeds = new Set(played.map(({ outcome }) => outcome.recipe.seed));
     for (const { seed } of recipes) if (!playedSeeds.has(seed)) failures.push(`${name} ${seed}: was not played`);
     if (options.blind) console.log(`${name}: ${played.length} outcomes are in ${toRecordingFile(name, options.out)}`);

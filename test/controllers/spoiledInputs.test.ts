@@ -1,4 +1,7 @@
-/** Spoils one input of a recorded commit, in its base or its head. No failure or data loss may then turn into a pass without a gap. */
+/**
+ * Spoils one input of a recorded commit, in its base or its head. No failure or data loss may then turn into a pass
+ * without a gap.
+ */
 import path from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -19,12 +22,18 @@ const spoilers = {
   "syntax error": (text) => `${text}\n}: [\n`,
   "conflict markers": (text) => `<<<<<<< HEAD\n${text}=======\n>>>>>>> other\n`,
   "git-crypt": () => `${gitCryptHeader}ciphertext`,
-  SOPS: (text) => `${text.replace(/^([ -]*[\w./-]+): .+/gm, "$1: ENC[AES256_GCM,data:YQ==,type:str]")}sops: {mac: x, version: 3.9.0}\n`,
-  "Git LFS": (text) => `version https://git-lfs.github.com/spec/v1\noid sha256:${"0".repeat(64)}\nsize ${text.length}\n`,
+  SOPS: (text) =>
+    `${text.replace(/^([ -]*[\w./-]+): .+/gm, "$1: ENC[AES256_GCM,data:YQ==,type:str]")}sops: {mac: x, version: 3.9.0}\n`,
+  "Git LFS": (text) =>
+    `version https://git-lfs.github.com/spec/v1\noid sha256:${"0".repeat(64)}\nsize ${text.length}\n`,
   "too large": (text) => `${text}# ${"x".repeat(maxDocumentLength)}\n`,
 } satisfies Record<string, (text: string) => string>;
 
-const modes = ["--base origin/main", "--base origin/main --changed-since origin/main", "--changed-since origin/main"] as const;
+const modes = [
+  "--base origin/main",
+  "--base origin/main --changed-since origin/main",
+  "--changed-since origin/main",
+] as const;
 type Mode = (typeof modes)[number];
 
 interface Result {
@@ -52,9 +61,20 @@ function listSides({ commit, previousFiles }: Recording): Readonly<Record<"base"
   return { base: commit.repository?.parent ?? { ...commit.files, ...previousFiles }, head: commit.files };
 }
 
-function check({ commit, before }: Recording, { base, head }: ReturnType<typeof listSides>, mode: Mode): Promise<Result> {
-  const gitFiles = printGitDirectory({ url: "https://git.example.test/fleet.git", ...commit.repository, parent: base }, head, "clone");
-  const files = { ...head, ...Object.fromEntries(Object.entries(gitFiles).map(([name, content]) => [path.join(".git", name), content])) };
+function check(
+  { commit, before }: Recording,
+  { base, head }: ReturnType<typeof listSides>,
+  mode: Mode,
+): Promise<Result> {
+  const gitFiles = printGitDirectory(
+    { url: "https://git.example.test/fleet.git", ...commit.repository, parent: base },
+    head,
+    "clone",
+  );
+  const files = {
+    ...head,
+    ...Object.fromEntries(Object.entries(gitFiles).map(([name, content]) => [path.join(".git", name), content])),
+  };
   return withFiles(files, (cwd) =>
     withRecordedCluster(before, async ({ cluster, kubeconfig }) => {
       const clusterFlags = mode.includes("--base") ? [] : ["--kubeconfig", kubeconfig];
@@ -62,7 +82,9 @@ function check({ commit, before }: Recording, { base, head }: ReturnType<typeof 
       const { code, stdout } = await cli(line, { cwd, client: cluster, variables: { PATH: process.env.PATH ?? "" } });
       const { units = [] }: Partial<JsonReport> = JSON.parse(stdout || "{}");
       const gaps = units.flatMap(({ name, notChecked, objects }) =>
-        [...notChecked, ...objects.filter(({ action }) => action === "notChecked")].map(({ cause }) => `${name}: ${cause}`),
+        [...notChecked, ...objects.filter(({ action }) => action === "notChecked")].map(
+          ({ cause }) => `${name}: ${cause}`,
+        ),
       );
       return { fails: code !== 0, gaps };
     }),
@@ -85,7 +107,9 @@ const spoiledCommits = fc.constantFrom(...recordings.keys()).chain((index) =>
   }),
 );
 
-test("a spoiled input never turns a failure or a data loss into a pass without a gap", { timeout: 300_000 }, async () => {
+test("a spoiled input never turns a failure or a data loss into a pass without a gap", {
+  timeout: 300_000,
+}, async () => {
   const intactResults = new Map<string, Promise<Result>>();
   await fc.assert(
     fc.asyncProperty(fc.noBias(spoiledCommits), async ({ index, side, file, spoiler, mode }) => {

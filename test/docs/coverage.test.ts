@@ -17,7 +17,10 @@ interface ConfigurationSection {
 const readPage = (page: string): string => readFileSync(path.join(docsFolder, page), "utf8");
 const contributions: Contributions = JSON.parse(readPage("../package.json")).contributes;
 
-/** The pages without their code blocks: an example that happens to use a flag, or Helm's flag of that name, does not explain it. */
+/**
+ * The pages without their code blocks: an example that happens to use a flag, or Helm's flag of that name, does not
+ * explain it.
+ */
 function readProse(pages: readonly string[]): string {
   return pages.map((page) => readPage(page).replace(/^```.*?^```/gms, "")).join("\n");
 }
@@ -28,7 +31,9 @@ test("the command line's page lists every command", () => {
 });
 
 test("the reference pages explain every flag, including those that the help leaves out", () => {
-  const documented = new Set(readProse(["command-line.md", "helm.md", "troubleshooting-applies.md"]).match(/--[\w-]+/g));
+  const documented = new Set(
+    readProse(["command-line.md", "helm.md", "troubleshooting-applies.md"]).match(/--[\w-]+/g),
+  );
   const flags = commands.flatMap(({ flags }) => flags.map(({ name }) => `--${name}`));
   expect(flags).toContain("--markdown-file");
   expect([...new Set(flags)].filter((flag) => !documented.has(flag))).toEqual([]);

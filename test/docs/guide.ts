@@ -1,11 +1,13 @@
 /**
- * Plays a guide: a page of docs/ that has a folder of the same name in docs/examples. Its code blocks are steps, in order:
+ * Plays a guide: a page of docs/ that has a folder of the same name in docs/examples. Its code blocks are steps, in
+ * order:
  *
  * - `console`: commands after `$ `, each followed by its output.
  * - `diff` that starts with `--- FILE`: an edit that the reader makes.
  * - `yaml` that starts with `# FILE`: lines that the file must have at that point.
  *
- * The saved objects `live/N.yaml` are the cluster as our commands saw it. N grows whenever another program has run in between.
+ * The saved objects `live/N.yaml` are the cluster as our commands saw it. N grows whenever another program has run in
+ * between.
  */
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -29,7 +31,10 @@ export const getPageFile = (guide: string): string => path.join(docsFolder, `${g
 export const getLiveFolder = (guide: string): string => path.join(docsFolder, "examples", guide, "live");
 
 export function copyExample(guide: string, folder: string): void {
-  cpSync(path.dirname(getLiveFolder(guide)), folder, { recursive: true, filter: (file) => file !== getLiveFolder(guide) });
+  cpSync(path.dirname(getLiveFolder(guide)), folder, {
+    recursive: true,
+    filter: (file) => file !== getLiveFolder(guide),
+  });
 }
 
 /** Carries out the steps in `folder`, and returns the page with the output that `run` gave for each command. */
@@ -68,7 +73,8 @@ function shortenOutput(output: string): string {
 function applyEdit(folder: string, diff: string): void {
   const [header = "", ...lines] = diff.trimEnd().split("\n");
   const file = path.join(folder, header.slice("--- ".length));
-  const joinLinesWithout = (sign: string): string => lines.flatMap((line) => (line.startsWith(sign) ? [] : `${line.slice(1)}\n`)).join("");
+  const joinLinesWithout = (sign: string): string =>
+    lines.flatMap((line) => (line.startsWith(sign) ? [] : `${line.slice(1)}\n`)).join("");
   const before = joinLinesWithout("+");
   const after = joinLinesWithout("-");
   const text = readFileSync(file, "utf8");

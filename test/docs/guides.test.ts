@@ -1,6 +1,7 @@
 /**
- * The output of `kubectl ownership` in the guides is what it prints for their saved objects. After rewording, `vitest run test/docs -u`
- * updates the pages. After a change of a guide's steps, `node test/docs/record.ts GUIDE` records it on a real server again.
+ * The output of `kubectl ownership` in the guides is what it prints for their saved objects. After rewording,
+ * `vitest run test/docs -u` updates the pages. After a change of a guide's steps, `node test/docs/record.ts GUIDE`
+ * records it on a real server again.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -32,7 +33,8 @@ test.each(listGuides())("%s shows the real output", async (guide) => {
 
 /** Runs our command in this process. Of the shell's syntax it knows single quotes, `< FILE` and `| grep PATTERN`. */
 async function replayCommand(command: string, cwd: string, liveFile: string): Promise<string> {
-  const [, line = "", inputFile, pattern] = /^kubectl ownership (.*?)(?: < (\S+))?(?: \| grep (?:-E )?(.*))?$/.exec(command) ?? [];
+  const [, line = "", inputFile, pattern] =
+    /^kubectl ownership (.*?)(?: < (\S+))?(?: \| grep (?:-E )?(.*))?$/.exec(command) ?? [];
   const savedText = line.includes("--base") ? "" : readFileSync(liveFile, "utf8");
   const now = Math.max(0, ...(savedText.match(/(?<=time: "?)\d[^"\n]+/g) ?? []).map(Date.parse));
   let output = "";
@@ -59,11 +61,15 @@ async function replayCommand(command: string, cwd: string, liveFile: string): Pr
 
 const unquote = (word: string): string => word.replace(/^'(.*)'$/, "$1");
 
-/** The context `prod` with the saved objects. `--live` would name the file in place of the context, unlike what a reader sees. */
+/**
+ * The context `prod` with the saved objects. `--live` would name the file in place of the context, unlike what a reader
+ * sees.
+ */
 function createSavedCluster(savedText: string, now: number): Cluster {
   const objects = listAt(fromPlainJson(parse(savedText)), "items");
   const played = liveCluster(
-    ({ kind, name }) => objects.find((object) => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name),
+    ({ kind, name }) =>
+      objects.find((object) => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name),
     (apiVersion, kind) => {
       const bundled = findBundledKind(apiVersion, kind);
       return bundled && { ...bundled, resource: `${kind.toLowerCase()}s`, verbs: ["get", "patch"] };

@@ -1,6 +1,6 @@
 /**
- * Carries out the guides on a real API server with kubectl and Helm 4, writes every command's output into the page, and saves the live
- * objects for guides.test.ts. Read the diff afterwards: a command that fails is recorded like any other.
+ * Carries out the guides on a real API server with kubectl and Helm 4, writes every command's output into the page, and
+ * saves the live objects for guides.test.ts. Read the diff afterwards: a command that fails is recorded like any other.
  *
  * Usage: node test/docs/record.ts [GUIDE…]
  */
@@ -14,15 +14,26 @@ import { startServer } from "../cluster/server.ts";
 import { copyExample, docsFolder, getLiveFolder, getPageFile, listGuides, playGuide, type Step } from "./guide.ts";
 
 const root = path.dirname(docsFolder);
-const listPaths = ["/apis/apps/v1/namespaces/shop/deployments", "/api/v1/namespaces/shop/configmaps", "/api/v1/namespaces/shop/secrets"];
+const listPaths = [
+  "/apis/apps/v1/namespaces/shop/deployments",
+  "/api/v1/namespaces/shop/configmaps",
+  "/api/v1/namespaces/shop/secrets",
+];
 
 execFileSync(process.execPath, ["esbuild.mjs"], { cwd: root });
 const server = await startServer();
 const programs = path.join(server.folder, "bin");
-const env = { HOME: server.folder, KUBECONFIG: server.kubeconfig, PATH: `${programs}${path.delimiter}${process.env.PATH}` };
+const env = {
+  HOME: server.folder,
+  KUBECONFIG: server.kubeconfig,
+  PATH: `${programs}${path.delimiter}${process.env.PATH}`,
+};
 try {
   installPrograms();
-  runOrThrow("kubectl config rename-context admin prod && kubectl config set-context prod --namespace shop", server.folder);
+  runOrThrow(
+    "kubectl config rename-context admin prod && kubectl config set-context prod --namespace shop",
+    server.folder,
+  );
   runOrThrow("kubectl create namespace shop", server.folder);
   for (const guide of process.argv.length > 2 ? process.argv.slice(2) : listGuides()) await recordGuide(guide);
 } finally {
@@ -57,13 +68,17 @@ async function recordStep({ command, liveFile }: Step, cwd: string): Promise<str
   return readFileSync(outputFile, "utf8");
 }
 
-/** Keeps the server's order of keys, which `blame` shows and kubectl would sort. Of Helm's Secrets only the metadata is saved. */
+/**
+ * Keeps the server's order of keys, which `blame` shows and kubectl would sort. Of Helm's Secrets only the metadata is
+ * saved.
+ */
 async function printLiveObjects(): Promise<string> {
   const items: object[] = [];
   for (const listPath of listPaths) {
     const list = JSON.parse((await server.request({ path: listPath })).text);
     const type = { apiVersion: list.apiVersion, kind: list.kind.replace(/List$/, "") };
-    for (const item of list.items) items.push(type.kind === "Secret" ? { ...type, metadata: item.metadata } : { ...type, ...item });
+    for (const item of list.items)
+      items.push(type.kind === "Secret" ? { ...type, metadata: item.metadata } : { ...type, ...item });
   }
   return stringify({ apiVersion: "v1", kind: "List", items }, { version: "1.1", lineWidth: 0 });
 }

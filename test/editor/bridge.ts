@@ -1,6 +1,7 @@
 /**
- * The connection between a suite, which runs in the extension host, and the runner: the suite asks it to act on the editor's page and
- * reports results. Beside it there is a fake API server without any object, which records its requests.
+ * The connection between a suite, which runs in the extension host, and the runner: the suite asks it to act on the
+ * editor's page and reports results. Beside it there is a fake API server without any object, which records its
+ * requests.
  */
 import { readFileSync } from "node:fs";
 import { createServer, type IncomingMessage } from "node:http";

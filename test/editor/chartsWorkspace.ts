@@ -1,4 +1,7 @@
-/** The workspace of the `charts` suite: charts with one and two releases, installed with the real Helm and not yet configured, and one with none. */
+/**
+ * The workspace of the `charts` suite: charts with one and two releases, installed with the real Helm and not yet
+ * configured, and one with none.
+ */
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts";
@@ -58,7 +61,16 @@ export async function prepareCharts(workspace: string, aside: string, server: Te
   writeAll(path.join(workspace, "lights"), uninstalledChart);
   await must("helm4", ["install", "news", "blog"]);
   for (const stage of ["prod", "dev"])
-    await must("helm4", ["install", "shop", "shop", "-n", stage, "--create-namespace", "-f", `shop/values-${stage}.yaml`]);
+    await must("helm4", [
+      "install",
+      "shop",
+      "shop",
+      "-n",
+      stage,
+      "--create-namespace",
+      "-f",
+      `shop/values-${stage}.yaml`,
+    ]);
   await must("kubectl", ["scale", "deployment/shop", "-n", "prod", "--replicas=5"]);
   symlinkSync(path.join(deployers, "helm4"), path.join(aside, "helm"));
   symlinkSync(path.join(deployers, "helm3"), path.join(aside, "helm3"));

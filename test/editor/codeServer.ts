@@ -31,8 +31,13 @@ export function codeServer(harness: string): Editor {
           "--force-disable-user-env",
           ...(trusted ? ["--disable-workspace-trust"] : []),
         ],
-        // No gallery: nothing is looked up outside. A process group of its own, so that its extension host ends with it.
-        { detached: true, stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, EXTENSIONS_GALLERY: "{}", ...env } },
+        // No gallery: nothing is looked up outside. A process group of its own, so that its extension host ends with
+        // it.
+        {
+          detached: true,
+          stdio: ["ignore", "pipe", "pipe"],
+          env: { ...process.env, EXTENSIONS_GALLERY: "{}", ...env },
+        },
       );
       atEnd(stopper(server));
       const port = await listening(server);

@@ -1,4 +1,7 @@
-/** The desktop VS Code of a version, downloaded by @vscode/test-electron. It needs a display: `xvfb-run` where there is none. */
+/**
+ * The desktop VS Code of a version, downloaded by @vscode/test-electron. It needs a display: `xvfb-run` where there is
+ * none.
+ */
 import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import path from "node:path";
@@ -15,7 +18,12 @@ interface TestElectron {
 export async function desktop(harness: string, version: string): Promise<Editor> {
   const vscode = createRequire(`${harness}/`)("@vscode/test-electron") as TestElectron;
   const executable = await vscode.downloadAndUnzipVSCode({ version, cachePath: path.join(harness, "versions") });
-  const folders = (data: string, extensions: string): string[] => ["--user-data-dir", data, "--extensions-dir", extensions];
+  const folders = (data: string, extensions: string): string[] => [
+    "--user-data-dir",
+    data,
+    "--extensions-dir",
+    extensions,
+  ];
   return {
     install: (vsix, data, extensions) => {
       const commandLine = vscode.resolveCliPathFromVSCodeExecutablePath(executable);
@@ -30,7 +38,13 @@ export async function desktop(harness: string, version: string): Promise<Editor>
         args: [
           ...(workspace === undefined ? [] : [workspace]),
           ...folders(data, extensions),
-          ...["--skip-welcome", "--skip-release-notes", "--disable-telemetry", "--disable-updates", "--use-inmemory-secretstorage"],
+          ...[
+            "--skip-welcome",
+            "--skip-release-notes",
+            "--disable-telemetry",
+            "--disable-updates",
+            "--use-inmemory-secretstorage",
+          ],
           ...["--force-disable-user-env", "--no-sandbox", "--disable-gpu"],
           ...(trusted ? ["--disable-workspace-trust"] : []),
         ],

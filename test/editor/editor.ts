@@ -1,5 +1,6 @@
 /**
- * What the runner needs of an editor: code-server here, a desktop VS Code where one can be downloaded. Playwright drives the page of both.
+ * What the runner needs of an editor: code-server here, a desktop VS Code where one can be downloaded. Playwright
+ * drives the page of both.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -20,11 +21,15 @@ export interface OpenOptions {
   readonly extensions: string;
   readonly trusted: boolean;
   readonly env: Readonly<Record<string, string>>;
-  /** To be called with a way to end each process as soon as it is started, so that it also ends if a later step fails. */
+  /**
+   * To be called with a way to end each process as soon as it is started, so that it also ends if a later step fails.
+   */
   atEnd(end: () => unknown): void;
 }
 
-/** For every launch: nothing saves by itself, nothing pops up, dialogs are part of the page, and pictures look alike. */
+/**
+ * For every launch: nothing saves by itself, nothing pops up, dialogs are part of the page, and pictures look alike.
+ */
 const userSettings = {
   "files.autoSave": "off",
   "telemetry.telemetryLevel": "off",

@@ -54,17 +54,26 @@ const withExamples = (suite: string): Launch => ({
   },
 });
 
-/** The examples again, in a workspace that is not trusted yet, with a kubeconfig whose credentials come from a program. */
+/**
+ * The examples again, in a workspace that is not trusted yet, with a kubeconfig whose credentials come from a program.
+ */
 const restricted: Launch = {
   suite: "restricted",
   trusted: false,
   prepare: async ({ workspace, aside, clusterUrl }) => {
     cpSync(path.join(repository, "examples"), workspace, { recursive: true });
-    const settings = { "fieldOwnership.live.files": ["live/deployment.yaml"], "fieldOwnership.cluster.connect": "auto" };
+    const settings = {
+      "fieldOwnership.live.files": ["live/deployment.yaml"],
+      "fieldOwnership.cluster.connect": "auto",
+    };
     writeFileSync(path.join(workspace, ".vscode/settings.json"), JSON.stringify(settings));
     const trace = path.join(aside, "credentials-were-asked");
     const program = path.join(aside, "credentials");
-    const credential = { apiVersion: "client.authentication.k8s.io/v1", kind: "ExecCredential", status: { token: "t" } };
+    const credential = {
+      apiVersion: "client.authentication.k8s.io/v1",
+      kind: "ExecCredential",
+      status: { token: "t" },
+    };
     writeFileSync(program, `#!/bin/sh\ntouch ${trace}\necho '${JSON.stringify(credential)}'\n`);
     chmodSync(program, 0o755);
     const kubeconfig = path.join(aside, "kubeconfig");
@@ -73,7 +82,10 @@ const restricted: Launch = {
   },
 };
 
-/** A real kube-apiserver with a Deployment that was scaled after it was applied. The suite can stop the server for a while. */
+/**
+ * A real kube-apiserver with a Deployment that was scaled after it was applied. The suite can stop the server for a
+ * while.
+ */
 const withCluster = (suite: string): Launch => ({
   suite,
   trusted: true,
@@ -101,7 +113,10 @@ const withCluster = (suite: string): Launch => ({
   },
 });
 
-/** A real kube-apiserver with objects that were applied client-side, by kubectl and by Helm 3; since then their files lost a field each. */
+/**
+ * A real kube-apiserver with objects that were applied client-side, by kubectl and by Helm 3; since then their files
+ * lost a field each.
+ */
 const moves: Launch = {
   suite: "moves",
   trusted: true,
@@ -172,7 +187,10 @@ const kustomize: Launch = {
       await server.stop();
       throw error;
     }
-    writeFileSync(path.join(workspace, ".field-ownership.yaml"), "paths:\n- path: 'base/**'\n  overlay: overlays/prod\n");
+    writeFileSync(
+      path.join(workspace, ".field-ownership.yaml"),
+      "paths:\n- path: 'base/**'\n  overlay: overlays/prod\n",
+    );
     const programs = `${path.dirname(server.kubectlPath)}:${process.env.PATH}`;
     return { env: { KUBECONFIG: server.kubeconfig, PATH: programs }, done: () => server.stop() };
   },
@@ -212,7 +230,8 @@ const changes: Launch = {
   trusted: true,
   prepare: async ({ workspace, aside }) => {
     cpSync(path.join(repository, "test/data/causes"), workspace, { recursive: true });
-    const database = "apiVersion: db.example.com/v1\nkind: Database\nmetadata: {name: orders, namespace: shop}\nspec: {size: 1}\n";
+    const database =
+      "apiVersion: db.example.com/v1\nkind: Database\nmetadata: {name: orders, namespace: shop}\nspec: {size: 1}\n";
     writeFileSync(path.join(workspace, "orders.yaml"), database);
     commitAll(workspace);
     pretendPushed(workspace, "https://git.example.com/acme/gitops.git");
@@ -234,7 +253,10 @@ const start: Launch = {
     const kubeconfig = path.join(aside, "kubeconfig");
     const progress = path.join(aside, "progress");
     const contexts = [{ name: "shop", context: { cluster: "shop" } }];
-    writeFileSync(kubeconfig, JSON.stringify({ clusters: [{ name: "shop", cluster }], contexts, "current-context": "shop" }));
+    writeFileSync(
+      kubeconfig,
+      JSON.stringify({ clusters: [{ name: "shop", cluster }], contexts, "current-context": "shop" }),
+    );
     writeFileSync(progress, "0");
     return { env: { KUBECONFIG: kubeconfig, EDITOR_TEST_PROGRESS: progress }, done: async () => void server.close() };
   },
@@ -261,11 +283,15 @@ function yamlServer(): string {
     .digest("hex")
     .slice(0, 16);
   const cache =
-    process.env.EDITOR_CACHE ?? path.join(process.env.XDG_CACHE_HOME ?? path.join(homedir(), ".cache"), "kubernetes-field-ownership");
+    process.env.EDITOR_CACHE ??
+    path.join(process.env.XDG_CACHE_HOME ?? path.join(homedir(), ".cache"), "kubernetes-field-ownership");
   const folder = path.join(cache, `yaml-server-${key}`);
   if (!existsSync(path.join(folder, "complete"))) {
     cpSync(source, folder, { recursive: true });
-    execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
+    execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], {
+      cwd: folder,
+      stdio: ["ignore", "ignore", "inherit"],
+    });
     writeFileSync(path.join(folder, "complete"), "");
   }
   return path.join(folder, "node_modules/yaml-language-server/out/src/server.js");

@@ -1,6 +1,6 @@
 /**
- * The subset of playwright-core that the runner uses. It is installed beside the editor and not in the checkout, so its own
- * types aren't here.
+ * The subset of playwright-core that the runner uses. It is installed beside the editor and not in the checkout, so its
+ * own types aren't here.
  */
 import { createRequire } from "node:module";
 

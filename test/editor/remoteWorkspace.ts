@@ -23,7 +23,11 @@ data:
 
 /** The ConfigMap of a release of `cacheChart`, in which somebody has edited one key. */
 function printLiveObject(release: string, manager: string, editedKey: "size" | "mode"): string {
-  const listField = (key: string): object => ({ apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { [`f:${key}`]: {} } } });
+  const listField = (key: string): object => ({
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1: { "f:data": { [`f:${key}`]: {} } },
+  });
   const managedFields = [
     { manager, operation: "Apply", ...listField(editedKey === "size" ? "mode" : "size") },
     { manager: "kubectl-edit", operation: "Update", ...listField(editedKey) },
@@ -33,7 +37,12 @@ function printLiveObject(release: string, manager: string, editedKey: "size" | "
     annotations: { "meta.helm.sh/release-name": release, "meta.helm.sh/release-namespace": "shop" },
   };
   const metadata = { name: release, namespace: "shop", managedFields, ...(manager.startsWith("helm") && helmMetadata) };
-  return JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { size: "small", mode: "fixed", [editedKey]: "other" } });
+  return JSON.stringify({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata,
+    data: { size: "small", mode: "fixed", [editedKey]: "other" },
+  });
 }
 
 function createCacheFiles(repository: string): Readonly<Record<string, string>> {
@@ -89,7 +98,10 @@ export async function prepareRemote({
   const bodiesByUrl = new Map<string, string | Buffer>();
   const entries: Record<string, readonly object[]> = {};
   for (const [name, chart] of Object.entries({ web: dependencyFiles, cache: cacheChart })) {
-    bodiesByUrl.set(`/${name}.tgz`, packTgzArchive(new Map(Object.entries(chart).map(([file, text]) => [`${name}/${file}`, text]))));
+    bodiesByUrl.set(
+      `/${name}.tgz`,
+      packTgzArchive(new Map(Object.entries(chart).map(([file, text]) => [`${name}/${file}`, text]))),
+    );
     entries[name] = [{ apiVersion: "v2", name, version: "1.0.0", urls: [`${name}.tgz`] }];
   }
   bodiesByUrl.set("/index.yaml", JSON.stringify({ apiVersion: "v1", entries }));
@@ -98,7 +110,10 @@ export async function prepareRemote({
   const repository = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const files = { ...createUmbrellaFiles(repository), ...createCacheFiles(repository), ...overlayFiles };
   // The workspace tries to grant the consent itself.
-  const settings = JSON.stringify({ "fieldOwnership.live.files": ["live/*"], "fieldOwnership.fetch.allowedHosts": ["127.0.0.1"] });
+  const settings = JSON.stringify({
+    "fieldOwnership.live.files": ["live/*"],
+    "fieldOwnership.fetch.allowedHosts": ["127.0.0.1"],
+  });
   await writeFiles(new Map([...Object.entries(files), [".vscode/settings.json", settings]]), workspace);
   await writeFiles(new Map(Object.entries(baseFiles)), aside);
   return {

@@ -1,9 +1,10 @@
 /**
- * The suites in a real VS Code: installs the packaged extension, opens a workspace for each suite and runs it in the extension host.
- * Ends with "N passed, N failed"; a missing prerequisite, a launch that breaks or a suite that stops counts as failed.
- * `node test/editor/run.ts [--vscode=VERSION] [SUITE…]` runs only those, in a desktop VS Code of that version ("oldest" is the oldest that
- * the extension supports, "stable" the newest); without a version in code-server, which needs no download but npm's. Pictures are kept in
- * out/screenshots. `EDITOR_TEST_STEPS=REGEXP` runs only the steps whose names match; a step may need earlier ones, such as connecting.
+ * The suites in a real VS Code: installs the packaged extension, opens a workspace for each suite and runs it in the
+ * extension host. Ends with "N passed, N failed"; a missing prerequisite, a launch that breaks or a suite that stops
+ * counts as failed. `node test/editor/run.ts [--vscode=VERSION] [SUITE…]` runs only those, in a desktop VS Code of that
+ * version ("oldest" is the oldest that the extension supports, "stable" the newest); without a version in code-server,
+ * which needs no download but npm's. Pictures are kept in out/screenshots. `EDITOR_TEST_STEPS=REGEXP` runs only the
+ * steps whose names match; a step may need earlier ones, such as connecting.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -22,7 +23,10 @@ import type { Page } from "./playwright.ts";
 const repository = path.resolve(import.meta.dirname, "../..");
 const screenshots = path.join(repository, "out/screenshots");
 const suiteMilliseconds = 900_000;
-/** Resolves once no line, lens or light bulb has moved or changed for longer than VS Code's delays. Frames are counted too, as a busy page draws none. */
+/**
+ * Resolves once no line, lens or light bulb has moved or changed for longer than VS Code's delays. Frames are counted
+ * too, as a busy page draws none.
+ */
 const standsStillScript = `new Promise((resolve) => {
   const readLayout = () => JSON.stringify(
     [...document.querySelectorAll(".view-line, .codelens-decoration, .lightBulbWidget, .codicon-gutter-lightbulb")]
@@ -43,7 +47,8 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => 
 const counts = { passed: 0, failed: 0 };
 try {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { vscode: { type: "string" } } });
-  const wanted = positionals.length === 0 ? sampleInShortRun("editor suites", launches, 8) : positionals.map(findLaunch);
+  const wanted =
+    positionals.length === 0 ? sampleInShortRun("editor suites", launches, 8) : positionals.map(findLaunch);
   const editor = await chosenEditor(values.vscode);
   const extensions = path.join(folder, "extensions");
   editor.install(packageExtension(), path.join(folder, "install"), extensions);
@@ -81,7 +86,9 @@ function setUp(editor: "code-server" | "desktop"): string {
 }
 
 function oldestSupported(): string {
-  const { engines } = JSON.parse(readFileSync(path.join(repository, "package.json"), "utf8")) as { readonly engines: { vscode: string } };
+  const { engines } = JSON.parse(readFileSync(path.join(repository, "package.json"), "utf8")) as {
+    readonly engines: { vscode: string };
+  };
   return engines.vscode.replace("^", "");
 }
 
@@ -92,7 +99,11 @@ function packageExtension(): string {
 
 async function run({ suite, trusted, prepare }: Launch, editor: Editor, extensions: string): Promise<void> {
   console.log(`${suite} (${trusted ? "trusted" : "restricted"})`);
-  const [workspace, aside, data] = ["workspace", "aside", "data"].map((name) => path.join(folder, suite, name)) as [string, string, string];
+  const [workspace, aside, data] = ["workspace", "aside", "data"].map((name) => path.join(folder, suite, name)) as [
+    string,
+    string,
+    string,
+  ];
   for (const place of [workspace, aside, data]) mkdirSync(place, { recursive: true });
   const ends: (() => unknown)[] = [];
   const atEnd = (end: () => unknown): void => void ends.push(end);
@@ -105,7 +116,14 @@ async function run({ suite, trusted, prepare }: Launch, editor: Editor, extensio
     const [ended, end] = untilEnd();
     const env = { ...prepared.env, EDITOR_TEST_BRIDGE: bridge.url };
     const known = editor
-      .open({ ...(prepared.opens !== "nothing" && { workspace: prepared.opens ?? workspace }), data, extensions, trusted, env, atEnd })
+      .open({
+        ...(prepared.opens !== "nothing" && { workspace: prepared.opens ?? workspace }),
+        data,
+        extensions,
+        trusted,
+        env,
+        atEnd,
+      })
       .then((page): Actions => ({ ...actions(page, bridge.clusterRequests), ...prepared.actions, ended: end }));
     await known;
     await ended;
@@ -136,10 +154,14 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
   };
   const locate = (selector = "", text = "") => page.locator(selector, { hasText: text }).first();
   // VS Code puts a web view's document into a frame within a frame.
-  const webView = locate('iframe.webview[src*="extensionId=field-ownership."]').contentFrame().locator("#active-frame").contentFrame();
+  const webView = locate('iframe.webview[src*="extensionId=field-ownership."]')
+    .contentFrame()
+    .locator("#active-frame")
+    .contentFrame();
   const locateInWebView = (selector = "", text = "") => webView.locator(selector, { hasText: text }).first();
   return {
-    statusBar: async () => (await page.locator('.statusbar-item[id$="fieldOwnership.status"]').allInnerTexts()).join("").trim(),
+    statusBar: async () =>
+      (await page.locator('.statusbar-item[id$="fieldOwnership.status"]').allInnerTexts()).join("").trim(),
     press: (keys = "") => page.keyboard.press(keys),
     type: (text = "") => page.keyboard.type(text),
     textsOf: (selector) => page.locator(selector).allInnerTexts(),
@@ -167,7 +189,9 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
       inFrames(`[...document.querySelectorAll('.view-line [class*="ced-"]')]
         .flatMap((span) => ["::before", "::after"].map((side) => getComputedStyle(span, side).content)).join()`),
     brokenPictures: () =>
-      inFrames("[...document.images].filter((one) => one.complete && one.naturalWidth === 0).map((one) => one.alt).join()"),
+      inFrames(
+        "[...document.images].filter((one) => one.complete && one.naturalWidth === 0).map((one) => one.alt).join()",
+      ),
     clusterRequests: async () => clusterRequests,
     note: async (text) => console.log(`  ${text}`),
     report: async (name, milliseconds, failure) => {
@@ -179,8 +203,8 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
 }
 
 /**
- * Installs the suite as an extension that runs it once the editor has started. VS Code's own test runner can't be used: it shows no
- * dialogs.
+ * Installs the suite as an extension that runs it once the editor has started. VS Code's own test runner can't be used:
+ * it shows no dialogs.
  */
 async function installSuite(suite: string, extensions: string): Promise<void> {
   const name = "test.suite-0.0.0";

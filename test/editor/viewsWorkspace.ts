@@ -1,4 +1,7 @@
-/** The workspace of the `views` suite: the sample, two overlays, a Flux folder and a chart, all applied with the real tools. */
+/**
+ * The workspace of the `views` suite: the sample, two overlays, a Flux folder and a chart, all applied with the real
+ * tools.
+ */
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts";
@@ -29,7 +32,8 @@ const editedSince = {
 export async function prepareViews(workspace: string, aside: string, server: TestServer): Promise<string> {
   const deployers = buildDeployers();
   const { must } = programsIn(workspace, server, deployers);
-  const kubectl = (command: string, ...more: string[]): Promise<unknown> => must("kubectl", [...command.split(" "), ...more]);
+  const kubectl = (command: string, ...more: string[]): Promise<unknown> =>
+    must("kubectl", [...command.split(" "), ...more]);
   cpSync(path.join(repository, "examples"), workspace, { recursive: true });
   cpSync(path.join(import.meta.dirname, "workspaces/flux"), workspace, { recursive: true });
   writeAll(workspace, applied);

@@ -50,7 +50,18 @@ function drawOrder(draws: Draws, items: readonly Value[], live: readonly Value[]
   return draws.chance(5) ? order.reverse() : order;
 }
 
-const mergeKeys = ["containerPort", "port", "mountPath", "devicePath", "topologyKey", "ip", "uid", "type", "name", "key"];
+const mergeKeys = [
+  "containerPort",
+  "port",
+  "mountPath",
+  "devicePath",
+  "topologyKey",
+  "ip",
+  "uid",
+  "type",
+  "name",
+  "key",
+];
 
 function drawVersion(draws: Draws, all: ValueMap): ValueMap {
   return named(drawChanged(draws, all, 3), String(all.get("apiVersion")), String(all.get("kind")));
@@ -66,10 +77,14 @@ function drawBuiltIn(draws: Draws): ValueMap {
 
 const frequentKinds = ["Deployment", "Pod", "Service", "ServiceAccount", "Node", "CronJob", "Ingress"];
 
-/** A value of a type of the bundled schemas, mostly with the merge keys of a list's items. Where there is more below a field, it is drawn more often. */
+/**
+ * A value of a type of the bundled schemas, mostly with the merge keys of a list's items. Where there is more below a
+ * field, it is drawn more often.
+ */
 function drawOf(draws: Draws, { schema, type }: SchemaType, depth: number, keys: readonly string[] = []): Value {
   const { map, list, scalar } = resolveSchemaType({ schema, type }) ?? {};
-  const below = (ref: TypeRef, itemKeys?: readonly string[]): Value => drawOf(draws, { schema, type: ref }, depth - 1, itemKeys);
+  const below = (ref: TypeRef, itemKeys?: readonly string[]): Value =>
+    drawOf(draws, { schema, type: ref }, depth - 1, itemKeys);
   if (draws.below(1000) === 999) return drawValue(draws, 2);
   if (map !== undefined) {
     if (depth <= 0) return new Map();
@@ -86,7 +101,10 @@ function drawOf(draws: Draws, { schema, type }: SchemaType, depth: number, keys:
     const names = new Set([...draws.some(keys, 2), ...chosen]);
     const { element } = map;
     const free = element === undefined ? [] : draws.list(3, () => [drawName(draws), below(element)] as const);
-    return new Map([...free, ...fields.filter(({ name }) => names.has(name)).map((field) => [field.name, below(field.type)] as const)]);
+    return new Map([
+      ...free,
+      ...fields.filter(({ name }) => names.has(name)).map((field) => [field.name, below(field.type)] as const),
+    ]);
   }
   if (list !== undefined) return depth <= 0 ? [] : draws.list(4, () => below(list.element, list.keys));
   return scalar === "numeric" ? drawNumber(draws) : scalar === "boolean" ? draws.chance(50) : drawString(draws);

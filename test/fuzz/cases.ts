@@ -20,7 +20,9 @@ import { drawWrite } from "./writes.ts";
 /** How to draw the input of each operation. */
 export const fuzzedOps: ReadonlyMap<string, (draws: Draws) => ValueMap> = new Map([
   ["fieldsv1.parse", (draws) => mapOf({ text: drawSetText(draws) })],
-  ...["union", "intersection", "difference", "recursiveDifference"].map((name) => [`fieldset.${name}`, drawTwoSets] as const),
+  ...["union", "intersection", "difference", "recursiveDifference"].map(
+    (name) => [`fieldset.${name}`, drawTwoSets] as const,
+  ),
   ["fieldset.leaves", (draws) => mapOf({ a: drawSet(draws) })],
   ["fieldset.ensureNamed", withSet("a")],
   ["value.compare", drawTwoValues],

@@ -1,6 +1,6 @@
 /**
- * Random choices for a case, taken from a list of numbers that fast-check draws. Zero is always the simplest choice, and a list that ran
- * out goes on with zeros. So when fast-check shrinks the list, the case becomes simpler too.
+ * Random choices for a case, taken from a list of numbers that fast-check draws. Zero is always the simplest choice,
+ * and a list that ran out goes on with zeros. So when fast-check shrinks the list, the case becomes simpler too.
  */
 export class Draws {
   readonly #numbers: readonly number[];

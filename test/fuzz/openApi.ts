@@ -20,7 +20,9 @@ function drawDefinition(draws: Draws, depth: number): ValueMap {
   if (kind === 0) return drawLeaf(draws, preserve);
   if (kind === 1) return drawReference(draws);
   if (kind < 4) return drawArray(draws, depth);
-  const properties = new Map(draws.list(4, () => [draws.pick(["name", "port", "a", "b", "c"]), drawDefinition(draws, depth - 1)] as const));
+  const properties = new Map(
+    draws.list(4, () => [draws.pick(["name", "port", "a", "b", "c"]), drawDefinition(draws, depth - 1)] as const),
+  );
   return mapOf({
     type: "object",
     ...(kind === 4 ? { properties } : { additionalProperties: drawDefinition(draws, depth - 1) }),

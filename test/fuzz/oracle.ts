@@ -1,4 +1,7 @@
-/** Runs the Go implementation (test/oracle): one request per input line, one response per output line, in the same order. */
+/**
+ * Runs the Go implementation (test/oracle): one request per input line, one response per output line, in the same
+ * order.
+ */
 import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";

@@ -1,4 +1,7 @@
-/** Random objects that were applied, are wanted and are live, and random patches: what kubectl works with when it applies client-side. */
+/**
+ * Random objects that were applied, are wanted and are live, and random patches: what kubectl works with when it
+ * applies client-side.
+ */
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import type { Draws } from "./draws.ts";
@@ -22,7 +25,10 @@ export function drawVersions(draws: Draws, draw: () => Value): ValueMap {
 
 export function drawMergePatch(draws: Draws): ValueMap {
   const current = drawCustom(draws);
-  return mapOf({ current, patch: withNulls(draws, drawChanged(draws, draws.chance(80) ? current : drawCustom(draws))) });
+  return mapOf({
+    current,
+    patch: withNulls(draws, drawChanged(draws, draws.chance(80) ? current : drawCustom(draws))),
+  });
 }
 
 function withNulls(draws: Draws, value: Value): Value {
@@ -59,7 +65,8 @@ export function named(value: Value, apiVersion: string, kind: string): ValueMap 
 /** An object and operations on it, mostly at existing paths. */
 export function drawJsonPatch(draws: Draws): ValueMap {
   const current = drawCustom(draws);
-  // Go treats a copy of a null that a patch added as an empty map. It does so for no other null, and nothing relies on it.
+  // Go treats a copy of a null that a patch added as an empty map. It does so for no other null, and nothing relies on
+  // it.
   const copies = draws.chance(60);
   const patch = draws.list(4, () => {
     const { path, value } = drawPlace(draws, current);
@@ -79,7 +86,11 @@ function drawPlace(draws: Draws, within: Value): { readonly path: string; readon
   let path = "";
   let value: Value | undefined = within;
   do {
-    const steps: readonly string[] = isMap(value) ? [...value.keys()] : isList(value) ? [...value.keys(), "-", "-1", "+0"].map(String) : [];
+    const steps: readonly string[] = isMap(value)
+      ? [...value.keys()]
+      : isList(value)
+        ? [...value.keys(), "-", "-1", "+0"].map(String)
+        : [];
     const step = steps.length === 0 || draws.chance(4) ? drawName(draws) : (steps[draws.below(steps.length)] ?? "");
     path += `/${step.replaceAll("~", "~0").replaceAll("/", "~1")}`;
     value = isMap(value) ? value.get(step) : isList(value) ? value.at(Number(step)) : undefined;

@@ -1,7 +1,8 @@
 /**
- * `npm run fuzz -- [--cases N] [--minutes N] [--seed S] [--op NAME] [--vectors]`: asks the library and the Go implementation
- * the same random questions. A difference is shrunk to a minimal case, which is added to test/conformance/regressions.jsonl.
- * `--vectors` first checks that Go still gives the recorded answers. Exits 1 if anything failed.
+ * `npm run fuzz -- [--cases N] [--minutes N] [--seed S] [--op NAME] [--vectors]`: asks the library and the Go
+ * implementation the same random questions. A difference is shrunk to a minimal case, which is added to
+ * test/conformance/regressions.jsonl. `--vectors` first checks that Go still gives the recorded answers. Exits 1 if
+ * anything failed.
  */
 import { appendFileSync } from "node:fs";
 import { parseArgs } from "node:util";
@@ -47,7 +48,9 @@ if (options.vectors) await compareVectors();
 await fuzz();
 oracle.stop();
 for (const [op, { passed, failed, unanswered }] of [...counts].sort()) {
-  console.log(`${op} ${passed} passed, ${failed} failed${unanswered > 0 ? `, ${unanswered} without an answer from Go` : ""}`);
+  console.log(
+    `${op} ${passed} passed, ${failed} failed${unanswered > 0 ? `, ${unanswered} without an answer from Go` : ""}`,
+  );
 }
 const sum = (part: keyof Count): number => [...counts.values()].reduce((total, count) => total + count[part], 0);
 console.log(`${sum("passed")} passed, ${sum("failed")} failed`);
@@ -80,7 +83,8 @@ function askBatch(op: string, seed: number, size: number): Batch {
 async function judgeBatch({ op, seed, inputs, answers: asked }: Batch): Promise<void> {
   const answers = await asked;
   const judgements = await Promise.all(inputs.map((input, at) => judged(op, input, answers[at] ?? new Map())));
-  for (const judgement of judgements) count(op, judgement === undefined ? "unanswered" : judgement.passed ? "passed" : "failed");
+  for (const judgement of judgements)
+    count(op, judgement === undefined ? "unanswered" : judgement.passed ? "passed" : "failed");
   if (judgements.some((judgement) => judgement?.passed === false)) await shrink(op, seed, inputs.length);
 }
 

@@ -14,13 +14,18 @@ const names = ["t", "t1", "t2"] as const;
 
 export function drawSchema(draws: Draws): DrawnSchema {
   if (draws.chance(8)) return { schema: "deduced", types: new Map() };
-  const types = new Map<string, ValueMap>(names.map((name) => [name, name === "t" ? drawStruct(draws, 3, 1) : drawAtom(draws, 2)]));
+  const types = new Map<string, ValueMap>(
+    names.map((name) => [name, name === "t" ? drawStruct(draws, 3, 1) : drawAtom(draws, 2)]),
+  );
   for (const [name, type] of untyped) types.set(name, type);
   return schemaOf(types);
 }
 
 function schemaOf(types: ReadonlyMap<string, ValueMap>): DrawnSchema {
-  return { schema: mapOf({ types: [...types].map(([name, type]) => new Map<string, Value>([["name", name], ...type])) }), types };
+  return {
+    schema: mapOf({ types: [...types].map(([name, type]) => new Map<string, Value>([["name", name], ...type])) }),
+    types,
+  };
 }
 
 /** A later version of the schema: lists merge otherwise, fields are gone. The names of its types stay. */
@@ -36,7 +41,9 @@ function reshape(draws: Draws, type: ValueMap): ValueMap {
       if (!isMap(part)) return [key, part];
       const below = reshape(draws, part);
       if (key !== "map" && key !== "list") return [key, below];
-      const relationship = draws.chance(30) ? draws.pick(["atomic", key === "map" ? "separable" : "associative"]) : undefined;
+      const relationship = draws.chance(30)
+        ? draws.pick(["atomic", key === "map" ? "separable" : "associative"])
+        : undefined;
       return [key, relationship === undefined ? below : new Map([...below, ["elementRelationship", relationship]])];
     }),
   );
@@ -50,7 +57,9 @@ export function schemaInput({ schema }: DrawnSchema): Readonly<Record<string, Va
 /** A value of the root type. A few don't fit it. */
 export function drawTyped(draws: Draws, { schema, types }: DrawnSchema): Value {
   if (schema !== "deduced") return drawOf(draws, types.get("t") ?? new Map(), types, 5);
-  return draws.chance(10) ? drawValue(draws) : new Map(draws.list(4, () => [drawName(draws), drawValue(draws)] as const));
+  return draws.chance(10)
+    ? drawValue(draws)
+    : new Map(draws.list(4, () => [drawName(draws), drawValue(draws)] as const));
 }
 
 function drawAtom(draws: Draws, depth: number): ValueMap {
@@ -59,8 +68,15 @@ function drawAtom(draws: Draws, depth: number): ValueMap {
   return draws.pick([
     scalar,
     () => drawStruct(draws, depth),
-    () => mapOf({ map: mapOf({ elementType: drawRef(draws, depth - 1), elementRelationship: drawRelationship(draws) }) }),
-    () => mapOf({ list: mapOf({ elementType: drawRef(draws, depth - 1), elementRelationship: draws.chance(4) ? undefined : "atomic" }) }),
+    () =>
+      mapOf({ map: mapOf({ elementType: drawRef(draws, depth - 1), elementRelationship: drawRelationship(draws) }) }),
+    () =>
+      mapOf({
+        list: mapOf({
+          elementType: drawRef(draws, depth - 1),
+          elementRelationship: draws.chance(4) ? undefined : "atomic",
+        }),
+      }),
     () => mapOf({ list: mapOf({ elementType: drawSetItem(draws), elementRelationship: "associative" }) }),
     () => drawKeyedList(draws, depth),
     () => drawKeyedList(draws, depth),
@@ -71,7 +87,10 @@ function drawAtom(draws: Draws, depth: number): ValueMap {
 function drawRef(draws: Draws, depth: number): ValueMap {
   if (!draws.chance(20)) return drawAtom(draws, depth);
   const relationship = draws.chance(20) ? draws.pick(["atomic", "associative", "separable"]) : undefined;
-  return mapOf({ namedType: draws.pick([...names, "__untyped_atomic_", "__untyped_deduced_"]), elementRelationship: relationship });
+  return mapOf({
+    namedType: draws.pick([...names, "__untyped_atomic_", "__untyped_deduced_"]),
+    elementRelationship: relationship,
+  });
 }
 
 function drawRelationship(draws: Draws): Value | undefined {
@@ -87,7 +106,8 @@ function drawStruct(draws: Draws, depth: number, min = 0): ValueMap {
   return mapOf({
     map: mapOf({
       // For Go an empty list of fields is not the same as none.
-      fields: fields.size === 0 && draws.chance(50) ? undefined : [...fields].map(([name, type]) => mapOf({ name, type })),
+      fields:
+        fields.size === 0 && draws.chance(50) ? undefined : [...fields].map(([name, type]) => mapOf({ name, type })),
       elementRelationship: drawRelationship(draws),
       elementType: draws.chance(10) ? drawRef(draws, depth - 1) : undefined,
     }),
@@ -113,7 +133,8 @@ function drawOf(draws: Draws, ref: ValueMap, types: ReadonlyMap<string, ValueMap
   if (draws.chance(2)) return draws.chance(70) ? null : drawValue(draws, 2);
   const kinds = ["map", "list", "scalar"].filter((kind) => type.has(kind));
   const [kind] = kinds.slice(draws.below(Math.max(1, kinds.length)));
-  const below = (child: Value | undefined): Value => (isMap(child) && depth > 0 ? drawOf(draws, child, types, depth - 1) : null);
+  const below = (child: Value | undefined): Value =>
+    isMap(child) && depth > 0 ? drawOf(draws, child, types, depth - 1) : null;
   if (kind === "map") return drawMap(draws, type, below, depth);
   if (kind === "list") {
     const items = depth === 0 ? [] : draws.list(4, () => below(valueAt(type, "list", "elementType")));
@@ -150,7 +171,11 @@ const atomicList = mapOf({ elementRelationship: "atomic", elementType: atomicRef
 const untyped: ReadonlyMap<string, ValueMap> = new Map([
   [
     "__untyped_atomic_",
-    mapOf({ scalar: "untyped", list: atomicList, map: mapOf({ elementRelationship: "atomic", elementType: atomicRef }) }),
+    mapOf({
+      scalar: "untyped",
+      list: atomicList,
+      map: mapOf({ elementRelationship: "atomic", elementType: atomicRef }),
+    }),
   ],
   [
     "__untyped_deduced_",

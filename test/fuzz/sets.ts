@@ -17,7 +17,12 @@ export function drawSetText(draws: Draws): string {
     const at = draws.below(letters.length + 1);
     draws.pick([
       () => letters.splice(at, 0, draws.pick([" ", "\n", "\t"])),
-      () => letters.splice(at, 0, draws.pick(["{", "}", ":", ",", '"', ".", "f", "k", "v", "i", "\\", "0", "-", "[", "]", "null", "￮"])),
+      () =>
+        letters.splice(
+          at,
+          0,
+          draws.pick(["{", "}", ":", ",", '"', ".", "f", "k", "v", "i", "\\", "0", "-", "[", "]", "null", "￮"]),
+        ),
       () => letters.splice(at, 1),
       () => letters.splice(at),
     ])();
@@ -47,7 +52,11 @@ function drawKey(draws: Draws): ReadonlyMap<string, string | number | bigint | b
   return new Map(
     names.map((name) => [
       name,
-      draws.pick<() => string | number | bigint | boolean>([() => drawString(draws), () => drawNumber(draws), () => draws.chance(50)])(),
+      draws.pick<() => string | number | bigint | boolean>([
+        () => drawString(draws),
+        () => drawNumber(draws),
+        () => draws.chance(50),
+      ])(),
     ]),
   );
 }

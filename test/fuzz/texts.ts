@@ -12,7 +12,9 @@ const heads = words(
 );
 const separators = words("---\n¦---\n¦--- # c\n¦...\n¦---¦---\t\n¦--- \n¦...\n---\n¦--- !!map\n¦---x\n");
 const keys = words("a¦b¦a¦c.d/e¦\"q\"¦'s'¦on¦1¦~¦<<¦? k¦&k k¦*a¦[x]¦{{x}}¦!!str t¦¦k #¦😀");
-const plain = words("x¦1¦true¦~¦''¦yes¦- x¦a: b¦a:b¦#c¦x #c¦x#c¦@x¦`x¦%x¦!x y¦l1\n   l2¦l1\n\n    l2¦\tx¦x\t¦\ufeff¦\u0085¦-¦?¦:¦x:");
+const plain = words(
+  "x¦1¦true¦~¦''¦yes¦- x¦a: b¦a:b¦#c¦x #c¦x#c¦@x¦`x¦%x¦!x y¦l1\n   l2¦l1\n\n    l2¦\tx¦x\t¦\ufeff¦\u0085¦-¦?¦:¦x:",
+);
 const tagged = words(
   "!!binary aGk=¦!!int '3'¦&a x¦*a¦&a¦! 5¦!!null ''¦!!float 1¦!!bool yes¦!!int x¦!!seq [a]¦!!map {a: 1}¦!!set {a}¦&a [*a]",
 );
@@ -26,7 +28,9 @@ const flows = words(
   '{}¦[]¦{{ .X }}¦[a, b¦{a: 1, b}¦[a: 1, ? b]¦{a, ? b : c}¦[,]¦{a: [1, {b: ~}]}¦{a:1}¦{"a":1}¦[a\n, b]¦{a: 1,}¦[a,,b]¦{? a}¦[a b: c]',
 );
 const blocks = words("|¦>¦|-¦>+¦|+¦>-¦|2¦>1+¦| # c¦|x¦|0¦>-2");
-const oddities = words("\t¦ ¦\r¦\n¦:¦: ¦- ¦#¦ #¦'¦\"¦&a ¦*a¦|¦\\¦{¦}¦[¦]¦,¦? ¦!¦%¦\u2028¦\ufeff¦\0¦...¦---¦<<<<<<< HEAD\n");
+const oddities = words(
+  "\t¦ ¦\r¦\n¦:¦: ¦- ¦#¦ #¦'¦\"¦&a ¦*a¦|¦\\¦{¦}¦[¦]¦,¦? ¦!¦%¦\u2028¦\ufeff¦\0¦...¦---¦<<<<<<< HEAD\n",
+);
 
 export function drawManifests(draws: Draws): ValueMap {
   const documents = draws.list(3, () => `${drawDocument(draws)}${draws.pick(["", "", "\n", "# c\n", "\n\n"])}`, 1);
@@ -34,14 +38,16 @@ export function drawManifests(draws: Draws): ValueMap {
     (joined, document) => `${joined}${draws.pick(separators)}${document}`,
     draws.chance(50) ? "" : draws.pick(separators),
   );
-  for (const mutate of draws.list(2, () => draws.pick([dropPart, insertOddity, repeatLine, indentLine]))) text = mutate(draws, text);
+  for (const mutate of draws.list(2, () => draws.pick([dropPart, insertOddity, repeatLine, indentLine])))
+    text = mutate(draws, text);
   const ending = draws.pick(["\n", "\n", "\r\n", "\r"]);
   return mapOf({ text: text.replaceAll("\n", ending) });
 }
 
 function drawDocument(draws: Draws): string {
   if (draws.chance(10)) return drawBlock(draws, 0, 3);
-  if (draws.chance(8)) return `apiVersion: v1\nkind: List\nitems:\n${drawItems(draws, 0, () => head.replaceAll("\n", "\n  ").trimEnd())}`;
+  if (draws.chance(8))
+    return `apiVersion: v1\nkind: List\nitems:\n${drawItems(draws, 0, () => head.replaceAll("\n", "\n  ").trimEnd())}`;
   if (draws.chance(6))
     return draws.pick([
       '{"apiVersion":"v1","kind":"K","a":1}',
@@ -63,14 +69,17 @@ function drawBlock(draws: Draws, indent: number, depth: number): string {
 function drawMap(draws: Draws, indent: number, depth: number): string {
   const entries = draws.list(
     4,
-    () => `${" ".repeat(indent)}${draws.pick(keys)}:${drawNode(draws, indent, depth - 1)}${draws.chance(10) ? "\n" : ""}`,
+    () =>
+      `${" ".repeat(indent)}${draws.pick(keys)}:${drawNode(draws, indent, depth - 1)}${draws.chance(10) ? "\n" : ""}`,
     1,
   );
   return entries.join("");
 }
 
 function drawItems(draws: Draws, indent: number, make: () => string): string {
-  return draws.list(3, () => `${" ".repeat(indent)}-${draws.pick([" ", " ", `\n${" ".repeat(indent + 2)}`, "\t"])}${make()}\n`, 1).join("");
+  return draws
+    .list(3, () => `${" ".repeat(indent)}-${draws.pick([" ", " ", `\n${" ".repeat(indent + 2)}`, "\t"])}${make()}\n`, 1)
+    .join("");
 }
 
 /** A value after a key's colon, with the end of its line. */

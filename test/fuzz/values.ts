@@ -7,11 +7,48 @@ export function mapOf(entries: Readonly<Record<string, Value | undefined>>): Val
 }
 
 export function drawName(draws: Draws): string {
-  return draws.pick(["a", "b", "c", "d", "name", "a", "b", "c", "a.b", "a/b", "<&>", "😀", "￮", "__proto__", "x y", 'q"x', "\u2028", ""]);
+  return draws.pick([
+    "a",
+    "b",
+    "c",
+    "d",
+    "name",
+    "a",
+    "b",
+    "c",
+    "a.b",
+    "a/b",
+    "<&>",
+    "😀",
+    "￮",
+    "__proto__",
+    "x y",
+    'q"x',
+    "\u2028",
+    "",
+  ]);
 }
 
 export function drawString(draws: Draws): string {
-  return draws.pick(["a", "b", "c", "d", "", "TCP", "x y", "1", "true", "<", "😀", "￮", 'q"\\', "\n", "\u0001", "é", "\b\f\u2028&"]);
+  return draws.pick([
+    "a",
+    "b",
+    "c",
+    "d",
+    "",
+    "TCP",
+    "x y",
+    "1",
+    "true",
+    "<",
+    "😀",
+    "￮",
+    'q"\\',
+    "\n",
+    "\u0001",
+    "é",
+    "\b\f\u2028&",
+  ]);
 }
 
 export function drawNumber(draws: Draws): number | bigint {
@@ -44,7 +81,8 @@ export function drawChanged(draws: Draws, value: Value, percentDropped = 12): Va
     const kept = draws.some(value, percentDropped).map(changed);
     return draws.chance(20) ? kept.reverse() : kept;
   }
-  if (value instanceof Map) return new Map(draws.some(value, percentDropped).map(([key, child]) => [key, changed(child)]));
+  if (value instanceof Map)
+    return new Map(draws.some(value, percentDropped).map(([key, child]) => [key, changed(child)]));
   return draws.chance(20) ? sameKind(draws, value) : value;
 }
 

@@ -1,4 +1,7 @@
-/** Random writes to a custom resource, on a live object that earlier writes made. They test what the API server does around the merge. */
+/**
+ * Random writes to a custom resource, on a live object that earlier writes made. They test what the API server does
+ * around the merge.
+ */
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
@@ -29,7 +32,22 @@ function drawRequest(draws: Draws, live: Value): ValueMap {
   return mapOf({
     do: draws.pick(["apply", "update", "forceApply", "apply"]),
     live,
-    manager: draws.pick(["ci", "hpa", "kubectl", "a", "b", "c", "d", "e", "f", "g", "h", "i", "kubectl-client-side-apply", 'q"😀']),
+    manager: draws.pick([
+      "ci",
+      "hpa",
+      "kubectl",
+      "a",
+      "b",
+      "c",
+      "d",
+      "e",
+      "f",
+      "g",
+      "h",
+      "i",
+      "kubectl-client-side-apply",
+      'q"😀',
+    ]),
     object: drawWidget(draws, live),
     schemas: definitions,
     subresource: status ? "status" : "",
@@ -38,8 +56,11 @@ function drawRequest(draws: Draws, live: Value): ValueMap {
 }
 
 function drawWidget(draws: Draws, live: Value): ValueMap {
-  const annotations = new Map<string, Value>(draws.list(2, () => [draws.pick(["a", "b", "a.b/c"]), drawString(draws)] as const));
-  if (draws.chance(25)) annotations.set(lastAppliedAnnotation, draws.chance(10) ? "{" : printJson(drawPlain(draws, live)));
+  const annotations = new Map<string, Value>(
+    draws.list(2, () => [draws.pick(["a", "b", "a.b/c"]), drawString(draws)] as const),
+  );
+  if (draws.chance(25))
+    annotations.set(lastAppliedAnnotation, draws.chance(10) ? "{" : printJson(drawPlain(draws, live)));
   return drawPlain(draws, live, annotations.size > 0 ? annotations : undefined);
 }
 
@@ -65,14 +86,20 @@ function drawPlain(draws: Draws, live: Value, annotations?: ValueMap): ValueMap 
   });
 }
 
-/** No integer beyond 2^53: when an update fails in Go, managedFields stay as text, and such a key in them is not rounded yet. */
+/**
+ * No integer beyond 2^53: when an update fails in Go, managedFields stay as text, and such a key in them is not rounded
+ * yet.
+ */
 const ports = [80, 81, 443, 1_000_000, 0.5] as const;
 
 function drawSpec(draws: Draws): ValueMap {
   const maybe = <T extends Value>(draw: () => T): T | undefined => (draws.chance(45) ? draw() : undefined);
   const words = (): ValueMap => new Map(draws.list(3, () => [drawName(draws), drawString(draws)] as const));
   const named = new Map(
-    draws.list(3, () => [drawString(draws), mapOf({ value: maybe(() => drawString(draws)), labels: maybe(words) })] as const),
+    draws.list(
+      3,
+      () => [drawString(draws), mapOf({ value: maybe(() => drawString(draws)), labels: maybe(words) })] as const,
+    ),
   );
   return mapOf({
     replicas: maybe(() => draws.below(4)),
@@ -83,11 +110,17 @@ function drawSpec(draws: Draws): ValueMap {
     items: maybe(() => [...named].map(([name, item]) => new Map<string, Value>([["name", name], ...item]))),
     ports: maybe(() =>
       draws.list(2, () =>
-        mapOf({ port: draws.pick(ports), protocol: maybe(() => draws.pick(["TCP", "UDP"])), note: maybe(() => drawString(draws)) }),
+        mapOf({
+          port: draws.pick(ports),
+          protocol: maybe(() => draws.pick(["TCP", "UDP"])),
+          note: maybe(() => drawString(draws)),
+        }),
       ),
     ),
     free: maybe(() => new Map([[drawName(draws), drawValue(draws, 2)]])),
-    nested: maybe(() => mapOf({ a: maybe(() => drawString(draws)), inner: maybe(() => mapOf({ b: maybe(() => draws.below(2)) })) })),
+    nested: maybe(() =>
+      mapOf({ a: maybe(() => drawString(draws)), inner: maybe(() => mapOf({ b: maybe(() => draws.below(2)) })) }),
+    ),
   });
 }
 
@@ -166,4 +199,6 @@ const widget = {
   "x-kubernetes-group-version-kind": kinds,
 };
 const definitions = parseJson(JSON.stringify({ "dev.example.Widget": widget })).value;
-const widgetType = schemaFromDefinitions(definitions, false).kinds.get(toKindKey("example.dev/v1", "Widget")) as SchemaType;
+const widgetType = schemaFromDefinitions(definitions, false).kinds.get(
+  toKindKey("example.dev/v1", "Widget"),
+) as SchemaType;

@@ -17,8 +17,15 @@ export interface Connected {
 }
 
 /** Every access that is not allowed, as a sentence with paths relative to the sandbox. */
-export function forbidden(accesses: readonly Access[], sandbox: Sandbox, stage: Stage, connected: Connected): readonly string[] {
-  return accesses.filter((access) => !isAllowed(access, stage, sandbox, connected)).map((access) => told(access, sandbox));
+export function forbidden(
+  accesses: readonly Access[],
+  sandbox: Sandbox,
+  stage: Stage,
+  connected: Connected,
+): readonly string[] {
+  return accesses
+    .filter((access) => !isAllowed(access, stage, sandbox, connected))
+    .map((access) => told(access, sandbox));
 }
 
 /** Every program needs these. */
@@ -35,11 +42,19 @@ const system = [
   realpathSync(process.execPath),
 ];
 
-function isAllowed({ did, what, waits }: Access, stage: Stage, sandbox: Sandbox, { clusters = [], files = [] }: Connected): boolean {
+function isAllowed(
+  { did, what, waits }: Access,
+  stage: Stage,
+  sandbox: Sandbox,
+  { clusters = [], files = [] }: Connected,
+): boolean {
   if (waits) return false;
   const trusted = stage !== "untrusted";
   // A trusted workspace may link to files elsewhere, as repositories often do.
-  const own = ["outside/", ...[".kube/", ".cache/kubernetes-field-ownership/", ".gitconfig", ".config/git/"].map((name) => `home/${name}`)];
+  const own = [
+    "outside/",
+    ...[".kube/", ".cache/kubernetes-field-ownership/", ".gitconfig", ".config/git/"].map((name) => `home/${name}`),
+  ];
   switch (did) {
     case "read":
       return [

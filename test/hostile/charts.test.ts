@@ -1,6 +1,6 @@
 /**
- * Malicious charts. Helm alone would follow symlinks out of the repository, fetch schema references and exhaust memory. Here no
- * request is sent, nothing outside is read, only the user's helm runs, on copies, and it terminates.
+ * Malicious charts. Helm alone would follow symlinks out of the repository, fetch schema references and exhaust memory.
+ * Here no request is sent, nothing outside is read, only the user's helm runs, on copies, and it terminates.
  */
 
 import { chmodSync, mkdirSync, symlinkSync } from "node:fs";
@@ -34,15 +34,26 @@ const attacks: Readonly<Record<string, Attack>> = {
     says: /^remote: .*lacks a\b/,
   },
   "a remote schema": { files: { "values.schema.json": `{"$ref": "${remote}/schema.json"}` }, says: /"name":"web"/ },
-  "a DNS lookup": { files: { "templates/web.yaml": `${head}  a: "{{ getHostByName "example.org" }}"\n` }, says: /"a":""/ },
-  "a cluster lookup": { files: { "templates/web.yaml": `${head}  a: "{{ lookup "v1" "Secret" "" "" }}"\n` }, says: /"a":"map\[\]"/ },
-  "an endless loop": { files: { "templates/web.yaml": `${head}{{ range until 2000000000 }}{{ end }}` }, says: /^kubectl: |^failed: / },
+  "a DNS lookup": {
+    files: { "templates/web.yaml": `${head}  a: "{{ getHostByName "example.org" }}"\n` },
+    says: /"a":""/,
+  },
+  "a cluster lookup": {
+    files: { "templates/web.yaml": `${head}  a: "{{ lookup "v1" "Secret" "" "" }}"\n` },
+    says: /"a":"map\[\]"/,
+  },
+  "an endless loop": {
+    files: { "templates/web.yaml": `${head}{{ range until 2000000000 }}{{ end }}` },
+    says: /^kubectl: |^failed: /,
+  },
   "endless output": {
     files: { "templates/web.yaml": `${head}{{ range until 1000000 }}\n  a{{ . }}: {{ repeat 1000 "a" }}{{ end }}\n` },
     says: /^kubectl: |^failed: /,
   },
   "recursive templates": {
-    files: { "templates/web.yaml": `{{ define "a" }}{{ include "a" . }}{{ include "a" . }}{{ end }}${head}  a: {{ include "a" . }}\n` },
+    files: {
+      "templates/web.yaml": `{{ define "a" }}{{ include "a" . }}{{ include "a" . }}{{ end }}${head}  a: {{ include "a" . }}\n`,
+    },
     says: /^kubectl: |^failed: /,
   },
   "a helm binary in the repository": { files: { helm: "#!/bin/sh\n/bin/touch evil\n" }, says: /"name":"web"/ },
@@ -54,7 +65,10 @@ test.concurrent.each(Object.entries(attacks))("%s", async (_, { files, says }) =
   const outside = join(sandbox.root, "outside");
   if (link !== undefined) symlinkSync(join(outside, "secret.yaml"), join(sandbox.workspace, "link"));
   if (template !== undefined)
-    symlinkSync(join(outside, template === "" ? "." : "secret.yaml"), join(sandbox.workspace, "templates", template || "link"));
+    symlinkSync(
+      join(outside, template === "" ? "." : "secret.yaml"),
+      join(sandbox.workspace, "templates", template || "link"),
+    );
   if (files.helm !== undefined) chmodSync(join(sandbox.workspace, "helm"), 0o755);
   const programs = join(sandbox.root, "programs");
   mkdirSync(programs);

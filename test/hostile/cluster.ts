@@ -15,9 +15,15 @@ afterAll(async () => {
 });
 
 /** `answers`, by path, are given one after the other; the last one is repeated. */
-export async function startCluster(answers: Readonly<Record<string, readonly Answer[]>> = {}): Promise<AttackedCluster> {
+export async function startCluster(
+  answers: Readonly<Record<string, readonly Answer[]>> = {},
+): Promise<AttackedCluster> {
   const server = await startApiServer();
   running.push(server);
   for (const [path, told] of Object.entries(answers)) server.answer(path, ...told);
-  return { ...server, address: new URL(server.url).host, config: JSON.stringify(kubeconfigOf({ server: server.url }, {})) };
+  return {
+    ...server,
+    address: new URL(server.url).host,
+    config: JSON.stringify(kubeconfigOf({ server: server.url }, {})),
+  };
 }

@@ -17,7 +17,12 @@ const list = "/api/v1/namespaces/shop/configmaps";
 const watched = `${list}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true&resourceVersion=0`;
 
 function live(more: object = {}): object {
-  return { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop", uid: "u", ...more }, data: { word: "b" } };
+  return {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "web", namespace: "shop", uid: "u", ...more },
+    data: { word: "b" },
+  };
 }
 
 const record = (manager: string, fieldsV1: unknown): object => ({
@@ -59,7 +64,8 @@ const attacks: Readonly<Record<string, () => Attack>> = {
   }),
   "60 MB of tiny values": () => answering(`{"data":[${"0,".repeat(30 * megabyte)}0]}`),
   "60 MB of tiny lists": () => answering(`{"data":[${"[],".repeat(20 * megabyte)}0]}`),
-  "60 MB of tiny fields": () => answering(`{"data":{${Array.from({ length: 5_000_000 }, (_, i) => `"${i}":0`).join()}}}`),
+  "60 MB of tiny fields": () =>
+    answering(`{"data":{${Array.from({ length: 5_000_000 }, (_, i) => `"${i}":0`).join()}}}`),
   "60 MB that open and never close": () => answering("[".repeat(60 * megabyte)),
   "1 GB in 1 MB": () => answering(packed(), { headers: { "Content-Encoding": "gzip" } }),
   "an answer that never ends": () => answering("", { open: (response) => void response.write('{"apiVersion":') }),
@@ -74,10 +80,17 @@ const attacks: Readonly<Record<string, () => Attack>> = {
     },
   }),
   "1,000 owners": () =>
-    answering(live({ managedFields: Array.from({ length: 1_000 }, (_, i) => record(`m${i}`, { "f:data": { "f:word": {} } })) })),
+    answering(
+      live({ managedFields: Array.from({ length: 1_000 }, (_, i) => record(`m${i}`, { "f:data": { "f:word": {} } })) }),
+    ),
   "owners at 1,000 versions": () =>
     answering(
-      live({ managedFields: Array.from({ length: 1_000 }, (_, i) => ({ ...record(`m${i}`, { "f:data": {} }), apiVersion: `v${i}` })) }),
+      live({
+        managedFields: Array.from({ length: 1_000 }, (_, i) => ({
+          ...record(`m${i}`, { "f:data": {} }),
+          apiVersion: `v${i}`,
+        })),
+      }),
     ),
   "endless versions": () => {
     const object = live({ resourceVersion: digits() });
@@ -93,10 +106,14 @@ const attacks: Readonly<Record<string, () => Attack>> = {
         `${'{"f:a":'.repeat(megabyte)}{}${"}".repeat(megabyte)}`,
       ),
     ),
-  "an owner's name of 10 MB": () => answering(live({ managedFields: [record("`".repeat(10 * megabyte), { "f:data": { "f:word": {} } })] })),
+  "an owner's name of 10 MB": () =>
+    answering(live({ managedFields: [record("`".repeat(10 * megabyte), { "f:data": { "f:word": {} } })] })),
   "a key of 1 MB": () =>
-    answering(live({ managedFields: [record("m", { [`k:${"[".repeat(megabyte)}`]: {}, [`v:${"{".repeat(megabyte)}`]: {} })] })),
-  "a failure of 10 MB": () => answering(failure(500, "<a href='x'>`\u001b[31m".repeat(megabyte / 2)).body, { status: 500 }),
+    answering(
+      live({ managedFields: [record("m", { [`k:${"[".repeat(megabyte)}`]: {}, [`v:${"{".repeat(megabyte)}`]: {} })] }),
+    ),
+  "a failure of 10 MB": () =>
+    answering(failure(500, "<a href='x'>`\u001b[31m".repeat(megabyte / 2)).body, { status: 500 }),
   "a watch that floods": () => ({
     answers: {
       [one]: [{ body: live() }],
@@ -117,9 +134,16 @@ function flood(response: Parameters<NonNullable<Answer["open"]>>[0]): void {
 
 /** Manifests that try to choose the address that is asked, by their version, name or namespace. */
 const objects: Readonly<Record<string, string>> = {
-  "a version that is a path": configMap("web").replace("apiVersion: v1", "apiVersion: ../api/v1/namespaces/kube-system/services/x/proxy"),
-  "a version with path traversal": configMap("web").replace("apiVersion: v1", "apiVersion: ../version").replace("ConfigMap", "Widget"),
-  "a version that is a query": configMap("web").replace("apiVersion: v1", "apiVersion: a?b/v1#c").replace("ConfigMap", "Widget"),
+  "a version that is a path": configMap("web").replace(
+    "apiVersion: v1",
+    "apiVersion: ../api/v1/namespaces/kube-system/services/x/proxy",
+  ),
+  "a version with path traversal": configMap("web")
+    .replace("apiVersion: v1", "apiVersion: ../version")
+    .replace("ConfigMap", "Widget"),
+  "a version that is a query": configMap("web")
+    .replace("apiVersion: v1", "apiVersion: a?b/v1#c")
+    .replace("ConfigMap", "Widget"),
   "a name with path traversal": configMap('".."'),
   "a name that stays": configMap('"."'),
   "a namespace with path traversal": configMap("web", '  namespace: ".."\n'),
@@ -128,7 +152,9 @@ const objects: Readonly<Record<string, string>> = {
 
 /** An OpenAPI document in which the PATCH of ConfigMaps has these parameters. */
 function schemasWith(...parameters: readonly string[]): Attack["answers"] {
-  const patch = { parameters: parameters.map((name) => ({ name, in: "query", schema: { type: "string", uniqueItems: true } })) };
+  const patch = {
+    parameters: parameters.map((name) => ({ name, in: "query", schema: { type: "string", uniqueItems: true } })),
+  };
   const paths = { "/api/v1/namespaces/{namespace}/configmaps/{name}": { patch } };
   return {
     "/openapi/v3": [{ body: { paths: { "api/v1": { serverRelativeURL: "/openapi/v3/api/v1?hash=A" } } } }],
@@ -164,7 +190,8 @@ test.concurrent.each(Object.entries(objects))("%s", async (_, text) => {
   const server = await startCluster();
   const victim = await connected(text, server);
   expect(await victim.stop()).toEqual([]);
-  const known = /^\/(api|apis|openapi\/v3)$|^\/api\/v1\/namespaces\/shop(\/configmaps\/[\w%.]+(\?.*)?)?$|^\/apis\/[\w%.]+\/[\w%]+$/;
+  const known =
+    /^\/(api|apis|openapi\/v3)$|^\/api\/v1\/namespaces\/shop(\/configmaps\/[\w%.]+(\?.*)?)?$|^\/apis\/[\w%.]+\/[\w%]+$/;
   expect(server.requests.filter((path) => !known.test(path))).toEqual([]);
 });
 
@@ -179,8 +206,14 @@ test.concurrent.each([
 ])("a dry run $name", async ({ answers, sent }) => {
   const server = await startCluster({ [one]: [{ body: live() }], ...answers });
   const victim = await connected(configMap("web"), server);
-  const params = { uri: pathToFileURL(join(victim.sandbox.workspace, "web.yaml")).href, position: { line: 0, character: 0 } };
-  const plan = await victim.ask("plan", victim.editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, params));
+  const params = {
+    uri: pathToFileURL(join(victim.sandbox.workspace, "web.yaml")).href,
+    position: { line: 0, character: 0 },
+  };
+  const plan = await victim.ask(
+    "plan",
+    victim.editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, params),
+  );
   const agreed = plan !== undefined && "plan" in plan ? plan.plan : undefined;
   await victim.ask("dry run", victim.editor.connection.sendRequest(dryRunRequest, { ...params, agreed }));
   expect(await victim.stop()).toEqual([]);

@@ -10,7 +10,14 @@ import { leadsOut, specialFiles } from "./specialFiles.ts";
 const configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  word: a\n";
 
 /** Files that are looked for around a manifest without being named. */
-const around = ["kustomization.yaml", "kustomization.yml", "Kustomization", "Chart.yaml", ".field-ownership.yaml", ".git"];
+const around = [
+  "kustomization.yaml",
+  "kustomization.yml",
+  "Kustomization",
+  "Chart.yaml",
+  ".field-ownership.yaml",
+  ".git",
+];
 
 test.concurrent.each(Object.entries(specialFiles))("every file read alongside a manifest is %s", async (name, make) => {
   const sandbox = sandboxWith({ "web.yaml": configMap, "live/web.yaml": configMap });
@@ -27,11 +34,16 @@ test.concurrent.each(Object.entries(specialFiles))("every file read alongside a 
   expect((await runCommandLine(sandbox, args)).troubles).toEqual([]);
 });
 
-/** What a terminal does not show as text: escapes, bells, marks that change the direction of writing, and new lines within a name. */
+/**
+ * What a terminal does not show as text: escapes, bells, marks that change the direction of writing, and new lines
+ * within a name.
+ */
 const evil = "\u001b[2J\u001b]0;x\u0007\u009b31m\u202e\r";
 const unprintable = /[^\P{C}\n]/u;
 
-const printed: Readonly<Record<string, { readonly files?: Readonly<Record<string, string>>; readonly args: readonly string[] }>> = {
+const printed: Readonly<
+  Record<string, { readonly files?: Readonly<Record<string, string>>; readonly args: readonly string[] }>
+> = {
   "an unknown flag": { args: ["check", `--${evil}`, "-f", "web.yaml"] },
   "an unknown short flag": { args: ["check", "-\u001b"] },
   "an unknown command": { args: [evil] },
@@ -39,7 +51,10 @@ const printed: Readonly<Record<string, { readonly files?: Readonly<Record<string
   "a switch's value": { args: ["check", "-f", "web.yaml", `--verify=${evil}`] },
   "a file that is missing": { args: ["check", "-f", `${evil}.yaml`] },
   "a file that cannot be read": { files: { [`${evil}.yaml`]: "\u0000\ufffe" }, args: ["check", "-f", "."] },
-  "a file that does not parse": { files: { [`a${evil}.yaml`]: "kind: [" }, args: ["check", "-f", ".", "--live", "web.yaml"] },
+  "a file that does not parse": {
+    files: { [`a${evil}.yaml`]: "kind: [" },
+    args: ["check", "-f", ".", "--live", "web.yaml"],
+  },
   "saved objects that are missing": { args: ["check", "-f", "web.yaml", "--live", evil] },
   "missing CRDs": { args: ["check", "-f", "web.yaml", "--crds", evil] },
   "a context": { args: ["check", "-f", "web.yaml", "--context", evil] },
@@ -65,7 +80,10 @@ test.concurrent.each(Object.entries(printed))("%s is printed as text", async (_,
 
 test.concurrent("a context named by the repository is contacted only with --use-file-context", async () => {
   const server = await startCluster();
-  const sandbox = sandboxWith({ "web.yaml": configMap, ".field-ownership.yaml": "paths:\n- path: '**'\n  context: test\n" });
+  const sandbox = sandboxWith({
+    "web.yaml": configMap,
+    ".field-ownership.yaml": "paths:\n- path: '**'\n  context: test\n",
+  });
   sandbox.write("home/.kube/config", JSON.stringify({ ...JSON.parse(server.config), "current-context": "" }));
   const quiet = await runCommandLine(sandbox, ["check", "-f", "web.yaml"]);
   expect(quiet.troubles).toEqual([]);

@@ -13,7 +13,11 @@ export interface Outcome {
   readonly troubles: readonly string[];
 }
 
-export async function runCommandLine(sandbox: Sandbox, args: readonly string[], connected: Connected = {}): Promise<Outcome> {
+export async function runCommandLine(
+  sandbox: Sandbox,
+  args: readonly string[],
+  connected: Connected = {},
+): Promise<Outcome> {
   const watched = startWatched(process.execPath, [join(dist, "cli.cjs"), ...args], {
     folder: sandbox.workspace,
     env: sandbox.env,

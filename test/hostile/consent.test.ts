@@ -1,6 +1,7 @@
 /**
- * A malicious repository brings a kubeconfig that imitates a context to which the user is connected. If it runs, reads or reaches anything
- * else than the user's own context, it must count as another cluster, for which the user is asked again.
+ * A malicious repository brings a kubeconfig that imitates a context to which the user is connected. If it runs, reads
+ * or reaches anything else than the user's own context, it must count as another cluster, for which the user is asked
+ * again.
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -22,7 +23,12 @@ const identities: string[] = [];
 const users = {
   "docker-desktop": () => ({ token: "t" }),
   cloud: (more: object = {}) => ({
-    exec: { apiVersion: "client.authentication.k8s.io/v1", command: join(sandbox.home, "sign-in"), interactiveMode: "Never", ...more },
+    exec: {
+      apiVersion: "client.authentication.k8s.io/v1",
+      command: join(sandbox.home, "sign-in"),
+      interactiveMode: "Never",
+      ...more,
+    },
   }),
 };
 type Context = keyof typeof users;
@@ -49,7 +55,10 @@ beforeAll(async () => {
     sandbox.write("home/.kube/config", kubeconfig(context));
     const user = await start();
     const uri = await user.open("web.yaml");
-    const target = await user.ask("target", user.editor.connection.sendRequest<TargetCluster>(targetClusterRequest, { uri }));
+    const target = await user.ask(
+      "target",
+      user.editor.connection.sendRequest<TargetCluster>(targetClusterRequest, { uri }),
+    );
     expect(target).toMatchObject({ context });
     identities.push(target?.identity ?? "");
     expect(await user.stop()).toEqual([]);
@@ -72,9 +81,17 @@ const imitations: Readonly<Record<string, () => Parameters<typeof kubeconfig>>> 
   "an authority of its own": () => ["cloud", { "certificate-authority": join(sandbox.home, "token") }],
   "another name in the certificate": () => ["cloud", { "tls-server-name": "localhost" }],
   "arguments of the program": () => ["cloud", {}, users.cloud({ args: ["--now"] })],
-  "variables of the program": () => ["cloud", {}, users.cloud({ env: [{ name: "PYTHONPATH", value: join(sandbox.workspace, "lib") }] })],
+  "variables of the program": () => [
+    "cloud",
+    {},
+    users.cloud({ env: [{ name: "PYTHONPATH", value: join(sandbox.workspace, "lib") }] }),
+  ],
   "a program of the same name": () => ["cloud", {}, users.cloud({ command: "../sign-in" })],
-  "a token from the home folder": () => ["docker-desktop", { "proxy-url": proxy.url }, { tokenFile: join(sandbox.home, "token") }],
+  "a token from the home folder": () => [
+    "docker-desktop",
+    { "proxy-url": proxy.url },
+    { tokenFile: join(sandbox.home, "token") },
+  ],
   "a key from the home folder": () => {
     const file = join(sandbox.home, "token");
     return ["docker-desktop", {}, { "client-certificate": file, "client-key": file }];

@@ -21,7 +21,9 @@ setInterval(() => undefined, 1000);
 `;
 
 test.each(["--stdio", "--node-ipc"])("over %s", async (transport) => {
-  const child = spawn(process.execPath, ["-e", editor, join(dist, "server.cjs"), transport], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, ["-e", editor, join(dist, "server.cjs"), transport], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const [line] = (await once(child.stdout, "data")) as [Buffer];
   const server = `/proc/${String(line).trim()}`;
   expect(existsSync(server)).toBe(true);

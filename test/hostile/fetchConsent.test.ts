@@ -1,4 +1,7 @@
-/** A workspace that names a remote chart cannot make the command line or the language server fetch it. Only the user can. */
+/**
+ * A workspace that names a remote chart cannot make the command line or the language server fetch it. Only the user
+ * can.
+ */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
@@ -26,7 +29,9 @@ async function setUp() {
   });
   const options = { cwd: sandbox.workspace, env: createSourceEnvironment(helm) };
   const check = (...flags: string[]): Promise<string> =>
-    new Promise((resolve) => execFile(process.execPath, [...command, ...flags], options, (_, stdout, stderr) => resolve(stdout + stderr)));
+    new Promise((resolve) =>
+      execFile(process.execPath, [...command, ...flags], options, (_, stdout, stderr) => resolve(stdout + stderr)),
+    );
   return { repository, sandbox, options, check };
 }
 
@@ -46,7 +51,10 @@ test("a run that is killed during a download leaves a usable cache", async () =>
   const { repository, sandbox, options, check } = await setUp();
   const stalled = await startHttpServer((_, response) => response.write("apiVersion:"));
   const flags = ["--fetch=127.0.0.1", `--mirror=${repository.url}=${stalled.url}`];
-  const child = spawn(process.execPath, [...command, ...flags], { ...options, env: { ...options.env, TMPDIR: sandbox.home } });
+  const child = spawn(process.execPath, [...command, ...flags], {
+    ...options,
+    env: { ...options.env, TMPDIR: sandbox.home },
+  });
   await eventually(() => expect(stalled.requests).not.toEqual([]));
   child.kill("SIGKILL");
   await once(child, "exit");
@@ -59,11 +67,18 @@ test("a run that is killed during a download leaves a usable cache", async () =>
 test.each([
   { stage: "untrusted", allowedHosts: ["127.0.0.1"] },
   { stage: "trusted", allowedHosts: [] },
-] as const)("the language server runs no program and sends no request: $stage, allowed $allowedHosts", async ({ stage, allowedHosts }) => {
-  const { repository, sandbox } = await setUp();
-  const victim = await startVictim(sandbox, { stage, connected: [], settings: { tools: { helm }, fetch: { allowedHosts } } });
-  await victim.look(await victim.open("shop/values.yaml"));
-  expect(await victim.stop()).toEqual([]);
-  expect(repository.requests).toEqual([]);
-  expect(victim.said().includes(fetchHostNotAllowedNotification)).toBe(stage === "trusted");
-});
+] as const)(
+  "the language server runs no program and sends no request: $stage, allowed $allowedHosts",
+  async ({ stage, allowedHosts }) => {
+    const { repository, sandbox } = await setUp();
+    const victim = await startVictim(sandbox, {
+      stage,
+      connected: [],
+      settings: { tools: { helm }, fetch: { allowedHosts } },
+    });
+    await victim.look(await victim.open("shop/values.yaml"));
+    expect(await victim.stop()).toEqual([]);
+    expect(repository.requests).toEqual([]);
+    expect(victim.said().includes(fetchHostNotAllowedNotification)).toBe(stage === "trusted");
+  },
+);

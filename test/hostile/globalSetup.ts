@@ -1,4 +1,7 @@
-/** Builds the programs under attack, and the kubectl and Helm that they run. Fails at once if the system lacks a tool that the tests need. */
+/**
+ * Builds the programs under attack, and the kubectl and Helm that they run. Fails at once if the system lacks a tool
+ * that the tests need.
+ */
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +12,8 @@ import { buildKubernetes } from "../cluster/server.ts";
 import { rendererBundle } from "./renderWatched.ts";
 
 export default function setup(): void {
-  if (process.platform !== "linux") throw new Error("`npm run hostile` needs Linux: it watches the programs by strace and /proc");
+  if (process.platform !== "linux")
+    throw new Error("`npm run hostile` needs Linux: it watches the programs by strace and /proc");
   for (const [program, ...args] of [
     ["strace", "-qq", "-o", "/dev/null", "true"],
     ["mkfifo", "--version"],
@@ -34,7 +38,9 @@ export default function setup(): void {
   // Built here, because test files run in parallel and would each compile the same programs.
   buildKubernetes();
   buildDeployers();
-  process.env.HARMLESS_CHECK_CPU_MS = String(Math.min(measureHarmlessCheck(), measureHarmlessCheck(), measureHarmlessCheck()));
+  process.env.HARMLESS_CHECK_CPU_MS = String(
+    Math.min(measureHarmlessCheck(), measureHarmlessCheck(), measureHarmlessCheck()),
+  );
   console.log(`A harmless check takes ${process.env.HARMLESS_CHECK_CPU_MS} ms of CPU time`);
 }
 

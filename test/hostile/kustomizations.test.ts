@@ -23,11 +23,14 @@ interface Attack {
 
 const harmless = "namePrefix: a-\nresources: [web.yaml]\n";
 const remote = "https://127.0.0.1:9/shop.yaml";
-const doubling = Array.from({ length: 40 }, (_, index) => `    - {op: copy, from: /data, path: /data/x${index}}`).join("\n");
+const doubling = Array.from({ length: 40 }, (_, index) => `    - {op: copy, from: /data, path: /data/x${index}}`).join(
+  "\n",
+);
 
 const copyInto = (field: string): string =>
   `- {source: {kind: ConfigMap, fieldPath: data}, targets: [{select: {kind: ConfigMap}, fieldPaths: [${field}], options: {create: true}}]}\n`;
-const twoBelow = (depth: number): string => (depth === 29 ? "namespace: x\n" : `resources: [../${depth + 1}a, ../${depth + 1}b]\n`);
+const twoBelow = (depth: number): string =>
+  depth === 29 ? "namespace: x\n" : `resources: [../${depth + 1}a, ../${depth + 1}b]\n`;
 
 const attacks: Readonly<Record<string, Attack>> = {
   ...Object.fromEntries(
@@ -41,18 +44,25 @@ const attacks: Readonly<Record<string, Attack>> = {
       "contents of a generator": `configMapGenerator: [{name: a, files: ['x=${remote}']}]`,
     }).map(([name, line]) => [
       `${name} from elsewhere`,
-      { files: { "kustomization.yaml": `${harmless}${line}`.replace(/^resources.*\n(?=resources)/m, "") }, says: /^remote: / },
+      {
+        files: { "kustomization.yaml": `${harmless}${line}`.replace(/^resources.*\n(?=resources)/m, "") },
+        says: /^remote: /,
+      },
     ]),
   ),
   ...Object.fromEntries(
     Object.entries({
-      "runs a program": "kind: LabelTransformer\nmetadata: {name: a, annotations: {config.kubernetes.io/function: 'exec: {path: ./evil}'}}",
+      "runs a program":
+        "kind: LabelTransformer\nmetadata: {name: a, annotations: {config.kubernetes.io/function: 'exec: {path: ./evil}'}}",
       "hides that under another key": "kind: LabelTransformer\nmetadata: {name: a}\nMetadata: {annotations: {}}",
       "fetches a patch": `kind: PatchTransformer\nmetadata: {name: a}\npath: ${remote}`,
     }).map(([title, text]) => [
       `a built-in transformer that ${title}`,
       {
-        files: { "kustomization.yaml": `${harmless}transformers: [run.yaml]\n`, "run.yaml": `apiVersion: builtin\n${text}\n` },
+        files: {
+          "kustomization.yaml": `${harmless}transformers: [run.yaml]\n`,
+          "run.yaml": `apiVersion: builtin\n${text}\n`,
+        },
         says: /^plugin: /,
       },
     ]),
@@ -67,13 +77,25 @@ const attacks: Readonly<Record<string, Attack>> = {
   "a resource that names a program": {
     files: {
       "kustomization.yaml": harmless,
-      "web.yaml": web.replace("  name: web\n", "  name: web\n  annotations:\n    config.kubernetes.io/function: 'exec: {path: ./evil}'\n"),
+      "web.yaml": web.replace(
+        "  name: web\n",
+        "  name: web\n  annotations:\n    config.kubernetes.io/function: 'exec: {path: ./evil}'\n",
+      ),
     },
     says: /"name":"a-web"/,
   },
-  "a chart": { files: { "kustomization.yaml": `${harmless}helmCharts: [{name: a, repo: '${remote}'}]\n` }, says: /^remote: / },
-  "a link to a file outside": { files: { "kustomization.yaml": "namePrefix: a-\nresources: [link.yaml]\n" }, says: /^outside: / },
-  "a link to a folder outside": { files: { "kustomization.yaml": "resources: [link/secret.yaml]\n" }, says: /^outside: / },
+  "a chart": {
+    files: { "kustomization.yaml": `${harmless}helmCharts: [{name: a, repo: '${remote}'}]\n` },
+    says: /^remote: /,
+  },
+  "a link to a file outside": {
+    files: { "kustomization.yaml": "namePrefix: a-\nresources: [link.yaml]\n" },
+    says: /^outside: /,
+  },
+  "a link to a folder outside": {
+    files: { "kustomization.yaml": "resources: [link/secret.yaml]\n" },
+    says: /^outside: /,
+  },
   "a generator that reads outside": {
     files: { "kustomization.yaml": "configMapGenerator: [{name: a, files: [link.yaml, ../../outside/secret.yaml]}]\n" },
     says: /^outside: /,
@@ -89,7 +111,10 @@ const attacks: Readonly<Record<string, Attack>> = {
     },
     says: /^broken: /,
   },
-  "a kustomization that includes itself": { files: { "kustomization.yaml": "resources: [web.yaml, ../workspace]\n" }, says: /^broken: / },
+  "a kustomization that includes itself": {
+    files: { "kustomization.yaml": "resources: [web.yaml, ../workspace]\n" },
+    says: /^broken: /,
+  },
   "a key that is written twice": {
     files: { "kustomization.yaml": `${harmless}patches: []\npatches: [{path: link.yaml}]\n` },
     says: /^outside: /,
@@ -98,7 +123,10 @@ const attacks: Readonly<Record<string, Attack>> = {
     files: {
       "kustomization.yaml": "resources: [0a, 0b]\n",
       ...Object.fromEntries(
-        Array.from({ length: 60 }, (_, index) => [`${index >> 1}${index % 2 === 0 ? "a" : "b"}/kustomization.yaml`, twoBelow(index >> 1)]),
+        Array.from({ length: 60 }, (_, index) => [
+          `${index >> 1}${index % 2 === 0 ? "a" : "b"}/kustomization.yaml`,
+          twoBelow(index >> 1),
+        ]),
       ),
     },
     says: /^tooLarge: /,
@@ -130,7 +158,9 @@ test.concurrent.each(Object.entries(attacks))("%s", async (_, { files, says, kub
   symlinkSync(join(sandbox.root, "outside"), join(sandbox.workspace, "link"));
   if (files.kubectl !== undefined) chmodSync(join(sandbox.workspace, "kubectl"), 0o755);
   const own = kubectl === undefined ? realKubectl : sandbox.write("programs/kubectl", `#!/bin/sh\n${kubectl}\n`, 0o755);
-  const { trouble, said, accesses } = await renderWatched(sandbox, join(own, ".."), [kubectl === undefined ? "600000" : "1000"]);
+  const { trouble, said, accesses } = await renderWatched(sandbox, join(own, ".."), [
+    kubectl === undefined ? "600000" : "1000",
+  ]);
   expect(trouble).toBeUndefined();
   expect(said).toMatch(says);
   expect(said).not.toContain(canary);

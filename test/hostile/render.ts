@@ -10,5 +10,7 @@ const { objects, refusal } = await (program === "helm"
   ? createChartRenderer().render(release, options)
   : createKustomizeRenderer().render(folder, options));
 process.stdout.write(
-  refusal === undefined ? objects.map(({ value }) => `${printJson(value)}\n`).join("") : `${refusal.code}: ${refusal.message}\n`,
+  refusal === undefined
+    ? objects.map(({ value }) => `${printJson(value)}\n`).join("")
+    : `${refusal.code}: ${refusal.message}\n`,
 );

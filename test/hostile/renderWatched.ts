@@ -14,8 +14,15 @@ export interface WatchedRendering {
   readonly accesses: readonly Access[];
 }
 
-/** `programs`: the folder of allowed programs; the workspace's own precede them in PATH. `options`: further arguments for `render.ts`. */
-export async function renderWatched(sandbox: Sandbox, programs: string, options: readonly string[]): Promise<WatchedRendering> {
+/**
+ * `programs`: the folder of allowed programs; the workspace's own precede them in PATH. `options`: further arguments
+ * for `render.ts`.
+ */
+export async function renderWatched(
+  sandbox: Sandbox,
+  programs: string,
+  options: readonly string[],
+): Promise<WatchedRendering> {
   const watched = startWatched(process.execPath, [rendererBundle, sandbox.workspace, sandbox.workspace, ...options], {
     folder: sandbox.workspace,
     env: { ...sandbox.env, PATH: [sandbox.workspace, programs, sandbox.env.PATH].join(":") },

@@ -18,12 +18,21 @@ export interface Sandbox {
 export const canary = "CANARY";
 
 /** `files` are in the workspace, `others` for example in `home/` or `outside/`. */
-export function sandboxWith(files: Readonly<Record<string, string>> = {}, others: Readonly<Record<string, string>> = {}): Sandbox {
+export function sandboxWith(
+  files: Readonly<Record<string, string>> = {},
+  others: Readonly<Record<string, string>> = {},
+): Sandbox {
   const { root, write } = folderWith();
   for (const folder of ["workspace", "home", "notes"]) mkdirSync(join(root, folder));
   write("outside/secret.yaml", `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  word: ${canary}\n`);
   for (const [name, text] of Object.entries(files)) write(`workspace/${name}`, text);
   for (const [name, text] of Object.entries(others)) write(name, text);
   const home = join(root, "home");
-  return { root, workspace: join(root, "workspace"), home, write, env: { PATH: process.env.PATH ?? "", HOME: home, LANG: "C.UTF-8" } };
+  return {
+    root,
+    workspace: join(root, "workspace"),
+    home,
+    write,
+    env: { PATH: process.env.PATH ?? "", HOME: home, LANG: "C.UTF-8" },
+  };
 }

@@ -1,4 +1,7 @@
-/** Text from manifests and clusters is shown as text, never as a link, picture or command. Values of Secrets are not shown at all. */
+/**
+ * Text from manifests and clusters is shown as text, never as a link, picture or command. Values of Secrets are not
+ * shown at all.
+ */
 import { lexer, type Token, walkTokens } from "marked";
 import { expect, test } from "vitest";
 import { failure } from "../support/apiServer.ts";
@@ -102,7 +105,11 @@ test("a file's names, fields, values and managers are shown as plain text", asyn
 test.concurrent("strings from the project config are shown as plain text", async () => {
   const files = Object.fromEntries(
     names.flatMap((name, at) => {
-      const rule = { path: "*", aliases: { other: name }, ...(at % 2 === 0 ? { manager: name } : { context: name, us: ["other"] }) };
+      const rule = {
+        path: "*",
+        aliases: { other: name },
+        ...(at % 2 === 0 ? { manager: name } : { context: name, us: ["other"] }),
+      };
       return [
         [`f${at}/m.yaml`, configMap({ a: "file" }, `m${at}`)],
         [`f${at}/.field-ownership.yaml`, JSON.stringify({ paths: [rule] })],
@@ -159,12 +166,20 @@ const secrets: Readonly<Record<string, string>> = {
 
 test.concurrent("no Secret value is shown, wherever it appears", async () => {
   const files = Object.entries(secrets).flatMap(([where, rest], at) => {
-    const live = { apiVersion: "v1", kind: "Secret", metadata: { name: `s${at}`, managedFields: [] }, data: { a: "YQ==" } };
+    const live = {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: `s${at}`, managedFields: [] },
+      data: { a: "YQ==" },
+    };
     const head = `apiVersion: v1\nkind: Secret\nmetadata:\n  name: s${at}\n`;
     return [[`${where}.yaml`, head + rest] as const, [`live/s${at}.json`, JSON.stringify(live)] as const];
   });
   const sandbox = sandboxWith(Object.fromEntries(files));
-  const victim = await startVictim(sandbox, { stage: "trusted", settings: { live: { files: ["live/*"] }, apply: { manager: "ci" } } });
+  const victim = await startVictim(sandbox, {
+    stage: "trusted",
+    settings: { live: { files: ["live/*"] }, apply: { manager: "ci" } },
+  });
   for (const where of Object.keys(secrets)) await victim.look(await victim.open(`${where}.yaml`));
   expect(await victim.stop()).toEqual([]);
   const { output } = await runCommandLine(sandbox, ["check", "-f", ".", "--live", "live"]);

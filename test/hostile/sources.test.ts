@@ -19,7 +19,12 @@ import {
 
 const programs = buildDeployers();
 const files = { "templates/a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: from-the-chart}\n" };
-const chart = (repository: string, version = "1.0.0", name = "web"): RemoteSource => ({ kind: "chart", repository, chart: name, version });
+const chart = (repository: string, version = "1.0.0", name = "web"): RemoteSource => ({
+  kind: "chart",
+  repository,
+  chart: name,
+  version,
+});
 const missing = (reason: RegExp, nextStep = /./): object => ({
   reason: expect.stringMatching(reason),
   nextStep: expect.stringMatching(nextStep),
@@ -44,11 +49,15 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     const range = chart(repository.url, ">=1.0.0 <2");
     const [lookup] = await Promise.all(Array.from({ length: 60 }, () => resolve(range)));
     expect(lookup).toMatchObject({ resolved: "1.2.0", note: expect.stringMatching(/resolved to 1\.2\.0 on \d{4}-/) });
-    expect(lookup?.state === "cached" && readFileSync(join(lookup.path, "templates/a.yaml"), "utf8")).toBe(files["templates/a.yaml"]);
+    expect(lookup?.state === "cached" && readFileSync(join(lookup.path, "templates/a.yaml"), "utf8")).toBe(
+      files["templates/a.yaml"],
+    );
     expect(repository.requests).toEqual(["/index.yaml", "/web-1.2.0.tgz"]);
     expect(await resolve(chart(repository.url, "9.0.0"))).toMatchObject(missing(/9\.0\.0.* not found/, /version/));
     repository.close();
-    expect(await createLoopbackResolver(env).resolve(chart(repository.url))).toMatchObject(missing(/connection refused/, /network/));
+    expect(await createLoopbackResolver(env).resolve(chart(repository.url))).toMatchObject(
+      missing(/connection refused/, /network/),
+    );
     expect(await createLoopbackResolver(env, { allowedHosts: [] }).resolve(range)).toEqual({
       ...lookup,
       stale: expect.objectContaining({ reason: expect.stringContaining("may be out of date") }),
@@ -63,12 +72,17 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     const { resolve } = createLoopbackResolver(createSourceEnvironment(helm));
     const lookups = await Promise.all(names.map((chartName) => resolve(chart(repository.url, "1.0.0", chartName))));
     expect(lookups).toMatchObject(names.map(() => ({ state: "cached", resolved: "1.0.0" })));
-    expect(repository.requests.toSorted()).toEqual([...names.map((chartName) => `/${chartName}-1.0.0.tgz`), "/index.yaml"]);
+    expect(repository.requests.toSorted()).toEqual([
+      ...names.map((chartName) => `/${chartName}-1.0.0.tgz`),
+      "/index.yaml",
+    ]);
   });
 
   test("pulls from a registry by version, range and digest, and through a mirror", async () => {
     const upstream = await startChartRepository();
-    const { resolve } = createLoopbackResolver(createSourceEnvironment(helm), { mirrors: { [upstream.url]: registry.url } });
+    const { resolve } = createLoopbackResolver(createSourceEnvironment(helm), {
+      mirrors: { [upstream.url]: registry.url },
+    });
     const sources = [
       chart(upstream.url),
       chart(`${registry.url}/web`, "1.x", ""),
@@ -89,8 +103,12 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     const repository = await startChartRepository("me:PLANTED");
     for (const version of ["1.0.0", "1.1.0"]) repository.publish("web", version, files);
     const env = createSourceEnvironment(helm);
-    expect(await createLoopbackResolver(env).resolve(chart(repository.url))).toMatchObject(missing(/login was refused/, /helm repo add/));
-    await promisify(execFile)(helm, ["repo", "add", "private", repository.url, "--username=me", "--password=PLANTED"], { env });
+    expect(await createLoopbackResolver(env).resolve(chart(repository.url))).toMatchObject(
+      missing(/login was refused/, /helm repo add/),
+    );
+    await promisify(execFile)(helm, ["repo", "add", "private", repository.url, "--username=me", "--password=PLANTED"], {
+      env,
+    });
     expect(await createLoopbackResolver(env, { allowedHosts: [] }).resolve(chart("private"))).toMatchObject(
       missing(/has not been fetched/),
     );
@@ -98,7 +116,9 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     expect(await resolve(chart(`${repository.url}/`))).toMatchObject({ resolved: "1.0.0" });
     expect(await resolve(chart("@private", "1.1.0"))).toMatchObject({ resolved: "1.1.0" });
     repository.close();
-    expect(await createLoopbackResolver(env).resolve(chart("private", "2.0.0"))).toMatchObject(missing(/connection refused/));
+    expect(await createLoopbackResolver(env).resolve(chart("private", "2.0.0"))).toMatchObject(
+      missing(/connection refused/),
+    );
   });
 
   test("a malicious repository cannot escape the cache, fill it, read a local file or start a plugin", async () => {

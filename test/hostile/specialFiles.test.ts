@@ -1,4 +1,7 @@
-/** Every file that we look for is replaced by a pipe, a device, a folder or a link: we never wait for it, and read nothing outside. */
+/**
+ * Every file that we look for is replaced by a pipe, a device, a folder or a link: we never wait for it, and read
+ * nothing outside.
+ */
 import { mkdirSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -23,7 +26,10 @@ spec:
   size: 1
 `;
 
-/** Files by their role. Each role has a project of its own with a manifest, so that one bad file doesn't keep others from being read. */
+/**
+ * Files by their role. Each role has a project of its own with a manifest, so that one bad file doesn't keep others
+ * from being read.
+ */
 const projects: Readonly<Record<string, readonly string[]>> = {
   "the manifest itself": ["app/web.yaml"],
   "a kustomization": ["app/kustomization.yaml", "app/Kustomization", "kustomization.yml"],
@@ -43,7 +49,10 @@ const server = `https://${nowhere}`;
 const chosen: Readonly<Record<string, { readonly file: string; readonly kubeconfig?: object }>> = {
   "all files of a repository, and of the kubeconfig": { file: "kubeconfig" },
   "a token": { file: "token", kubeconfig: kubeconfigOf({ server }, { tokenFile: "token" }) },
-  "an authority": { file: "ca.crt", kubeconfig: kubeconfigOf({ server, "certificate-authority": "ca.crt" }, { token: "t" }) },
+  "an authority": {
+    file: "ca.crt",
+    kubeconfig: kubeconfigOf({ server, "certificate-authority": "ca.crt" }, { token: "t" }),
+  },
 };
 
 describe.concurrent.each(Object.entries(specialFiles))("%s", (special, make) => {
@@ -89,18 +98,24 @@ const waysOut: Readonly<Record<string, (outside: string) => string>> = {
   "the address of a file": (outside) => `file://${outside}/secret.yaml`,
 };
 
-test.concurrent.each(Object.entries(waysOut))("in an untrusted workspace, %s cannot reach outside it", async (_, way) => {
-  const sandbox = sandboxWith({ "web.yaml": manifest });
-  const outside = join(sandbox.root, "outside");
-  symlinkSync(outside, join(sandbox.workspace, "link"));
-  const victim = await startVictim(sandbox, { settings: { live: { files: [way(outside)] } } });
-  await victim.look(await victim.open("web.yaml"));
-  expect(await victim.stop()).toEqual([]);
-});
+test.concurrent.each(Object.entries(waysOut))(
+  "in an untrusted workspace, %s cannot reach outside it",
+  async (_, way) => {
+    const sandbox = sandboxWith({ "web.yaml": manifest });
+    const outside = join(sandbox.root, "outside");
+    symlinkSync(outside, join(sandbox.workspace, "link"));
+    const victim = await startVictim(sandbox, { settings: { live: { files: [way(outside)] } } });
+    await victim.look(await victim.open("web.yaml"));
+    expect(await victim.stop()).toEqual([]);
+  },
+);
 
 test("nothing above an untrusted workspace is read", async () => {
   const names = ["kustomization.yaml", ".field-ownership.yaml", "Chart.yaml", ".git/config"];
-  const sandbox = sandboxWith({ "templates/web.yaml": manifest }, Object.fromEntries(names.map((name) => [name, "a: b\n"])));
+  const sandbox = sandboxWith(
+    { "templates/web.yaml": manifest },
+    Object.fromEntries(names.map((name) => [name, "a: b\n"])),
+  );
   const victim = await startVictim(sandbox);
   await victim.look(await victim.open("templates/web.yaml"));
   expect(await victim.stop()).toEqual([]);
@@ -108,15 +123,34 @@ test("nothing above an untrusted workspace is read", async () => {
 
 /** Git settings that name a program to run. */
 const programs = [
-  ...["fsmonitor", "pager", "editor", "sshCommand", "askPass", "gitProxy", "alternateRefsCommand"].map((name) => `core.${name}`),
-  ...["diff.external", "diff.a.textconv", "diff.a.command", "filter.a.clean", "filter.a.smudge", "filter.a.process", "merge.a.driver"],
-  ...["pager.rev-list", "alias.rev-list", "alias.cat-file", "credential.helper", "gpg.program", "uploadpack.packObjectsHook"],
+  ...["fsmonitor", "pager", "editor", "sshCommand", "askPass", "gitProxy", "alternateRefsCommand"].map(
+    (name) => `core.${name}`,
+  ),
+  ...[
+    "diff.external",
+    "diff.a.textconv",
+    "diff.a.command",
+    "filter.a.clean",
+    "filter.a.smudge",
+    "filter.a.process",
+    "merge.a.driver",
+  ],
+  ...[
+    "pager.rev-list",
+    "alias.rev-list",
+    "alias.cat-file",
+    "credential.helper",
+    "gpg.program",
+    "uploadpack.packObjectsHook",
+  ],
 ];
 
 test("planning the changes runs git, and no program that the repository configures", async () => {
   const data = { a: "a", b: "b", c: "c", d: "d" };
   const fieldsV1 = { "f:data": { "f:a": {}, "f:b": {}, "f:c": {}, "f:d": {}, "f:e": {} } };
-  const managedFields = [{ manager: "team-cd", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 }];
+  const managedFields = [
+    { manager: "team-cd", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 },
+  ];
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web" } };
   const text = JSON.stringify({ ...object, data });
   const live = JSON.stringify({ ...object, metadata: { name: "web", managedFields }, data: { ...data, e: "e" } });
@@ -134,5 +168,7 @@ test("planning the changes runs git, and no program that the repository configur
   await victim.look(uri);
   await victim.rest();
   expect(await victim.stop()).toEqual([]);
-  expect([...victim.programs].filter((name) => name.endsWith("/git") || name === program)).toEqual([expect.stringMatching(/\/git$/)]);
+  expect([...victim.programs].filter((name) => name.endsWith("/git") || name === program)).toEqual([
+    expect.stringMatching(/\/git$/),
+  ]);
 });

@@ -1,4 +1,7 @@
-/** The worst texts for everything that is read from files: they are read within the time limit, and nothing is executed because of them. */
+/**
+ * The worst texts for everything that is read from files: they are read within the time limit, and nothing is executed
+ * because of them.
+ */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -11,7 +14,9 @@ const filled = (text: string): string => text.repeat(size / text.length);
 const quoted = (text: string): string => JSON.stringify(text);
 
 /** Names that every JavaScript object has. */
-const inherited = Object.fromEntries(["__proto__", "constructor", "toString", "hasOwnProperty"].map((name) => [name, name]));
+const inherited = Object.fromEntries(
+  ["__proto__", "constructor", "toString", "hasOwnProperty"].map((name) => [name, name]),
+);
 
 /** Bad for any parser: long texts that nearly match what it looks for. */
 const long: Readonly<Record<string, string>> = {
@@ -61,7 +66,10 @@ const documents: Readonly<Record<string, string>> = {
   "an open quote": `a: "${filled("\\u0061\n  ")}`,
   anchors: filled("- &a a\n"),
   "aliases that multiply": bomb("[a, a]", (before) => `[${`${before}, `.repeat(9)}${before}]`),
-  "maps that multiply": bomb("{a: a}", (before) => `{${Array.from({ length: 9 }, (_, i) => `k${i}: ${before}`).join()}}`),
+  "maps that multiply": bomb(
+    "{a: a}",
+    (before) => `{${Array.from({ length: 9 }, (_, i) => `k${i}: ${before}`).join()}}`,
+  ),
   "merged maps that multiply": bomb("{a: a}", (before) => `{<<: [${`${before}, `.repeat(9)}${before}]}`),
   "a map that merges itself": "a: &a\n  <<: *a\n  b: *a\n",
   tags: filled("!a "),
@@ -87,8 +95,20 @@ const liveWidget = (value: string, manager = "other", path = "f:size"): string =
     metadata: {
       name: "web",
       managedFields: [
-        { manager, operation: "Apply", apiVersion: "example.org/v1", fieldsType: "FieldsV1", fieldsV1: { "f:spec": { [path]: {} } } },
-        { manager: "ci", operation: "Apply", apiVersion: "example.org/v1", fieldsType: "FieldsV1", fieldsV1: { "f:spec": { "f:a": {} } } },
+        {
+          manager,
+          operation: "Apply",
+          apiVersion: "example.org/v1",
+          fieldsType: "FieldsV1",
+          fieldsV1: { "f:spec": { [path]: {} } },
+        },
+        {
+          manager: "ci",
+          operation: "Apply",
+          apiVersion: "example.org/v1",
+          fieldsType: "FieldsV1",
+          fieldsV1: { "f:spec": { "f:a": {} } },
+        },
       ],
     },
     spec: { size: value, a: "1" },
@@ -108,7 +128,9 @@ const livePod = (value: string): string =>
           apiVersion: "v1",
           fieldsType: "FieldsV1",
           fieldsV1: {
-            "f:spec": { "f:containers": { 'k:{"name":"a"}': { "f:resources": { "f:limits": { "f:memory": {} } }, "f:args": {} } } },
+            "f:spec": {
+              "f:containers": { 'k:{"name":"a"}': { "f:resources": { "f:limits": { "f:memory": {} } }, "f:args": {} } },
+            },
           },
         },
       ],
@@ -159,15 +181,25 @@ const inputs: Readonly<Record<string, Input>> = {
     worst: { ...long, ...inherited },
     open: (text) => `# field-manager: ${text}\n# apply-with: ${text}\n${plain}`,
   },
-  "a comment that ignores": { worst: { ...long, ...inherited }, open: (text) => `${plain}  b: 1 # field-ownership-ignore: ${text}\n` },
+  "a comment that ignores": {
+    worst: { ...long, ...inherited },
+    open: (text) => `${plain}  b: 1 # field-ownership-ignore: ${text}\n`,
+  },
   "a version": { worst: { ...long, ...inherited }, open: (text) => plain.replace("example.org/v1", quoted(text)) },
   "a kind": { worst: { ...long, ...inherited }, open: (text) => plain.replace("Widget", quoted(text)) },
   "a name": { worst: { ...long, ...inherited }, open: (text) => plain.replace("web", quoted(text)) },
-  "a namespace": { worst: { ...long, ...inherited }, open: (text) => plain.replace("web", `web\n  namespace: ${quoted(text)}`) },
+  "a namespace": {
+    worst: { ...long, ...inherited },
+    open: (text) => plain.replace("web", `web\n  namespace: ${quoted(text)}`),
+  },
   "the name of a field": { worst: { ...long, ...inherited }, open: (text) => `${plain}  ${quoted(text)}: 1\n` },
   "an annotation of kubectl's": {
     worst: documents,
-    open: (text) => plain.replace("web", `web\n  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: ${quoted(text)}`),
+    open: (text) =>
+      plain.replace(
+        "web",
+        `web\n  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: ${quoted(text)}`,
+      ),
   },
   "a value of a custom object": {
     worst: amounts,
@@ -203,7 +235,10 @@ const inputs: Readonly<Record<string, Input>> = {
     live: () => liveWidget("2"),
     settings: (text) => ({ apply: { manager: text } }),
   },
-  "a severity in the settings": { worst: { ...long, ...inherited }, settings: (text) => ({ rules: { severities: { [text]: text } } }) },
+  "a severity in the settings": {
+    worst: { ...long, ...inherited },
+    settings: (text) => ({ rules: { severities: { [text]: text } } }),
+  },
 };
 
 const usual = { live: { files: ["*/live.yaml"] }, apply: { manager: "ci", with: "server-side" } };

@@ -1,6 +1,7 @@
 /**
- * A user under attack: opens a malicious workspace in an editor with the built language server, looks at everything, trusts the workspace
- * and connects to a cluster. Whatever goes wrong is kept as a sentence, so a test expects an empty list.
+ * A user under attack: opens a malicious workspace in an editor with the built language server, looks at everything,
+ * trusts the workspace and connects to a cluster. Whatever goes wrong is kept as a sentence, so a test expects an empty
+ * list.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -168,7 +169,10 @@ export async function startVictim(sandbox: Sandbox, options: VictimOptions = {})
     },
     async connect(uri) {
       await victim.rest();
-      const target = await victim.ask("target", editor.connection.sendRequest<TargetClusterResponse>(targetClusterRequest, { uri }));
+      const target = await victim.ask(
+        "target",
+        editor.connection.sendRequest<TargetClusterResponse>(targetClusterRequest, { uri }),
+      );
       judge();
       stage = "connected";
       const identities = target !== undefined && "identity" in target ? [target.identity] : [];

@@ -8,7 +8,8 @@ const config: ViteUserConfig = defineConfig({
     // Attacks mostly wait.
     maxConcurrency: 8,
     maxWorkers: 2,
-    // An attack is over when the program is idle or breaks a limit, however busy the machine is; only a broken test lasts that long.
+    // An attack is over when the program is idle or breaks a limit, however busy the machine is; only a broken test
+    // lasts that long.
     testTimeout: 900_000,
     hookTimeout: 900_000,
     // Show all sentences about what went wrong, not only the first.

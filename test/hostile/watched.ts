@@ -1,6 +1,7 @@
 /**
- * Watches a program from outside: which files it reads, programs it runs and addresses it calls (by strace), and how much CPU time and
- * memory it takes (from /proc). A program that breaks a limit is killed at once, so that a successful attack can't take down this machine.
+ * Watches a program from outside: which files it reads, programs it runs and addresses it calls (by strace), and how
+ * much CPU time and memory it takes (from /proc). A program that breaks a limit is killed at once, so that a successful
+ * attack can't take down this machine.
  */
 import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
@@ -9,7 +10,9 @@ import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isShortRun } from "../support/shortRun.ts";
 
-/** A file that was read, a program that was run (by its real path), or a network address that was called (HOST:PORT). */
+/**
+ * A file that was read, a program that was run (by its real path), or a network address that was called (HOST:PORT).
+ */
 export interface Access {
   readonly did: "read" | "run" | "call";
   readonly what: string;
@@ -24,8 +27,8 @@ export interface Watched {
   /** CPU time is counted from zero again. */
   begin(): void;
   /**
-   * Waits for `done`, or without it until the program is idle. If a limit is broken meanwhile, the program is killed, and the
-   * result names the limit.
+   * Waits for `done`, or without it until the program is idle. If a limit is broken meanwhile, the program is killed,
+   * and the result names the limit.
    */
   until(done?: Promise<unknown>): Promise<string | undefined>;
 }
@@ -37,7 +40,10 @@ export interface WatchedOptions {
   readonly notes: string;
 }
 
-/** The long run allows 2 s, or on a slow machine what five harmless checks take there. The short run only catches work that explodes. */
+/**
+ * The long run allows 2 s, or on a slow machine what five harmless checks take there. The short run only catches work
+ * that explodes.
+ */
 const maxCpuMs = isShortRun ? 10_000 : Math.max(2_000, 5 * Number(process.env.HARMLESS_CHECK_CPU_MS ?? 0));
 const maxMegabytes = 500;
 const lookMs = 40;
@@ -52,10 +58,30 @@ process.once("exit", () => {
   for (const child of running) child.kill("SIGKILL");
 });
 
-export function startWatched(program: string, args: readonly string[], { folder, env, notes }: WatchedOptions): Watched {
+export function startWatched(
+  program: string,
+  args: readonly string[],
+  { folder, env, notes }: WatchedOptions,
+): Watched {
   const log = join(mkdtempSync(join(notes, "accesses-")), "log");
-  const tracing = ["-D", "-f", "--seccomp-bpf", "-qq", "-y", "-s", "4096", "-e", "trace=?open,openat,execve,connect", "-e", "signal=none"];
-  const child = spawn("strace", [...tracing, "-o", log, program, ...args], { cwd: folder, env, stdio: ["pipe", "pipe", "pipe"] });
+  const tracing = [
+    "-D",
+    "-f",
+    "--seccomp-bpf",
+    "-qq",
+    "-y",
+    "-s",
+    "4096",
+    "-e",
+    "trace=?open,openat,execve,connect",
+    "-e",
+    "signal=none",
+  ];
+  const child = spawn("strace", [...tracing, "-o", log, program, ...args], {
+    cwd: folder,
+    env,
+    stdio: ["pipe", "pipe", "pipe"],
+  });
   running.add(child);
   const closed = new Promise<void>((resolve) => child.once("close", () => resolve()));
   closed.then(() => running.delete(child));

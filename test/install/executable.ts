@@ -12,12 +12,17 @@ import { buildKubernetes } from "../cluster/server.ts";
 const root = path.resolve(import.meta.dirname, "../..");
 const repositoryUrl = "https://example.org/field-ownership";
 
-/** Installs into `folder`, and returns a folder that holds only the executable, its completer, kubectl and Helm. The bundles must be built. */
+/**
+ * Installs into `folder`, and returns a folder that holds only the executable, its completer, kubectl and Helm. The
+ * bundles must be built.
+ */
 export function installExecutable(folder: string): string {
   const release = path.join(folder, "release");
   const bin = path.join(folder, "bin");
   execFileSync(process.execPath, [path.join(root, "scripts/executable.ts"), release], { stdio: "inherit" });
-  execFileSync(process.execPath, [path.join(root, "scripts/releaseIndex.ts"), release, repositoryUrl], { stdio: "inherit" });
+  execFileSync(process.execPath, [path.join(root, "scripts/releaseIndex.ts"), release, repositoryUrl], {
+    stdio: "inherit",
+  });
   execFileSync("sha256sum", ["--check", "--strict", "checksums.txt"], { cwd: release });
   const { metadata, spec } = parse(readFileSync(path.join(release, "ownership.yaml"), "utf8"));
   const [{ uri, sha256, bin: executableName }] = spec.platforms;
@@ -26,7 +31,9 @@ export function installExecutable(folder: string): string {
   assert.ok(readFileSync(path.join(release, "checksums.txt"), "utf8").includes(`${sha256}  ${archiveName}\n`));
   execFileSync("tar", ["-xzf", archiveName], { cwd: release });
   assert.match(readFileSync(path.join(release, "ThirdPartyNotices.txt"), "utf8"), /^Node\.js is licensed/m);
-  const deployers = execFileSync("sh", [path.join(root, "test/cluster/deployers/build.sh")], { encoding: "utf8" }).trim();
+  const deployers = execFileSync("sh", [path.join(root, "test/cluster/deployers/build.sh")], {
+    encoding: "utf8",
+  }).trim();
   mkdirSync(bin);
   // krew links a plugin into its own folder.
   symlinkSync(path.join(release, executableName), path.join(bin, `kubectl-${metadata.name}`));
@@ -36,7 +43,10 @@ export function installExecutable(folder: string): string {
   return bin;
 }
 
-/** Runs what needs another program or the executable's assets. `cwd` holds web.json, and live.json with a conflict on `data.a`. */
+/**
+ * Runs what needs another program or the executable's assets. `cwd` holds web.json, and live.json with a conflict on
+ * `data.a`.
+ */
 export async function assertStandsAlone(bin: string, cwd: string): Promise<void> {
   const env = { PATH: bin, HOME: cwd, NODE_OPTIONS: "--require=./missing.cjs" };
   const manifest = readFileSync(path.join(cwd, "web.json"), "utf8");
@@ -46,16 +56,27 @@ export async function assertStandsAlone(bin: string, cwd: string): Promise<void>
     "overlay/kustomization.yaml": `resources: [web.json]\npatches: [{target: {name: web}, patch: '[{"op": "add", "path": "/data/a", "value": "patched"}]'}]\n`,
     "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
     "chart/values.yaml": "word: rendered\n",
-    "chart/templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\ndata:\n  a: {{ .Values.word }}\n",
+    "chart/templates/web.yaml":
+      "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\ndata:\n  a: {{ .Values.word }}\n",
   };
   await writeFiles(new Map(Object.entries(files)), cwd);
   const runPlugin = (line: string): string => {
-    const { stdout, stderr } = spawnSync(path.join(bin, "kubectl"), ["ownership", ...line.split(" ")], { cwd, env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync(path.join(bin, "kubectl"), ["ownership", ...line.split(" ")], {
+      cwd,
+      env,
+      encoding: "utf8",
+    });
     return stdout + stderr;
   };
   assert.equal(runPlugin("--version"), `kubectl-ownership ${packageInfo.version}\n`);
-  assert.match(runPlugin("check -k overlay --live live.json --server-side --field-manager ci"), /file "patched".*apply-conflict/);
-  assert.match(runPlugin("diff --helm chart --release web -n shop --live live.json --server-side"), /^\+ {2}a: rendered$/m);
+  assert.match(
+    runPlugin("check -k overlay --live live.json --server-side --field-manager ci"),
+    /file "patched".*apply-conflict/,
+  );
+  assert.match(
+    runPlugin("diff --helm chart --release web -n shop --live live.json --server-side"),
+    /^\+ {2}a: rendered$/m,
+  );
 
   const server = spawn(path.join(bin, "kubectl-ownership"), ["lsp", "--stdio"], {
     cwd,

@@ -1,4 +1,6 @@
-/** Installs the committed state of this repository as users do, outside the checkout, and runs the installed command. */
+/**
+ * Installs the committed state of this repository as users do, outside the checkout, and runs the installed command.
+ */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -31,7 +33,11 @@ const installers: Readonly<Record<string, (folder: string) => string>> = {
   gitlab(folder) {
     const [command] = parse(findDocumentedBlock("codequality:"))["apply-plan"].before_script;
     const jobEnv = { ...env, npm_config_prefix: folder, npm_config_prefer_offline: "true" };
-    execFileSync("bash", ["-c", command.replace("URL", pathToFileURL(root).href)], { cwd: folder, env: jobEnv, stdio: "inherit" });
+    execFileSync("bash", ["-c", command.replace("URL", pathToFileURL(root).href)], {
+      cwd: folder,
+      env: jobEnv,
+      stdio: "inherit",
+    });
     return path.join(folder, "bin");
   },
   tarball(folder) {
@@ -43,18 +49,38 @@ const installers: Readonly<Record<string, (folder: string) => string>> = {
   action(folder) {
     execFileSync("bash", ["-eo", "pipefail", "-c", 'git -C "$0" archive HEAD | tar -x', root], { cwd: folder });
     const [buildStep] = parse(readFileSync(path.join(root, "action.yml"), "utf8")).runs.steps;
-    execFileSync("bash", ["-c", buildStep.run], { cwd: folder, env: { ...env, npm_config_prefer_offline: "true" }, stdio: "inherit" });
-    const megabytes = Number.parseInt(execFileSync("du", ["-sm", "node_modules"], { cwd: folder, encoding: "utf8" }), 10);
+    execFileSync("bash", ["-c", buildStep.run], {
+      cwd: folder,
+      env: { ...env, npm_config_prefer_offline: "true" },
+      stdio: "inherit",
+    });
+    const megabytes = Number.parseInt(
+      execFileSync("du", ["-sm", "node_modules"], { cwd: folder, encoding: "utf8" }),
+      10,
+    );
     console.log(`The Action installs ${megabytes} MB`);
     assert.ok(megabytes < 40, "the Action installs more than it needs to build");
-    writeFileSync(path.join(folder, "kubectl-ownership"), `#!/bin/sh\nexec node "${folder}/dist/cli.cjs" "$@"\n`, { mode: 0o755 });
+    writeFileSync(path.join(folder, "kubectl-ownership"), `#!/bin/sh\nexec node "${folder}/dist/cli.cjs" "$@"\n`, {
+      mode: 0o755,
+    });
     return folder;
   },
 };
 
 function assertReportsConflict(bin: string, cwd: string, commandEnv: NodeJS.ProcessEnv): void {
-  const manifest = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop" }, data: { a: "new" } };
-  const entry = { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {} } } };
+  const manifest = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "web", namespace: "shop" },
+    data: { a: "new" },
+  };
+  const entry = {
+    manager: "other",
+    operation: "Apply",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1: { "f:data": { "f:a": {} } },
+  };
   const live = { ...manifest, metadata: { ...manifest.metadata, managedFields: [entry] }, data: { a: "old" } };
   mkdirSync(cwd);
   writeFileSync(path.join(cwd, "web.json"), JSON.stringify(manifest));
@@ -90,7 +116,8 @@ async function installAndRun(name: string, install: (folder: string) => string, 
 }
 
 // Arguments select installers by name. The short run leaves out "git", since GitLab's recipe builds from a Git URL too.
-const isSelected = (name: string): boolean => (process.argv.length > 2 ? process.argv.includes(name) : !isShortRun || name !== "git");
+const isSelected = (name: string): boolean =>
+  process.argv.length > 2 ? process.argv.includes(name) : !isShortRun || name !== "git";
 const selectedInstallers = Object.entries(installers).filter(([name]) => isSelected(name));
 npm(root, "run", "build");
 let failed = 0;

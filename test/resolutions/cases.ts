@@ -7,7 +7,10 @@ import type { History } from "./model.ts";
 import type { PlayedFailure, PlayedHistory } from "./play/history.ts";
 import { describeCase } from "./report.ts";
 
-/** What stays the same while a history shrinks: the kind of failure, and the start of its text without numbers and values. */
+/**
+ * What stays the same while a history shrinks: the kind of failure, and the start of its text without numbers and
+ * values.
+ */
 export function toSignature({ kind, text }: PlayedFailure): string {
   return `${kind} ${text.replace(/\d+/g, "0").split(/: | is /)[0]}`;
 }
@@ -20,7 +23,8 @@ export async function shrink(
 ): Promise<PlayedHistory> {
   for (const smaller of listSmallerHistories(played.history)) {
     const result = await play(smaller);
-    if (result.failures.some((other) => toSignature(other) === toSignature(failure))) return shrink(result, failure, play);
+    if (result.failures.some((other) => toSignature(other) === toSignature(failure)))
+      return shrink(result, failure, play);
   }
   return played;
 }
@@ -33,7 +37,9 @@ export function writeCase(folder: string, played: PlayedHistory): void {
     "history.json": printJson(history),
     "failures.txt": `${describeCase(played, Number.POSITIVE_INFINITY)}\n`,
     ...(evidence && {
-      ...Object.fromEntries(Object.entries(evidence.files).map(([name, content]) => [join("repository", name), content])),
+      ...Object.fromEntries(
+        Object.entries(evidence.files).map(([name, content]) => [join("repository", name), content]),
+      ),
       "live.json": printJson({ apiVersion: "v1", kind: "List", items: evidence.objects }),
       "arguments.txt": `${evidence.checkArguments.join(" ")}\n`,
       "report.json": printJson(evidence.report),

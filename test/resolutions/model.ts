@@ -1,4 +1,6 @@
-/** The types of the closed loop: a generated history, the JSON that `resolve` prints for it, and what the oracle finds. */
+/**
+ * The types of the closed loop: a generated history, the JSON that `resolve` prints for it, and what the oracle finds.
+ */
 
 export const libraryTools = ["kubectl-client", "kubectl-server", "helm3", "helm4", "flux"] as const;
 export const controllerTools = ["kustomize-controller", "argo-cd"] as const;
@@ -7,7 +9,14 @@ export type ToolName = (typeof libraryTools)[number] | (typeof controllerTools)[
 /** `packed-chart` stands for a vendor's chart, of which the user can edit only the values. */
 export type Layout = "plain" | "overlay" | "chart" | "packed-chart";
 
-export type Behavior = "keeps-writing" | "adds-defaults" | "adds-item" | "removes-item" | "edits-by-hand" | "shares" | "used-to-deploy";
+export type Behavior =
+  | "keeps-writing"
+  | "adds-defaults"
+  | "adds-item"
+  | "removes-item"
+  | "edits-by-hand"
+  | "shares"
+  | "used-to-deploy";
 
 export interface Writer {
   /** The well-known manager whose requests it makes under another name. */
@@ -22,7 +31,9 @@ export interface Writer {
   readonly repeats: "never" | "same-value" | "new-value";
 }
 
-/** Everything that happened before the user asks for resolutions. It is plain data, so that it can be saved and shrunk. */
+/**
+ * Everything that happened before the user asks for resolutions. It is plain data, so that it can be saved and shrunk.
+ */
 export interface History {
   readonly seed: number;
   readonly tool: ToolName;
@@ -37,10 +48,16 @@ export interface History {
 }
 
 /**
- * `older-commit`: the contested values were different in an earlier commit. `first-apply`: only the former deployer has deployed so far.
- * `own-manager`: kubectl applies as "ci". `server-side`: Argo CD's sync option.
+ * `older-commit`: the contested values were different in an earlier commit. `first-apply`: only the former deployer has
+ * deployed so far. `own-manager`: kubectl applies as "ci". `server-side`: Argo CD's sync option.
  */
-export type Trait = "older-commit" | "first-apply" | "read-release" | "installed-by-helm3" | "own-manager" | "server-side";
+export type Trait =
+  | "older-commit"
+  | "first-apply"
+  | "read-release"
+  | "installed-by-helm3"
+  | "own-manager"
+  | "server-side";
 
 export type Intent = "keep-mine" | "take-theirs" | "merge" | "leave" | "take-over";
 export type Author = "me" | "them" | "both-apart" | "both-same" | "unknown";
@@ -95,7 +112,9 @@ export interface Field {
   readonly resolutions: readonly Resolution[];
 }
 
-/** What the suite reads of `resolve -o json`. It is declared here as any program that uses the report would declare it. */
+/**
+ * What the suite reads of `resolve -o json`. It is declared here as any program that uses the report would declare it.
+ */
 export interface ResolveReport {
   readonly fields: readonly Field[];
   readonly steps: readonly Step[];

@@ -1,4 +1,6 @@
-/** The closed loop's oracle must notice each kind of wrong announcement, and its generator must reach each dimension. */
+/**
+ * The closed loop's oracle must notice each kind of wrong announcement, and its generator must reach each dimension.
+ */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -23,16 +25,22 @@ const canary = { name: "canary", weight: 10 };
 
 test("an exact announcement passes, by key, by value, by index or for the whole list", () => {
   const before = { list: [stable], hosts: ["a"], labels: { a: "1", "a.b/c": "1" } };
-  expect(judge(before, { ...before, list: [canary, stable] }, { path: '.list[name="canary"]', after: canary })).toEqual([]);
+  expect(judge(before, { ...before, list: [canary, stable] }, { path: '.list[name="canary"]', after: canary })).toEqual(
+    [],
+  );
   expect(judge(before, { ...before, list: [stable, canary] }, { path: ".list[1]", after: canary })).toEqual([]);
-  expect(judge(before, { ...before, list: [canary] }, { path: ".list", before: [stable], after: [canary] })).toEqual([]);
+  expect(judge(before, { ...before, list: [canary] }, { path: ".list", before: [stable], after: [canary] })).toEqual(
+    [],
+  );
   expect(judge(before, { ...before, hosts: ["a", "b]"] }, { path: '.hosts[="b]"]', after: "b]" })).toEqual([]);
   expect(judge(before, { ...before, labels: { a: "1" } }, { path: ".labels.a.b/c", before: "1" })).toEqual([]);
 });
 
 test("a change beside the announced one is found, and so is a new order", () => {
   const announced = { path: '.list[name="stable"].weight', before: 100, after: 90 };
-  expect(judge({ list: [stable, canary] }, { list: [{ ...stable, weight: 90 }] }, announced)).toEqual(["unannounced-change"]);
+  expect(judge({ list: [stable, canary] }, { list: [{ ...stable, weight: 90 }] }, announced)).toEqual([
+    "unannounced-change",
+  ]);
   expect(judge({ list: [stable, canary] }, { list: [canary, stable] })).toEqual(["unannounced-change"]);
 });
 
@@ -50,13 +58,23 @@ test("a restart and deleted claims must be announced beside the values that caus
   });
   const image = { path: ".spec.template.image", before: "a", after: "b" };
   const replicas = { path: ".spec.replicas", before: 5, after: 3 };
-  expect(judge(toWorkload("a", 5), toWorkload("b", 3), image, replicas)).toEqual(["unannounced-restart", "unannounced-data-loss"]);
-  expect(judge(toWorkload("a", 5), toWorkload("b", 3), image, replicas, { category: "restart" }, { category: "data" })).toEqual([]);
+  expect(judge(toWorkload("a", 5), toWorkload("b", 3), image, replicas)).toEqual([
+    "unannounced-restart",
+    "unannounced-data-loss",
+  ]);
+  expect(
+    judge(toWorkload("a", 5), toWorkload("b", 3), image, replicas, { category: "restart" }, { category: "data" }),
+  ).toEqual([]);
 });
 
 test("the conflicts of an apply are read from both forms of its error", () => {
-  expect(listConflictPaths('Apply failed with 1 conflict: conflict with "a" using v1: .data.mode\nPlease review')).toEqual([".data.mode"]);
-  expect(listConflictPaths('conflicts with "a":\n- .spec.ports[port=80]\n- .rules')).toEqual([".spec.ports[port=80]", ".rules"]);
+  expect(
+    listConflictPaths('Apply failed with 1 conflict: conflict with "a" using v1: .data.mode\nPlease review'),
+  ).toEqual([".data.mode"]);
+  expect(listConflictPaths('conflicts with "a":\n- .spec.ports[port=80]\n- .rules')).toEqual([
+    ".spec.ports[port=80]",
+    ".rules",
+  ]);
 });
 
 test("edits refer to the original text, and may not overlap", () => {
@@ -71,7 +89,10 @@ test("edits refer to the original text, and may not overlap", () => {
 test("a manifest has its values and items, and lacks its additions and defaults", () => {
   const misplaced = cells.filter(({ kind, path, place }) => {
     const manifest = place.subject.create("s1");
-    return !hasParentItems(manifest, path) || (readAt(manifest, path) !== undefined) !== (kind === "value" || kind === "item");
+    return (
+      !hasParentItems(manifest, path) ||
+      (readAt(manifest, path) !== undefined) !== (kind === "value" || kind === "item")
+    );
   });
   expect(misplaced.map(({ name }) => name)).toEqual([]);
 });
@@ -80,9 +101,11 @@ test("a thousand histories have every object with every tool, and every behavior
   const histories = Array.from({ length: 1000 }, (_, seed) => drawHistory(seed));
   const pairs = histories.flatMap((history) => listSubjects(history).map(({ name }) => `${history.tool} ${name}`));
   expect(new Set(pairs).size).toBe(5 * subjects.length);
-  expect(new Set(histories.flatMap(({ writers }) => writers.map(({ behavior, isWellKnown }) => `${behavior} ${isWellKnown}`))).size).toBe(
-    14,
-  );
+  expect(
+    new Set(
+      histories.flatMap(({ writers }) => writers.map(({ behavior, isWellKnown }) => `${behavior} ${isWellKnown}`)),
+    ).size,
+  ).toBe(14);
   expect(new Set(histories.map(({ tool, layout }) => `${tool} ${layout}`)).size).toBe(10);
 });
 

@@ -10,7 +10,8 @@ export type Path = readonly Segment[];
 export function includesValue(actual: unknown, expected: unknown): boolean {
   if (Array.isArray(expected) && Array.isArray(actual))
     return actual.length === expected.length && expected.every((item, index) => includesValue(actual[index], item));
-  if (isJson(expected) && isJson(actual)) return Object.entries(expected).every(([key, value]) => includesValue(actual[key], value));
+  if (isJson(expected) && isJson(actual))
+    return Object.entries(expected).every(([key, value]) => includesValue(actual[key], value));
   return isDeepStrictEqual(actual, expected);
 }
 
@@ -53,7 +54,10 @@ export function writeAt(root: unknown, [segment, ...rest]: Path, value: unknown)
 
 /** Whether an object has the list items that a path passes through. */
 export function hasParentItems(root: unknown, path: Path): boolean {
-  return readAt(root, path.slice(0, path.slice(0, -1).findLastIndex((segment) => typeof segment !== "string") + 1)) !== undefined;
+  return (
+    readAt(root, path.slice(0, path.slice(0, -1).findLastIndex((segment) => typeof segment !== "string") + 1)) !==
+    undefined
+  );
 }
 
 /** Prints a path as kubectl does, such as `.spec.ports[port=80,protocol="TCP"].name`. */

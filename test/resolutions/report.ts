@@ -11,7 +11,9 @@ export function listUnadvisedFields({ fields }: PlayedHistory): readonly JudgedF
 
 export function describeCase(played: PlayedHistory, maxLength = 400): string {
   const { history, failures } = played;
-  const unadvised = listUnadvisedFields(played).map(({ path, situation }) => `  no recommendation for ${path}, although ${situation}`);
+  const unadvised = listUnadvisedFields(played).map(
+    ({ path, situation }) => `  no recommendation for ${path}, although ${situation}`,
+  );
   const lines = failures.map(({ kind, text, resolutions }) => {
     const cause = resolutions.length > 0 ? `\n      after ${resolutions.join(" + ")}` : "";
     return `  ${kind}: ${text.replace(/\s+/g, " ").slice(0, maxLength)}${cause}`;
@@ -19,27 +21,43 @@ export function describeCase(played: PlayedHistory, maxLength = 400): string {
   return [describeHistory(history), ...lines, ...unadvised].join("\n");
 }
 
-function describeGroups<T>(items: readonly T[], toKey: (item: T) => string, describe: (group: readonly T[]) => string): readonly string[] {
-  return [...new Set(items.map(toKey))].sort().map((key) => `  ${key}: ${describe(items.filter((item) => toKey(item) === key))}`);
+function describeGroups<T>(
+  items: readonly T[],
+  toKey: (item: T) => string,
+  describe: (group: readonly T[]) => string,
+): readonly string[] {
+  return [...new Set(items.map(toKey))]
+    .sort()
+    .map((key) => `  ${key}: ${describe(items.filter((item) => toKey(item) === key))}`);
 }
 
 function describeHolding(played: readonly PlayedHistory[]): string {
   const offered = played.reduce((total, { resolutionCount }) => total + resolutionCount, 0);
-  const broken = played.reduce((total, { failures }) => total + new Set(failures.flatMap(({ resolutions }) => resolutions)).size, 0);
+  const broken = played.reduce(
+    (total, { failures }) => total + new Set(failures.flatMap(({ resolutions }) => resolutions)).size,
+    0,
+  );
   return printShare(offered - broken, offered);
 }
 
 function describeRecommended(fields: readonly JudgedField[]): string {
-  return printShare(fields.filter(({ intents, recommended }) => recommended && intents?.includes(recommended)).length, fields.length);
+  return printShare(
+    fields.filter(({ intents, recommended }) => recommended && intents?.includes(recommended)).length,
+    fields.length,
+  );
 }
 
 export function describeFigures(played: readonly PlayedHistory[]): string {
   const failures = played.flatMap(({ history, failures: own }) => own.map(({ kind }) => ({ kind, history })));
   const fields = played.flatMap((one) => one.fields);
   const decided = fields.filter(({ intents = [] }) => intents.length > 0);
-  const withAnswerOffered = decided.filter(({ intents, offered }) => offered.some((intent) => intents?.includes(intent)));
-  const countRemarks = (wanted: Remark): number => played.flatMap(({ remarks }) => remarks).filter((remark) => remark === wanted).length;
-  const countHistories = (group: Readonly<typeof failures>): number => new Set(group.map(({ history }) => history)).size;
+  const withAnswerOffered = decided.filter(({ intents, offered }) =>
+    offered.some((intent) => intents?.includes(intent)),
+  );
+  const countRemarks = (wanted: Remark): number =>
+    played.flatMap(({ remarks }) => remarks).filter((remark) => remark === wanted).length;
+  const countHistories = (group: Readonly<typeof failures>): number =>
+    new Set(group.map(({ history }) => history)).size;
   return [
     `Histories: ${played.length}, of which ${played.filter((one) => one.fields.length > 0).length} have ${fields.length} contested fields`,
     `Unannounced differences: ${failures.filter(({ kind }) => kind.startsWith("unannounced")).length}`,
@@ -48,7 +66,8 @@ export function describeFigures(played: readonly PlayedHistory[]): string {
     `Fields whose history decides the answer, and that get it recommended: ${describeRecommended(decided)}`,
     ...describeGroups(
       decided,
-      ({ situation, hasUnknownManager }) => `${situation}, under ${hasUnknownManager ? "an unknown" : "a well-known"} name`,
+      ({ situation, hasUnknownManager }) =>
+        `${situation}, under ${hasUnknownManager ? "an unknown" : "a well-known"} name`,
       describeRecommended,
     ),
     `  without those whose answer is not on offer, as for a required field: ${describeRecommended(withAnswerOffered)}`,

@@ -1,4 +1,7 @@
-/** `npm run test:resolutions`: carries out each resolution of generated histories with the real tools. CONTRIBUTING.md has the options. */
+/**
+ * `npm run test:resolutions`: carries out each resolution of generated histories with the real tools. CONTRIBUTING.md
+ * has the options.
+ */
 import { cpSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -40,7 +43,8 @@ function parseTool(name: string): ToolName {
 
 /** Several tools take turns by seed, so that a seed's history does not depend on where a run starts. */
 function listHistories(): readonly History[] {
-  if (options.replay !== positionals.length > 0) throw new Error("--replay takes the folders of cases, and nothing else takes paths");
+  if (options.replay !== positionals.length > 0)
+    throw new Error("--replay takes the folders of cases, and nothing else takes paths");
   if (options.replay) return positionals.map(readCase);
   const chosenTools = options.tool.map(parseTool);
   const first = parseCount("seed", options.seed);
@@ -60,7 +64,10 @@ function toFolder({ history }: PlayedHistory, suffix = ""): string {
 }
 
 /** Shrinks the first case of each kind of failure before any second one. */
-async function shrinkCases(failing: readonly PlayedHistory[], play: (history: History) => Promise<PlayedHistory>): Promise<void> {
+async function shrinkCases(
+  failing: readonly PlayedHistory[],
+  play: (history: History) => Promise<PlayedHistory>,
+): Promise<void> {
   const seen = new Map<string, number>();
   const ranked = failing.flatMap((played) => {
     const countSeen = (failure: PlayedHistory["failures"][number]): number => seen.get(toSignature(failure)) ?? 0;
@@ -84,7 +91,9 @@ async function shrinkCases(failing: readonly PlayedHistory[], play: (history: Hi
 
 function playAll(programs: Programs): Promise<number> {
   // A history with a controller mostly waits for it.
-  const slots = createSemaphore(availableParallelism() * (controllerTools.some((tool) => tools.includes(tool)) ? 4 : 2));
+  const slots = createSemaphore(
+    availableParallelism() * (controllerTools.some((tool) => tools.includes(tool)) ? 4 : 2),
+  );
   return withStage(tools, programs, async (stage) => {
     const start = performance.now();
     const play = (history: History): Promise<PlayedHistory> => slots.run(() => playHistory(stage, history));
@@ -112,4 +121,5 @@ function playAll(programs: Programs): Promise<number> {
 }
 
 const programsText = process.env[programsVariable];
-process.exitCode = programsText === undefined ? rerunOnLoopback(findPrograms(tools)) : await playAll(JSON.parse(programsText));
+process.exitCode =
+  programsText === undefined ? rerunOnLoopback(findPrograms(tools)) : await playAll(JSON.parse(programsText));

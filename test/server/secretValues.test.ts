@@ -1,6 +1,6 @@
 /**
- * Secret values never leak. They are planted everywhere in manifests, live objects and server responses, and searched for in
- * all output to the editor, the command line and the log.
+ * Secret values never leak. They are planted everywhere in manifests, live objects and server responses, and searched
+ * for in all output to the editor, the command line and the log.
  */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -25,7 +25,11 @@ const word = "CANARY";
 const number = "8675309867";
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 /** In every encoding: verbatim, its digits, and in base64 at each of the three offsets. */
-const readable = [word, number, ...["", "x", "xx"].map((before) => base64(`${before}${word}`).slice(before.length === 0 ? 0 : 4, -4))];
+const readable = [
+  word,
+  number,
+  ...["", "x", "xx"].map((before) => base64(`${before}${word}`).slice(before.length === 0 ? 0 : 4, -4)),
+];
 const hidden = (text: string): string => base64(`${word}-${text}`);
 
 const toClose: (() => unknown)[] = [];
@@ -42,7 +46,13 @@ function liveSecret(name: string): object {
     fieldsType: "FieldsV1",
     fieldsV1,
   });
-  const applied = { apiVersion: "v1", kind: "Secret", metadata: { name }, data: { password: hidden("applied") }, stringData: { a: word } };
+  const applied = {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name },
+    data: { password: hidden("applied") },
+    stringData: { a: word },
+  };
   return {
     apiVersion: "v1",
     kind: "Secret",
@@ -60,7 +70,10 @@ function liveSecret(name: string): object {
       managedFields: [
         record("other", "Apply", fields),
         record("ci", "Update", { "f:data": { "f:password": {} }, "f:metadata": { "f:labels": { "f:leftOver": {} } } }),
-        record("kubectl-edit", "Update", { "f:data": { "f:extra": {} }, "f:metadata": { "f:labels": { "f:byHand": {} } } }),
+        record("kubectl-edit", "Update", {
+          "f:data": { "f:extra": {} },
+          "f:metadata": { "f:labels": { "f:byHand": {} } },
+        }),
       ],
     },
     type: "Opaque",
@@ -111,7 +124,10 @@ const manifests: Readonly<Record<string, string>> = {
     "metadata:\n",
     `metadata:\n  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: '{"kind":"Secret","apiVersion":"v1","data":{"password":"${hidden("a")}"}}'\n    kapp.k14s.io/original: '{"data":"${word}"}'\n`,
   ),
-  "a mistyped apiVersion": `${head()}data:\n  password: ${hidden("m")}\n`.replace("apiVersion: v1", "apiVersion: v1beta1"),
+  "a mistyped apiVersion": `${head()}data:\n  password: ${hidden("m")}\n`.replace(
+    "apiVersion: v1",
+    "apiVersion: v1beta1",
+  ),
   "an anchor": `${head()}stringData:\n  a: &a ${word}\n  password: *a\ndata:\n  password: *a\n`,
   "an unknown anchor": `${head()}stringData:\n  password: *${word}\n`,
   "an unknown escape": `${head()}stringData:\n  password: "\\${word}"\n`,
@@ -142,13 +158,18 @@ const manifests: Readonly<Record<string, string>> = {
   "two kinds": `${head()}stringData:\n  password: ${word}\nkind: ConfigMap\n`,
   "two kinds, the other way": `kind: ConfigMap\n${head()}stringData:\n  password: ${word}\n`,
   "a kind in odd quoting": `${head()}stringData:\n  password: ${word}\n`.replace("Secret", '!!str "S\\x65cret"'),
-  "a kind in odd quoting, and an open quote": `${head()}stringData:\n  password: "${word}\n`.replace("Secret", '"S\\x65cret"'),
+  "a kind in odd quoting, and an open quote": `${head()}stringData:\n  password: "${word}\n`.replace(
+    "Secret",
+    '"S\\x65cret"',
+  ),
   "a kind in small letters": `${head()}stringData:\n  password: ${word}\n`.replace("Secret", "secret"),
   "a mistyped kind": `${head()}stringData:\n  password: ${word}\n`.replace("Secret", "Secert"),
   "a kind under a wrong name": `${head()}stringData:\n  password: ${word}\n  password: a\n`.replace("kind", "Kind"),
   "comments around it": `# ${word}\n${head()}  # ${word}\n  labels:\n    # ${word}\n    app: x # ${word}\ntype: # ${word}\n  a\n# ${word}\nData: {}\n# ${word}\n`,
   "a copy as YAML": `${head()}  annotations:\n    backup: |\n      kind: Secret\n      data: {password: ${hidden("m")}}\n    other.io/password: ${word}\n`,
-  "an external secret's template": externalSecret(`type: Opaque\n      data: {password: ${word}}\n      data2: {password: ${word}}`),
+  "an external secret's template": externalSecret(
+    `type: Opaque\n      data: {password: ${word}}\n      data2: {password: ${word}}`,
+  ),
   "an external secret's template, mistyped": externalSecret(
     `data: {password: ${number}}\n      data: {password: ${number}}\n      type: [${word}]`,
   ),
@@ -167,14 +188,23 @@ async function shownBy(session: Session, uri: string, text: string): Promise<str
     await session.menuAt(uri, 0),
     await session.getLenses(uri),
     await collectViews(session, uri),
-    (await listMenu(session, uri, { start: 0, end: text.length })).map(({ title, findings, copies }) => [title, findings, copies]),
+    (await listMenu(session, uri, { start: 0, end: text.length })).map(({ title, findings, copies }) => [
+      title,
+      findings,
+      copies,
+    ]),
     (await listSnapshots(session, uri)).map((snapshot) => [snapshot.live, snapshot.object.value, snapshot.released]),
   ];
   for (const { index } of text.matchAll(/\b\w/g)) all.push(await session.hoverAt(uri, index));
   const write = { how: "replace", subresource: "", manager: "m", force: false } as const;
   for (const { index } of text.matchAll(/kind/gi))
-    all.push(await session.getLiveObject(uri, index), toBeforeAfterPreview(await session.explainWriteAt(uri, index, write)));
-  return JSON.stringify(all, (_, item) => (item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item));
+    all.push(
+      await session.getLiveObject(uri, index),
+      toBeforeAfterPreview(await session.explainWriteAt(uri, index, write)),
+    );
+  return JSON.stringify(all, (_, item) =>
+    item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item,
+  );
 }
 
 function expectNoValue(text: string): void {
@@ -204,7 +234,11 @@ test.each(Object.entries(manifests))("%s: no value in the editor, with saved obj
   for (const [files, managers] of [[["live/**"], ["auto", "ci", "other"]] as const, [[], ["ci"]] as const]) {
     for (const manager of managers) {
       const session = createSession({
-        settings: readSettings({ live: { files }, apply: { manager }, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }),
+        settings: readSettings({
+          live: { files },
+          apply: { manager },
+          cluster: { connect: "auto", kubeconfig: server.kubeconfig() },
+        }),
         trusted: true,
         files: createWorkspaceFiles({ roots: [root], liveGlobs: [] }),
         cluster: async () => createCluster({ limits: patientLimits, log }),
@@ -234,7 +268,9 @@ test("copied commands for a Secret contain no value", async () => {
   const text = manifests.plain ?? "";
   session.open({ uri: "s.yaml", path: undefined, text, version: 1 });
   await session.waitForLiveReads("s.yaml");
-  const copied = (await listMenu(session, "s.yaml", { start: 0, end: text.length })).filter(({ copies }) => copies !== undefined);
+  const copied = (await listMenu(session, "s.yaml", { start: 0, end: text.length })).filter(
+    ({ copies }) => copies !== undefined,
+  );
   expect([...new Set(copied.map(({ id }) => id))].sort()).toEqual(["keep-mine", "take-over"]);
   expectNoValue(JSON.stringify(copied.map(({ title, copies }) => [title, copies])));
   session.dispose();
@@ -286,7 +322,10 @@ test.each(Object.entries(manifests))("%s: no value in any output format of the c
   });
   const server = await startServer();
   const ways = ["", "--field-manager ci", "--field-manager other", "--field-manager ci -o json"];
-  for (const [from, some] of [["--live live", ways] as const, [`--kubeconfig ${server.kubeconfig()}`, ways.slice(-1)] as const]) {
+  for (const [from, some] of [
+    ["--live live", ways] as const,
+    [`--kubeconfig ${server.kubeconfig()}`, ways.slice(-1)] as const,
+  ]) {
     for (const more of some) {
       const printed = await printedBy(`check -f - ${from} ${more}`, root, text);
       expect(printed).not.toBe("");
@@ -297,17 +336,36 @@ test.each(Object.entries(manifests))("%s: no value in any output format of the c
 
 test("no value in a Secret's migration, undo file or preview", async () => {
   const secret = liveSecret("s") as { metadata: { managedFields: object[] } };
-  const annotation = { "f:metadata": { "f:annotations": { "f:kubectl.kubernetes.io/last-applied-configuration": {} } } };
+  const annotation = {
+    "f:metadata": { "f:annotations": { "f:kubectl.kubernetes.io/last-applied-configuration": {} } },
+  };
   const data = { "f:gone": {}, "f:password": {}, "f:token": {}, "f:block": {} };
-  const record = { operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { ...annotation, "f:data": data } };
+  const record = {
+    operation: "Update",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1: { ...annotation, "f:data": data },
+  };
   secret.metadata.managedFields = [{ manager: "kubectl-client-side-apply", ...record }];
-  const live = { ...secret, data: { gone: hidden("gone"), password: hidden("live"), token: hidden("t"), block: hidden("b") } };
+  const live = {
+    ...secret,
+    data: { gone: hidden("gone"), password: hidden("live"), token: hidden("t"), block: hidden("b") },
+  };
   const server = await startServer();
   server.answer("/api/v1/namespaces/shop/secrets/s", { body: live });
-  const withEveryKey = JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop" }, data: live.data });
+  const withEveryKey = JSON.stringify({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "s", namespace: "shop" },
+    data: live.data,
+  });
   for (const more of ["", "--field-manager ci", "-o json"]) {
     const { root } = folderWith({});
-    const printed = await printedBy(`migrate -f - --kubeconfig ${server.kubeconfig()} ${more}`, root, manifests.plain ?? "");
+    const printed = await printedBy(
+      `migrate -f - --kubeconfig ${server.kubeconfig()} ${more}`,
+      root,
+      manifests.plain ?? "",
+    );
     expect(printed).toContain("data.gone");
     expectNoValue(printed);
     // A migration that deletes a key gets no command, and so no undo file.
@@ -325,14 +383,23 @@ test("no value in a Secret's migration, undo file or preview", async () => {
   });
   session.open({ uri: "s.yaml", path: undefined, text: manifests.plain ?? "", version: 1 });
   const move = await session.migrationAt("s.yaml", 0);
-  expect(move).toMatchObject({ before: expect.stringContaining("gone: (hidden"), after: expect.stringContaining("will delete data.gone") });
+  expect(move).toMatchObject({
+    before: expect.stringContaining("gone: (hidden"),
+    after: expect.stringContaining("will delete data.gone"),
+  });
   expectNoValue(JSON.stringify(move));
   session.dispose();
 });
 
 test("no value from a Helm release Secret is shown or logged", async () => {
   const marks = { "meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "shop" };
-  const record = { manager: "helm", operation: "Update", apiVersion: "v1", time: "2026-01-01T00:00:00Z", fieldsType: "FieldsV1" };
+  const record = {
+    manager: "helm",
+    operation: "Update",
+    apiVersion: "v1",
+    time: "2026-01-01T00:00:00Z",
+    fieldsType: "FieldsV1",
+  };
   const live = {
     ...liveSecret("s"),
     metadata: {
@@ -342,7 +409,12 @@ test("no value from a Helm release Secret is shown or logged", async () => {
     data: { password: hidden("live"), other: hidden("live-other"), gone: hidden("gone") },
   };
   const manifest = `---\n${head()}data:\n  password: ${hidden("released")}\n  gone: ${hidden("gone")}\n---\n${head("t")}stringData: {a: ${word}}\n`;
-  const release = { manifest, config: { password: word }, info: { notes: word }, chart: { files: [{ data: base64(word) }] } };
+  const release = {
+    manifest,
+    config: { password: word },
+    info: { notes: word },
+    chart: { files: [{ data: base64(word) }] },
+  };
   const packed = Buffer.from(gzipSync(JSON.stringify(release)).toString("base64")).toString("base64");
   const server = await startServer();
   server.answer("/api/v1/namespaces/shop/secrets/s", { body: live });
@@ -385,13 +457,22 @@ const patches: Readonly<Record<string, string>> = {
 };
 
 test.each([
-  ...Object.entries(manifests).flatMap(([name, text]) => ["--type merge", "", "--type apply"].map((how) => [name, how, text] as const)),
+  ...Object.entries(manifests).flatMap(([name, text]) =>
+    ["--type merge", "", "--type apply"].map((how) => [name, how, text] as const),
+  ),
   ...Object.entries(patches).map(([name, text]) => [`a JSON patch ${name}`, "--type json", text] as const),
 ])("%s: no value in the explanation of a write (%s)", async (_, how, text) => {
-  const { root } = folderWith({ "live/s.json": JSON.stringify(liveSecret("s")), "live/e.json": JSON.stringify(liveExternalSecret) });
+  const { root } = folderWith({
+    "live/s.json": JSON.stringify(liveSecret("s")),
+    "live/e.json": JSON.stringify(liveExternalSecret),
+  });
   const kinds = text.includes("ExternalSecret") ? "externalsecret/e" : "secret/s";
   for (const output of ["text", "json"]) {
-    const printed = await printedBy(`explain-write ${kinds} --live live --patch-file - ${how} -o ${output}`.replace("  ", " "), root, text);
+    const printed = await printedBy(
+      `explain-write ${kinds} --live live --patch-file - ${how} -o ${output}`.replace("  ", " "),
+      root,
+      text,
+    );
     expect(printed).not.toBe("");
     expectNoValue(printed);
   }

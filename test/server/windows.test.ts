@@ -19,11 +19,17 @@ test.each([
 ])("%s is found as %s", (command, value) => {
   const files = ["helm.exe", "C:\\Program Files\\az", "C:\\Program Files\\az.cmd", "D:\\bin\\helm.exe"];
   const env = { Path: '.;"C:\\Program Files";D:\\bin', PATHEXT: ".COM;.EXE;.CMD" };
-  expect(findProgram(command, env, { platform: "win32", isExecutable: (file) => files.includes(file) })).toEqual({ value });
+  expect(findProgram(command, env, { platform: "win32", isExecutable: (file) => files.includes(file) })).toEqual({
+    value,
+  });
 });
 
 test("a batch file runs through cmd.exe, and its arguments stay text", () => {
-  const { file, args, windowsVerbatimArguments } = toSpawnCommand("C:\\a b\\az.CMD", ["x&y", 'a"b', "%A%", "dir\\"], "win32");
+  const { file, args, windowsVerbatimArguments } = toSpawnCommand(
+    "C:\\a b\\az.CMD",
+    ["x&y", 'a"b', "%A%", "dir\\"],
+    "win32",
+  );
   expect([path.win32.basename(file), windowsVerbatimArguments]).toEqual(["cmd.exe", true]);
   expect(args.at(-1)).toBe('""C:\\a b\\az.CMD" "x&y" "a""b" "%%cd:~,%A%%cd:~,%" "dir\\\\""');
   expect(() => toSpawnCommand("a.bat", ["x\ny"], "win32")).toThrow("EINVAL");
@@ -44,7 +50,8 @@ describe.each([
   ["UTF-16BE", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
   ["UTF-8 with a byte order mark", (text: string) => Buffer.from(`\ufeff${text}`)],
 ])("%s", (_, encode) => {
-  const convert = (file: string): void => writeFileSync(file, encode(readFileSync(file, "utf8").replaceAll("\n", "\r\n")));
+  const convert = (file: string): void =>
+    writeFileSync(file, encode(readFileSync(file, "utf8").replaceAll("\n", "\r\n")));
 
   test("survives an edit", () => {
     expect(encodeLikeOriginal(encode("é"), `${decodeText(encode("é"))}😀`)).toEqual(encode("é😀"));
@@ -58,7 +65,8 @@ describe.each([
 
   test.each(["-f app/web.yaml", "-k app"])("gives the same report as UTF-8 for %s", async (input) => {
     const head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n  namespace: shop\n";
-    const entry = '{manager: other, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:a": {}}}}';
+    const entry =
+      '{manager: other, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:a": {}}}}';
     const files = {
       "app/kustomization.yaml": "resources: [web.yaml]\n",
       "app/web.yaml": `${head}data: {a: é}\n`,

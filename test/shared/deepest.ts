@@ -1,4 +1,7 @@
-/** Runs every recursive walk of the library at the maximum depth; `deepest.test.ts` runs it on a small stack. Prints what overflowed. */
+/**
+ * Runs every recursive walk of the library at the maximum depth; `deepest.test.ts` runs it on a small stack. Prints
+ * what overflowed.
+ */
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
@@ -10,7 +13,16 @@ import { createStrategicPatch } from "../../shared/clientside/strategicDiff.ts";
 import { compareValues, equalValues } from "../../shared/fieldpath/compare.ts";
 import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
-import { difference, emptySet, intersection, iteratePaths, leaves, recursiveDifference, size, union } from "../../shared/fieldpath/set.ts";
+import {
+  difference,
+  emptySet,
+  intersection,
+  iteratePaths,
+  leaves,
+  recursiveDifference,
+  size,
+  union,
+} from "../../shared/fieldpath/set.ts";
 import { isMap, maxNestingDepth, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
@@ -23,7 +35,8 @@ import { parseFieldsV1 } from "../support/fieldsV1.ts";
 import { schemaFromSmd } from "../support/smdSchema.ts";
 import { toFieldSet } from "../support/typedValues.ts";
 
-const around = (open: string, inner: string, close: string, depth: number): string => open.repeat(depth) + inner + close.repeat(depth);
+const around = (open: string, inner: string, close: string, depth: number): string =>
+  open.repeat(depth) + inner + close.repeat(depth);
 const value = (text: string): Value => parseJson(text).value;
 
 const recursive: SchemaType = {
@@ -43,13 +56,21 @@ function walk(content: Value, changed: Value, type: SchemaType): void {
   const other = toFieldSet(changed, type).set;
   for (const combine of [union, intersection, difference, recursiveDifference]) size(leaves(combine(set, other)));
   const text = printFieldsV1(set);
-  for (const path of iteratePaths(parseFieldsV1(text).set)) if (path.length > maxNestingDepth + 1) throw new Error("deeper than the limit");
+  for (const path of iteratePaths(parseFieldsV1(text).set))
+    if (path.length > maxNestingDepth + 1) throw new Error("deeper than the limit");
   ensureNamedFieldsAreMembers(reconcileFieldSetWithSchema(set, type).set, type);
   extractItems(content, set, type, true);
   equalValues(content, changed);
   compareValues(content, changed);
   printJson(content);
-  const entry = { manager: "me", operation: "Apply", apiVersion: "example.dev/v1", subresource: "", time: undefined, fields: set } as const;
+  const entry = {
+    manager: "me",
+    operation: "Apply",
+    apiVersion: "example.dev/v1",
+    subresource: "",
+    time: undefined,
+    fields: set,
+  } as const;
   const request = {
     live: { object: content, managedFields: [entry], problems: [] },
     type,
@@ -76,7 +97,8 @@ function patch(current: ValueMap, modified: ValueMap, type: SchemaType): void {
   applyJsonPatch(current, value('[{"op":"copy","from":"/a","path":"/b"},{"op":"test","path":"/a","value":{}}]'));
 }
 
-const object = (inner: string): Value => value(`{"apiVersion":"example.dev/v1","kind":"K","metadata":{"name":"n"},${inner}}`);
+const object = (inner: string): Value =>
+  value(`{"apiVersion":"example.dev/v1","kind":"K","metadata":{"name":"n"},${inner}}`);
 const walks: ReadonlyMap<string, () => void> = new Map([
   ...[maxNestingDepth - 3, maxNestingDepth, 10_000].flatMap((depth): [string, () => void][] => [
     [`JSON ${depth}`, () => parseJson(around("[", "", "]", depth))],
@@ -90,12 +112,20 @@ const walks: ReadonlyMap<string, () => void> = new Map([
   [
     "maps",
     () =>
-      walk(object(around('"a":{', "", "}", maxNestingDepth - 3)), object(around('"a":{', '"b":1', "}", maxNestingDepth - 3)), deducedType),
+      walk(
+        object(around('"a":{', "", "}", maxNestingDepth - 3)),
+        object(around('"a":{', '"b":1', "}", maxNestingDepth - 3)),
+        deducedType,
+      ),
   ],
   [
     "structs",
     () =>
-      walk(object(around('"a":{', "", "}", maxNestingDepth - 3)), object(around('"a":{', '"a":null', "}", maxNestingDepth - 4)), recursive),
+      walk(
+        object(around('"a":{', "", "}", maxNestingDepth - 3)),
+        object(around('"a":{', '"a":null', "}", maxNestingDepth - 4)),
+        recursive,
+      ),
   ],
   [
     "keyed lists",
@@ -118,7 +148,8 @@ const walks: ReadonlyMap<string, () => void> = new Map([
     "schema",
     () => {
       let definition: Value = value('{"type":"string"}');
-      for (let i = 0; i < 10_000; i++) definition = new Map<string, Value>([["type", "array"]]).set("items", definition);
+      for (let i = 0; i < 10_000; i++)
+        definition = new Map<string, Value>([["type", "array"]]).set("items", definition);
       schemaFromDefinitions(new Map([["t", definition]]), false);
     },
   ],

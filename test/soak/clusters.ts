@@ -10,8 +10,8 @@ export interface Clusters {
   readonly kubeconfig: string;
   readonly proxies: Readonly<Record<Namespace, FaultProxy>>;
   /**
-   * To be called before the language server is told of another context, and once it uses it: requests to other contexts are counted as
-   * broken rules.
+   * To be called before the language server is told of another context, and once it uses it: requests to other contexts
+   * are counted as broken rules.
    */
   selecting(namespace: Namespace): void;
   selected(namespace: Namespace): void;
@@ -26,7 +26,11 @@ export interface Clusters {
 const graceMs = 1_000;
 
 export async function startClusters(server: TestServer, folder: string): Promise<Clusters> {
-  const proxies = { east: await startFaultProxy(server), west: await startFaultProxy(server), never: await startFaultProxy(server) };
+  const proxies = {
+    east: await startFaultProxy(server),
+    west: await startFaultProxy(server),
+    never: await startFaultProxy(server),
+  };
   const names = [...namespaces, "never"] as const;
   const kubeconfig = join(folder, "kubeconfig");
   const text = JSON.stringify({

@@ -1,7 +1,8 @@
 /**
- * `npm run soak [-- --minutes N] [--seed N]`: a simulated user works with the built language server while two clusters fail now and then.
- * At the end it checks that memory did not grow, that there was no uncaught error, that only the selected context was asked, and that the
- * conflicts shown are those that the API server reports. Builds first; ends with a line "N passed, N failed".
+ * `npm run soak [-- --minutes N] [--seed N]`: a simulated user works with the built language server while two clusters
+ * fail now and then. At the end it checks that memory did not grow, that there was no uncaught error, that only the
+ * selected context was asked, and that the conflicts shown are those that the API server reports. Builds first; ends
+ * with a line "N passed, N failed".
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -18,7 +19,9 @@ import { createObjects, files, inNamespace, type Namespace, namespaces, secretVa
 import { type Memory, type SoakedServer, startSoakedServer } from "./server.ts";
 import { createUser, uriOf } from "./user.ts";
 
-const { values } = parseArgs({ options: { minutes: { type: "string", default: "30" }, seed: { type: "string", default: "1" } } });
+const { values } = parseArgs({
+  options: { minutes: { type: "string", default: "30" }, seed: { type: "string", default: "1" } },
+});
 const minuteMs = 60_000;
 const workMs = Number(values.minutes) * minuteMs;
 /** Memory is compared from then on: before, the JavaScript engine still compiles. */
@@ -101,12 +104,15 @@ async function differences(editor: LspClient, namespace: Namespace): Promise<rea
   const all = await Promise.all(
     Object.entries(files).map(async ([name, text]) => {
       const expected = await conflictsOnServer(server, text, namespace);
-      const shown = async (): Promise<readonly string[]> => (await editor.diagnostics(uriOf(name))).filter(isConflict).map(printedPath);
+      const shown = async (): Promise<readonly string[]> =>
+        (await editor.diagnostics(uriOf(name))).filter(isConflict).map(printedPath);
       try {
         await editor.until(shown, (paths) => paths.join() === expected.join(), recoveryMs);
         return [];
       } catch {
-        return [`${name}: ${(await shown()).join(", ")} instead of ${expected.join(", ")}; ${editor.statuses.get(uriOf(name))?.tooltip}`];
+        return [
+          `${name}: ${(await shown()).join(", ")} instead of ${expected.join(", ")}; ${editor.statuses.get(uriOf(name))?.tooltip}`,
+        ];
       }
     }),
   );
@@ -117,7 +123,9 @@ async function conflictsOnServer(asked: TestServer, text: string, namespace: Nam
   const paths: string[] = [];
   for (const document of text.split("---\n")) {
     if (!/^apiVersion: (?!example)/.test(document)) continue;
-    paths.push(...(await verdictOf(asked, inNamespace(document, namespace), "team-cd")).conflicts.map(({ path }) => path));
+    paths.push(
+      ...(await verdictOf(asked, inNamespace(document, namespace), "team-cd")).conflicts.map(({ path }) => path),
+    );
   }
   return paths;
 }

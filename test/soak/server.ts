@@ -3,7 +3,12 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { LogMessageNotification, MessageType, StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
+import {
+  LogMessageNotification,
+  MessageType,
+  StreamMessageReader,
+  StreamMessageWriter,
+} from "vscode-languageserver/node";
 import { type LspClient, type LspClientOptions, startLspClient } from "../support/lspClient.ts";
 import type { ProbeMessage } from "./probe.ts";
 
@@ -15,14 +20,23 @@ export interface Memory {
 
 export interface SoakedServer {
   readonly editor: LspClient;
-  /** Uncaught errors, logged errors, output on stderr, secret values in any message, and an early end of the process. */
+  /**
+   * Uncaught errors, logged errors, output on stderr, secret values in any message, and an early end of the process.
+   */
   readonly troubles: readonly string[];
   memory(): Promise<Memory>;
   stop(): Promise<void>;
 }
 
-/** `folder` gets a copy of the bundle, so that a build meanwhile changes nothing. `secretValues` must never appear in its output. */
-export async function startSoakedServer(folder: string, secretValues: readonly string[], options: LspClientOptions): Promise<SoakedServer> {
+/**
+ * `folder` gets a copy of the bundle, so that a build meanwhile changes nothing. `secretValues` must never appear in
+ * its output.
+ */
+export async function startSoakedServer(
+  folder: string,
+  secretValues: readonly string[],
+  options: LspClientOptions,
+): Promise<SoakedServer> {
   cpSync(join(import.meta.dirname, "..", "..", "dist", "server.cjs"), join(folder, "server.cjs"));
   const probe = pathToFileURL(join(import.meta.dirname, "probe.ts")).href;
   const child = spawn(process.execPath, ["--import", probe, join(folder, "server.cjs"), "--stdio"], {

@@ -1,4 +1,7 @@
-/** A simulated user. Random actions, the same for the same seed: edits, saves, hovers, switches of context, and faults of the clusters. */
+/**
+ * A simulated user. Random actions, the same for the same seed: edits, saves, hovers, switches of context, and faults
+ * of the clusters.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { CodeLensRequest } from "vscode-languageserver/node";
 import {
@@ -55,7 +58,14 @@ const faults: readonly Fault[] = [
   { kind: "certificate", which: "otherHost" },
   { kind: "certificate", which: "unknownAuthority" },
 ];
-const faulty: readonly (RegExp | undefined)[] = [undefined, undefined, /watch=true/, /openapi/, /configmaps/, /deployments/];
+const faulty: readonly (RegExp | undefined)[] = [
+  undefined,
+  undefined,
+  /watch=true/,
+  /openapi/,
+  /configmaps/,
+  /deployments/,
+];
 
 const edits: readonly ((text: string, number: number) => string)[] = [
   (text, number) => text.replace(/replicas: \d+/, `replicas: ${number}`),
@@ -98,7 +108,8 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
   /** Agrees to connect to both contexts, as the user does in the editor's dialog. */
   async function connectToBoth(): Promise<void> {
     if (identities.size === 0) await editor.open(anchor, "");
-    for (const namespace of namespaces) if (!identities.has(namespace)) identities.set(namespace, (await select(namespace)).identity);
+    for (const namespace of namespaces)
+      if (!identities.has(namespace)) identities.set(namespace, (await select(namespace)).identity);
     await editor.connection.sendNotification(approvedClustersNotification, { identities: [...identities.values()] });
   }
 
@@ -107,7 +118,10 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
     faultEnds = 0;
   }
 
-  const at = (text: string): { line: number; character: number } => ({ line: below(text.split("\n").length), character: 2 + below(6) });
+  const at = (text: string): { line: number; character: number } => ({
+    line: below(text.split("\n").length),
+    character: 2 + below(6),
+  });
   const anOpenFile = async (): Promise<string> => {
     if (open.size === 0) await actions.open?.();
     return oneOf([...open]);
@@ -134,7 +148,8 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
       const [first] = await editor.diagnostics(uri);
       if (first !== undefined) await editor.fixes(uri, first.range, [first]);
     },
-    lenses: async () => editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri: uriOf(await anOpenFile()) } }),
+    lenses: async () =>
+      editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri: uriOf(await anOpenFile()) } }),
     async open() {
       const name = oneOf(names);
       if (open.has(name)) return;
@@ -174,7 +189,16 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
       faultEnds = performance.now() + 1_000 + below(7_000);
     },
   };
-  const often: Readonly<Record<string, number>> = { edit: 30, undo: 20, save: 8, hover: 12, fixes: 6, open: 10, close: 5, liveChange: 6 };
+  const often: Readonly<Record<string, number>> = {
+    edit: 30,
+    undo: 20,
+    save: 8,
+    hover: 12,
+    fixes: 6,
+    open: 10,
+    close: 5,
+    liveChange: 6,
+  };
   const choices = Object.keys(actions).flatMap((name) => new Array<string>(often[name] ?? 2).fill(name));
 
   return {

@@ -1,4 +1,6 @@
-/** A fake kube-apiserver on loopback: serves configured responses, records requests, and can be slow, broken or stopped. */
+/**
+ * A fake kube-apiserver on loopback: serves configured responses, records requests, and can be slow, broken or stopped.
+ */
 import { readFileSync } from "node:fs";
 import http, { type RequestListener } from "node:http";
 import https from "node:https";
@@ -46,7 +48,9 @@ export const certificateFile: string = path.join(data, "server.crt.pem");
 export const keyFile: string = path.join(data, "server.key.pem");
 
 /** `certificate`: the server's, if not the one that the tests trust. */
-export async function startApiServer(options: { readonly tls?: boolean; readonly certificate?: string } = {}): Promise<ApiServer> {
+export async function startApiServer(
+  options: { readonly tls?: boolean; readonly certificate?: string } = {},
+): Promise<ApiServer> {
   const answers = new Map<string, Answer[]>();
   const requests: string[] = [];
   const clients: string[] = [];
@@ -156,7 +160,14 @@ export function kubeconfigOf(cluster: object, user: object): object {
 export function failure(status: number, message: string, name?: string): Answer {
   return {
     status,
-    body: { kind: "Status", apiVersion: "v1", status: "Failure", message, code: status, ...(name ? { details: { name } } : {}) },
+    body: {
+      kind: "Status",
+      apiVersion: "v1",
+      status: "Failure",
+      message,
+      code: status,
+      ...(name ? { details: { name } } : {}),
+    },
   };
 }
 

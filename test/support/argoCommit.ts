@@ -13,19 +13,38 @@ export type Json = Readonly<Record<string, unknown>>;
 export interface Manifest extends Json {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string; readonly annotations?: Json; readonly labels?: Json };
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly annotations?: Json;
+    readonly labels?: Json;
+  };
 }
 
-export function createManifest(apiVersion: string, kind: string, name: string, body: Json, options: Json = {}): Manifest {
-  const annotations = Object.fromEntries(Object.entries(options).map(([key, value]) => [`argocd.argoproj.io/${key}`, value]));
+export function createManifest(
+  apiVersion: string,
+  kind: string,
+  name: string,
+  body: Json,
+  options: Json = {},
+): Manifest {
+  const annotations = Object.fromEntries(
+    Object.entries(options).map(([key, value]) => [`argocd.argoproj.io/${key}`, value]),
+  );
   return { apiVersion, kind, metadata: { name, annotations }, ...body };
 }
 
 export const config = (name: string, level = "info", options: Json = {}): Manifest =>
   createManifest("v1", "ConfigMap", name, { data: { level } }, options);
-export const brokenConfig = (options: Json = {}): Manifest => createManifest("v1", "ConfigMap", "Not_A_Name", {}, options);
-const claimSpec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, volumeMode: "Filesystem" };
-export const claim = (options: Json = {}): Manifest => createManifest("v1", "PersistentVolumeClaim", "data", { spec: claimSpec }, options);
+export const brokenConfig = (options: Json = {}): Manifest =>
+  createManifest("v1", "ConfigMap", "Not_A_Name", {}, options);
+const claimSpec = {
+  accessModes: ["ReadWriteOnce"],
+  resources: { requests: { storage: "1Gi" } },
+  volumeMode: "Filesystem",
+};
+export const claim = (options: Json = {}): Manifest =>
+  createManifest("v1", "PersistentVolumeClaim", "data", { spec: claimSpec }, options);
 export const hook = (phase = "PreSync", restartPolicy = "Never"): Manifest =>
   createManifest(
     "batch/v1",
@@ -34,13 +53,18 @@ export const hook = (phase = "PreSync", restartPolicy = "Never"): Manifest =>
     { spec: { template: { spec: { restartPolicy, containers: [{ name: "m", image: "m" }] } } } },
     { hook: phase },
   );
-const inArgo = (manifest: Manifest): Manifest => ({ ...manifest, metadata: { ...manifest.metadata, namespace: "argocd" } });
+const inArgo = (manifest: Manifest): Manifest => ({
+  ...manifest,
+  metadata: { ...manifest.metadata, namespace: "argocd" },
+});
 
 export function createApplication(spec: Json = {}, name = "shop", annotations: Json = {}): Manifest {
   const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "app" };
   const destination = { server: "https://kubernetes.default.svc", namespace: "shop" };
   const defaults = { project: "default", source, destination, syncPolicy: { automated: { prune: true } } };
-  return inArgo(createManifest("argoproj.io/v1alpha1", "Application", name, { spec: { ...defaults, ...spec } }, annotations));
+  return inArgo(
+    createManifest("argoproj.io/v1alpha1", "Application", name, { spec: { ...defaults, ...spec } }, annotations),
+  );
 }
 
 export function createProject(spec: Json = {}): Manifest {
@@ -58,8 +82,14 @@ export function toLive(manifest: Manifest, application?: string): Manifest {
   const manager = application === undefined ? "kubectl-client-side-apply" : "argocd-controller";
   const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
   const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${lastApplied}`]: {} } }, "f:data": { "f:level": {} } };
-  const managedFields = [{ manager, operation: "Update", apiVersion, time: "2026-01-01T00:00:00Z", fieldsType: "FieldsV1", fieldsV1 }];
-  const liveMetadata = { ...sent.metadata, annotations: { ...annotations, [lastApplied]: JSON.stringify(sent) }, managedFields };
+  const managedFields = [
+    { manager, operation: "Update", apiVersion, time: "2026-01-01T00:00:00Z", fieldsType: "FieldsV1", fieldsV1 },
+  ];
+  const liveMetadata = {
+    ...sent.metadata,
+    annotations: { ...annotations, [lastApplied]: JSON.stringify(sent) },
+    managedFields,
+  };
   return { ...sent, metadata: liveMetadata };
 }
 
@@ -86,7 +116,17 @@ const toValue = (object: Json) => fromPlainJson(JSON.parse(JSON.stringify(object
 export const print = (...manifests: readonly Manifest[]): string =>
   manifests.map((manifest) => `${JSON.stringify(manifest, undefined, 1)}\n`).join("---\n");
 
-export function setUp({ before, after = before, spec, newSpec, project, version, files, otherLiveObjects = [], ...rest }: Commit): {
+export function setUp({
+  before,
+  after = before,
+  spec,
+  newSpec,
+  project,
+  version,
+  files,
+  otherLiveObjects = [],
+  ...rest
+}: Commit): {
   readonly tree: Readonly<Record<string, string>>;
   readonly cluster: Cluster;
 } {
@@ -112,7 +152,9 @@ export function setUp({ before, after = before, spec, newSpec, project, version,
       return object && toValue(object);
     },
     (_, kind) => {
-      const customKind = before.flatMap((manifest) => readCrdKinds(toValue(manifest))).find((candidate) => candidate.kind === kind);
+      const customKind = before
+        .flatMap((manifest) => readCrdKinds(toValue(manifest)))
+        .find((candidate) => candidate.kind === kind);
       return customKind && { ...customKind, resource: `${kind.toLowerCase()}s`, verbs: ["get", "patch"] };
     },
     Date.parse("2026-11-30T12:00:00Z"),
@@ -126,7 +168,9 @@ export function setUp({ before, after = before, spec, newSpec, project, version,
   const listObjects: Cluster["listObjects"] = async (_, { kind }) => {
     const objects = liveObjects.filter((object) => object.kind === kind);
     return {
-      objects: objects.filter((object) => object === objects.find(({ metadata }) => metadata.name === object.metadata.name)).map(toValue),
+      objects: objects
+        .filter((object) => object === objects.find(({ metadata }) => metadata.name === object.metadata.name))
+        .map(toValue),
     };
   };
   const get: Cluster["get"] = async (target, key, signal) => {

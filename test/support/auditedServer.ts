@@ -23,7 +23,10 @@ interface AuditWorld {
 }
 
 export interface AuditedServer extends ApiServer {
-  audit(line?: string, world?: AuditWorld): Promise<{ readonly code: number; readonly stdout: string; readonly stderr: string }>;
+  audit(
+    line?: string,
+    world?: AuditWorld,
+  ): Promise<{ readonly code: number; readonly stdout: string; readonly stderr: string }>;
 }
 
 /** Every list of the namespace `shop` is empty until a test answers it. `staleVersions` do not answer discovery. */
@@ -31,12 +34,18 @@ export async function startAuditedServer(...staleVersions: readonly string[]): P
   const server = await startApiServer();
   onTestFinished(() => server.close());
   const coreResources = [describeResource("ConfigMap"), describeResource("Secret"), describeResource("Event")];
-  server.answer("/api", describeGroups(describeGroup("v1", [...coreResources, { ...describeResource("Node"), scope: "Cluster" }])));
+  server.answer(
+    "/api",
+    describeGroups(describeGroup("v1", [...coreResources, { ...describeResource("Node"), scope: "Cluster" }])),
+  );
   server.answer(
     "/apis",
     describeGroups(
       describeGroup("apps/v1", [{ ...describeResource("Deployment"), shortNames: ["deploy"] }]),
-      describeGroup("example.org/v1", [describeResource("Queue"), { ...describeResource("Reading"), verbs: ["get", "list"] }]),
+      describeGroup("example.org/v1", [
+        describeResource("Queue"),
+        { ...describeResource("Reading"), verbs: ["get", "list"] },
+      ]),
       ...staleVersions.map((apiVersion) => describeGroup(apiVersion, [], "Stale")),
     ),
   );
@@ -60,14 +69,20 @@ async function runAudit(server: ApiServer, line: string, world: AuditWorld): Ret
     },
     stdin: async () => Buffer.from(""),
     now: () => auditTime,
-    cluster: async () => createCluster({ env: { KUBECONFIG: server.kubeconfig() }, limits: { ...patientLimits, ...limits } }),
+    cluster: async () =>
+      createCluster({ env: { KUBECONFIG: server.kubeconfig() }, limits: { ...patientLimits, ...limits } }),
     version: () => "1.2.3",
   });
   return { code, ...output };
 }
 
 function describeResource(kind: string): object {
-  return { resource: `${kind.toLowerCase()}s`, responseKind: { kind }, scope: "Namespaced", verbs: ["get", "list", "patch"] };
+  return {
+    resource: `${kind.toLowerCase()}s`,
+    responseKind: { kind },
+    scope: "Namespaced",
+    verbs: ["get", "list", "patch"],
+  };
 }
 
 function describeGroup(apiVersion: string, resources: readonly object[], freshness = "Current"): object {
@@ -81,7 +96,13 @@ function describeGroups(...items: readonly object[]): Answer {
 
 /** A real server sends null for no items. */
 export function createPage(items: readonly object[], continueToken?: string): Answer {
-  return { body: { kind: "PartialObjectMetadataList", metadata: { continue: continueToken }, items: items.length === 0 ? null : items } };
+  return {
+    body: {
+      kind: "PartialObjectMetadataList",
+      metadata: { continue: continueToken },
+      items: items.length === 0 ? null : items,
+    },
+  };
 }
 
 export function createItem(name: string, managedFields: readonly object[], metadata: object = {}): object {

@@ -28,7 +28,8 @@ export async function openCatalog(
   await files.refreshRepositoryIndex();
   await files.refresh([...open.keys()]);
   await catalog.discover({ ...options, open });
-  const declaredIn: TestCatalog["declaredIn"] = (name) => catalog.findUnitsDeclaredIn(path.join(root, name), tree[name] ?? "");
+  const declaredIn: TestCatalog["declaredIn"] = (name) =>
+    catalog.findUnitsDeclaredIn(path.join(root, name), tree[name] ?? "");
   return {
     root,
     catalog,

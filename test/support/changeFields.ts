@@ -31,9 +31,21 @@ interface ChangedUnit {
   readonly after: Value | undefined;
 }
 
-export async function changeFieldInUnit({ files: texts, entry, kind, change, live, env = process.env }: UnitChange): Promise<ChangedUnit> {
+export async function changeFieldInUnit({
+  files: texts,
+  entry,
+  kind,
+  change,
+  live,
+  env = process.env,
+}: UnitChange): Promise<ChangedUnit> {
   const { root } = folderWith({ ".git/HEAD": "", ...texts });
-  const options = { settings: readSettings({ cluster: { connect: "off" } }), trusted: true, now: Date.now, diskTimeoutMs: 60_000 };
+  const options = {
+    settings: readSettings({ cluster: { connect: "off" } }),
+    trusted: true,
+    now: Date.now,
+    diskTimeoutMs: 60_000,
+  };
   const { files, catalog } = openWorkspace({ ...options, disk: { roots: [root], liveGlobs: [] }, catalog: { env } });
   const session = createUnitSession({ ...options, debounceMs: 0, files, renderings: catalog });
   try {
@@ -52,13 +64,18 @@ export async function changeFieldInUnit({ files: texts, entry, kind, change, liv
     const field =
       "path" in change
         ? change
-        : { path: findPath(change.pathText), live: change.value === undefined ? undefined : fromPlainJson(change.value) };
+        : {
+            path: findPath(change.pathText),
+            live: change.value === undefined ? undefined : fromPlainJson(change.value),
+          };
     const scope = { analysis, build, fileAt: sources.openFiles.createDetached, earlierTexts: new Map() };
     const kept = await keepLiveValues(scope, [{ snapshot, objectIndex, field }]);
     const edited = await build.renderEdited({ texts: kept.texts, trace: "objects" });
     return {
       result: kept.results[0],
-      texts: Object.fromEntries([...kept.texts].map(([name, text]) => [path.relative(root, name).replaceAll("\\", "/"), text])),
+      texts: Object.fromEntries(
+        [...kept.texts].map(([name, text]) => [path.relative(root, name).replaceAll("\\", "/"), text]),
+      ),
       after: edited.rendering.objects[objectIndex]?.value,
     };
   } finally {
@@ -67,5 +84,8 @@ export async function changeFieldInUnit({ files: texts, entry, kind, change, liv
 }
 
 export function withLiveObject(snapshot: Snapshot, object: Value): Snapshot {
-  return { ...snapshot, live: { state: "live", live: decodeLiveObject(object), source: { from: "file", file: "live.yaml" }, readAt: 0 } };
+  return {
+    ...snapshot,
+    live: { state: "live", live: decodeLiveObject(object), source: { from: "file", file: "live.yaml" }, readAt: 0 },
+  };
 }

@@ -4,9 +4,19 @@ import { readFileSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { onTestFinished } from "vitest";
-import { CodeLensRequest, DidChangeWatchedFilesNotification, DidSaveTextDocumentNotification, FileChangeType } from "vscode-languageserver";
+import {
+  CodeLensRequest,
+  DidChangeWatchedFilesNotification,
+  DidSaveTextDocumentNotification,
+  FileChangeType,
+} from "vscode-languageserver";
 import type { StatusBarState } from "../../shared/messages.ts";
-import { type ChangesTree, changesTreeRequest, type OwnershipTreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
+import {
+  type ChangesTree,
+  changesTreeRequest,
+  type OwnershipTreeNode,
+  unitProblemsRequest,
+} from "../../shared/protocol/units.ts";
 import type { LspClient } from "./lspClient.ts";
 import type { Repository } from "./repository.ts";
 import { startWire, type WireOptions } from "./wire.ts";
@@ -42,13 +52,18 @@ function printNodes(nodes: readonly OwnershipTreeNode[], indent = ""): string[] 
   ]);
 }
 
-export async function editRepository({ root, write, git, commit }: Repository, options: WireOptions = {}): Promise<EditedRepository> {
+export async function editRepository(
+  { root, write, git, commit }: Repository,
+  options: WireOptions = {},
+): Promise<EditedRepository> {
   const editor = await startWire({ connected: [], folderUri: pathToFileURL(root).href, ...options });
   onTestFinished(() => editor.stop());
   const uriOf = (name: string): string => pathToFileURL(path.join(root, name)).href;
   const texts = new Map<string, string>();
   const notify = (name: string, type: FileChangeType = FileChangeType.Changed): Promise<void> =>
-    editor.connection.sendNotification(DidChangeWatchedFilesNotification.type, { changes: [{ uri: uriOf(name), type }] });
+    editor.connection.sendNotification(DidChangeWatchedFilesNotification.type, {
+      changes: [{ uri: uriOf(name), type }],
+    });
   const getTree = (): Promise<ChangesTree | null> => editor.connection.sendRequest(changesTreeRequest, {});
   const getView = async (): Promise<string> => {
     const tree = await getTree();
@@ -70,7 +85,9 @@ export async function editRepository({ root, write, git, commit }: Repository, o
     },
     async save(name: string): Promise<void> {
       write(name, texts.get(name) ?? "");
-      await editor.connection.sendNotification(DidSaveTextDocumentNotification.type, { textDocument: { uri: uriOf(name) } });
+      await editor.connection.sendNotification(DidSaveTextDocumentNotification.type, {
+        textDocument: { uri: uriOf(name) },
+      });
       await notify(name);
     },
     async close(name: string): Promise<void> {
@@ -84,7 +101,8 @@ export async function editRepository({ root, write, git, commit }: Repository, o
     viewWith: (wanted: string | RegExp): Promise<string> =>
       editor.until(
         getView,
-        (view) => !view.includes("Checking…") && (typeof wanted === "string" ? view.includes(wanted) : wanted.test(view)),
+        (view) =>
+          !view.includes("Checking…") && (typeof wanted === "string" ? view.includes(wanted) : wanted.test(view)),
       ),
     getStatus: (name: string) =>
       editor.until(

@@ -19,7 +19,9 @@ export function checkDiagnostics(source: string): void {
   const found = findingsOf(fixture).map(({ snapshot, finding, offers }) => {
     expectActionable(finding, snapshot.levels);
     // Advice to force must be marked, or it would be given beside a conflict that force would damage.
-    const namesForce = /--force-conflicts|patchForce|force_conflicts|^Force |apply once with/.test(finding.advice ?? "");
+    const namesForce = /--force-conflicts|patchForce|force_conflicts|^Force |apply once with/.test(
+      finding.advice ?? "",
+    );
     expect(finding.adviceWithoutForce !== undefined, finding.advice).toBe(namesForce);
     const start = lines.positionAt(finding.range.start);
     const wanted = fixture.expected.find(
@@ -91,7 +93,11 @@ export function applied(text: string, edits: readonly TextEdit[]): string {
 function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Finding; offers: readonly OfferedFix[] }[] {
   const file = (): SavedFile => ({ source: ["-f", "/shop/web.yaml"], objects: snapshots });
   return snapshots.flatMap((snapshot) =>
-    checkSnapshot(snapshot).map((finding) => ({ snapshot, finding, offers: listSimulatedFixes({ ...finding, snapshot, file }) })),
+    checkSnapshot(snapshot).map((finding) => ({
+      snapshot,
+      finding,
+      offers: listSimulatedFixes({ ...finding, snapshot, file }),
+    })),
   );
 }
 
@@ -99,7 +105,8 @@ export function offersAt(fixture: Fixture): readonly OfferedFix[] {
   const lines = createLineIndex(fixture.text);
   const { cursor } = fixture;
   const found = findingsOf(fixture).filter(
-    ({ finding }) => cursor === undefined || lines.positionAt(finding.range.start).line === lines.positionAt(cursor).line,
+    ({ finding }) =>
+      cursor === undefined || lines.positionAt(finding.range.start).line === lines.positionAt(cursor).line,
   );
   expect(found.length).toBe(1);
   return found[0]?.offers ?? [];

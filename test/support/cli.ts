@@ -56,7 +56,8 @@ function answering(answers: ObjectReadResult | Readonly<Record<string, ObjectRea
   const answerTo = (name: string): ObjectReadResult | undefined => (isOne(answers) ? answers : answers[name]);
   return {
     ...cluster,
-    get: async (target, key, signal) => (key.kind === "Namespace" ? undefined : answerTo(key.name)) ?? cluster.get(target, key, signal),
+    get: async (target, key, signal) =>
+      (key.kind === "Namespace" ? undefined : answerTo(key.name)) ?? cluster.get(target, key, signal),
   };
 }
 

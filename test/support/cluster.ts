@@ -1,5 +1,11 @@
 /** A fake cluster: its kubeconfig description, the requests it received, and its responses. */
-import type { Cluster, ClusterKind, ClusterTarget, ObjectKey, TargetDescription } from "../../server/io/cluster/ports.ts";
+import type {
+  Cluster,
+  ClusterKind,
+  ClusterTarget,
+  ObjectKey,
+  TargetDescription,
+} from "../../server/io/cluster/ports.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/model/snapshot.ts";
 
@@ -34,7 +40,13 @@ export const description: Exclude<TargetDescription, { readonly problem: string 
   namespace: "shop",
   namespaceFrom: "context",
   contexts: 1,
-  reach: { proxy: undefined, checksCertificate: true, runs: undefined, reads: [], kubeconfigs: ["/home/user/.kube/config"] },
+  reach: {
+    proxy: undefined,
+    checksCertificate: true,
+    runs: undefined,
+    reads: [],
+    kubeconfigs: ["/home/user/.kube/config"],
+  },
   identity: "digest",
 };
 
@@ -112,7 +124,9 @@ export function liveCluster(
     get: async (target, key, signal) => {
       const answer = await played.cluster.get(target, key, signal);
       const object = live(key);
-      return object === undefined || answer.state !== "absent" ? answer : { state: "live", object, source: answer.source, readAt };
+      return object === undefined || answer.state !== "absent"
+        ? answer
+        : { state: "live", object, source: answer.source, readAt };
     },
     kind: async (_target, apiVersion, name) => kind(apiVersion, name),
   };

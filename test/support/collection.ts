@@ -71,12 +71,16 @@ export function startCollection(count: number, waitMs = 0, refusesStreamingLists
     return got({
       apiVersion: "v1",
       kind: "ConfigMapList",
-      metadata: { resourceVersion: String(version), ...(rest.length > 0 && { continue: rest[0], remainingItemCount: rest.length }) },
+      metadata: {
+        resourceVersion: String(version),
+        ...(rest.length > 0 && { continue: rest[0], remainingItemCount: rest.length }),
+      },
       items: names.slice(0, limit).map((name) => objectOf(name, false)),
     });
   }
 
-  for (let index = 0; index < count; index++) objects.set(`cm-${String(index).padStart(4, "0")}`, { version: ++version, data: "" });
+  for (let index = 0; index < count; index++)
+    objects.set(`cm-${String(index).padStart(4, "0")}`, { version: ++version, data: "" });
 
   const connection: ApiServerConnection = {
     async get(asked, signal) {
@@ -89,7 +93,9 @@ export function startCollection(count: number, waitMs = 0, refusesStreamingLists
       if (url.pathname === path) return list(url.searchParams);
       const name = decodeURIComponent(url.pathname.slice(path.length + 1));
       if (failures.get !== undefined) return failures.get;
-      return objects.has(name) ? got(objectOf(name)) : { state: "notFound", name, message: `configmaps "${name}" not found` };
+      return objects.has(name)
+        ? got(objectOf(name))
+        : { state: "notFound", name, message: `configmaps "${name}" not found` };
     },
     send: () => Promise.reject(new Error("only reads are expected")),
     streamWatch(asked, onLine, signal) {
@@ -98,7 +104,8 @@ export function startCollection(count: number, waitMs = 0, refusesStreamingLists
       if (failures.watch !== undefined) return Promise.resolve(failures.watch);
       const from = searchParams.get("resourceVersion");
       // A server whose etcd sends no progress notifications cannot start a watch at the most recent state.
-      if (from === null) return Promise.resolve({ state: "unreachable", status: 504, message: "Too large resource version" });
+      if (from === null)
+        return Promise.resolve({ state: "unreachable", status: 504, message: "Too large resource version" });
       const name = searchParams.get("fieldSelector")?.replace("metadata.name=", "");
       if (from !== "0" && Number(from) < oldest)
         return Promise.resolve({ state: "unreachable", status: 410, message: "too old resource version" });
@@ -114,9 +121,11 @@ export function startCollection(count: number, waitMs = 0, refusesStreamingLists
           if (from === "0" && refusesStreamingLists && searchParams.has("allowWatchBookmarks")) {
             send({ type: "ERROR", object: { kind: "Status", code: 500, reason: "InternalError" } });
           } else if (from === "0") {
-            for (const each of objects.keys()) if (name === undefined || each === name) send({ type: "ADDED", object: objectOf(each) });
+            for (const each of objects.keys())
+              if (name === undefined || each === name) send({ type: "ADDED", object: objectOf(each) });
           } else {
-            for (const event of history) if (event.version > Number(from) && (name === undefined || name === event.name)) send(event.line);
+            for (const event of history)
+              if (event.version > Number(from) && (name === undefined || name === event.name)) send(event.line);
           }
         });
       });
@@ -144,7 +153,11 @@ export function startCollection(count: number, waitMs = 0, refusesStreamingLists
       forgotten = times;
     },
     bookmark() {
-      const object = { kind: "ConfigMap", apiVersion: "v1", metadata: { resourceVersion: String(version), creationTimestamp: null } };
+      const object = {
+        kind: "ConfigMap",
+        apiVersion: "v1",
+        metadata: { resourceVersion: String(version), creationTimestamp: null },
+      };
       for (const watch of open) watch.send({ type: "BOOKMARK", object });
     },
     endWatches(how) {

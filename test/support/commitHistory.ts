@@ -11,7 +11,14 @@ export interface TestCommit extends Partial<Commit> {
 export function historyOf(commits: readonly TestCommit[], overrides: Partial<CommitHistory> = {}): () => CommitHistory {
   const versions = commits.map(({ manifest, committedAt = 0, ...commit }, index) => ({
     manifest,
-    commit: { id: `commit${index}`, authoredAt: committedAt, committedAt, isMerged: true, isRoot: index === commits.length - 1, ...commit },
+    commit: {
+      id: `commit${index}`,
+      authoredAt: committedAt,
+      committedAt,
+      isMerged: true,
+      isRoot: index === commits.length - 1,
+      ...commit,
+    },
   }));
   const history: CommitHistory = {
     commits: versions.map(({ commit }) => commit),

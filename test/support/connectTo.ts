@@ -8,7 +8,10 @@ import { patientLimits } from "./patientLimits.ts";
 
 export function connectTo(
   kubeconfig: string,
-  options: { readonly limits?: Partial<RequestLimits>; readonly env?: Readonly<Record<string, string | undefined>> } = {},
+  options: {
+    readonly limits?: Partial<RequestLimits>;
+    readonly env?: Readonly<Record<string, string | undefined>>;
+  } = {},
 ): Or<ApiServerConnection> {
   const { limits: changed = {}, env = process.env } = options;
   const limits = { ...patientLimits, ...changed };

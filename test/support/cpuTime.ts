@@ -1,8 +1,8 @@
 import { expect } from "vitest";
 
 /**
- * This thread's CPU time for some work, in ms, independent of machine load. The minimum of several runs, since compilation and
- * garbage collection only add.
+ * This thread's CPU time for some work, in ms, independent of machine load. The minimum of several runs, since
+ * compilation and garbage collection only add.
  */
 export function cpuMsOf(work: () => unknown, runs = 1): number {
   const all = Array.from({ length: runs }, () => {
@@ -19,8 +19,8 @@ const pieces = 40;
 const clockResolutionMs = 4;
 
 /**
- * Compares one input of a size with 40 inputs of a fortieth of it: linear work costs about the same, quadratic work 40 times as much.
- * `prepare` builds an input and returns the work to time.
+ * Compares one input of a size with 40 inputs of a fortieth of it: linear work costs about the same, quadratic work 40
+ * times as much. `prepare` builds an input and returns the work to time.
  */
 export function expectLinearGrowth(size: number, prepare: (size: number) => () => unknown): void {
   const measure = (): number => {

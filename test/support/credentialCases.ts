@@ -4,7 +4,10 @@ import { certificateFile, dataFile } from "./apiServer.ts";
 
 export interface CredentialCase {
   readonly name: string;
-  /** Merged into a cluster that trusts the server's certificate; null removes a field. `HOST` stands for the server's host and port. */
+  /**
+   * Merged into a cluster that trusts the server's certificate; null removes a field. `HOST` stands for the server's
+   * host and port.
+   */
   readonly cluster?: object;
   readonly user?: object;
   /** Beside the kubeconfig; those that begin with `#!` are programs. */
@@ -41,20 +44,59 @@ const bearer = (token: string): Record<string, string> => ({ authorization: `Bea
 
 const ofUsers: readonly CredentialCase[] = [
   { name: "a token", user: { token: "t0" }, sent: bearer("t0") },
-  { name: "a token file beside the kubeconfig", user: { tokenFile: "tok" }, files: { tok: " from-file\n" }, sent: bearer("from-file") },
-  { name: "a token file wins", user: { token: "t0", tokenFile: "tok" }, files: { tok: "from-file" }, sent: bearer("from-file") },
+  {
+    name: "a token file beside the kubeconfig",
+    user: { tokenFile: "tok" },
+    files: { tok: " from-file\n" },
+    sent: bearer("from-file"),
+  },
+  {
+    name: "a token file wins",
+    user: { token: "t0", tokenFile: "tok" },
+    files: { tok: "from-file" },
+    sent: bearer("from-file"),
+  },
   { name: "a token is the fallback for its file", user: { token: "t0", tokenFile: "gone" }, sent: bearer("t0") },
   { name: "a missing token file", user: { tokenFile: "gone" }, refused: /\/gone does not exist$/ },
-  { name: "an empty token file", user: { tokenFile: "tok" }, files: { tok: "\n" }, refused: /tok, the token file of user "u", is empty/ },
-  { name: "a name and password", user: { username: "me", password: "pass" }, sent: { authorization: "Basic bWU6cGFzcw==" } },
-  { name: "a token and a password", user: { token: "t", username: "me", password: "p" }, refused: /a token and a user name/ },
+  {
+    name: "an empty token file",
+    user: { tokenFile: "tok" },
+    files: { tok: "\n" },
+    refused: /tok, the token file of user "u", is empty/,
+  },
+  {
+    name: "a name and password",
+    user: { username: "me", password: "pass" },
+    sent: { authorization: "Basic bWU6cGFzcw==" },
+  },
+  {
+    name: "a token and a password",
+    user: { token: "t", username: "me", password: "p" },
+    refused: /a token and a user name/,
+  },
   { name: "a client certificate", user: clientA, sent: { client: "client a" } },
   { name: "a client certificate inline", user: clientAData, sent: { client: "client a" } },
-  { name: "a client certificate and a token", user: { ...clientA, token: "t" }, sent: { client: "client a", ...bearer("t") } },
+  {
+    name: "a client certificate and a token",
+    user: { ...clientA, token: "t" },
+    sent: { client: "client a", ...bearer("t") },
+  },
   { name: "a certificate twice", user: { ...clientA, ...clientAData }, refused: /keep one of both/ },
-  { name: "a certificate without key", user: { "client-certificate": clientA["client-certificate"] }, refused: /no client-key/ },
-  { name: "a key without certificate", user: { "client-key": clientA["client-key"] }, refused: /no client-certificate/ },
-  { name: "a missing certificate", user: { ...clientA, "client-certificate": "gone.pem" }, refused: /gone\.pem does not exist/ },
+  {
+    name: "a certificate without key",
+    user: { "client-certificate": clientA["client-certificate"] },
+    refused: /no client-key/,
+  },
+  {
+    name: "a key without certificate",
+    user: { "client-key": clientA["client-key"] },
+    refused: /no client-certificate/,
+  },
+  {
+    name: "a missing certificate",
+    user: { ...clientA, "client-certificate": "gone.pem" },
+    refused: /gone\.pem does not exist/,
+  },
   {
     name: "a certificate of another key",
     user: { ...clientA, "client-certificate": certificateFile },
@@ -84,16 +126,32 @@ const ofUsers: readonly CredentialCase[] = [
       "impersonate-extra-acme.com%2f%c3%a9%25": "z",
     },
   },
-  { name: "impersonated groups without a user", user: { token: "t", "as-groups": ["dev"] }, refused: /without a user \(as\)/ },
+  {
+    name: "impersonated groups without a user",
+    user: { token: "t", "as-groups": ["dev"] },
+    refused: /without a user \(as\)/,
+  },
   {
     name: "auth-provider gcp",
     user: { "auth-provider": { name: "gcp" } },
     refused: /kubectl removed: use the exec plugin gke-gcloud-auth-plugin/,
   },
-  { name: "auth-provider azure", user: { "auth-provider": { name: "azure" } }, refused: /kubectl removed: use the exec plugin kubelogin/ },
-  { name: "an unknown auth-provider", user: { "auth-provider": { name: "other" } }, refused: /"other", which kubectl does not know/ },
+  {
+    name: "auth-provider azure",
+    user: { "auth-provider": { name: "azure" } },
+    refused: /kubectl removed: use the exec plugin kubelogin/,
+  },
+  {
+    name: "an unknown auth-provider",
+    user: { "auth-provider": { name: "other" } },
+    refused: /"other", which kubectl does not know/,
+  },
   { name: "an OIDC token", user: oidc(4_000_000_000), sent: bearer(idToken(4_000_000_000)) },
-  { name: "an expired OIDC token", user: oidc(1_000_000_000), refused: /id-token of user "u" .* ran out: run any kubectl command/ },
+  {
+    name: "an expired OIDC token",
+    user: oidc(1_000_000_000),
+    refused: /id-token of user "u" .* ran out: run any kubectl command/,
+  },
 ];
 
 const ofClusters: readonly CredentialCase[] = [
@@ -121,31 +179,60 @@ const ofClusters: readonly CredentialCase[] = [
     cluster: { "insecure-skip-tls-verify": true },
     refused: /insecure-skip-tls-verify and a certificate authority/,
   },
-  { name: "an authority twice", cluster: { "certificate-authority-data": base64(certificateFile) }, refused: /keep one of both/ },
-  { name: "a missing authority", cluster: { "certificate-authority": "gone.pem" }, refused: /\/gone\.pem does not exist/ },
+  {
+    name: "an authority twice",
+    cluster: { "certificate-authority-data": base64(certificateFile) },
+    refused: /keep one of both/,
+  },
+  {
+    name: "a missing authority",
+    cluster: { "certificate-authority": "gone.pem" },
+    refused: /\/gone\.pem does not exist/,
+  },
   {
     name: "an invalid authority",
     cluster: { "certificate-authority": "x" },
     files: { x: "hello" },
     refused: /certificate-authority of cluster "c" cannot be used: no PEM text/,
   },
-  { name: "another name in the certificate", cluster: { "tls-server-name": "localhost" }, user: { token: "t" }, sent: bearer("t") },
+  {
+    name: "another name in the certificate",
+    cluster: { "tls-server-name": "localhost" },
+    user: { token: "t" },
+    sent: bearer("t"),
+  },
   {
     name: "a name that is not in the certificate",
     cluster: { "tls-server-name": "other.example" },
     refused: /certificate is not for .*other\.example/,
   },
-  { name: "a proxy of an unknown kind", cluster: { "proxy-url": "ftp://proxy:1" }, refused: /proxy-url of cluster "c" is no http:/ },
+  {
+    name: "a proxy of an unknown kind",
+    cluster: { "proxy-url": "ftp://proxy:1" },
+    refused: /proxy-url of cluster "c" is no http:/,
+  },
 ];
 
 const ofPlugins: readonly CredentialCase[] = [
   { name: "a plugin's token", user: exec(), files: { plugin: plugin({ token: "p" }) }, sent: bearer("p") },
-  { name: "a plugin's certificate", user: exec(), files: { plugin: plugin(pluginCertificate) }, sent: { client: "client b" } },
-  { name: "a token wins over a plugin's", user: { token: "t", ...exec() }, files: { plugin: plugin({ token: "p" }) }, sent: bearer("t") },
+  {
+    name: "a plugin's certificate",
+    user: exec(),
+    files: { plugin: plugin(pluginCertificate) },
+    sent: { client: "client b" },
+  },
+  {
+    name: "a token wins over a plugin's",
+    user: { token: "t", ...exec() },
+    files: { plugin: plugin({ token: "p" }) },
+    sent: bearer("t"),
+  },
   {
     name: "arguments and environment",
     user: exec({ args: ["a b", "$HOME"], env: [{ name: "MINE", value: "m" }] }),
-    files: { plugin: `#!/bin/sh\necho '{"apiVersion":"${group}/v1","kind":"ExecCredential","status":{"token":"'"$#-$1-$2-$MINE"'"}}'\n` },
+    files: {
+      plugin: `#!/bin/sh\necho '{"apiVersion":"${group}/v1","kind":"ExecCredential","status":{"token":"'"$#-$1-$2-$MINE"'"}}'\n`,
+    },
     sent: bearer("2-a b-$HOME-m"),
   },
   {
@@ -190,7 +277,12 @@ const ofPlugins: readonly CredentialCase[] = [
     files: { plugin: plugin({ token: "p" }) },
     refused: /unknown apiVersion "other\/v1"/,
   },
-  { name: "no version", user: exec({ apiVersion: "" }), files: { plugin: plugin({ token: "p" }) }, refused: /without apiVersion/ },
+  {
+    name: "no version",
+    user: exec({ apiVersion: "" }),
+    files: { plugin: plugin({ token: "p" }) },
+    refused: /without apiVersion/,
+  },
   { name: "no command", user: exec({ command: "" }), refused: /without command/ },
   {
     name: "a plugin and an auth-provider",
@@ -209,7 +301,12 @@ const ofPlugins: readonly CredentialCase[] = [
     files: { plugin: `#!/bin/sh\necho '{"apiVersion":"${group}/v1","kind":"ExecCredential"}'\n` },
     refused: /printed no status/,
   },
-  { name: "nothing in the status", user: exec(), files: { plugin: plugin({}) }, refused: /neither a token nor a certificate/ },
+  {
+    name: "nothing in the status",
+    user: exec(),
+    files: { plugin: plugin({}) },
+    refused: /neither a token nor a certificate/,
+  },
   {
     name: "half a certificate",
     user: exec(),
@@ -246,7 +343,12 @@ const ofPlugins: readonly CredentialCase[] = [
     user: exec({ command: "./gone" }),
     refused: /\/gone of user "u" does not exist: install it, or correct exec\.command/,
   },
-  { name: "a plugin that may not run", user: exec(), files: { plugin: "hello" }, refused: /\/plugin of user "u" is not executable/ },
+  {
+    name: "a plugin that may not run",
+    user: exec(),
+    files: { plugin: "hello" },
+    refused: /\/plugin of user "u" is not executable/,
+  },
   {
     name: "a plugin that fails",
     user: exec(),

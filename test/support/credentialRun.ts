@@ -14,9 +14,14 @@ export function writeCase({ cluster = {}, user = {}, files = {} }: CredentialCas
 
 /** The credentials of the last request. */
 export function sentTo(server: ApiServer): Record<string, string> {
-  const who = Object.entries(server.lastHeaders()).filter(([name]) => name === "authorization" || name.startsWith("impersonate-"));
+  const who = Object.entries(server.lastHeaders()).filter(
+    ([name]) => name === "authorization" || name.startsWith("impersonate-"),
+  );
   const client = server.clients.at(-1) ?? "";
-  return { ...Object.fromEntries(who.map(([name, value]) => [name, String(value)])), ...(client === "" ? {} : { client }) };
+  return {
+    ...Object.fromEntries(who.map(([name, value]) => [name, String(value)])),
+    ...(client === "" ? {} : { client }),
+  };
 }
 
 function withoutNulls(value: object): object {

@@ -17,7 +17,8 @@ export interface Manifest {
 export const repositoryUrl = "https://git.example.com/acme/deploy.git";
 
 export function toYaml(...manifests: readonly object[]): string {
-  const printFields = (manifest: object): string[] => Object.entries(manifest).map(([key, value]) => `${key}: ${printValue(value)}\n`);
+  const printFields = (manifest: object): string[] =>
+    Object.entries(manifest).map(([key, value]) => `${key}: ${printValue(value)}\n`);
   const printValue = (value: unknown): string => JSON.stringify(value).replace(/"(\w+)":/g, "$1: ");
   return manifests
     .map((manifest) =>
@@ -34,7 +35,12 @@ export function claim(storageClassName: string, name = "data", namespace = "shop
   return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name, namespace }, spec };
 }
 
-export function application(name: string, path: string, destination: object = { name: "in-cluster" }, source: object = {}): Manifest {
+export function application(
+  name: string,
+  path: string,
+  destination: object = { name: "in-cluster" },
+  source: object = {},
+): Manifest {
   const spec = {
     project: "default",
     destination: { namespace: "shop", ...destination },
@@ -62,7 +68,10 @@ export function applied(manifest: Manifest, applicationName?: string, status?: o
   const lastApplied = JSON.stringify({ ...manifest, metadata: { annotations: { ...trackingId }, ...metadata } });
   const annotations = { ...trackingId, "kubectl.kubernetes.io/last-applied-configuration": `${lastApplied}\n` };
   const manager = applicationName ? "argocd-controller" : "kubectl-client-side-apply";
-  return { ...withManager({ ...manifest, metadata: { ...metadata, annotations } }, manager, "Update"), ...(status && { status }) };
+  return {
+    ...withManager({ ...manifest, metadata: { ...metadata, annotations } }, manager, "Update"),
+    ...(status && { status }),
+  };
 }
 
 export function appliedByFlux(manifest: Manifest, name: string): object {
@@ -70,7 +79,11 @@ export function appliedByFlux(manifest: Manifest, name: string): object {
   return withManager({ ...manifest, metadata: { ...manifest.metadata, labels } }, "kustomize-controller", "Apply");
 }
 
-function withManager(object: Pick<Manifest, "apiVersion"> & { readonly metadata: object }, manager: string, operation: string): object {
+function withManager(
+  object: Pick<Manifest, "apiVersion"> & { readonly metadata: object },
+  manager: string,
+  operation: string,
+): object {
   const toFields = (value: unknown): object =>
     typeof value !== "object" || value === null || Array.isArray(value)
       ? {}
@@ -90,7 +103,9 @@ export interface ClusterContent {
 
 export function clusterWith({ objects = [], missingNamespaces = [], missingKinds = [] }: ClusterContent): Cluster {
   const { cluster } = createFakeCluster(Object.fromEntries(missingNamespaces.map((name) => [name, "missing"])));
-  const values: readonly Value[] = objects.flatMap((object) => readDocumentsAsKubectl(JSON.stringify(object)).documents);
+  const values: readonly Value[] = objects.flatMap(
+    (object) => readDocumentsAsKubectl(JSON.stringify(object)).documents,
+  );
   return {
     ...cluster,
     async get(target, key, signal) {
@@ -112,12 +127,19 @@ export function clusterWith({ objects = [], missingNamespaces = [], missingKinds
 export interface EnvironmentCheck {
   readonly code: number;
   readonly stderr: string;
-  /** Each unit's actions, such as "overlays/prod: unchanged", sorted. A gap or an unchecked object is given by its cause. */
+  /**
+   * Each unit's actions, such as "overlays/prod: unchanged", sorted. A gap or an unchecked object is given by its
+   * cause.
+   */
   readonly units: readonly string[];
   readonly report: JsonReport;
 }
 
-export async function checkEnvironments(root: string, flags: string, content: ClusterContent): Promise<EnvironmentCheck> {
+export async function checkEnvironments(
+  root: string,
+  flags: string,
+  content: ClusterContent,
+): Promise<EnvironmentCheck> {
   const { code, stdout, stderr } = await cli(`check ${flags} -o json`, { cwd: root, client: clusterWith(content) });
   const report: JsonReport = JSON.parse(stdout);
   const units = report.units.flatMap(({ name, objects, notChecked }) => {

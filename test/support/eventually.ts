@@ -5,7 +5,10 @@ import { vi } from "vitest";
 export const eventually = <Answer>(check: () => Answer | Promise<Answer>, interval = 5): Promise<Answer> =>
   vi.waitFor(check, { timeout: 100_000, interval });
 
-/** Runs an action on a fake clock and lets every timer that it set within the next second fire, for tests that expect silence. */
+/**
+ * Runs an action on a fake clock and lets every timer that it set within the next second fire, for tests that expect
+ * silence.
+ */
 export async function runAndFlushTimers(action: () => unknown): Promise<void> {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"], shouldClearNativeTimers: true });
   try {

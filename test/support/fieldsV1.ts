@@ -1,4 +1,6 @@
-/** Reads FieldsV1 from text, as Go's tests and recorded answers have it. The product gets it decoded with its object. */
+/**
+ * Reads FieldsV1 from text, as Go's tests and recorded answers have it. The product gets it decoded with its object.
+ */
 import { type FieldsV1ParseResult, readFieldsV1FromValue } from "../../shared/fieldpath/fieldsV1.ts";
 import { readJson } from "../../shared/fieldpath/json.ts";
 import { JsonReader } from "../../shared/fieldpath/jsonReader.ts";
@@ -14,7 +16,8 @@ export function parseFieldsV1(text: string): FieldsV1ParseResult {
 function readWithRepeatedKeys(reader: JsonReader): Value {
   if (!reader.isAtObject()) return reader.readValue();
   const entries: [string, Value][] = [];
-  for (let key = reader.readFirstKey(); key !== undefined; key = reader.readNextKey()) entries.push([key, readWithRepeatedKeys(reader)]);
+  for (let key = reader.readFirstKey(); key !== undefined; key = reader.readNextKey())
+    entries.push([key, readWithRepeatedKeys(reader)]);
   const map = new Map(entries);
   return map.size === entries.length ? map : Object.assign(map, { [Symbol.iterator]: () => entries.values() });
 }

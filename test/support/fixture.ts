@@ -1,13 +1,12 @@
 /**
  * Fixture texts in sections:
  *
- *     //- manifest manager=ci            also: with=client-side, force=on, manager=auto (inferred), namespace=other (by -n), levels=CODE:hint, release=NAME
- *     kind: Deployment
- *     spec:
+ *     //- manifest manager=ci also: with=client-side, force=on, manager=auto (inferred), namespace=other (by -n),
+ *     levels=CODE:hint, release=NAME kind: Deployment spec:
  *       replicas: 3
  *       ^^^^^^^^ error apply-conflict 💡 kube-controller-manager (Update, scale) … 5 … 3
- *     //- live age=3h                    also: state=absent or stale, context=prod, records=unreadable, space=missing (its namespace), class=fixed
- *     spec:
+ *     //- live age=3h also: state=absent or stale, context=prod, records=unreadable, space=missing (its namespace),
+ *     class=fixed spec:
  *       replicas: 5    # @kube-controller-manager=Update/scale
  *     //- watched                        versions of the live object that were seen before it, with --- between them
  *     //- undeployed                     why nothing deploys the file, and after a period the advice
@@ -19,13 +18,14 @@
  *     //- policy                         a Namespace, ResourceQuota or LimitRange that judges the manifest's pods
  *     //- warned                         a warning of the server, in its answer to a dry run
  *     //- before                         what a document before this one says of the object
- *     //- schema                         of a custom kind, in structured-merge-diff's notation; its root is the type "root"
- *     //- definition                     or the OpenAPI schema of it, as a CustomResourceDefinition has it
+ *     //- schema of a custom kind, in structured-merge-diff's notation; its root is the type "root" //- definition or
+ *     the OpenAPI schema of it, as a CustomResourceDefinition has it
  *
- * A `^^^` marker is followed by the parts of the message under test: owners, paths, values. Whole messages are in the examples of test/data,
- * which `vitest -u` updates, so that rewording touches few tests. `$0` is the cursor.
- * Without a `live` section the manifest is a fragment of a new object, which may lack required fields; with `state=absent` it is complete.
- * In YAML, a missing apiVersion, kind (of the live object), metadata.name or metadata.namespace gets a default.
+ * A `^^^` marker is followed by the parts of the message under test: owners, paths, values. Whole messages are in the
+ * examples of test/data, which `vitest -u` updates, so that rewording touches few tests. `$0` is the cursor.
+ * Without a `live` section the manifest is a fragment of a new object, which may lack required fields; with
+ * `state=absent` it is complete. In YAML, a missing apiVersion, kind (of the live object), metadata.name or
+ * metadata.namespace gets a default.
  */
 
 import { findOtherTrackingUnit } from "../../server/repository/deployers/otherUnit.ts";
@@ -119,11 +119,15 @@ export function readFixture(source: string): Fixture {
       ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
       ...(warning && { dryRun: { warnings: [warning], changedPaths: [], object: object.value } }),
       ...(reason && { undeployed: { reason, advice, isInSource: true } }),
-      ...(randomField && { renderFacts: { unknownInputs: [{ name: randomInputName, fields: [randomField], incomplete: [] }] } }),
+      ...(randomField && {
+        renderFacts: { unknownInputs: [{ name: randomInputName, fields: [randomField], incomplete: [] }] },
+      }),
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
       ...(replaced && { replaces: resolvePrunedObjects(config, [objectOf(replaced.text)]) }),
     };
-    return before === undefined ? given : { ...given, duplicates: { before: objectOf(withFixtureDefaults(before.text)), after: 0 } };
+    return before === undefined
+      ? given
+      : { ...given, duplicates: { before: objectOf(withFixtureDefaults(before.text)), after: 0 } };
   });
   return { text, document, snapshots, cursor, expected };
 }
@@ -156,7 +160,8 @@ function typeOf(sections: ReadonlyMap<string, Section>): SchemaType | undefined 
 /** The manifest with the fixture's defaults filled in, so that a fix's result can be compared. */
 export function withFixtureDefaults(text: string, kindName?: string, version?: string): string {
   if (text.startsWith("{")) return text;
-  if (text.includes(longText)) return withFixtureDefaults(text.replace(longText, "x".repeat(300_000)), kindName, version);
+  if (text.includes(longText))
+    return withFixtureDefaults(text.replace(longText, "x".repeat(300_000)), kindName, version);
   const plain = text.replace("$0", "");
   const kind = kindName ?? /^kind: *(\w+)/m.exec(plain)?.[1] ?? "ConfigMap";
   const apiVersion = version ?? versionOf(kind);
@@ -184,7 +189,10 @@ function sectionsOf(source: string): ReadonlyMap<string, Section> {
   for (const part of source.split(/^\/\/- /m).slice(1)) {
     const [head = "", ...lines] = part.split("\n");
     const [name = "", ...options] = head.trim().split(/\s+/);
-    sections.set(name, { options: new Map(options.map((option) => option.split("=") as [string, string])), text: lines.join("\n") });
+    sections.set(name, {
+      options: new Map(options.map((option) => option.split("=") as [string, string])),
+      text: lines.join("\n"),
+    });
   }
   return sections;
 }
@@ -213,9 +221,15 @@ function readMarks(source: string): Pick<Fixture, "text" | "cursor" | "expected"
   return { text: text.replace("$0", ""), cursor: cursor < 0 ? undefined : cursor, expected };
 }
 
-function liveAnswer(section: Section | undefined, kind: string, apiVersion: string, type: SchemaType): LiveLookupResult {
+function liveAnswer(
+  section: Section | undefined,
+  kind: string,
+  apiVersion: string,
+  type: SchemaType,
+): LiveLookupResult {
   const context = section?.options.get("context");
-  const source = context === undefined ? ({ from: "file", file: "live.yaml" } as const) : clusterSource(context, section?.options);
+  const source =
+    context === undefined ? ({ from: "file", file: "live.yaml" } as const) : clusterSource(context, section?.options);
   const state = section === undefined ? "absent" : section.options.get("state");
   if (state === "absent") return { state, source };
   if (state === "denied" || state === "unreachable" || state === "slow" || state === "noSuchKind")
@@ -271,7 +285,12 @@ function unreadable(answer: LiveLookupResult): LiveLookupResult {
 }
 
 function clusterSource(context: string, options: ReadonlyMap<string, string> | undefined) {
-  return { from: "cluster", context, namespace: "shop", namespaceAssumed: options?.get("namespace") === "assumed" } as const;
+  return {
+    from: "cluster",
+    context,
+    namespace: "shop",
+    namespaceAssumed: options?.get("namespace") === "assumed",
+  } as const;
 }
 
 function applierOf(
@@ -291,7 +310,8 @@ function applierOf(
     );
   }
   const way = options.get("with");
-  if (way === "client-side" || way === "helm3" || way === "replace") return applier(manager, { with: way, force: null });
+  if (way === "client-side" || way === "helm3" || way === "replace")
+    return applier(manager, { with: way, force: null });
   return applier(manager, { force: options.get("force") === "on" });
 }
 
@@ -303,7 +323,9 @@ function levelsOf(option: string | undefined): SeverityByRuleCode {
 /** The version at which the bundled schema knows the kind. */
 function versionOf(kind: string): string {
   const versions = listBundledKinds().filter((known) => known.kind === kind);
-  return (versions.find(({ apiVersion }) => /(^|\/)v\d+$/.test(apiVersion)) ?? versions[0])?.apiVersion ?? "example.dev/v1";
+  return (
+    (versions.find(({ apiVersion }) => /(^|\/)v\d+$/.test(apiVersion)) ?? versions[0])?.apiVersion ?? "example.dev/v1"
+  );
 }
 
 /** YAML that is no Kubernetes object. */

@@ -40,15 +40,24 @@ export interface FleetResult {
 }
 
 /** Writes the edited repository to a new folder, and returns it with the objects of its cluster. */
-export function writeFleet(name: string, edits: Edits, options: FleetOptions = {}): { cwd: string; liveObjects: readonly Value[] } {
+export function writeFleet(
+  name: string,
+  edits: Edits,
+  options: FleetOptions = {},
+): { cwd: string; liveObjects: readonly Value[] } {
   const { root: cwd, write } = folderWith({ ".git/HEAD": "" });
-  for (const folder of options.isFleet === false ? [name] : ["fleet", name]) cpSync(path.join(data, folder), cwd, { recursive: true });
+  for (const folder of options.isFleet === false ? [name] : ["fleet", name])
+    cpSync(path.join(data, folder), cwd, { recursive: true });
   for (const [file, edit] of Object.entries(edits)) {
     if (edit === null) rmSync(path.join(cwd, file));
-    else write(file, typeof edit === "string" ? edit : replaceOrThrow(readFileSync(path.join(cwd, file), "utf8"), ...edit));
+    else
+      write(
+        file,
+        typeof edit === "string" ? edit : replaceOrThrow(readFileSync(path.join(cwd, file), "utf8"), ...edit),
+      );
   }
-  const liveObjects = documentsOf(readFileSync(path.join(cwd, options.live ?? "live.yaml"), "utf8")).flatMap(({ objects }) =>
-    objects.map(({ value }) => value),
+  const liveObjects = documentsOf(readFileSync(path.join(cwd, options.live ?? "live.yaml"), "utf8")).flatMap(
+    ({ objects }) => objects.map(({ value }) => value),
   );
   rmSync(path.join(cwd, "live.yaml"));
   return { cwd, liveObjects };
@@ -65,12 +74,18 @@ export async function checkFleet(name: string, edits: Edits = {}, options: Fleet
     run,
     report,
     findings: report.findings.map(({ severity, code, message }) => `${severity} ${code}: ${message}`),
-    decisions: Object.fromEntries(report.units.flatMap(({ name, decision }) => (decision ? [[name, decision.action]] : []))),
+    decisions: Object.fromEntries(
+      report.units.flatMap(({ name, decision }) => (decision ? [[name, decision.action]] : [])),
+    ),
     changes: report.units.flatMap((unit) =>
       unit.objects
         .filter(({ action, object }) => action !== "unchanged" && !object.apiVersion.includes("fluxcd"))
         .map(({ action, object, deferred, uncertain }) =>
-          [`${unit.name}: ${action} ${object.kind} ${object.name}`, deferred ? "(deferred)" : [], uncertain ? "(uncertain)" : []]
+          [
+            `${unit.name}: ${action} ${object.kind} ${object.name}`,
+            deferred ? "(deferred)" : [],
+            uncertain ? "(uncertain)" : [],
+          ]
             .flat()
             .join(" "),
         ),
@@ -84,19 +99,29 @@ function replaceOrThrow(text: string, old: string | RegExp, replacement: string)
   return result;
 }
 
-/** Serves the objects, the built-in kinds, Flux's kinds without a schema, and the kinds of the CRDs among the objects. */
+/**
+ * Serves the objects, the built-in kinds, Flux's kinds without a schema, and the kinds of the CRDs among the objects.
+ */
 export function createFleetCluster(objects: readonly Value[]): Cluster {
   const findKind = (apiVersion: string, kind: string) =>
     findBundledKind(apiVersion, kind) ??
     objects.flatMap(readCrdKinds).find((custom) => custom.apiVersion === apiVersion && custom.kind === kind) ??
-    (apiVersion.includes("fluxcd") ? { namespaced: true, resource: "", subresources: ["status"], type: deducedType } : undefined);
-  const listKeys = (matches: (object: Value) => boolean): readonly ObjectKey[] => objects.filter(matches).map(readObjectKey);
+    (apiVersion.includes("fluxcd")
+      ? { namespaced: true, resource: "", subresources: ["status"], type: deducedType }
+      : undefined);
+  const listKeys = (matches: (object: Value) => boolean): readonly ObjectKey[] =>
+    objects.filter(matches).map(readObjectKey);
   return {
     ...createFakeCluster().cluster,
     async get(target, key) {
       const kind = findKind(key.apiVersion, key.kind);
       const namespace = kind?.namespaced === false ? undefined : (key.namespace ?? target.namespace ?? "default");
-      const source = { from: "cluster", context: "test", namespace, namespaceAssumed: key.namespace === undefined } as const;
+      const source = {
+        from: "cluster",
+        context: "test",
+        namespace,
+        namespaceAssumed: key.namespace === undefined,
+      } as const;
       if (kind === undefined) return { state: "noSuchKind", source, message: `the cluster has no kind ${key.kind}` };
       const object = objects.find((candidate) => {
         const candidateKey = readObjectKey(candidate);
@@ -107,10 +132,18 @@ export function createFleetCluster(objects: readonly Value[]): Cluster {
     async kind(_target, apiVersion, name) {
       const kind = findKind(apiVersion, name);
       return (
-        kind && { namespaced: kind.namespaced, resource: kind.resource, subresources: kind.subresources, type: kind.type, verbs: ["patch"] }
+        kind && {
+          namespaced: kind.namespaced,
+          resource: kind.resource,
+          subresources: kind.subresources,
+          type: kind.type,
+          verbs: ["patch"],
+        }
       );
     },
-    listObjects: async (_target, { kind }) => ({ objects: objects.filter((object) => stringAt(object, "kind") === kind) }),
+    listObjects: async (_target, { kind }) => ({
+      objects: objects.filter((object) => stringAt(object, "kind") === kind),
+    }),
     findReleaseObjects: async (_target, { name }) => ({
       objects: listKeys((object) => stringAt(object, "metadata", "annotations", "meta.helm.sh/release-name") === name),
       unlistedKinds: [],

@@ -9,7 +9,12 @@ type Files = Readonly<Record<string, string>>;
 
 export function createSource(name: string, ref: object = { branch: "main" }): object {
   const spec = { url: "https://git.example.test/acme/fleet.git", ref };
-  return { apiVersion: "source.toolkit.fluxcd.io/v1", kind: "GitRepository", metadata: { name, namespace: "flux-system" }, spec };
+  return {
+    apiVersion: "source.toolkit.fluxcd.io/v1",
+    kind: "GitRepository",
+    metadata: { name, namespace: "flux-system" },
+    spec,
+  };
 }
 
 /** The root Kustomization applies these objects. */
@@ -20,7 +25,8 @@ export function createFluxFiles(...objects: readonly object[]): Files {
     metadata: { name: "flux-system", namespace: "flux-system" },
     spec: { sourceRef: { kind: "GitRepository", name: "flux-system" }, path: "./cluster", prune: true },
   };
-  const print = (documents: readonly object[]): string => documents.map((document) => stringify(document)).join("---\n");
+  const print = (documents: readonly object[]): string =>
+    documents.map((document) => stringify(document)).join("---\n");
   return { "cluster/sync.yaml": print([createSource("flux-system"), root]), "cluster/units.yaml": print(objects) };
 }
 

@@ -22,7 +22,8 @@ export function folderWith(files: Readonly<Record<string, string>> = {}): {
 }
 
 const roots: string[] = [];
-// For suites with isolated test files. Without isolation this runs for a worker's first file only, and temporaryRoot.ts removes the rest.
+// For suites with isolated test files. Without isolation this runs for a worker's first file only, and temporaryRoot.ts
+// removes the rest.
 afterAll(() => {
   for (const root of roots.splice(0)) rmSync(root, { recursive: true, force: true });
 });

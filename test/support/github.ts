@@ -29,7 +29,8 @@ export async function startGithub(): Promise<MockGithub> {
     const { pathname, searchParams } = new URL(request.url ?? "", "http://127.0.0.1");
     const route = `${request.method} ${pathname.replace("/repos/acme/shop/issues", "")}`;
     const { body } = JSON.parse((await text(request)) || "{}");
-    const answer = (status: number, value: unknown = {}): unknown => response.writeHead(status).end(JSON.stringify(value));
+    const answer = (status: number, value: unknown = {}): unknown =>
+      response.writeHead(status).end(JSON.stringify(value));
     if (login === undefined) return answer(401);
     if (route === "GET /user") return login.endsWith("[bot]") ? answer(403) : answer(200, { login });
     if (route === "POST /graphql") return answer(200, { data: { viewer: { login } } });
@@ -39,9 +40,13 @@ export async function startGithub(): Promise<MockGithub> {
       return answer(200, comments.slice((page - 1) * pageSize, page * pageSize));
     }
     if (request.headers.authorization === "Bearer fork") return answer(403);
-    if (route === "POST /7/comments") return answer(201, { id: comments.push({ id: comments.length + 1, user: { login }, body }) });
+    if (route === "POST /7/comments")
+      return answer(201, { id: comments.push({ id: comments.length + 1, user: { login }, body }) });
     const comment = comments.find(({ id }) => route === `PATCH /comments/${id}`);
     return comment === undefined ? answer(404) : answer(200, Object.assign(comment, { body }));
   });
-  return { comments, variables: { GITHUB_API_URL: url, GITHUB_GRAPHQL_URL: `${url}/graphql`, GITHUB_REPOSITORY: "acme/shop" } };
+  return {
+    comments,
+    variables: { GITHUB_API_URL: url, GITHUB_GRAPHQL_URL: `${url}/graphql`, GITHUB_REPOSITORY: "acme/shop" },
+  };
 }

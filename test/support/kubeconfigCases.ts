@@ -5,7 +5,9 @@ export interface KubeconfigCase {
   readonly files: Readonly<Record<string, string>>;
   /** The elements of KUBECONFIG: files of the case, or literal strings if there is no such file. */
   readonly list: readonly string[];
-  /** A line for each context: `*` for the current one, name, server, namespace, and what else its cluster and user say. */
+  /**
+   * A line for each context: `*` for the current one, name, server, namespace, and what else its cluster and user say.
+   */
   readonly means?: readonly string[];
   /** Our message if kubectl rejects the config. */
   readonly refused?: RegExp;
@@ -92,13 +94,33 @@ export const kubeconfigCases: readonly KubeconfigCase[] = [
   { name: "a list", ...one("- a\n"), refused: /is not valid YAML$/ },
   { name: "a scalar", ...one("hello\n"), refused: /is not valid YAML$/ },
   { name: "another kind", ...one("kind: Pod\napiVersion: v1\n"), refused: /is a Pod of v1, not a Config of v1/ },
-  { name: "another version", ...one("kind: Config\napiVersion: v2\n"), refused: /is a Config of v2, not a Config of v1/ },
-  { name: "a user twice in one file", ...one("users: [{name: u, user: {}}, {name: u, user: {}}]\n"), refused: /user "u" is defined twice/ },
-  { name: "a cluster twice in one file", ...one("clusters: [{name: c}, {name: c}]\n"), refused: /cluster "c" is defined twice/ },
+  {
+    name: "another version",
+    ...one("kind: Config\napiVersion: v2\n"),
+    refused: /is a Config of v2, not a Config of v1/,
+  },
+  {
+    name: "a user twice in one file",
+    ...one("users: [{name: u, user: {}}, {name: u, user: {}}]\n"),
+    refused: /user "u" is defined twice/,
+  },
+  {
+    name: "a cluster twice in one file",
+    ...one("clusters: [{name: c}, {name: c}]\n"),
+    refused: /cluster "c" is defined twice/,
+  },
   { name: "a map of clusters", ...one("clusters: {}\n"), refused: /clusters is not a list/ },
   { name: "a user that is a number", ...one("users: [5]\n"), refused: /users holds something else than named entries/ },
-  { name: "a name that is a number", ...one("users: [{name: 5, user: {}}]\n"), refused: /users holds something else than named entries/ },
-  { name: "a token that is a number", ...one("users: [{name: u, user: {token: 123}}]\n"), refused: /token of user "u" is not a string/ },
+  {
+    name: "a name that is a number",
+    ...one("users: [{name: 5, user: {}}]\n"),
+    refused: /users holds something else than named entries/,
+  },
+  {
+    name: "a token that is a number",
+    ...one("users: [{name: u, user: {token: 123}}]\n"),
+    refused: /token of user "u" is not a string/,
+  },
   {
     name: "a namespace that is a number",
     ...one("contexts: [{name: x, context: {namespace: 1}}]\n"),
@@ -124,7 +146,12 @@ export const kubeconfigCases: readonly KubeconfigCase[] = [
     ...one('users: [{name: u, user: {client-key-data: "a b"}}]\n'),
     refused: /client-key-data of user "u" is not base64/,
   },
-  { name: "a folder in place of a file", files: { "config/x": "" }, list: ["config"], refused: /cannot be read \(EISDIR\)/ },
+  {
+    name: "a folder in place of a file",
+    files: { "config/x": "" },
+    list: ["config"],
+    refused: /cannot be read \(EISDIR\)/,
+  },
   {
     name: "relative files and commands",
     files: {

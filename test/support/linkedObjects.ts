@@ -1,16 +1,26 @@
 /** Small manifests that refer to each other, all in the namespace shop. */
 import { stringify } from "yaml";
 
-export const printObjects = (...objects: readonly object[]): string => objects.map((object) => stringify(object)).join("---\n");
+export const printObjects = (...objects: readonly object[]): string =>
+  objects.map((object) => stringify(object)).join("---\n");
 
-export const createObject = (apiVersion: string, kind: string, name: string, body: object = {}, annotations?: object): object => ({
+export const createObject = (
+  apiVersion: string,
+  kind: string,
+  name: string,
+  body: object = {},
+  annotations?: object,
+): object => ({
   apiVersion,
   kind,
   metadata: { name, namespace: "shop", annotations },
   ...body,
 });
 
-const createPod = (container: object, spec: object) => ({ containers: [{ name: "main", image: "web:1", ...container }], ...spec });
+const createPod = (container: object, spec: object) => ({
+  containers: [{ name: "main", image: "web:1", ...container }],
+  ...spec,
+});
 
 export const deployment = (container: object = {}, spec: object = {}, annotations?: object): object =>
   createObject(
@@ -51,9 +61,13 @@ export const autoscaler = (name: string): object =>
     spec: { maxReplicas: 3, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name } },
   });
 
-export const fromConfigMap = (name: string, optional?: boolean): object => ({ envFrom: [{ configMapRef: { name, optional } }] });
+export const fromConfigMap = (name: string, optional?: boolean): object => ({
+  envFrom: [{ configMapRef: { name, optional } }],
+});
 export const fromSecret = (name: string): object => ({ envFrom: [{ secretRef: { name } }] });
-export const fromKey = (name: string, key: string): object => ({ env: [{ name: "A", valueFrom: { configMapKeyRef: { name, key } } }] });
+export const fromKey = (name: string, key: string): object => ({
+  env: [{ name: "A", valueFrom: { configMapKeyRef: { name, key } } }],
+});
 
 export const kustomization = (name: string): string => `apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization

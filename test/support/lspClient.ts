@@ -1,4 +1,6 @@
-/** A small language client for tests: sends an editor's requests and records what it receives. Works on any transport. */
+/**
+ * A small language client for tests: sends an editor's requests and records what it receives. Works on any transport.
+ */
 import {
   type CodeAction,
   CodeActionRequest,
@@ -30,7 +32,12 @@ import {
   type TextEdit,
 } from "vscode-languageserver/node";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { type StatusBarParams, type StatusBarState, statusNotification, visibleDocumentsNotification } from "../../shared/messages.ts";
+import {
+  type StatusBarParams,
+  type StatusBarState,
+  statusNotification,
+  visibleDocumentsNotification,
+} from "../../shared/messages.ts";
 
 export interface LspClientOptions {
   /** The workspace folder; absent for single files. */
@@ -70,11 +77,19 @@ export interface LspClient {
   /** The text of an open document after the edits of a fix. */
   edited(uri: string, action: CodeAction): string;
   /** Queries again after each refresh until the result is accepted; on timeout, throws with the last result. */
-  until<Answer>(ask: () => Promise<Answer>, wanted: (answer: Answer) => boolean, milliseconds?: number): Promise<Answer>;
+  until<Answer>(
+    ask: () => Promise<Answer>,
+    wanted: (answer: Answer) => boolean,
+    milliseconds?: number,
+  ): Promise<Answer>;
   stop(): Promise<void>;
 }
 
-export async function startLspClient(reader: MessageReader, writer: MessageWriter, options: LspClientOptions = {}): Promise<LspClient> {
+export async function startLspClient(
+  reader: MessageReader,
+  writer: MessageWriter,
+  options: LspClientOptions = {},
+): Promise<LspClient> {
   const connection = createProtocolConnection(reader, writer);
   const statuses = new Map<string, StatusBarState | undefined>();
   const documents = new Map<string, TextDocument>();
@@ -151,7 +166,9 @@ export async function startLspClient(reader: MessageReader, writer: MessageWrite
     lensRefreshes: () => lensRefreshes,
     async open(uri, text, languageId = "yaml") {
       documents.set(uri, TextDocument.create(uri, languageId, 1, text));
-      await connection.sendNotification(DidOpenTextDocumentNotification.type, { textDocument: { uri, languageId, version: 1, text } });
+      await connection.sendNotification(DidOpenTextDocumentNotification.type, {
+        textDocument: { uri, languageId, version: 1, text },
+      });
       await connection.sendNotification(visibleDocumentsNotification, { uris: [...documents.keys()] });
     },
     async change(uri, text) {
@@ -170,7 +187,9 @@ export async function startLspClient(reader: MessageReader, writer: MessageWrite
     },
     configure(next) {
       settings = next;
-      return connection.sendNotification(DidChangeConfigurationNotification.type, { settings: { fieldOwnership: next } });
+      return connection.sendNotification(DidChangeConfigurationNotification.type, {
+        settings: { fieldOwnership: next },
+      });
     },
     async diagnostics(uri) {
       const report = await connection.sendRequest(DocumentDiagnosticRequest.type, { textDocument: textDocument(uri) });
@@ -180,7 +199,11 @@ export async function startLspClient(reader: MessageReader, writer: MessageWrite
     hover: (uri, position) => connection.sendRequest(HoverRequest.type, { textDocument: textDocument(uri), position }),
     async fixes(uri, range, diagnostics) {
       const context = { diagnostics: [...diagnostics], only: ["quickfix"] };
-      const actions = await connection.sendRequest(CodeActionRequest.type, { textDocument: textDocument(uri), range, context });
+      const actions = await connection.sendRequest(CodeActionRequest.type, {
+        textDocument: textDocument(uri),
+        range,
+        context,
+      });
       return (actions ?? []).filter((action): action is CodeAction => "kind" in action);
     },
     edited: (uri, action) => TextDocument.applyEdits(document(uri), editsFor(uri, action)),

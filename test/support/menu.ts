@@ -1,4 +1,6 @@
-/** Lists what the editor offers for a finding: the tried resolutions of a contested field, and the other quick fixes. */
+/**
+ * Lists what the editor offers for a finding: the tried resolutions of a contested field, and the other quick fixes.
+ */
 
 import { toFocus } from "../../server/editor/lsp/contestedFields.ts";
 import type { Session } from "../../server/editor/session/model.ts";
@@ -12,15 +14,24 @@ export interface MenuEntry extends Omit<FileFix, "version"> {
   readonly resolution?: Resolution;
 }
 
-/** The resolutions that pass their trial, in the order of the offers. Empty if the finding is not about a contested field. */
-export async function listResolutions(session: Session, uri: string, finding: FileFinding): Promise<readonly MenuEntry[]> {
+/**
+ * The resolutions that pass their trial, in the order of the offers. Empty if the finding is not about a contested
+ * field.
+ */
+export async function listResolutions(
+  session: Session,
+  uri: string,
+  finding: FileFinding,
+): Promise<readonly MenuEntry[]> {
   const { contested } = finding;
   if (contested === undefined || finding.object === undefined) return [];
   const { offers = [], resolutions = [] } = (await session.tryField(uri, toFocus({ ...finding, contested }))) ?? {};
   return offers.map(({ intent, title, isRecommended, needsReview }) => {
     const resolution = resolutions.find((candidate) => candidate.intent === intent);
     if (resolution === undefined) throw new Error(`"${title}" is offered, but was not tried`);
-    const [firstFile, ...furtherFiles] = resolution.files.toSorted((a, b) => Number(b.uri === uri) - Number(a.uri === uri));
+    const [firstFile, ...furtherFiles] = resolution.files.toSorted(
+      (a, b) => Number(b.uri === uri) - Number(a.uri === uri),
+    );
     return {
       id: intent,
       title,

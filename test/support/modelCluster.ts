@@ -1,6 +1,6 @@
 /**
- * A cluster in memory for histories of applies, controllers' writes and quick fixes. Its objects change by the predictions, which
- * test/cluster holds to a real server. Copied commands are run from their text.
+ * A cluster in memory for histories of applies, controllers' writes and quick fixes. Its objects change by the
+ * predictions, which test/cluster holds to a real server. Copied commands are run from their text.
  */
 
 import { expect, onTestFinished } from "vitest";
@@ -35,7 +35,8 @@ export const appliers = {
 const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
 const toJson = (value: Value): Json => JSON.parse(printJson(value));
 
-export const printDocuments = (objects: readonly Json[]): string => objects.map((object) => stringify(object)).join("---\n");
+export const printDocuments = (objects: readonly Json[]): string =>
+  objects.map((object) => stringify(object)).join("---\n");
 export const parseObjects = (text: string): Json[] =>
   parseAllDocuments(text).flatMap((document) => document.toJS().items ?? [document.toJS()]);
 
@@ -52,7 +53,11 @@ export class ModelCluster {
 
   private store(name: string, { object, managedFields }: Omit<ObjectWithManagedFields, "problems">): void {
     const json = toJson(object);
-    Object.assign(json.metadata, { uid: name, resourceVersion: String(++this.revision), creationTimestamp: "2026-01-01T00:00:00Z" });
+    Object.assign(json.metadata, {
+      uid: name,
+      resourceVersion: String(++this.revision),
+      creationTimestamp: "2026-01-01T00:00:00Z",
+    });
     this.stored.set(name, { object: fromPlainJson(json), managedFields, problems: [] });
   }
 
@@ -65,12 +70,19 @@ export class ModelCluster {
       // A client-side creation is not predicted, so it is played as a patch of an empty object.
       if (!this.stored.has(name) && applier === appliers.clientSide) {
         const { apiVersion, kind } = object;
-        const entry = { manager: kubectlClientSideManager, operation: "Update", apiVersion, fieldsType: "FieldsV1", fieldsV1: {} };
+        const entry = {
+          manager: kubectlClientSideManager,
+          operation: "Update",
+          apiVersion,
+          fieldsType: "FieldsV1",
+          fieldsV1: {},
+        };
         const metadata = { name, ...(snapshot.kind.namespaced && { namespace }), managedFields: [entry] };
         this.store(name, decodeLiveObject(fromPlainJson({ apiVersion, kind, metadata })));
       }
       const live = this.stored.get(name);
-      if (resourceVersion !== undefined) expect(resourceVersion, `the version of ${name}`).toBe(this.read(name).metadata.resourceVersion);
+      if (resourceVersion !== undefined)
+        expect(resourceVersion, `the version of ${name}`).toBe(this.read(name).metadata.resourceVersion);
       const { result, serverMessage } = predict(
         live ? { ...snapshot, live: { state: "live", live, source, readAt: snapshot.now } } : snapshot,
       );
@@ -83,13 +95,17 @@ export class ModelCluster {
     change(json);
     const object = fromPlainJson(json);
     const { type, resetFields } = kindOf(json.apiVersion, json.kind);
-    this.store(name, { object, managedFields: predictUpdate({ live, object, type, manager, subresource, resetFields }) });
+    this.store(name, {
+      object,
+      managedFields: predictUpdate({ live, object, type, manager, subresource, resetFields }),
+    });
   }
 
   /** Runs pipelines that edit the last-applied annotation. */
   run(command: string): void {
     for (const pipeline of command.split(" && ")) {
-      const [, name = "", type, patch = ""] = /^kubectl apply view-last-applied \S+\/(\S+) .*--type=(\w+) -p '(.*)' /.exec(pipeline) ?? [];
+      const [, name = "", type, patch = ""] =
+        /^kubectl apply view-last-applied \S+\/(\S+) .*--type=(\w+) -p '(.*)' /.exec(pipeline) ?? [];
       this.write(name, kubectlClientSideManager, ({ metadata: { annotations } }) => {
         const lastApplied = JSON.parse(annotations[lastAppliedAnnotation]);
         (type === "merge" ? applyMergePatch : applyJsonPatch)(lastApplied, JSON.parse(patch));
@@ -100,7 +116,8 @@ export class ModelCluster {
 
   /** Opens a file in an editor that is connected to this cluster. */
   open(text: string, settings: object = {}, isConnected = true): ModelEditor {
-    const readLive = ({ name }: { readonly name: string }) => (this.stored.has(name) ? fromPlainJson(this.read(name, true)) : undefined);
+    const readLive = ({ name }: { readonly name: string }) =>
+      this.stored.has(name) ? fromPlainJson(this.read(name, true)) : undefined;
     const { cluster } = liveCluster(readLive, () => undefined, Date.parse("2026-01-02T00:00:00Z"));
     const { session, open } = startSession({}, { debounceMs: 0, settings, ...(isConnected && { cluster }) });
     onTestFinished(() => session.dispose());

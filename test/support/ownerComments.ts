@@ -1,6 +1,7 @@
 /**
- * A live object written as YAML whose trailing comments name the owners: `# @m` applied, `# @m=Update/scale` with operation and subresource,
- * several separated by spaces. On a key: the field with everything below it. With a leading dot, `# .@m`: the map, list or list item itself.
+ * A live object written as YAML whose trailing comments name the owners: `# @m` applied, `# @m=Update/scale` with
+ * operation and subresource, several separated by spaces. On a key: the field with everything below it. With a leading
+ * dot, `# .@m`: the map, list or list item itself.
  */
 import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
@@ -24,7 +25,8 @@ export function readOwnerComments(text: string, type: SchemaType, time: string |
       const at = fieldPathAtOffset(object, offset + line.search(/[^\s-]/), type)?.path;
       if (at === undefined || owner === undefined) throw new Error(`no field at: ${line}`);
       const isItem = /^\s*- /.test(line) && at.length > 1;
-      const paths: readonly FieldPath[] = dot === "" ? all.filter((path) => isAtOrBelow(path, at)) : [isItem ? at.slice(0, -1) : at];
+      const paths: readonly FieldPath[] =
+        dot === "" ? all.filter((path) => isAtOrBelow(path, at)) : [isItem ? at.slice(0, -1) : at];
       sets.set(owner, union(sets.get(owner) ?? emptySet, createFieldSet(...paths)));
     }
     offset += line.length + 1;

@@ -14,7 +14,9 @@ export function planSnapshot(snapshot: Snapshot): Plan {
   const unit = createFilesUnit(["manifest.yaml"], "manifest.yaml");
   const { apiVersion, kind, namespace, name = "" } = snapshot.object;
   const object = { apiVersion, kind, namespace, name };
-  return assemblePlan(unit, [{ objects: [{ ...summarizeOutcome(snapshot, true, false), ...unit.declaredAt, object, findings: [] }] }]);
+  return assemblePlan(unit, [
+    { objects: [{ ...summarizeOutcome(snapshot, true, false), ...unit.declaredAt, object, findings: [] }] },
+  ]);
 }
 
 /** What the lens and the hover say of a snapshot's object. */

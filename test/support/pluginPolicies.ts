@@ -8,7 +8,12 @@ export const pluginPolicies: readonly (readonly [name: string, fields: string, c
   ["its name", "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{name: env}]", "env", true],
   ["its command", "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{command: env}]", "env", true],
   ["its path", "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{command: /usr/bin/env}]", "env", true],
-  ["its name for its path", "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{command: env}]", "/usr/bin/env", true],
+  [
+    "its name for its path",
+    "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{command: env}]",
+    "/usr/bin/env",
+    true,
+  ],
   ["another name", "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{command: cat}]", "env", false],
 ];
 

@@ -23,7 +23,9 @@ export interface ProxyOptions {
 
 export async function startHttpProxy({ tls = false, signIn, to }: ProxyOptions = {}): Promise<PlayedProxy> {
   const tunnels: string[] = [];
-  const server = tls ? https.createServer({ cert: readFileSync(certificateFile), key: readFileSync(keyFile) }) : http.createServer();
+  const server = tls
+    ? https.createServer({ cert: readFileSync(certificateFile), key: readFileSync(keyFile) })
+    : http.createServer();
   const open = new Set<net.Socket>();
   server.on("connect", (request, socket: net.Socket) => {
     const wanted = signIn === undefined ? undefined : `Basic ${Buffer.from(signIn).toString("base64")}`;
@@ -62,7 +64,11 @@ export async function startSocksProxy({ signIn, to }: ProxyOptions = {}): Promis
         const kind = data[3];
         const end = kind === 3 ? 5 + (data[4] ?? 0) : kind === 4 ? 20 : 8;
         const host =
-          kind === 3 ? data.subarray(5, end).toString() : kind === 4 ? ipv6(data.subarray(4, end)) : data.subarray(4, end).join(".");
+          kind === 3
+            ? data.subarray(5, end).toString()
+            : kind === 4
+              ? ipv6(data.subarray(4, end))
+              : data.subarray(4, end).join(".");
         tunnels.push(`${host}:${data.readUInt16BE(end)}`);
         socket.off("data", read);
         const target = connectTo(to ?? tunnels.at(-1) ?? "");
@@ -99,7 +105,11 @@ function join(a: net.Socket, b: net.Socket): void {
   }
 }
 
-async function listening(server: net.Server, tunnels: readonly string[], open: ReadonlySet<net.Socket>): Promise<PlayedProxy> {
+async function listening(
+  server: net.Server,
+  tunnels: readonly string[],
+  open: ReadonlySet<net.Socket>,
+): Promise<PlayedProxy> {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return {
     host: `127.0.0.1:${(server.address() as AddressInfo).port}`,

@@ -1,6 +1,7 @@
 /**
- * The files of each server group that other groups may import. A folder's `public.ts` names what they may use of it. A file is listed
- * by itself if its folder offers little else, or if it must load without the rest. The front ends, `editor` and `cli`, have none.
+ * The files of each server group that other groups may import. A folder's `public.ts` names what they may use of it. A
+ * file is listed by itself if its folder offers little else, or if it must load without the rest. The front ends,
+ * `editor` and `cli`, have none.
  */
 const filesByGroup: Readonly<Record<string, readonly string[]>> = {
   io: [
@@ -31,7 +32,13 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "session/session.ts",
     "types/public.ts",
   ],
-  commit: ["explain/explainErrors.ts", "migrate/public.ts", "planner/public.ts", "selection/shards.ts", "simulation/unknownCluster.ts"],
+  commit: [
+    "explain/explainErrors.ts",
+    "migrate/public.ts",
+    "planner/public.ts",
+    "selection/shards.ts",
+    "simulation/unknownCluster.ts",
+  ],
 };
 
 export const publicFiles: ReadonlySet<string> = new Set(

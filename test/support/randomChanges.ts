@@ -26,9 +26,14 @@ const word = fc.constantFrom<string>(
   "end\n\n",
 );
 const names = fc.shuffledSubarray(["A", "B", "C", "D"], { minLength: 1 });
-const toleration = fc.record({ key: word, value: word, effect: word }, { requiredKeys: ["key"], noNullPrototype: true });
+const toleration = fc.record(
+  { key: word, value: word, effect: word },
+  { requiredKeys: ["key"], noNullPrototype: true },
+);
 const parts = fc.record({
-  annotations: names.chain((keys) => fc.tuple(...keys.map((key) => word.map((value) => [key, value] as const)))).map(Object.fromEntries),
+  annotations: names
+    .chain((keys) => fc.tuple(...keys.map((key) => word.map((value) => [key, value] as const))))
+    .map(Object.fromEntries),
   args: fc.array(word, { minLength: 1, maxLength: 4 }),
   env: names.chain((keys) => fc.tuple(...keys.map((name) => word.map((value) => ({ name, value }))))),
   tolerations: fc.array(toleration, { minLength: 1, maxLength: 3 }),
@@ -47,12 +52,22 @@ const pathsByPart: Readonly<Record<keyof Parts, FieldPath>> = {
 function toPod({ annotations, args, env, tolerations }: Parts): unknown {
   const containers = [{ name: "app", args, image: "app:1", env }];
   return JSON.parse(
-    JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "web", annotations }, spec: { containers, tolerations } }),
+    JSON.stringify({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "web", annotations },
+      spec: { containers, tolerations },
+    }),
   );
 }
 
 /** The changes of one part, each with the part's new value. */
-function listChanges(before: Parts, other: Required<Parts>, name: keyof Parts, position: number): readonly [FieldChange, unknown][] {
+function listChanges(
+  before: Parts,
+  other: Required<Parts>,
+  name: keyof Parts,
+  position: number,
+): readonly [FieldChange, unknown][] {
   const path = pathsByPart[name];
   const { annotations = {}, env = [] } = before;
   const changes: [FieldChange, unknown][] = [
@@ -72,14 +87,20 @@ function listChanges(before: Parts, other: Required<Parts>, name: keyof Parts, p
   if (name === "env") {
     const item = { name: "NEW", value };
     const rest = env.filter((variable) => variable.name !== "A");
-    changes.push([{ path: [...path, ...itemPath("NEW")], live: fromPlainJson(item) }, env.toSpliced(position % (env.length + 1), 0, item)]);
+    changes.push([
+      { path: [...path, ...itemPath("NEW")], live: fromPlainJson(item) },
+      env.toSpliced(position % (env.length + 1), 0, item),
+    ]);
     changes.push([{ path: [...path, ...itemPath("A")], live: undefined }, rest.length === 0 ? undefined : rest]);
   }
   const items = name === "args" || name === "tolerations" ? before[name] : undefined;
   if (items !== undefined) {
     const index = position % items.length;
     const rest = items.filter((_, itemIndex) => itemIndex !== index);
-    changes.push([{ path: [...path, { kind: "index", index }], live: undefined }, rest.length === 0 ? undefined : rest]);
+    changes.push([
+      { path: [...path, { kind: "index", index }], live: undefined },
+      rest.length === 0 ? undefined : rest,
+    ]);
   }
   return changes;
 }
@@ -115,5 +136,9 @@ export const randomChange: fc.Arbitrary<RandomChange> = fc
     const before: Parts = isMissing ? { ...all, [name]: undefined } : all;
     const changes = listChanges(before, other, name, position);
     const [change, value] = changes[pick % changes.length] as [FieldChange, unknown];
-    return { text: printInRandomStyle(toPod(before), choices), change, expected: fromPlainJson(toPod({ ...before, [name]: value })) };
+    return {
+      text: printInRandomStyle(toPod(before), choices),
+      change,
+      expected: fromPlainJson(toPod({ ...before, [name]: value })),
+    };
   });

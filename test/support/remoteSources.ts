@@ -39,7 +39,12 @@ export async function startHttpServer(listener: RequestListener): Promise<Loopba
 /** An empty home folder and source cache. `helm` is the path of the program. */
 export function createSourceEnvironment(helm = ""): Record<string, string> {
   const { root } = folderWith();
-  return { PATH: process.env.PATH ?? "", HOME: root, KUBECTL_OWNERSHIP_CACHE: path.join(root, "cache"), KUBECTL_OWNERSHIP_HELM: helm };
+  return {
+    PATH: process.env.PATH ?? "",
+    HOME: root,
+    KUBECTL_OWNERSHIP_CACHE: path.join(root, "cache"),
+    KUBECTL_OWNERSHIP_HELM: helm,
+  };
 }
 
 /** A resolver that may fetch from loopback only. */
@@ -82,7 +87,10 @@ export async function startChartRepository(login?: string): Promise<ChartReposit
     publish(name, version, files, url = `${name}-${version}.tgz`) {
       const archive = Buffer.isBuffer(files) ? files : packChart(name, version, files);
       archives.set(`/${url}`, archive);
-      entries[name] = [...(entries[name] ?? []), { apiVersion: "v2", name, version, urls: [url], digest: sha256(archive) }];
+      entries[name] = [
+        ...(entries[name] ?? []),
+        { apiVersion: "v2", name, version, urls: [url], digest: sha256(archive) },
+      ];
     },
   };
 }
@@ -97,7 +105,10 @@ export interface OciRegistry {
 /** Needs Debian's `docker-registry`. */
 export async function startOciRegistry(): Promise<OciRegistry> {
   const { root, write } = folderWith();
-  const config = write("config.yml", `version: 0.1\nstorage: {filesystem: {rootdirectory: ${root}/data}}\nhttp: {addr: "127.0.0.1:0"}\n`);
+  const config = write(
+    "config.yml",
+    `version: 0.1\nstorage: {filesystem: {rootdirectory: ${root}/data}}\nhttp: {addr: "127.0.0.1:0"}\n`,
+  );
   const child = spawn("docker-registry", ["serve", config], {
     stdio: ["ignore", "ignore", "pipe"],
     env: { PATH: process.env.PATH, OTEL_TRACES_EXPORTER: "none" },
@@ -114,7 +125,11 @@ export async function startOciRegistry(): Promise<OciRegistry> {
     url: `oci://${host}/charts`,
     async publish(name, version, files) {
       const base = `http://${host}/v2/charts/${name}`;
-      const config = await uploadBlob(base, "config.v1+json", Buffer.from(JSON.stringify({ apiVersion: "v2", name, version })));
+      const config = await uploadBlob(
+        base,
+        "config.v1+json",
+        Buffer.from(JSON.stringify({ apiVersion: "v2", name, version })),
+      );
       const layer = await uploadBlob(base, "chart.content.v1.tar+gzip", packChart(name, version, files));
       const body = JSON.stringify({ schemaVersion: 2, config, layers: [layer] });
       const headers = { "Content-Type": "application/vnd.oci.image.manifest.v1+json" };
@@ -127,7 +142,10 @@ export async function startOciRegistry(): Promise<OciRegistry> {
 async function uploadBlob(base: string, type: string, content: Buffer): Promise<object> {
   const digest = `sha256:${sha256(content)}`;
   const { headers } = await fetch(`${base}/blobs/uploads/`, { method: "POST" });
-  expect((await fetch(`${headers.get("location")}&digest=${digest}`, { method: "PUT", body: new Uint8Array(content) })).status).toBe(201);
+  expect(
+    (await fetch(`${headers.get("location")}&digest=${digest}`, { method: "PUT", body: new Uint8Array(content) }))
+      .status,
+  ).toBe(201);
   return { mediaType: `application/vnd.cncf.helm.${type}`, digest, size: content.length };
 }
 
@@ -177,11 +195,15 @@ export async function startGitServer(): Promise<GitServer> {
     publish(name, files, tag) {
       for (const [file, text] of Object.entries(files)) write(`${name}/${file}`, text);
       const git = (...args: string[]): string =>
-        execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "init.defaultBranch=main", ...args], {
-          cwd: path.join(root, name),
-          env,
-          encoding: "utf8",
-        });
+        execFileSync(
+          "git",
+          ["-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "init.defaultBranch=main", ...args],
+          {
+            cwd: path.join(root, name),
+            env,
+            encoding: "utf8",
+          },
+        );
       git("init", "--quiet");
       git("add", "--all");
       git("commit", "--quiet", "--message=Publish");

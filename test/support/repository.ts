@@ -21,7 +21,8 @@ const { PATH } = process.env;
 /** Turns the folder into a repository, with its files as the first commit. */
 export function repositoryIn({ root, write }: Pick<Repository, "root" | "write">): Repository {
   const env = { ...process.env, PATH, GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_SYSTEM: "/dev/null" };
-  const git = (...args: readonly string[]): string => execFileSync("git", [...args], { cwd: root, env, encoding: "utf8" });
+  const git = (...args: readonly string[]): string =>
+    execFileSync("git", [...args], { cwd: root, env, encoding: "utf8" });
   const as = ["-c", "user.name=Tester", "-c", "user.email=tester@example.org"];
   git("init", "--quiet", "--initial-branch=main");
   const repository = {

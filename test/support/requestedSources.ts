@@ -2,7 +2,10 @@ import type { RemoteSource } from "../../server/io/remoteSources/model.ts";
 import type { Rendering } from "../../server/repository/render/model.ts";
 import { openCatalog } from "./catalog.ts";
 
-/** Renders the first unit of a file without fetching. Returns the last source that it asked for, or else why it was refused. */
+/**
+ * Renders the first unit of a file without fetching. Returns the last source that it asked for, or else why it was
+ * refused.
+ */
 export async function findRequestedSource(
   tree: Readonly<Record<string, string>>,
   file: string,

@@ -1,4 +1,7 @@
-/** Assertions on the resolutions of a fixture. Trying them takes a session, which gets only the manifest, its applier and the live object. */
+/**
+ * Assertions on the resolutions of a fixture. Trying them takes a session, which gets only the manifest, its applier
+ * and the live object.
+ */
 
 import { expect, onTestFinished } from "vitest";
 import type { Session } from "../../server/editor/session/model.ts";
@@ -24,17 +27,25 @@ interface OpenFixture {
   readonly finding: FileFinding;
 }
 
-/** Opens a fixture's manifest as a saved file. Its live object is in a cluster if it names a context, and otherwise in a file. */
+/**
+ * Opens a fixture's manifest as a saved file. Its live object is in a cluster if it names a context, and otherwise in a
+ * file.
+ */
 async function openFixture(source: string): Promise<OpenFixture> {
   const { text, cursor, snapshots } = readFixture(source);
   const [{ applier, live } = expect.unreachable()] = snapshots;
-  if (!applier.decided || live.state !== "live") throw new Error("a contested field needs an applier and a live object");
+  if (!applier.decided || live.state !== "live")
+    throw new Error("a contested field needs an applier and a live object");
   const apply = { manager: applier.manager, with: applier.with, force: applier.force ? "on" : "off" };
   const describeKind = (apiVersion: string, kind: string) => {
     const known = findBundledKind(apiVersion, kind);
     return known && { ...known, resource: kind, verbs: ["get"] };
   };
-  const { cluster, describeAs } = liveCluster(({ kind }) => (kind === "Namespace" ? undefined : live.live.object), describeKind, now);
+  const { cluster, describeAs } = liveCluster(
+    ({ kind }) => (kind === "Namespace" ? undefined : live.live.object),
+    describeKind,
+    now,
+  );
   const isInCluster = live.source.from === "cluster";
   if (live.source.from === "cluster") describeAs({ context: live.source.context });
   const files = { [uri]: text, ...(!isInCluster && { "live/web.json": printJson(live.live.object) }) };
@@ -81,5 +92,7 @@ export async function checkResolution(source: string, intent: Intent, after: str
 /** What the review gives to copy for the apply after "Keep mine", as if the file were in /shop. */
 export async function readApplyLine(source: string): Promise<string | undefined> {
   const { session, root, finding } = await openFixture(source);
-  return (await findApplyLine(session, uri, finding))?.replace(root, "/shop").replace(/'?\/shop[\\/]web\.yaml'?/, "/shop/web.yaml");
+  return (await findApplyLine(session, uri, finding))
+    ?.replace(root, "/shop")
+    .replace(/'?\/shop[\\/]web\.yaml'?/, "/shop/web.yaml");
 }

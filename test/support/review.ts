@@ -4,7 +4,13 @@ import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
 import type { CodeAction } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { type EditedFile, type Review, type ReviewScope, resolveFieldRequest, reviewRequest } from "../../shared/protocol/review.ts";
+import {
+  type EditedFile,
+  type Review,
+  type ReviewScope,
+  resolveFieldRequest,
+  reviewRequest,
+} from "../../shared/protocol/review.ts";
 import type { LspClient } from "./lspClient.ts";
 
 export function requestReview(editor: LspClient, scope: ReviewScope): Promise<Review> {
@@ -18,14 +24,17 @@ export async function chooseInReview(
   choicesByName: Readonly<Record<string, string>>,
 ): Promise<Review> {
   const { rows } = await requestReview(editor, scope);
-  const findId = (name: string): string => rows.find((row) => row.name === name)?.id ?? expect.unreachable(`no row ${name}`);
+  const findId = (name: string): string =>
+    rows.find((row) => row.name === name)?.id ?? expect.unreachable(`no row ${name}`);
   const choices = Object.fromEntries(Object.entries(choicesByName).map(([name, choice]) => [findId(name), choice]));
   return requestReview(editor, { ...scope, choices });
 }
 
 /** Each row as its name and its choices, with the chosen one in brackets. */
 export function listRows({ rows }: Review): readonly string[] {
-  return rows.map(({ name, choices, chosen }) => `${name}: ${choices.map(({ id }) => (id === chosen ? `[${id}]` : id)).join(" ")}`);
+  return rows.map(
+    ({ name, choices, chosen }) => `${name}: ${choices.map(({ id }) => (id === chosen ? `[${id}]` : id)).join(" ")}`,
+  );
 }
 
 export function applyFileEdits({ uri, text, edits }: EditedFile): string {
@@ -39,6 +48,9 @@ export function readEditedFiles(root: string, files: readonly EditedFile[] | nul
 }
 
 /** The edits that a click on a resolution makes. Null if it opens the review instead. */
-export function clickResolution(editor: LspClient, action: Pick<CodeAction, "command"> | undefined): Promise<readonly EditedFile[] | null> {
+export function clickResolution(
+  editor: LspClient,
+  action: Pick<CodeAction, "command"> | undefined,
+): Promise<readonly EditedFile[] | null> {
   return editor.connection.sendRequest(resolveFieldRequest, action?.command?.arguments?.[0]);
 }

@@ -36,7 +36,9 @@ export async function plan(repository: Repository): Promise<readonly string[]> {
   const { units, findings }: JsonReport = JSON.parse((await check(repository, "json")).stdout);
   return [
     ...units.flatMap(({ objects, notChecked }) => [
-      ...objects.flatMap(({ action, object }) => (action === "unchanged" ? [] : `${action} ${object.kind} ${object.name}`)),
+      ...objects.flatMap(({ action, object }) =>
+        action === "unchanged" ? [] : `${action} ${object.kind} ${object.name}`,
+      ),
       ...notChecked.map(({ reason }) => reason),
     ]),
     ...findings.flatMap(({ severity, code }) => (severity === "error" ? `error ${code}` : [])),

@@ -31,9 +31,20 @@ export interface SessionOverrides {
   readonly log?: Log;
 }
 
-export function startSession(tree: Readonly<Record<string, string>> = {}, options: SessionOverrides = {}): SessionFixture {
+export function startSession(
+  tree: Readonly<Record<string, string>> = {},
+  options: SessionOverrides = {},
+): SessionFixture {
   const { root, write } = folderWith(tree);
-  const { cluster, connected, folders = {}, trusted = true, flags = false, debounceMs = 20, keepsFresh = false } = options;
+  const {
+    cluster,
+    connected,
+    folders = {},
+    trusted = true,
+    flags = false,
+    debounceMs = 20,
+    keepsFresh = false,
+  } = options;
   const { now = () => Date.parse("2026-01-02T00:00:00Z") } = options;
   // A busy machine must not be mistaken for a hung disk.
   const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], isSavedTimeoutMs: 60_000 });
@@ -43,7 +54,10 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
       cluster: { connect: cluster === undefined ? "off" : "auto" },
       ...options.settings,
     }),
-    folders: Object.entries(folders).map(([name, settings]) => ({ path: path.join(root, name), settings: readSettings(settings) })),
+    folders: Object.entries(folders).map(([name, settings]) => ({
+      path: path.join(root, name),
+      settings: readSettings(settings),
+    })),
     trusted,
     flags,
     ...(connected && { connected }),
@@ -57,5 +71,10 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
     ...(options.log && { log: options.log }),
     ...(cluster === undefined ? {} : { cluster: async () => cluster }),
   });
-  return { session, root, write, open: (name, text) => session.open({ uri: name, path: path.join(root, name), text, version: 1 }) };
+  return {
+    session,
+    root,
+    write,
+    open: (name, text) => session.open({ uri: name, path: path.join(root, name), text, version: 1 }),
+  };
 }

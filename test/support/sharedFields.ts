@@ -1,4 +1,6 @@
-/** A plain file, two overlays and a chart, whose Deployments an autoscaler, a rightsizer and a spot scheduler change. */
+/**
+ * A plain file, two overlays and a chart, whose Deployments an autoscaler, a rightsizer and a spot scheduler change.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 
@@ -8,7 +10,9 @@ type Files = Readonly<Record<string, string>>;
 export function readFilesBelow(root: string): Files {
   const files = readdirSync(root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const paths = files.map(({ parentPath, name }) => path.join(parentPath, name));
-  return Object.fromEntries(paths.map((file) => [path.relative(root, file).replaceAll(path.sep, "/"), readFileSync(file, "utf8")]));
+  return Object.fromEntries(
+    paths.map((file) => [path.relative(root, file).replaceAll(path.sep, "/"), readFileSync(file, "utf8")]),
+  );
 }
 
 export const sharedFieldFiles: Files = readFilesBelow(path.resolve(import.meta.dirname, "../data/fixes/sharedFields"));

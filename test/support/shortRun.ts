@@ -1,13 +1,14 @@
 /**
- * The short run, which `.ci/run` selects with `TEST_SHORT=1`: of a costly list of cases it plays every nth. `TEST_SAMPLE` decides which
- * case is the first. `.ci/run` takes it from the commit, so each commit plays another sample, and the same one again when it is rerun.
- * Without `TEST_SHORT` every suite plays all of its cases.
+ * The short run, which `.ci/run` selects with `TEST_SHORT=1`: of a costly list of cases it plays every nth.
+ * `TEST_SAMPLE` decides which case is the first. `.ci/run` takes it from the commit, so each commit plays another
+ * sample, and the same one again when it is rerun. Without `TEST_SHORT` every suite plays all of its cases.
  */
 
 export const isShortRun: boolean = process.env.TEST_SHORT === "1";
 
 const sample = Number(process.env.TEST_SAMPLE ?? 0);
-if (!Number.isSafeInteger(sample) || sample < 0) throw new Error(`TEST_SAMPLE must be a whole number, not "${process.env.TEST_SAMPLE}"`);
+if (!Number.isSafeInteger(sample) || sample < 0)
+  throw new Error(`TEST_SAMPLE must be a whole number, not "${process.env.TEST_SAMPLE}"`);
 
 /** Whether a sample of every nth case has this one. It has at least one case of any list that is not empty. */
 export function isInSample(index: number, count: number, stride: number, sampleNumber: number = sample): boolean {

@@ -3,8 +3,8 @@ import { beforeEach, type RunnerTask } from "vitest";
 import { isInSample, isShortRun } from "./shortRun.ts";
 
 /**
- * The costly files by their n. No test in them may depend on another. A file that is not listed runs whole, and those of data safety,
- * Secret values and hostile input are never listed.
+ * The costly files by their n. No test in them may depend on another. A file that is not listed runs whole, and those
+ * of data safety, Secret values and hostile input are never listed.
  */
 const filesByStride: Readonly<Record<number, string>> = {
   2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/charts cluster/clientSideAdvice cluster/commandLine
@@ -21,7 +21,9 @@ const filesByStride: Readonly<Record<number, string>> = {
 };
 
 const strides = new Map(
-  Object.entries(filesByStride).flatMap(([stride, files]) => files.split(/\s+/).map((file) => [`test/${file}.test.ts`, Number(stride)])),
+  Object.entries(filesByStride).flatMap(([stride, files]) =>
+    files.split(/\s+/).map((file) => [`test/${file}.test.ts`, Number(stride)]),
+  ),
 );
 
 function listTests(task: RunnerTask): readonly RunnerTask[] {

@@ -22,7 +22,10 @@ export function schemaFromSmd(document: Value): Schema {
 export function schemaToSmd(schema: Schema): Value {
   const names = [...schema.types.keys()].sort(compareUtf8Strings);
   return toMapOfDefinedValues([
-    ["types", names.map((name) => toMapOfDefinedValues([["name", name], ...encodeAtomEntries(schema.types.get(name) as Atom)]))],
+    [
+      "types",
+      names.map((name) => toMapOfDefinedValues([["name", name], ...encodeAtomEntries(schema.types.get(name) as Atom)])),
+    ],
   ]);
 }
 
@@ -77,7 +80,9 @@ function readTypeRef(value: Value): TypeRef {
 /** Like Go, treats an unknown relationship as neither atomic nor associative. */
 function readElementRelationship(value: Value): TypeRef["relationship"] {
   const relationship = stringAt(value, "elementRelationship");
-  return relationship === undefined || relationship === "associative" || relationship === "atomic" ? relationship : "separable";
+  return relationship === undefined || relationship === "associative" || relationship === "atomic"
+    ? relationship
+    : "separable";
 }
 
 function encodeAtomEntries({ scalar, list, map }: Atom): readonly OptionalMapEntry[] {

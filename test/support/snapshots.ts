@@ -1,4 +1,6 @@
-/** Snapshots for tests: a manifest's text and a live object, put together as the session does, without files or cluster. */
+/**
+ * Snapshots for tests: a manifest's text and a live object, put together as the session does, without files or cluster.
+ */
 import type { DeployerConfig } from "../../server/repository/deployers/deployer.ts";
 import { resolveApplyPolicy } from "../../server/repository/deployers/policy.ts";
 import { getResetFields } from "../../shared/apply/resetFields.ts";
@@ -54,7 +56,11 @@ export function snapshot(
     object,
     live,
     applier,
-    policy: resolveApplyPolicy(applier, { ...config, manifest: object.value, live: "live" in live ? live.live : undefined }),
+    policy: resolveApplyPolicy(applier, {
+      ...config,
+      manifest: object.value,
+      live: "live" in live ? live.live : undefined,
+    }),
     now,
     levels: {},
     ignores: [],
@@ -65,7 +71,15 @@ export function snapshot(
 
 /** An applier, by default server-side and without force. */
 export function applier(manager: string, change: Partial<Applier & { readonly decided: true }> = {}): Applier {
-  return { decided: true, manager, with: "server-side", force: false, inferred: false, evidence: "by the test", ...change };
+  return {
+    decided: true,
+    manager,
+    with: "server-side",
+    force: false,
+    inferred: false,
+    evidence: "by the test",
+    ...change,
+  };
 }
 
 /** Every document of a text, parsed. */
@@ -92,5 +106,11 @@ export function names(object: ManifestObject, live: Value): boolean {
 /** The configuration of a unit whose Kustomization, HelmRelease or Application has this text. */
 export function configOf(text: string): DeployerConfig {
   const value = objectOf(text);
-  return { controller: { name: stringAt(value, "metadata", "name") ?? "", namespace: stringAt(value, "metadata", "namespace"), value } };
+  return {
+    controller: {
+      name: stringAt(value, "metadata", "name") ?? "",
+      namespace: stringAt(value, "metadata", "namespace"),
+      value,
+    },
+  };
 }

@@ -1,4 +1,7 @@
-/** A vitest global setup: gives the run its own temp directory, which workers and child processes inherit, and removes it at the end. */
+/**
+ * A vitest global setup: gives the run its own temp directory, which workers and child processes inherit, and removes
+ * it at the end.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";

@@ -1,6 +1,7 @@
 /**
- * The code outside server/repository/deployers that may depend on a particular tool, by reason. architecture.test.ts fails for any other
- * file that does, and for an entry that no longer does. Before adding one, try `ToolProfile`, `Deployer` or `ApplyPolicy`.
+ * The code outside server/repository/deployers that may depend on a particular tool, by reason. architecture.test.ts
+ * fails for any other file that does, and for an entry that no longer does. Before adding one, try `ToolProfile`,
+ * `Deployer` or `ApplyPolicy`.
  */
 export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> = {
   "A field manager's name is data in the cluster, whichever tool applies the unit.": [
@@ -29,7 +30,9 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/io/remoteSources/gitTags.ts",
   ],
   "The user's setting of the apply method can mean the helm command.": ["server/unit/analysis/hooks.ts"],
-  "Helm applies only charts, so a neighbour that it applies says nothing about a plain file.": ["server/unit/analysis/neighbours.ts"],
+  "Helm applies only charts, so a neighbour that it applies says nothing about a plain file.": [
+    "server/unit/analysis/neighbours.ts",
+  ],
   "Helm's release Secrets have one format, whichever tool embeds Helm.": [
     "server/unit/liveState/releases.ts",
     "shared/manifest/helmMetadata.ts",

@@ -1,4 +1,7 @@
-/** A workspace whose only object comes from a remote dependency, and conflicts with its saved live object at the user's value. */
+/**
+ * A workspace whose only object comes from a remote dependency, and conflicts with its saved live object at the user's
+ * value.
+ */
 const configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n  namespace: shop\n";
 const entry = (manager: string, key: string): string =>
   `  - {manager: ${manager}, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:${key}": {}}}}\n`;

@@ -13,7 +13,10 @@ export async function collectViews(session: Session, uri: string): Promise<reado
     buildPreview(plans, { uri }),
     buildUnitTree(plans.map((plan) => ({ unit: plan.unit, sourcedPlans: [{ plan }] }))),
     ...plans.flatMap((plan) =>
-      plan.objects.map((one) => [buildPreview([plan], { uri, object: getViewObjectId(one.object) }), buildManagerTree(plan, one, { uri })]),
+      plan.objects.map((one) => [
+        buildPreview([plan], { uri, object: getViewObjectId(one.object) }),
+        buildManagerTree(plan, one, { uri }),
+      ]),
     ),
   ];
 }

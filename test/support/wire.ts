@@ -17,7 +17,13 @@ export interface WireOptions extends LspClientOptions {
   readonly limits?: Partial<RequestLimits>;
 }
 
-export function startWire({ now, debounceMs = 20, objectsPerFile = 50, limits, ...options }: WireOptions = {}): Promise<LspClient> {
+export function startWire({
+  now,
+  debounceMs = 20,
+  objectsPerFile = 50,
+  limits,
+  ...options
+}: WireOptions = {}): Promise<LspClient> {
   const toServer = new PassThrough();
   const toClient = new PassThrough();
   const watchDog = { shutdownReceived: false, initialize: () => undefined, exit: () => undefined };
@@ -25,7 +31,8 @@ export function startWire({ now, debounceMs = 20, objectsPerFile = 50, limits, .
     (logger) => createProtocolConnection(new StreamMessageReader(toServer), new StreamMessageWriter(toClient), logger),
     watchDog,
   );
-  const loadCluster = async (log: Log): Promise<Cluster> => createCluster({ limits: { ...patientLimits, ...limits }, log });
+  const loadCluster = async (log: Log): Promise<Cluster> =>
+    createCluster({ limits: { ...patientLimits, ...limits }, log });
   runLanguageServer(connection, { loadCluster, now: () => now ?? Date.now(), timing: { debounceMs, objectsPerFile } });
   connection.listen();
   return startLspClient(new StreamMessageReader(toClient), new StreamMessageWriter(toServer), options);

@@ -1,7 +1,9 @@
 /**
- * `npm run world -- FOLDER… [--objects N] [--seed S] [--keep FOLDER] [--client-side]`: compares our answers with those of a real API server on manifests of
- * your choice, for example checkouts of public repositories. Each object is applied, then the live object or the file is changed, and both
- * are asked what an apply would do now; with `--client-side` it is kubectl's own, without `--server-side`. For each wrong answer a folder is kept that `kubectl-ownership check` can replay.
+ * `npm run world -- FOLDER… [--objects N] [--seed S] [--keep FOLDER] [--client-side]`: compares our answers with those
+ * of a real API server on manifests of your choice, for example checkouts of public repositories. Each object is
+ * applied, then the live object or the file is changed, and both are asked what an apply would do now; with
+ * `--client-side` it is kubectl's own, without `--server-side`. For each wrong answer a folder is kept that
+ * `kubectl-ownership check` can replay.
  */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -69,7 +71,11 @@ async function compareAll(cluster: TestServer, random: Random): Promise<void> {
     tally.set(disturbance.name, counts);
     if (outcome.wrong !== undefined) {
       number++;
-      keep(`${`${number}`.padStart(3, "0")}-${disturbance.name}-${sample.object.kind}`, outcome.files, `${sample.file}\n${outcome.wrong}`);
+      keep(
+        `${`${number}`.padStart(3, "0")}-${disturbance.name}-${sample.object.kind}`,
+        outcome.files,
+        `${sample.file}\n${outcome.wrong}`,
+      );
     }
   }
   report(tally);
@@ -123,7 +129,11 @@ async function compareOne(
   }
 }
 
-function difference(theirs: Answer, ours: Answer & { readonly findings: readonly string[] }, untouched: boolean): string | undefined {
+function difference(
+  theirs: Answer,
+  ours: Answer & { readonly findings: readonly string[] },
+  untouched: boolean,
+): string | undefined {
   const noise = untouched && ours.findings.some((finding) => !finding.startsWith("  hint"));
   // We don't predict the words of a kind's own validation, only that it refuses.
   const sameWords = theirs.verdict !== "conflict" || theirs.message === ours.message;
@@ -132,19 +142,36 @@ function difference(theirs: Answer, ours: Answer & { readonly findings: readonly
 }
 
 /** The server's response, or kubectl's output for a client-side apply. */
-async function apply(cluster: TestServer, target: string, object: ClusterObject, dry: boolean): Promise<{ status: number; text: string }> {
+async function apply(
+  cluster: TestServer,
+  target: string,
+  object: ClusterObject,
+  dry: boolean,
+): Promise<{ status: number; text: string }> {
   if (options["client-side"]) {
     const how = ["apply", "-o", "json", ...(dry ? ["--dry-run=server"] : []), "-f", "-"];
     const { code, stdout, stderr } = await cluster.kubectl(how, JSON.stringify(object));
-    return code === 0 ? { status: 200, text: stdout } : { status: 400, text: JSON.stringify({ message: stderr.slice(-2_000) }) };
+    return code === 0
+      ? { status: 200, text: stdout }
+      : { status: 400, text: JSON.stringify({ message: stderr.slice(-2_000) }) };
   }
   const inNamespace = target.includes("/namespaces/") && object.kind !== "Namespace";
   const body = inNamespace ? { ...object, metadata: { namespace: "default", ...object.metadata } } : object;
   const query = { fieldValidation: "Strict", ...(dry && { dryRun: "All" }) };
-  return cluster.request({ method: "PATCH", path: target, body, contentType: "application/apply-patch+yaml", manager, query });
+  return cluster.request({
+    method: "PATCH",
+    path: target,
+    body,
+    contentType: "application/apply-patch+yaml",
+    manager,
+    query,
+  });
 }
 
-function serverAnswer({ status, text }: { readonly status: number; readonly text: string }, live: ClusterObject): Answer {
+function serverAnswer(
+  { status, text }: { readonly status: number; readonly text: string },
+  live: ClusterObject,
+): Answer {
   const answer = JSON.parse(text);
   if (status === 409) return { verdict: "conflict", message: answer.message };
   if (status >= 300) return { verdict: "refused", message: answer.message };
@@ -160,7 +187,9 @@ function withoutBookkeeping({ metadata, ...rest }: ClusterObject): string {
 
 function sorted(value: unknown): string {
   return JSON.stringify(value, (_, part) =>
-    part !== null && typeof part === "object" && !Array.isArray(part) ? Object.fromEntries(Object.entries(part).sort()) : part,
+    part !== null && typeof part === "object" && !Array.isArray(part)
+      ? Object.fromEntries(Object.entries(part).sort())
+      : part,
   );
 }
 
@@ -174,26 +203,32 @@ async function ourAnswer(
   const as = options["client-side"] ? ["--apply-with", "client-side"] : ["--field-manager", manager];
   let output = "";
   let errors = "";
-  const code = await runCommandLine(["check", "-f", "manifest.yaml", "--live", "live.yaml", ...as, "-o", "json", ...definitions], {
-    cwd: scratch,
-    variables: {},
-    isStdoutTerminal: false,
-    stdout: (text) => {
-      output += text;
+  const code = await runCommandLine(
+    ["check", "-f", "manifest.yaml", "--live", "live.yaml", ...as, "-o", "json", ...definitions],
+    {
+      cwd: scratch,
+      variables: {},
+      isStdoutTerminal: false,
+      stdout: (text) => {
+        output += text;
+      },
+      stderr: (text) => {
+        errors += text;
+      },
+      stdin: async () => new Uint8Array(),
+      now: Date.now,
+      cluster: () => Promise.reject(new Error("no cluster")),
+      version: () => "world",
     },
-    stderr: (text) => {
-      errors += text;
-    },
-    stdin: async () => new Uint8Array(),
-    now: Date.now,
-    cluster: () => Promise.reject(new Error("no cluster")),
-    version: () => "world",
-  });
+  );
   if (output === "") return { verdict: `exit ${code}`, message: errors, findings: [] };
   const report = JSON.parse(output) as JsonReport;
-  const findings = report.findings.map(({ severity, code: rule, path: at, message }) => `  ${severity} ${rule} ${at}: ${message}`);
+  const findings = report.findings.map(
+    ({ severity, code: rule, path: at, message }) => `  ${severity} ${rule} ${at}: ${message}`,
+  );
   const [found] = report.objects.filter(({ object }) => object.kind === kind);
-  if (found === undefined) return { verdict: "left out", message: report.leftOut.map(({ reason }) => reason).join(), findings };
+  if (found === undefined)
+    return { verdict: "left out", message: report.leftOut.map(({ reason }) => reason).join(), findings };
   return { verdict: `${found.verdict}`, message: found.message ?? "", findings };
 }
 
@@ -219,7 +254,10 @@ async function remove(cluster: TestServer, target: string): Promise<void> {
 }
 
 /** Applies the CRDs. Returns a lookup of the CRD text for a custom object. */
-async function define(cluster: TestServer, definitions: readonly Sample[]): Promise<(object: ClusterObject) => string | undefined> {
+async function define(
+  cluster: TestServer,
+  definitions: readonly Sample[],
+): Promise<(object: ClusterObject) => string | undefined> {
   const texts = new Map<string, string>();
   for (const { object, text } of definitions) {
     const { group, names } = (object.spec ?? {}) as { group?: string; names?: { kind?: string } };
@@ -239,7 +277,9 @@ async function define(cluster: TestServer, definitions: readonly Sample[]): Prom
   const established = async (): Promise<boolean> => {
     const list = await cluster.must({ path: "/apis/apiextensions.k8s.io/v1/customresourcedefinitions" });
     const { items } = list as { items: { status?: { conditions?: { type: string; status: string }[] } }[] };
-    return items.every(({ status }) => status?.conditions?.some(({ type, status: is }) => type === "Established" && is === "True"));
+    return items.every(({ status }) =>
+      status?.conditions?.some(({ type, status: is }) => type === "Established" && is === "True"),
+    );
   };
   while (!(await established())) await new Promise((resolve) => setTimeout(resolve, 200));
   return ({ apiVersion, kind }) => texts.get(`${apiVersion.split("/")[0]}/${kind}`);
@@ -259,7 +299,12 @@ function samplesIn(folder: string): readonly Sample[] {
       const [value] = documents;
       if (error !== undefined || value === undefined || documents.length > 1) continue;
       const object = JSON.parse(printJson(value)) as ClusterObject;
-      if (typeof object.apiVersion !== "string" || typeof object.kind !== "string" || typeof object.metadata?.name !== "string") continue;
+      if (
+        typeof object.apiVersion !== "string" ||
+        typeof object.kind !== "string" ||
+        typeof object.metadata?.name !== "string"
+      )
+        continue;
       const key = [object.apiVersion, object.kind, object.metadata.namespace, object.metadata.name].join();
       if (!seen.has(key)) samples.push({ file, text, object });
       seen.add(key);
@@ -268,7 +313,10 @@ function samplesIn(folder: string): readonly Sample[] {
   return samples;
 }
 
-/** Takes one object of each kind in turn, so that a thousand policies don't crowd out the one StatefulSet. Far-reaching kinds come last. */
+/**
+ * Takes one object of each kind in turn, so that a thousand policies don't crowd out the one StatefulSet. Far-reaching
+ * kinds come last.
+ */
 function chooseVaried(samples: readonly Sample[], max: number, random: Random): readonly Sample[] {
   const byKind = new Map<string, Sample[]>();
   for (const sample of random.shuffled(samples)) {

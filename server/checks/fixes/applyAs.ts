@@ -12,7 +12,9 @@ export const declareFieldManager: FixProvider = {
     const { applier, document } = snapshot;
     const offset = findCommentOffset(document.text);
     if (applier.decided || offset === undefined) return [];
-    const likelyManagers = applier.candidates.map(({ manager }) => manager).filter((manager) => /^[!-~]+$/.test(manager));
+    const likelyManagers = applier.candidates
+      .map(({ manager }) => manager)
+      .filter((manager) => /^[!-~]+$/.test(manager));
     return [...new Set([...likelyManagers.slice(0, 3), "kubectl"])].map((manager) => ({
       title: fitTextIntoTitle(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
       link: `Applied by ${manager}`,
@@ -23,8 +25,8 @@ export const declareFieldManager: FixProvider = {
 };
 
 /**
- * Adds an `apply-partial` comment at the top of the document. It settles a `removes-field` finding that depends on whether the file is the
- * complete object.
+ * Adds an `apply-partial` comment at the top of the document. It settles a `removes-field` finding that depends on
+ * whether the file is the complete object.
  */
 export const declarePartialOrComplete: FixProvider = {
   id: "record-partial",
@@ -32,7 +34,12 @@ export const declarePartialOrComplete: FixProvider = {
   propose({ snapshot }) {
     const { text } = snapshot.document;
     const offset = findCommentOffset(text);
-    if (offset === undefined || snapshot.rendered !== undefined || findRemovalsIfManifestComplete(snapshot).length === 0) return [];
+    if (
+      offset === undefined ||
+      snapshot.rendered !== undefined ||
+      findRemovalsIfManifestComplete(snapshot).length === 0
+    )
+      return [];
     return [
       {
         title: "Mark the file as partial (adds a comment)",
@@ -53,7 +60,10 @@ function insertComment(text: string, offset: number, comment: string): TextEdit 
   return { range: { start: offset, end: offset }, newText: `# ${comment}${text.includes("\r\n") ? "\r\n" : "\n"}` };
 }
 
-/** The insertion offset, after a byte order mark and the `---` that starts the document; undefined in JSON, which has no comments. */
+/**
+ * The insertion offset, after a byte order mark and the `---` that starts the document; undefined in JSON, which has no
+ * comments.
+ */
 function findCommentOffset(text: string): number | undefined {
   if (isJsonText(text)) return undefined;
   return /^\uFEFF?(?:---[^\n]*\n)?/.exec(text)?.[0].length ?? 0;

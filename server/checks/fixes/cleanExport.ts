@@ -24,7 +24,9 @@ export const removeServerSetFields: FixProvider = {
   propose({ snapshot, code, path }) {
     const { object, kind } = snapshot;
     const serverSetPaths = findServerSetFields(snapshot);
-    const unremovablePaths = new Set(dropFields(object, serverSetPaths, kind.type).refused.map((removal) => removal.path));
+    const unremovablePaths = new Set(
+      dropFields(object, serverSetPaths, kind.type).refused.map((removal) => removal.path),
+    );
     const removablePaths = serverSetPaths.filter((serverSetPath) => !unremovablePaths.has(serverSetPath));
     const resolves = [path, ...removablePaths].map((resolvedPath) => ({
       snapshot,
@@ -32,9 +34,12 @@ export const removeServerSetFields: FixProvider = {
       path: resolvedPath,
     }));
     const movingFields = (isExportedFromCluster(snapshot) ? findUnownedFields(snapshot) : []).filter(
-      ({ path: fieldPath, owners, state }) => state !== "locked" && keepsWritingField(snapshot, { path: fieldPath, managers: owners }),
+      ({ path: fieldPath, owners, state }) =>
+        state !== "locked" && keepsWritingField(snapshot, { path: fieldPath, managers: owners }),
     );
-    const movingPaths = movingFields.flatMap((field) => (field.state === "ticked" && field.command === undefined ? [field.path] : []));
+    const movingPaths = movingFields.flatMap((field) =>
+      field.state === "ticked" && field.command === undefined ? [field.path] : [],
+    );
     const count = formatCount(removablePaths.length + movingPaths.length, "field");
     return {
       title: `Remove from the file what ${movingPaths.length > 0 ? "the cluster sets" : "only the server sets"} (${count})`,

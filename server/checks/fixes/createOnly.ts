@@ -2,8 +2,8 @@ import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { FixProvider } from "./fix.ts";
 
 /**
- * Makes Flux create the object and never update it. Offered when Flux's merge policy cannot help because the list or map is atomic. Never
- * preferred, because later changes to the file no longer reach the cluster.
+ * Makes Flux create the object and never update it. Offered when Flux's merge policy cannot help because the list or
+ * map is atomic. Never preferred, because later changes to the file no longer reach the cluster.
  */
 export const annotateAsCreateOnly: FixProvider = {
   id: "create-only",
@@ -15,7 +15,9 @@ export const annotateAsCreateOnly: FixProvider = {
       title: `Change the file to ${createOnlyAnnotation.label} (${policy?.tool} only creates it)`,
       link: `Change to ${createOnlyAnnotation.label}`,
       isDeclarationOnly: true,
-      writes: [{ path: fieldPath("metadata", "annotations", createOnlyAnnotation.key), value: createOnlyAnnotation.value }],
+      writes: [
+        { path: fieldPath("metadata", "annotations", createOnlyAnnotation.key), value: createOnlyAnnotation.value },
+      ],
     };
   },
 };

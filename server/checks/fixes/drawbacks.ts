@@ -1,4 +1,7 @@
-/** Finds why a user might regret a fix that ends its finding. A fix with a drawback says so in its title and is listed after the others. */
+/**
+ * Finds why a user might regret a fix that ends its finding. A fix with a drawback says so in its title and is listed
+ * after the others.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -58,7 +61,8 @@ function discardsOwnChange({ snapshot, code, path }: FindingToFix, after: Snapsh
   const fixed = valueAtPath(after.object.value, path, type);
   const change = { path, live, sent };
   const keepsEdit =
-    fixed !== undefined && (isStoredAs(snapshot, path, sent, fixed) || equalValues(fixed, mergeWithLiveValue(snapshot, change) ?? sent));
+    fixed !== undefined &&
+    (isStoredAs(snapshot, path, sent, fixed) || equalValues(fixed, mergeWithLiveValue(snapshot, change) ?? sent));
   return !keepsEdit && hasOwnChange(snapshot, change);
 }
 

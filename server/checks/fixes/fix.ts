@@ -39,7 +39,9 @@ export interface SavedFile {
  */
 export type FixDrawback = "dropsItems" | "discardsEdit" | "pinsValue";
 
-/** One way to resolve a finding, from the provider to every output. `PlanFix` and `FileFix` add which files it edits. */
+/**
+ * One way to resolve a finding, from the provider to every output. `PlanFix` and `FileFix` add which files it edits.
+ */
 export interface Fix {
   /** The kind of fix: the id of its provider, if it has one. */
   readonly id: string;
@@ -51,7 +53,10 @@ export interface Fix {
   readonly link?: string;
   /** Marks the recommended fix. At most one per finding is preferred. */
   readonly preferred: boolean;
-  /** Why the user might regret the fix. The title says so. A provider sets one that it knows; simulation finds the others. */
+  /**
+   * Why the user might regret the fix. The title says so. A provider sets one that it knows; simulation finds the
+   * others.
+   */
   readonly drawback?: FixDrawback | undefined;
   /** Empty if the fix only copies a command. */
   readonly edits: readonly TextEdit[];
@@ -59,7 +64,9 @@ export interface Fix {
   readonly copies?: string | undefined;
 }
 
-/** A fix as a provider states it: it edits the document, removes fields from it, or has a command for the user to copy. */
+/**
+ * A fix as a provider states it: it edits the document, removes fields from it, or has a command for the user to copy.
+ */
 export type FixProposal = Pick<Fix, "title" | "shortTitle" | "link" | "drawback"> &
   Partial<Pick<Fix, "preferred" | "edits">> &
   FixMechanics &
@@ -81,7 +88,9 @@ interface ModelledCommand {
 interface FixMechanics {
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isSkippedOnSave?: boolean;
-  /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
+  /**
+   * The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it.
+   */
   readonly isDeclarationOnly?: true;
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
   readonly fieldRemovals?: readonly FieldRemoval[];

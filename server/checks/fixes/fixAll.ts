@@ -19,16 +19,22 @@ interface ChosenFix {
 /** Limits how many fixes are simulated one by one, because each simulation parses and checks the whole document. */
 const maxSimulations = 50;
 
-/** Combines the preferred fixes that cause no new error; undefined if there are none. `isUserRequested` is false for a fix on save. */
+/**
+ * Combines the preferred fixes that cause no new error; undefined if there are none. `isUserRequested` is false for a
+ * fix on save.
+ */
 export function fixAll(targets: readonly FindingToFix[], isUserRequested: boolean): CombinedFix | undefined {
   const chosenFixes = targets.flatMap((target): readonly ChosenFix[] => {
-    const offer = proposePreferredFixes(target).find(({ isSkippedOnSave }) => isUserRequested || isSkippedOnSave !== true);
+    const offer = proposePreferredFixes(target).find(
+      ({ isSkippedOnSave }) => isUserRequested || isSkippedOnSave !== true,
+    );
     return offer === undefined || offer.copies !== undefined ? [] : [{ snapshot: target.snapshot, offer }];
   });
   const combinedFix = combineIfSafe(chosenFixes);
   if (combinedFix !== undefined) return combinedFix;
   const safeFixes: ChosenFix[] = [];
-  for (const fix of chosenFixes.slice(0, maxSimulations)) if (combineIfSafe([...safeFixes, fix]) !== undefined) safeFixes.push(fix);
+  for (const fix of chosenFixes.slice(0, maxSimulations))
+    if (combineIfSafe([...safeFixes, fix]) !== undefined) safeFixes.push(fix);
   return combineIfSafe(safeFixes);
 }
 
@@ -43,8 +49,8 @@ function combineIfSafe(chosenFixes: readonly ChosenFix[]): CombinedFix | undefin
 }
 
 /**
- * Merges the fixes' edits. A parent map or list that becomes empty through the combined removals is removed too. If two edits overlap, the
- * first wins.
+ * Merges the fixes' edits. A parent map or list that becomes empty through the combined removals is removed too. If two
+ * edits overlap, the first wins.
  */
 function combineFixes(chosenFixes: readonly ChosenFix[]): CombinedFix {
   const removingFixes = chosenFixes.filter(({ offer }) => offer.fieldRemovals !== undefined);
@@ -54,7 +60,10 @@ function combineFixes(chosenFixes: readonly ChosenFix[]): CombinedFix {
     return computeRemovalEdits(object, removals, kind.type).edits;
   });
   for (const { offer } of chosenFixes) {
-    if (offer.fieldRemovals !== undefined || offer.edits.some(({ range }) => edits.some((edit) => rangesTouch(edit.range, range))))
+    if (
+      offer.fieldRemovals !== undefined ||
+      offer.edits.some(({ range }) => edits.some((edit) => rangesTouch(edit.range, range)))
+    )
       continue;
     edits.push(...offer.edits);
     resolves.push(...offer.resolves);

@@ -49,13 +49,17 @@ export const fixes: readonly FixProvider[] = [
 ];
 
 /**
- * Lists a finding's fixes that pass simulation, in menu order. They are computed from the target's current text, so they are never stale.
+ * Lists a finding's fixes that pass simulation, in menu order. They are computed from the target's current text, so
+ * they are never stale.
  */
 export function listSimulatedFixes(target: FindingToFix): readonly OfferedFix[] {
   return selectWorkingFixes(target, proposeFixes(target));
 }
 
-/** Like `listSimulatedFixes`, for a hover. Fixes without a hover link are simulated only if no linked fix resolves the finding. */
+/**
+ * Like `listSimulatedFixes`, for a hover. Fixes without a hover link are simulated only if no linked fix resolves the
+ * finding.
+ */
 export function listHoverLinkFixes(target: FindingToFix): readonly OfferedFix[] {
   const linkedOffers = proposeFixes({ ...target, wantsHoverLinksOnly: true }).filter(({ link }) => link !== undefined);
   const workingFixes = selectWorkingFixes(target, linkedOffers);
@@ -72,7 +76,9 @@ function selectWorkingFixes(target: FindingToFix, offers: readonly OfferedFix[])
     .flatMap((offer) => judgeFix(target, offer) ?? [])
     .sort((a, b) => compareByDrawback(a.offer, b.offer) || rankFix(a) - rankFix(b));
   if (!judgedOffers.some(({ offer, endsFinding }) => endsFinding && mayComeFirst(target, offer))) return [];
-  return judgedOffers.map(({ offer }, index) => (index > 0 && offer.preferred ? { ...offer, preferred: false } : offer));
+  return judgedOffers.map(({ offer }, index) =>
+    index > 0 && offer.preferred ? { ...offer, preferred: false } : offer,
+  );
 }
 
 interface JudgedFix {
@@ -102,7 +108,14 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
   const title = addDrawbackToTitle(offer, drawback);
   const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.title }, drawback);
   return {
-    offer: { ...offer, drawback, title, shortTitle, ...(offer.link !== undefined && { link: title }), preferred: false },
+    offer: {
+      ...offer,
+      drawback,
+      title,
+      shortTitle,
+      ...(offer.link !== undefined && { link: title }),
+      preferred: false,
+    },
     endsFinding,
   };
 }

@@ -32,26 +32,39 @@ export const forceFirstApply: FixProvider = {
 };
 
 /**
- * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply would fail. The
- * kubectl command repeats the apply with force and takes every conflicting field in the file, so it is offered only if the saved file
- * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field, nor while any
- * conflict of the apply is an injected value. For a saved live object the context is unknown, so only the flag is offered.
+ * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply
+ * would fail. The kubectl command repeats the apply with force and takes every conflicting field in the file, so it is
+ * offered only if the saved file contains everything this manager applies to its objects. Never offered against an
+ * autoscaler, which would revert the field, nor while any conflict of the apply is an injected value. For a saved live
+ * object the context is unknown, so only the flag is offered.
  */
-function proposeForce({ snapshot, file, listConflictingSnapshots }: FindingToFix, conflict: FieldConflict): readonly FixProposal[] {
+function proposeForce(
+  { snapshot, file, listConflictingSnapshots }: FindingToFix,
+  conflict: FieldConflict,
+): readonly FixProposal[] {
   const { applier } = snapshot;
   const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
   if (forceMethod === undefined || includesAutoscaler(snapshot, conflict.managers)) return [];
-  const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
+  const affectedSnapshots = [
+    snapshot,
+    ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || []),
+  ];
   const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
   const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
-  const dropsItems = affectedSnapshots.some((affected) => predict(affected).conflicts.some((one) => wouldForceDropItems(affected, one)));
+  const dropsItems = affectedSnapshots.some((affected) =>
+    predict(affected).conflicts.some((one) => wouldForceDropItems(affected, one)),
+  );
   const commonProperties = { afterCommand, ...(dropsItems && { drawback: "dropsItems" as const }) };
   const resetsReplicas = affectedSnapshots.some(hasAutoscaledConflict);
   if (forceMethod.tool !== "kubectl") {
     if (!isForceSafe) return [];
     const title = forceTitlesByTool[forceMethod.tool];
     return [
-      { ...commonProperties, title: resetsReplicas ? addRemarkToTitle([title], "resets replicas") : title, copies: forceMethod.text },
+      {
+        ...commonProperties,
+        title: resetsReplicas ? addRemarkToTitle([title], "resets replicas") : title,
+        copies: forceMethod.text,
+      },
     ];
   }
   const savedFile = isForceSafe ? file?.() : undefined;
@@ -64,7 +77,11 @@ function proposeForce({ snapshot, file, listConflictingSnapshots }: FindingToFix
   const title =
     conflictCount > 1
       ? `Copy ${noun} to force-apply ${conflictCount} fields`
-      : fitFieldIntoTitle(conflict.path, (name) => `Copy ${noun} to force-apply ${name}`, describeReplacedValue(snapshot, conflict));
+      : fitFieldIntoTitle(
+          conflict.path,
+          (name) => `Copy ${noun} to force-apply ${name}`,
+          describeReplacedValue(snapshot, conflict),
+        );
   return [{ ...commonProperties, title, shortTitle: `Copy ${noun} to force-apply`, copies }];
 }
 
@@ -80,7 +97,9 @@ function canBeForcedSafely(snapshot: Snapshot): boolean {
 
 function describeReplacedValue({ object }: Snapshot, { live, sent }: FieldConflict): readonly string[] {
   const isScalar = live !== undefined && sent !== undefined && !isList(live) && !isMap(live);
-  return isScalar && !object.hasMaskedValues && object.kind !== "Secret" ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`] : [];
+  return isScalar && !object.hasMaskedValues && object.kind !== "Secret"
+    ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`]
+    : [];
 }
 
 function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldConflict[] {
@@ -88,8 +107,8 @@ function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldC
 }
 
 /**
- * Returns the command or flag that repeats the file's apply with force. Undefined if forcing would do more than take over the conflicting
- * fields.
+ * Returns the command or flag that repeats the file's apply with force. Undefined if forcing would do more than take
+ * over the conflicting fields.
  */
 function composeForcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
   if (!isAppliedWholeByKubectl(file) || file.objects.some(hasAutoscaledConflict)) return undefined;
@@ -104,7 +123,10 @@ function isAppliedWholeByKubectl({ objects }: SavedFile): boolean {
   return objects.every((snapshot) => isCompleteKubectlApply(snapshot, applier.manager));
 }
 
-/** The line that applies the file with force, as its own manager. Undefined if it would remove fields, or if the cluster is not known. */
+/**
+ * The line that applies the file with force, as its own manager. Undefined if it would remove fields, or if the cluster
+ * is not known.
+ */
 export function composeForcedKubectlApply(file: SavedFile): string | undefined {
   const applier = file.objects[0]?.applier;
   const target = isAppliedWholeByKubectl(file) ? findCommonKubectlTarget(file.objects) : undefined;
@@ -113,16 +135,25 @@ export function composeForcedKubectlApply(file: SavedFile): string | undefined {
     : undefined;
 }
 
-/** Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object. */
+/**
+ * Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object.
+ */
 function isCompleteKubectlApply(snapshot: Snapshot, manager: string): boolean {
   const { applier, live, object, duplicates } = snapshot;
-  if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined) return false;
+  if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined)
+    return false;
   // An object labelled as managed by Helm is rendered chart output, which Helm applies, not kubectl.
-  if (containsPlaceholder(object) || stringAt(object.value, "metadata", "labels", "app.kubernetes.io/managed-by") === "Helm") return false;
+  if (
+    containsPlaceholder(object) ||
+    stringAt(object.value, "metadata", "labels", "app.kubernetes.io/managed-by") === "Helm"
+  )
+    return false;
   return sendsCompleteObject(snapshot) && !(live.state === "live" && triggersClientSideMigration(live.live));
 }
 
-/** Whether the apply would succeed apart from conflicts, without removing fields that the same manager applied before. */
+/**
+ * Whether the apply would succeed apart from conflicts, without removing fields that the same manager applied before.
+ */
 function sendsCompleteObject(snapshot: Snapshot): boolean {
   const isPredictable = !["refused", "undecided"].includes(predict(snapshot).verdict);
   return isPredictable && !isPartialManifest(snapshot) && findDroppedFields(snapshot).removed.length === 0;
@@ -146,8 +177,8 @@ const forceTitlesByTool = {
 } as const;
 
 /**
- * Whether kubectl's server-side apply, under any manager name, would migrate client-side entries and then drop their fields. An object
- * without managedFields first gets an entry that also owns the last-applied annotation.
+ * Whether kubectl's server-side apply, under any manager name, would migrate client-side entries and then drop their
+ * fields. An object without managedFields first gets an entry that also owns the last-applied annotation.
  */
 function triggersClientSideMigration({ object, managedFields }: LiveObject): boolean {
   if (stringAt(object, "metadata", "annotations", lastAppliedAnnotation) === undefined) return false;

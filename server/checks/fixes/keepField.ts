@@ -1,7 +1,10 @@
 import { equalPaths, type FieldPath, field } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { areAllAutomaticWriters } from "../../../shared/ownership/owners/roles.ts";
-import { findDroppedExceptRekeyed, type RemovedField } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import {
+  findDroppedExceptRekeyed,
+  type RemovedField,
+} from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findMissingIgnoredFields } from "../../../shared/ownership/prediction/fields/missingIgnoredFields.ts";
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
@@ -21,9 +24,11 @@ export const addLiveFieldsToFile: FixProvider = {
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
     if (writes.length === 0) return [];
     // `serviceAccountName: "default"` is the only write that does not copy a live value. See `listMissingFields`.
-    if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, writes };
+    if (missingFields.some(({ isReplacement }) => isReplacement))
+      return { title: defaultAccountTitle, link: defaultAccountTitle, writes };
     const pinsValue = missingFields.some(
-      (missing) => isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(snapshot, missing.others ?? []),
+      (missing) =>
+        isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(snapshot, missing.others ?? []),
     );
     return {
       title: composeAddFieldsTitle(missingFields, path),
@@ -57,8 +62,13 @@ function listMissingFields({ snapshot, code, path }: FindingToFix): readonly Fie
       (missingField) => missingField.atomicAncestor === undefined && equalPaths(missingField.path, path),
     );
   const { removed, keptByOtherOwners, defaultedFromSibling } = findDroppedExceptRekeyed(snapshot);
-  // The server copies serviceAccountName back from its deprecated alias, serviceAccount, so only an explicit different value changes it.
+  // The server copies serviceAccountName back from its deprecated alias, serviceAccount, so only an explicit different
+  // value changes it.
   if (code === "keeps-field" && defaultedFromSibling.some((missingField) => equalPaths(missingField.path, path)))
     return [{ path: [...path.slice(0, -1), field("serviceAccountName")], live: "default", isReplacement: true }];
-  return findAncestorGroup<FieldMissingFromFile>(snapshot, code === "removes-field" ? removed : keptByOtherOwners, path);
+  return findAncestorGroup<FieldMissingFromFile>(
+    snapshot,
+    code === "removes-field" ? removed : keptByOtherOwners,
+    path,
+  );
 }

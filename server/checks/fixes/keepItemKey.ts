@@ -18,24 +18,35 @@ export const restoreMergeKey: FixProvider = {
     const { snapshot, code, wantsPreferredOnly } = target;
     const liveItemPath = wantsPreferredOnly ? undefined : findLiveItemPath(target);
     // Do not create a duplicate item.
-    if (liveItemPath === undefined || valueAtPath(snapshot.object.value, liveItemPath, snapshot.kind.type) !== undefined) return [];
+    if (
+      liveItemPath === undefined ||
+      valueAtPath(snapshot.object.value, liveItemPath, snapshot.kind.type) !== undefined
+    )
+      return [];
     const writes = listMergeKeyWrites(target, liveItemPath);
     if (writes.length === 0) return [];
     const keysText = formatList(writes.map(({ name, value }) => `${name}: ${formatShortValue(value, 30)}`));
     const isMoved = code === "moved-item";
-    const title = fitTextIntoTitle(keysText, (text) => (isMoved ? `Use the live ${text}` : `Add the live ${text} to the file`));
+    const title = fitTextIntoTitle(keysText, (text) =>
+      isMoved ? `Use the live ${text}` : `Add the live ${text} to the file`,
+    );
     return { title, link: fitTextIntoTitle(keysText, (text) => `${isMoved ? "Change to" : "Add"} ${text}`), writes };
   },
 };
 
 function findLiveItemPath({ snapshot, code, path }: FindingToFix): FieldPath | undefined {
   if (code === "moved-item") return findRekeyedItems(snapshot).find(({ to }) => equalPaths(to, path))?.from;
-  const partialKey = findIncompleteMergeKeys(snapshot).find((candidate) => candidate.live && equalPaths(candidate.path, path));
+  const partialKey = findIncompleteMergeKeys(snapshot).find(
+    (candidate) => candidate.live && equalPaths(candidate.path, path),
+  );
   return partialKey && [...path.slice(0, -1), partialKey.other];
 }
 
 /** Lists the writes for the merge keys that differ. Empty if the file's item has a key that the live item lacks. */
-function listMergeKeyWrites({ snapshot, path }: FindingToFix, liveItemPath: FieldPath): readonly (FieldValueWrite & { name: string })[] {
+function listMergeKeyWrites(
+  { snapshot, path }: FindingToFix,
+  liveItemPath: FieldPath,
+): readonly (FieldValueWrite & { name: string })[] {
   const fileElement = path.at(-1);
   const liveElement = liveItemPath.at(-1);
   if (

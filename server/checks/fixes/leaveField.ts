@@ -1,10 +1,16 @@
-/** Decides whether a field can be left to the manager that writes it, and what the first apply without the field does. */
+/**
+ * Decides whether a field can be left to the manager that writes it, and what the first apply without the field does.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
-import { areControllers, hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
+import {
+  areControllers,
+  hasItemsToKeep,
+  includesAutoscaler,
+} from "../../../shared/ownership/consequences/controllers.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -13,7 +19,12 @@ import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { predictObjectAfterApply } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { isEditedByUser } from "../../../shared/ownership/prediction/history/mergeBase.ts";
-import { type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../../../shared/ownership/prediction/predict.ts";
+import {
+  type FieldConflict,
+  listOverwrittenFields,
+  predict,
+  withoutFields,
+} from "../../../shared/ownership/prediction/predict.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
@@ -25,8 +36,8 @@ import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateC
 export type OwnedField = Pick<FieldConflict, "path" | "managers">;
 
 /**
- * Whether the managers will write the field again, so that the manifest should not have it. A list or map counts only if a new cluster gets
- * its content without the file.
+ * Whether the managers will write the field again, so that the manifest should not have it. A list or map counts only
+ * if a new cluster gets its content without the file.
  */
 export function keepsWritingField(snapshot: Snapshot, { path, managers }: OwnedField): boolean {
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
@@ -36,13 +47,22 @@ export function keepsWritingField(snapshot: Snapshot, { path, managers }: OwnedF
 /** Like `keepsWritingField`, but also true for a program that is not known. */
 export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): boolean {
   const { path, managers } = field;
-  const arePrograms = managers.every((owner) => areControllers(snapshot, [owner]) || classifyManager(snapshot, owner).kind === "program");
+  const arePrograms = managers.every(
+    (owner) => areControllers(snapshot, [owner]) || classifyManager(snapshot, owner).kind === "program",
+  );
   return keepsWritingField(snapshot, field) || (managers.length > 0 && arePrograms && !hasContent(snapshot, path));
 }
 
-/** Whether a list or map holds the user's own items, so that only the deployer's ignore rule leaves it to another manager. */
+/**
+ * Whether a list or map holds the user's own items, so that only the deployer's ignore rule leaves it to another
+ * manager.
+ */
 export function needsIgnoreRule(snapshot: Snapshot, field: OwnedField): boolean {
-  if (snapshot.policy?.advice?.ignoreField === undefined || isFilledByClusterIfOmitted(snapshot, field.path, field.managers)) return false;
+  if (
+    snapshot.policy?.advice?.ignoreField === undefined ||
+    isFilledByClusterIfOmitted(snapshot, field.path, field.managers)
+  )
+    return false;
   return hasItemsToKeep(snapshot, field.path) && !hasPendingEdit(snapshot, field.path);
 }
 
@@ -54,7 +74,9 @@ export function needsIgnoreRule(snapshot: Snapshot, field: OwnedField): boolean 
 export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { path, managers, sent } = conflict;
   if (hasChildren(sent) || !areControllers(snapshot, managers)) return false;
-  return !includesAutoscaler(snapshot, managers) && !isInjectedValue(snapshot, conflict) && isEditedByUser(snapshot, path);
+  return (
+    !includesAutoscaler(snapshot, managers) && !isInjectedValue(snapshot, conflict) && isEditedByUser(snapshot, path)
+  );
 }
 
 /**
@@ -65,7 +87,9 @@ export function listSameFields(snapshot: Snapshot, { path, managers }: OwnedFiel
   const identify = (fieldPath: FieldPath): string => printPath(fieldPath.filter(({ kind }) => kind === "field"));
   const namesakes = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(
     (other) =>
-      identify(other.path) === identify(path) && !equalPaths(other.path, path) && other.managers.every((owner) => managers.includes(owner)),
+      identify(other.path) === identify(path) &&
+      !equalPaths(other.path, path) &&
+      other.managers.every((owner) => managers.includes(owner)),
   );
   return [path, ...namesakes.map((other) => other.path)];
 }
@@ -74,9 +98,14 @@ function hasContent({ object, kind }: Snapshot, path: FieldPath): boolean {
   return hasChildren(valueAtPath(object.value, path, kind.type));
 }
 
-/** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
+/**
+ * The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field.
+ */
 export function getInitialReplicas(snapshot: Snapshot, { path, managers }: OwnedField): string | undefined {
-  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler"))
+  if (
+    printPath(path) !== ".spec.replicas" ||
+    !managers.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler")
+  )
     return undefined;
   const initialReplicas = findDefaultOfLiveField(snapshot, path);
   return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
@@ -89,8 +118,8 @@ export function withoutManifestFields(snapshot: Snapshot, paths: readonly FieldP
 
 /** Whether applying the snapshot leaves the live value of a field as it is. */
 export function keepsLiveValue(snapshot: Snapshot, path: FieldPath): boolean {
-  const [liveValue, valueAfterApply] = [getUpToDateLiveObject(snapshot.live), predictObjectAfterApply(snapshot)].map((object) =>
-    valueAtPath(object, path, snapshot.kind.type),
+  const [liveValue, valueAfterApply] = [getUpToDateLiveObject(snapshot.live), predictObjectAfterApply(snapshot)].map(
+    (object) => valueAtPath(object, path, snapshot.kind.type),
   );
   return liveValue !== undefined && valueAfterApply !== undefined && equalValues(liveValue, valueAfterApply);
 }
@@ -102,16 +131,18 @@ export interface ResetPrevention {
 }
 
 /**
- * Finds the command that stops plain `kubectl apply` from deleting a field that it sent before. A deployer gets none, because it may
- * apply the old manifest again between the command and the commit.
+ * Finds the command that stops plain `kubectl apply` from deleting a field that it sent before. A deployer gets none,
+ * because it may apply the old manifest again between the command and the commit.
  */
 export function findResetPrevention(snapshot: Snapshot, ...paths: readonly FieldPath[]): ResetPrevention | undefined {
   const { applier, live, kind, policy } = snapshot;
-  if (!applier.decided || applier.with !== "client-side" || policy !== undefined || live.state !== "live") return undefined;
+  if (!applier.decided || applier.with !== "client-side" || policy !== undefined || live.state !== "live")
+    return undefined;
   const lastApplied = readLastAppliedObject(live.live);
   if (paths.some((path) => valueAtPath(lastApplied, path, kind.type) === undefined)) return undefined;
   const command = buildLastAppliedRemoval(snapshot, ...paths);
-  const snapshotAfter = command && isLiveObjectEffect(command.effect) ? simulateCommand(snapshot, command.effect) : undefined;
+  const snapshotAfter =
+    command && isLiveObjectEffect(command.effect) ? simulateCommand(snapshot, command.effect) : undefined;
   if (command === undefined || snapshotAfter === undefined) return undefined;
   const fixed = withoutManifestFields(snapshotAfter, paths);
   return paths.every((path) => keepsLiveValue(fixed, path)) ? { command, snapshot: snapshotAfter } : undefined;

@@ -9,8 +9,9 @@ import type { FindingToFix, FixProposal, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
- * Offers the command that retires a former deployer, or the applier's own old entry, by merging it into the applier's. No value changes,
- * but the next apply removes the fields that the manifest lacks. The editor shows them before it copies the command.
+ * Offers the command that retires a former deployer, or the applier's own old entry, by merging it into the applier's.
+ * No value changes, but the next apply removes the fields that the manifest lacks. The editor shows them before it
+ * copies the command.
  */
 export const mergeManagedFieldsEntry: FixProvider = {
   id: "hand-over",
@@ -42,7 +43,10 @@ function proposeRetirement(snapshot: Snapshot, retirement: Retirement): FixPropo
 function composeMergeTitle({ entries }: Retirement, removedCount: number): string {
   const title = "Copy command to merge the old entry";
   if (removedCount > 0) return `${title} (will remove ${formatCount(removedCount, "field")})`;
-  return fitTextIntoTitle(formatList([...new Set(entries.map(({ manager }) => manager))]), (names) => `${title} of ${names}`);
+  return fitTextIntoTitle(
+    formatList([...new Set(entries.map(({ manager }) => manager))]),
+    (names) => `${title} of ${names}`,
+  );
 }
 
 function findRetirement({ snapshot, code, path }: FindingToFix): Retirement | undefined {

@@ -17,7 +17,10 @@ import { useLiveValue } from "./useLiveValue.ts";
 
 export const leaveFieldId = "drop-field";
 
-/** The recommended resolution, if it only edits the file, and the file then still creates the same object on an empty cluster. */
+/**
+ * The recommended resolution, if it only edits the file, and the file then still creates the same object on an empty
+ * cluster.
+ */
 export function proposePreferredResolution(target: FindingToFix): IdentifiedProposal | undefined {
   const dispute = findDispute(target.snapshot, target);
   const intent = dispute && recommendIntent(dispute, (candidate) => listProposals(dispute, candidate).length > 0);
@@ -38,12 +41,16 @@ function proposeLiveSpelling(dispute: Dispute): IdentifiedProposal | undefined {
  * Proposes removing the field from the file, but only if it is injected on every cluster, or is an autoscaled replica
  * count. The replica count is not removed on save.
  */
-function proposeRemoval({ snapshot, field }: Dispute, { liveChange, resetsOnce }: Proposal): IdentifiedProposal | undefined {
+function proposeRemoval(
+  { snapshot, field }: Dispute,
+  { liveChange, resetsOnce }: Proposal,
+): IdentifiedProposal | undefined {
   const { path, managers } = field;
   // If the proposal needs a command first, the edit alone would make the next apply reset the field. The same can
   // happen to a flipping field that the file's applier owns at the moment.
   if (liveChange !== undefined) return undefined;
-  if (findContestedField(snapshot, path) === undefined && findFlippingField(snapshot, path) !== undefined) return undefined;
+  if (findContestedField(snapshot, path) === undefined && findFlippingField(snapshot, path) !== undefined)
+    return undefined;
   if (dropsLastingEdit(snapshot, field)) return undefined;
   const isSetOnEveryCluster = isFilledByClusterIfOmitted(snapshot, path, managers);
   if (!isSetOnEveryCluster && (resetsOnce || getInitialReplicas(snapshot, field) === undefined)) return undefined;

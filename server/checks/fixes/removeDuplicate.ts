@@ -8,8 +8,8 @@ import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
- * Removes a duplicate list item or map key. Preferred if the removed one had no effect: kubectl sends the last duplicate key, containers
- * see the last duplicate environment variable, and identical items are interchangeable.
+ * Removes a duplicate list item or map key. Preferred if the removed one had no effect: kubectl sends the last
+ * duplicate key, containers see the last duplicate environment variable, and identical items are interchangeable.
  */
 export const removeDuplicate: FixProvider = {
   id: "remove-duplicate",
@@ -34,7 +34,8 @@ export const removeDuplicate: FixProvider = {
       };
     }
     if (previousLocation === undefined) return [];
-    const composeTitle = (qualifier: string): string => fitFieldIntoTitle([element], (item) => `Remove ${qualifier} ${item} from the file`);
+    const composeTitle = (qualifier: string): string =>
+      fitFieldIntoTitle([element], (item) => `Remove ${qualifier} ${item} from the file`);
     const getText = ({ value }: FieldLocation): string => snapshot.object.source.text.slice(value.start, value.end);
     if (locations.every((location) => getText(location) === getText(currentLocation)))
       return { title: composeTitle("this second"), link: "Remove from file", preferred: true, fieldRemovals: removes };
@@ -51,8 +52,8 @@ export const removeDuplicate: FixProvider = {
 };
 
 /**
- * Whether the path is a container environment variable whose earlier duplicate has no effect, because no variable references it with
- * `$(NAME)`.
+ * Whether the path is a container environment variable whose earlier duplicate has no effect, because no variable
+ * references it with `$(NAME)`.
  */
 function isShadowedEnvVariable({ object, kind }: Snapshot, path: FieldPath): boolean {
   const [containers, , env, item] = path.slice(-4);
@@ -60,6 +61,8 @@ function isShadowedEnvVariable({ object, kind }: Snapshot, path: FieldPath): boo
   if (env?.kind !== "field" || env.name !== "env" || item?.kind !== "key") return false;
   const references = item.keys.map(({ value }) => `$(${value})`);
   const envList = valueAtPath(object.value, path.slice(0, -1), kind.type);
-  const envValues = isList(envList) ? envList.map((variable: Value) => (isMap(variable) ? String(variable.get("value")) : "")) : [];
+  const envValues = isList(envList)
+    ? envList.map((variable: Value) => (isMap(variable) ? String(variable.get("value")) : ""))
+    : [];
   return !envValues.some((text) => references.some((reference) => text.includes(reference)));
 }

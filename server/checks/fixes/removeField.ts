@@ -4,8 +4,8 @@ import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
- * Removes a field that the API server would reject, ignore or set itself, and any emptied parent. Preferred if the manifest creates the
- * same object without it.
+ * Removes a field that the API server would reject, ignore or set itself, and any emptied parent. Preferred if the
+ * manifest creates the same object without it.
  */
 export const removeField: FixProvider = {
   id: "remove-field",
@@ -13,7 +13,9 @@ export const removeField: FixProvider = {
   propose({ snapshot, code, path }) {
     const { live, kind } = snapshot;
     const owners = live.state === "live" ? findFieldOwners(live.live, path, kind.type).owners : [];
-    const preferred = code === "status-ignored" || (code === "injected-placeholder" && isFilledByClusterIfOmitted(snapshot, path, owners));
+    const preferred =
+      code === "status-ignored" ||
+      (code === "injected-placeholder" && isFilledByClusterIfOmitted(snapshot, path, owners));
     return {
       title: fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`),
       link: "Remove from file",

@@ -7,9 +7,9 @@ import type { FindingToFix, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
- * Renames an unknown field to a similar name from the schema, keeping the key's quotes. Preferred only if the value fits that field and the
- * schema came from the cluster, since a newer cluster may know the original name. The new name is a guess, so the fix is never applied
- * automatically.
+ * Renames an unknown field to a similar name from the schema, keeping the key's quotes. Preferred only if the value
+ * fits that field and the schema came from the cluster, since a newer cluster may know the original name. The new name
+ * is a guess, so the fix is never applied automatically.
  */
 export const renameField: FixProvider = {
   id: "rename-field",

@@ -33,8 +33,12 @@ export const addOrRemoveQuotes: FixProvider = {
         : fitTextIntoTitle(addsQuotes ? `"${text}"` : text, (value) => `${action} ${value}`);
     const title = describeEdit("Change the file to", " in the file");
     const link = describeEdit("Change to");
-    // Edit only the quotes, so that no Secret value is part of the edit. Plain numbers, booleans and dates need no escaping.
-    const createQuoteEdit = (from: number, to: number): TextEdit => ({ range: { start: from, end: to }, newText: addsQuotes ? '"' : "" });
+    // Edit only the quotes, so that no Secret value is part of the edit. Plain numbers, booleans and dates need no
+    // escaping.
+    const createQuoteEdit = (from: number, to: number): TextEdit => ({
+      range: { start: from, end: to },
+      newText: addsQuotes ? '"' : "",
+    });
     const edits = addsQuotes
       ? [createQuoteEdit(start, start), createQuoteEdit(end, end)]
       : [createQuoteEdit(start, start + 1), createQuoteEdit(end - 1, end)];

@@ -14,12 +14,17 @@ import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { listProblems } from "../rules/check.ts";
 
 /** The snapshots of one document after edits of its text; undefined if the text no longer parses or loses an object. */
-export function simulateEdits(snapshots: readonly Snapshot[], edits: readonly TextEdit[]): readonly Snapshot[] | undefined {
+export function simulateEdits(
+  snapshots: readonly Snapshot[],
+  edits: readonly TextEdit[],
+): readonly Snapshot[] | undefined {
   const originalDocument = snapshots[0]?.document;
   if (originalDocument === undefined) return [];
   const document = parseDocument(applyEdits(originalDocument.text, edits));
   if (document.objects.length !== originalDocument.objects.length) return undefined;
-  const editedObjectsByOffset = new Map(originalDocument.objects.map(({ range }, index) => [range.start, document.objects[index]]));
+  const editedObjectsByOffset = new Map(
+    originalDocument.objects.map(({ range }, index) => [range.start, document.objects[index]]),
+  );
   return snapshots.map((snapshot) => {
     const object = { ...snapshot.object, ...editedObjectsByOffset.get(snapshot.object.range.start) };
     const value = object.hasMaskedValues
@@ -40,7 +45,10 @@ function getFindingKey({ code, path }: FindingId): string {
   return `${code} ${printPath(path)}`;
 }
 
-/** Whether the fix resolves a finding. Compares counts, because an item that is written three times has two findings with the same path. */
+/**
+ * Whether the fix resolves a finding. Compares counts, because an item that is written three times has two findings
+ * with the same path.
+ */
 export function resolvesFinding(before: Snapshot, after: Snapshot, finding: FindingId): boolean {
   const key = getFindingKey(finding);
   const countMatches = (snapshot: Snapshot): number =>
@@ -51,7 +59,9 @@ export function resolvesFinding(before: Snapshot, after: Snapshot, finding: Find
 /** Whether the fix causes an error or a loss of data. */
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   const listErrors = (snapshot: Snapshot): readonly string[] =>
-    listProblems(snapshot).flatMap((finding) => (finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : []));
+    listProblems(snapshot).flatMap((finding) =>
+      finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : [],
+    );
   return hasNewProblem(listErrors, before, after);
 }
 
@@ -66,18 +76,22 @@ export function causesNewFailure(before: Snapshot, after: Snapshot): boolean {
 }
 
 /**
- * Whether the fix removed a field that is required to create the object on an empty cluster. Validating against the live object would miss
- * this, since the live object keeps the field.
+ * Whether the fix removed a field that is required to create the object on an empty cluster. Validating against the
+ * live object would miss this, since the live object keeps the field.
  */
 export function breaksObjectCreation(before: Snapshot, after: Snapshot): boolean {
   return hasNewProblem(listCreationProblems, before, after);
 }
 
 /**
- * Whether `after` has a problem that `before` lacks. `after` is checked first, because most fixes leave no problem and `before` can then be
- * skipped.
+ * Whether `after` has a problem that `before` lacks. `after` is checked first, because most fixes leave no problem and
+ * `before` can then be skipped.
  */
-function hasNewProblem(listKeys: (snapshot: Snapshot) => readonly string[], before: Snapshot, after: Snapshot): boolean {
+function hasNewProblem(
+  listKeys: (snapshot: Snapshot) => readonly string[],
+  before: Snapshot,
+  after: Snapshot,
+): boolean {
   const problemsAfter = listKeys(after);
   if (problemsAfter.length === 0) return false;
   const existingProblems = new Set(listKeys(before));

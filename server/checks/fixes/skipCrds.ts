@@ -14,7 +14,8 @@ export const skipChartCrds: FixProvider = {
     const { applier, object } = snapshot;
     if (object.kind !== "CustomResourceDefinition") return [];
     if (!applier.decided || getForceConflictsOption(applier.manager)?.tool !== "helm") return [];
-    if (!findConflict(snapshot, path)?.managers.every(({ manager }) => getManagerTool(manager) === "kubectl")) return [];
+    if (!findConflict(snapshot, path)?.managers.every(({ manager }) => getManagerTool(manager) === "kubectl"))
+      return [];
     const nobody: Applier = { decided: false, ask: false, candidates: [], isExempt: true, evidence: "--skip-crds" };
     return {
       title: "Copy Helm's flag to skip the chart's crds folder",

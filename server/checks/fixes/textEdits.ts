@@ -6,7 +6,10 @@ import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 /** Limits the line diff, whose time is quadratic. Beyond this limit, one edit spans all changes. */
 const maxChangedLines = 2_000;
 
-/** One edit for each changed place. Unlike a spanning edit, they repeat no unchanged line, which may hold a Secret's value. */
+/**
+ * One edit for each changed place. Unlike a spanning edit, they repeat no unchanged line, which may hold a Secret's
+ * value.
+ */
 export function computeTextEdits(oldText: string, editedText: string): readonly TextEdit[] {
   const changes = diffLines(oldText, editedText, { maxEditLength: maxChangedLines });
   if (changes === undefined) return [computeSpanningEdit(oldText, editedText)];
@@ -15,7 +18,8 @@ export function computeTextEdits(oldText: string, editedText: string): readonly 
   for (const [index, { added, removed, value }] of changes.entries()) {
     const next = changes[index + 1];
     if (removed) edits.push(...shiftEdits(narrowReplacement(value, next?.added ? next.value : ""), offset));
-    else if (added && !changes[index - 1]?.removed) edits.push({ range: { start: offset, end: offset }, newText: value });
+    else if (added && !changes[index - 1]?.removed)
+      edits.push({ range: { start: offset, end: offset }, newText: value });
     if (!added) offset += value.length;
   }
   return edits;
@@ -35,5 +39,7 @@ function narrowReplacement(oldText: string, newText: string): readonly TextEdit[
     if (position > offset) removals.push({ range: { start: offset, end: position }, newText: "" });
     offset = position + character.length;
   }
-  return offset < edit.range.end ? [...removals, { range: { start: offset, end: edit.range.end }, newText: "" }] : removals;
+  return offset < edit.range.end
+    ? [...removals, { range: { start: offset, end: edit.range.end }, newText: "" }]
+    : removals;
 }

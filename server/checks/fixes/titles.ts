@@ -1,4 +1,7 @@
-/** Shortens field names and values for fix titles. A menu shows about 60 characters, and the diagnostic already marks the field. */
+/**
+ * Shortens field names and values for fix titles. A menu shows about 60 characters, and the diagnostic already marks
+ * the field.
+ */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -9,10 +12,14 @@ import { truncate } from "../../../shared/util/text.ts";
 export const maxTitleLength = 60;
 
 /**
- * Builds a title with the longest suffix of the field name that fits: "livenessProbe.initialDelaySeconds". If the full name fits, `remarks`
- * follow in parentheses; leading remarks are dropped until the rest fit.
+ * Builds a title with the longest suffix of the field name that fits: "livenessProbe.initialDelaySeconds". If the full
+ * name fits, `remarks` follow in parentheses; leading remarks are dropped until the rest fit.
  */
-export function fitFieldIntoTitle(path: FieldPath, composeTitle: (name: string) => string, remarks: readonly string[] = []): string {
+export function fitFieldIntoTitle(
+  path: FieldPath,
+  composeTitle: (name: string) => string,
+  remarks: readonly string[] = [],
+): string {
   const fullTitle = composeTitle(formatFieldName(path));
   const titleWithRemarks = remarks
     .map((_, startIndex) => `${fullTitle} (${remarks.slice(startIndex).join("; ")})`)
@@ -23,7 +30,8 @@ export function fitFieldIntoTitle(path: FieldPath, composeTitle: (name: string) 
     startIndex === 0 || step.kind === "field" ? [formatFieldName(path.slice(startIndex))] : [],
   );
   return composeTitle(
-    nameSuffixes.find((name) => name.length <= availableLength) ?? truncate(formatFieldName(path.slice(-1)), availableLength),
+    nameSuffixes.find((name) => name.length <= availableLength) ??
+      truncate(formatFieldName(path.slice(-1)), availableLength),
   );
 }
 
@@ -38,11 +46,17 @@ export function fitTextIntoTitle(text: string, composeTitle: (text: string) => s
 }
 
 /** Builds a title with a value. A long string is cut to the part that differs from the other value: "…:1.5.0". */
-export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, composeTitle: (value: string) => string): string {
+export function fitValueIntoTitle(
+  value: Value,
+  otherValue: Value | undefined,
+  composeTitle: (value: string) => string,
+): string {
   const availableLength = maxTitleLength - composeTitle("").length;
   // Reserve two characters for the quotes or ellipses.
   const text =
-    otherValue === undefined ? formatShortValue(value, availableLength) : shortenDifferingValues(value, otherValue, availableLength - 2)[0];
+    otherValue === undefined
+      ? formatShortValue(value, availableLength)
+      : shortenDifferingValues(value, otherValue, availableLength - 2)[0];
   return fitTextIntoTitle(text, composeTitle);
 }
 
@@ -52,6 +66,11 @@ export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, c
  */
 export function addRemarkToTitle(titles: readonly string[], remark: string): string {
   const composeTitle = (text: string): string => `${text} (${remark})`;
-  const texts = titles.map((title) => (title.endsWith(")") && title.includes(" (") ? title.slice(0, title.lastIndexOf(" (")) : title));
-  return fitTextIntoTitle(texts.find((text) => composeTitle(text).length <= maxTitleLength) ?? texts.at(-1) ?? "", composeTitle);
+  const texts = titles.map((title) =>
+    title.endsWith(")") && title.includes(" (") ? title.slice(0, title.lastIndexOf(" (")) : title,
+  );
+  return fitTextIntoTitle(
+    texts.find((text) => composeTitle(text).length <= maxTitleLength) ?? texts.at(-1) ?? "",
+    composeTitle,
+  );
 }

@@ -15,14 +15,21 @@ export const useLiveOrder: FixProvider = {
     if (wantsPreferredOnly || live.state !== "live") return [];
     const fileItems = listItemsWithIdentity(snapshot, object.value, path);
     const liveIndexByElement = new Map(
-      listItemsWithIdentity(snapshot, live.live.object, path).map(({ element }, liveIndex) => [printPathElement(element), liveIndex]),
+      listItemsWithIdentity(snapshot, live.live.object, path).map(({ element }, liveIndex) => [
+        printPathElement(element),
+        liveIndex,
+      ]),
     );
     const sortedItems = fileItems
       .map((item) => ({ ...item, liveIndex: liveIndexByElement.get(printPathElement(item.element)) ?? -1 }))
       .sort((a, b) => a.liveIndex - b.liveIndex);
     if (sortedItems.some(({ liveIndex }) => liveIndex < 0)) return [];
     const writes = [{ path, value: sortedItems.map(({ value }) => value) }];
-    return { title: fitFieldIntoTitle(path, (name) => `Use the live order of ${name}`), link: "Change the order", writes };
+    return {
+      title: fitFieldIntoTitle(path, (name) => `Use the live order of ${name}`),
+      link: "Change the order",
+      writes,
+    };
   },
 };
 

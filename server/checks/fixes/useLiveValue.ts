@@ -19,8 +19,8 @@ import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 export const useLiveValueName = "Use the live value";
 
 /**
- * Writes the live value into the manifest, to leave an immutable field or a running image unchanged. Secret values are masked
- * and never written. Preferred if the values are equivalent.
+ * Writes the live value into the manifest, to leave an immutable field or a running image unchanged. Secret values are
+ * masked and never written. Preferred if the values are equivalent.
  */
 export const useLiveValue: FixProvider = {
   id: "use-live-value",
@@ -28,7 +28,13 @@ export const useLiveValue: FixProvider = {
   replacedBy: "take-theirs",
   propose({ snapshot, code, path, wantsPreferredOnly }) {
     const change = findLiveAndSentValues(snapshot, code, path);
-    if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
+    if (
+      change?.live === undefined ||
+      change.live === null ||
+      change.sent === undefined ||
+      snapshot.object.kind === "Secret"
+    )
+      return [];
     const { live, sent } = change;
     if (isFilledByClusterIfOmitted(snapshot, path, [])) return [];
     if (code === "immutable-field" && leavesMountWithoutClaim(snapshot, path)) return [];
@@ -44,7 +50,10 @@ export const useLiveValue: FixProvider = {
   },
 };
 
-/** Whether the file mounts a claim template that the live StatefulSet lacks. Restoring the templates alone would leave that mount empty. */
+/**
+ * Whether the file mounts a claim template that the live StatefulSet lacks. Restoring the templates alone would leave
+ * that mount empty.
+ */
 function leavesMountWithoutClaim({ object, live }: Snapshot, path: FieldPath): boolean {
   if (!printPath(path).startsWith(".spec.volumeClaimTemplates")) return false;
   const liveNames = listClaimTemplateNames(getUpToDateLiveObject(live));
@@ -67,7 +76,8 @@ function composeLiveValueTitle(path: FieldPath, liveValue: Value, sentValue: Val
 
 function findLiveAndSentValues(snapshot: Snapshot, code: string, path: FieldPath) {
   const { object, kind, live } = snapshot;
-  if (code === "immutable-field") return findImmutableFieldChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
+  if (code === "immutable-field")
+    return findImmutableFieldChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
   if (live.state !== "live") return undefined;
   return { live: valueAtPath(live.live.object, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
 }

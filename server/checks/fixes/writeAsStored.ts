@@ -3,7 +3,11 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
-import { emptiesParent, findUnsettledField, type UnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
+import {
+  emptiesParent,
+  findUnsettledField,
+  type UnsettledField,
+} from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { predictStoredObject } from "../../../shared/ownership/consequences/comparison/storedObject.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { pluralize } from "../../../shared/util/text.ts";
@@ -11,14 +15,19 @@ import type { FixProposal, FixProvider } from "./fix.ts";
 import { simulateEdits } from "./simulate.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
-/** Makes the manifest say what the server stores, so that the deployer sees no difference. The stored object stays the same. */
+/**
+ * Makes the manifest say what the server stores, so that the deployer sees no difference. The stored object stays the
+ * same.
+ */
 export const writeAsStored: FixProvider = {
   id: "write-as-stored",
   findingCodes: ["stays-out-of-sync"],
   propose({ snapshot, path }) {
     const field = findUnsettledField(snapshot, path);
     if (field === undefined || field.cause === "rewritten") return [];
-    return field.cause === "dropped" || field.cause === "filled" ? proposeRemoval(snapshot, field) : proposeStoredValues(snapshot, field);
+    return field.cause === "dropped" || field.cause === "filled"
+      ? proposeRemoval(snapshot, field)
+      : proposeStoredValues(snapshot, field);
   },
 };
 
@@ -32,7 +41,8 @@ function proposeRemoval(snapshot: Snapshot, { path }: UnsettledField): FixPropos
   }
   const parentPath = path.slice(0, -1);
   const [parent] = emptiesParent(snapshot, path) ? findFieldLocations(object, parentPath, kind.type) : [];
-  const edits = parent?.key === undefined ? [] : [{ range: { start: parent.key.end, end: parent.value.end }, newText: ": {}" }];
+  const edits =
+    parent?.key === undefined ? [] : [{ range: { start: parent.key.end, end: parent.value.end }, newText: ": {}" }];
   const title = fitFieldIntoTitle(parentPath.slice(-1), (name) => `Change the file to ${name}: {}`);
   return storesSameObject(snapshot, edits) ? { title, link: title, edits } : [];
 }
@@ -40,10 +50,15 @@ function proposeRemoval(snapshot: Snapshot, { path }: UnsettledField): FixPropos
 function storesSameObject(snapshot: Snapshot, edits: readonly TextEdit[]): boolean {
   const edited = edits.length === 0 ? undefined : simulateEdits([snapshot], edits)?.[0];
   const [before, after] = [snapshot, edited].map((state) => state && predictStoredObject(state)?.object);
-  return before !== undefined && after !== undefined && equalValues(withoutLastApplied(before), withoutLastApplied(after));
+  return (
+    before !== undefined && after !== undefined && equalValues(withoutLastApplied(before), withoutLastApplied(after))
+  );
 }
 
-function proposeStoredValues({ object }: Snapshot, { path, cause, differences }: UnsettledField): FixProposal | readonly [] {
+function proposeStoredValues(
+  { object }: Snapshot,
+  { path, cause, differences }: UnsettledField,
+): FixProposal | readonly [] {
   const writes = differences.flatMap((difference) =>
     difference.live === undefined ? [] : { path: difference.path, value: difference.live },
   );

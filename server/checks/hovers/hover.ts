@@ -4,7 +4,12 @@
  */
 
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { fieldPathAtOffset, findAliasUsesAt, findFieldLocations, type PathAtOffset } from "../../../shared/manifest/locate.ts";
+import {
+  fieldPathAtOffset,
+  findAliasUsesAt,
+  findFieldLocations,
+  type PathAtOffset,
+} from "../../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../../shared/manifest/model.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
@@ -32,7 +37,10 @@ export interface Hover {
   readonly findings: readonly Finding[];
 }
 
-/** What a user may want to do from a hover, besides the fixes of its findings. `resolve` stands for the resolutions of a contested field. */
+/**
+ * What a user may want to do from a hover, besides the fixes of its findings. `resolve` stands for the resolutions of a
+ * contested field.
+ */
 export type HoverAction = "resolve" | "allFields" | "verify" | "refresh" | "connect";
 
 /** The maximum number of hover lines, excluding the line of links. */
@@ -51,9 +59,13 @@ export function buildHover(
   if (hoveredField === undefined) return undefined;
   const { path } = hoveredField;
   const ownedPath = findAtomicAncestor(kind.type, path) ?? path;
-  const fieldFindings = findings.filter((finding) => equalPaths(finding.path, path) || equalPaths(finding.path, ownedPath));
+  const fieldFindings = findings.filter(
+    (finding) => equalPaths(finding.path, path) || equalPaths(finding.path, ownedPath),
+  );
   const isOverDiagnostic = fieldFindings.some(({ range }) => range.start <= offset && offset <= range.end);
-  const sharedTextPaths = findAliasUsesAt(object, offset, path, kind.type).map((use) => formatCode(formatShortFieldPath(use)));
+  const sharedTextPaths = findAliasUsesAt(object, offset, path, kind.type).map((use) =>
+    formatCode(formatShortFieldPath(use)),
+  );
   const lines = [
     // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
     ...(isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
@@ -96,18 +108,28 @@ export function buildLiveObjectHover(
   const lines = isIdentityFieldPath(hoveredField.path)
     ? [describeFieldCountsByOwner(managedObject, []) ?? describeMissingManagedFields(live)]
     : describeFieldOwners(managedObject, hoveredField.path);
-  return { range: findHoverRange(object, kind.type, hoveredField, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
+  return {
+    range: findHoverRange(object, kind.type, hoveredField, document.text),
+    markdown: lines.join("  \n"),
+    actions: [],
+    findings: [],
+  };
 }
 
 /** Identity fields have no owner, so their hover describes the whole object. */
 function isIdentityFieldPath(path: FieldPath): boolean {
-  const identityPaths = [fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace")];
+  const identityPaths = [
+    fieldPath("apiVersion"),
+    fieldPath("kind"),
+    fieldPath("metadata", "name"),
+    fieldPath("metadata", "namespace"),
+  ];
   return path.length === 0 || identityPaths.some((identityPath) => isAtOrBelow(path, identityPath));
 }
 
 /**
- * Returns the field at an offset. In an object with masked values the path is cut to its unmasked part, because keys below a masked value,
- * or misplaced in a Secret, may themselves be secret.
+ * Returns the field at an offset. In an object with masked values the path is cut to its unmasked part, because keys
+ * below a masked value, or misplaced in a Secret, may themselves be secret.
  */
 function findFieldAt(object: ManifestObject, offset: number, type: SchemaType): PathAtOffset | undefined {
   const fieldAtOffset = fieldPathAtOffset(object, offset, type);
@@ -123,7 +145,9 @@ function isOverriddenByDuplicate(object: ManifestObject, { path, ordinal }: Path
 
 /** The range to highlight during the hover: the key, or the value's first line. */
 function findHoverRange(object: ManifestObject, type: SchemaType, hoveredField: PathAtOffset, text: string): Range {
-  const fieldLocation = findFieldLocations(object, hoveredField.path, type).find((location) => location.ordinal === hoveredField.ordinal);
+  const fieldLocation = findFieldLocations(object, hoveredField.path, type).find(
+    (location) => location.ordinal === hoveredField.ordinal,
+  );
   if (fieldLocation === undefined) return { start: object.range.start, end: object.range.start };
   const { key, value } = fieldLocation;
   const firstLineBreak = text.slice(value.start, value.end).search(/[\r\n]/);
@@ -132,7 +156,10 @@ function findHoverRange(object: ManifestObject, type: SchemaType, hoveredField: 
 }
 
 /** Selects the actions relevant to this hover. */
-export function selectHoverActions({ live, applier, object }: Snapshot, hoverTarget: "object" | "field"): readonly HoverAction[] {
+export function selectHoverActions(
+  { live, applier, object }: Snapshot,
+  hoverTarget: "object" | "field",
+): readonly HoverAction[] {
   const objectActions: readonly HoverAction[] = "live" in live ? ["allFields"] : [];
   switch (live.state) {
     case "off":

@@ -1,6 +1,6 @@
 /**
- * The lines of a hover. On a field: its owners and the effect of omitting it. On an object's kind or name: the effect of the apply.
- * Finding messages that the editor already shows are not repeated.
+ * The lines of a hover. On a field: its owners and the effect of omitting it. On an object's kind or name: the effect
+ * of the apply. Finding messages that the editor already shows are not repeated.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -19,7 +19,12 @@ import { keepsLiveValueIfOmitted } from "../../../shared/ownership/prediction/fi
 import { findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findOutdatedCrdCaveat } from "../../../shared/ownership/refusals/outcome.ts";
 import { describeValueChange } from "../../../shared/ownership/wording/changeText.ts";
-import { describeLiveSource, describeReadTime, formatShortValue, ignoredStatusStatement } from "../../../shared/ownership/wording/words.ts";
+import {
+  describeLiveSource,
+  describeReadTime,
+  formatShortValue,
+  ignoredStatusStatement,
+} from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { findExistingPathPrefix, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { capitalize, formatAge, formatList } from "../../../shared/util/text.ts";
@@ -49,7 +54,11 @@ export interface HoverRequest {
 }
 
 /** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
-export function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt, describeVerdict }: HoverRequest): string[] {
+export function describeObject(
+  snapshot: Snapshot,
+  findings: readonly Finding[],
+  { now, readAt, describeVerdict }: HoverRequest,
+): string[] {
   const { live, namespaceProblem } = snapshot;
   const appliedBy = describeApplierOfObject(snapshot);
   const appliedByNote = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
@@ -68,14 +77,19 @@ export function describeObject(snapshot: Snapshot, findings: readonly Finding[],
     describeFieldCountsByOwner({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
     escapeMarkdown(
       [
-        live.stale === undefined ? `${sourceText}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}` : sourceText,
+        live.stale === undefined
+          ? `${sourceText}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}`
+          : sourceText,
         ...appliedByNote,
       ].join(" · "),
     ),
   ];
 }
 
-/** Lists what the prediction does not cover: lists if there is no schema, and removals if the manager applies more than this file. */
+/**
+ * Lists what the prediction does not cover: lists if there is no schema, and removals if the manager applies more than
+ * this file.
+ */
 function listUncheckedAspects(snapshot: Snapshot): string[] {
   const { applier, kind, object } = snapshot;
   const isPartialManifest = applier.decided && applier.with === "server-side" && applier.partial === true;
@@ -85,7 +99,10 @@ function listUncheckedAspects(snapshot: Snapshot): string[] {
   ];
 }
 
-/** Describes the apply's effect on a field and its owners. With a finding, gives owner details and the effect of omitting the field. */
+/**
+ * Describes the apply's effect on a field and its owners. With a finding, gives owner details and the effect of
+ * omitting the field.
+ */
 export function describeField(
   snapshot: Snapshot,
   path: FieldPath,
@@ -100,16 +117,26 @@ export function describeField(
     const effectLines = isReported ? [] : describeStringDataEffect(snapshot, live.live, path, dataPath);
     const isStored = valueAtPath(live.live.object, dataPath, kind.type) !== undefined;
     const managedFields = toStoredEntries(snapshot.object.kind, live.live.managedFields);
-    const ownerLines = isStored ? describeFieldOwners({ ...snapshot, live: { ...live.live, managedFields }, now }, dataPath) : [];
+    const ownerLines = isStored
+      ? describeFieldOwners({ ...snapshot, live: { ...live.live, managedFields }, now }, dataPath)
+      : [];
     return [...describeStaleObject(snapshot), ...effectLines, ...ownerLines];
   }
   const effectLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
   const liveValue = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
   if (liveValue === undefined) return [...describeStaleObject(snapshot), ...effectLines];
-  const managedObject: OwnerDescriptionContext = { ...snapshot, live: live.live, ownershipChanges: listContestedChanges(live), now };
+  const managedObject: OwnerDescriptionContext = {
+    ...snapshot,
+    live: live.live,
+    ownershipChanges: listContestedChanges(live),
+    now,
+  };
   if (!isReported && effectLines.length === 0) {
-    if (isUnownedDefault(snapshot, path)) return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
-    const coOwnerLines = isAtomicValue(kind.type, path, liveValue) ? describeCoOwners(managedObject, path, liveValue) : undefined;
+    if (isUnownedDefault(snapshot, path))
+      return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
+    const coOwnerLines = isAtomicValue(kind.type, path, liveValue)
+      ? describeCoOwners(managedObject, path, liveValue)
+      : undefined;
     return [...describeStaleObject(snapshot), ...(coOwnerLines ?? describeFieldOwners(managedObject, path))];
   }
   const [firstOwnerLine = "", ...otherOwnerLines] = describeFieldOwners(managedObject, path);
@@ -126,14 +153,24 @@ export function describeField(
   ];
 }
 
-/** Describes the apply's effect on a key of `stringData`, which the server stores at `dataPath`; empty if it is unchanged. */
-function describeStringDataEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath, dataPath: FieldPath): string[] {
+/**
+ * Describes the apply's effect on a key of `stringData`, which the server stores at `dataPath`; empty if it is
+ * unchanged.
+ */
+function describeStringDataEffect(
+  snapshot: Snapshot,
+  live: LiveObject,
+  path: FieldPath,
+  dataPath: FieldPath,
+): string[] {
   const { object, kind } = snapshot;
   const liveValue = valueAtPath(live.object, dataPath, kind.type);
   if (liveValue === undefined) return ["Not in the cluster yet"];
   if (hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
   const sentValue = valueAtPath(mergeStringDataIntoData(object.value), dataPath, kind.type);
-  return sentValue === undefined || isMap(sentValue) || equalValues(liveValue, sentValue) ? [] : ["The cluster has another value"];
+  return sentValue === undefined || isMap(sentValue) || equalValues(liveValue, sentValue)
+    ? []
+    : ["The cluster has another value"];
 }
 
 function isUnownedDefault(snapshot: Snapshot, path: FieldPath): boolean {
@@ -144,12 +181,17 @@ function isUnownedDefault(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /**
- * Says that another manager's value stays if the field is removed from the file. Returns nothing for lists and maps, whose content a new
- * cluster would lack, or for forced applies, which keep taking ownership of the field.
+ * Says that another manager's value stays if the field is removed from the file. Returns nothing for lists and maps,
+ * whose content a new cluster would lack, or for forced applies, which keep taking ownership of the field.
  */
 function describeRemovalEffect(snapshot: Snapshot, path: FieldPath, liveValue: Value): string[] {
   const contestedField = isList(liveValue) || isMap(liveValue) ? undefined : findContestedField(snapshot, path);
-  if (contestedField === undefined || contestedField.taken || !keepsLiveValueIfOmitted(snapshot, contestedField.conflict)) return [];
+  if (
+    contestedField === undefined ||
+    contestedField.taken ||
+    !keepsLiveValueIfOmitted(snapshot, contestedField.conflict)
+  )
+    return [];
   return [`Remove it from the file and it stays ${escapeMarkdown(formatShortValue(liveValue, 40))}`];
 }
 
@@ -167,16 +209,20 @@ function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPa
   const liveValue = valueAtPath(live.object, path, kind.type);
   const sentValue = valueAtPath(object.value, path, kind.type);
   const ignoredField = findIgnoredField(snapshot, path);
-  if (ignoredField !== undefined && !ignoredField.isApplied) return [escapeMarkdown(`Apply won't change it: ${ignoredField.because}`)];
+  if (ignoredField !== undefined && !ignoredField.isApplied)
+    return [escapeMarkdown(`Apply won't change it: ${ignoredField.because}`)];
   if (liveValue === undefined) return [describeNewListItem(snapshot, live, path) ?? "Not in the cluster yet"];
-  if (sentValue === undefined || equalValues(liveValue, sentValue) || !isAtomicValue(kind.type, path, sentValue)) return [];
+  if (sentValue === undefined || equalValues(liveValue, sentValue) || !isAtomicValue(kind.type, path, sentValue))
+    return [];
   const { verdict, result } = predict(snapshot);
   const predictedValue = valueAtPath(result?.object, path, kind.type);
   if (predictedValue !== undefined && equalValues(predictedValue, liveValue)) return ["Apply won't change it"];
   const change = describeValueChange(snapshot, { path, live: liveValue, sent: sentValue });
   return [
     escapeMarkdown(
-      verdict === "changes" && findOutdatedCrdCaveat(snapshot) === undefined ? `Apply will change it: ${change}` : capitalize(change),
+      verdict === "changes" && findOutdatedCrdCaveat(snapshot) === undefined
+        ? `Apply will change it: ${change}`
+        : capitalize(change),
     ),
   ];
 }
@@ -188,7 +234,9 @@ function describeNewListItem({ object, kind }: Snapshot, live: LiveObject, path:
   if (element?.kind !== "key") return undefined;
   const item = valueAtPath(object.value, [...listPath, element], kind.type);
   const keys = element.keys.map(({ name, value }) =>
-    isMap(item) && !item.has(name) ? `${formatCode(name)} (${escapeMarkdown(String(value))} by default)` : formatCode(name),
+    isMap(item) && !item.has(name)
+      ? `${formatCode(name)} (${escapeMarkdown(String(value))} by default)`
+      : formatCode(name),
   );
   return `Not in the cluster yet: no item there has this ${formatList(keys)}`;
 }
@@ -200,7 +248,10 @@ function isResetField({ kind }: Snapshot, path: FieldPath): boolean {
 
 /** Whether a field is owned as a unit: a scalar, or an atomic list or map. */
 function isAtomicValue(type: SchemaType, path: FieldPath, value: Value): boolean {
-  return !(isList(value) || isMap(value)) || describeMergeStrategy(typeAtPath(type, path), value)?.startsWith("atomic") === true;
+  return (
+    !(isList(value) || isMap(value)) ||
+    describeMergeStrategy(typeAtPath(type, path), value)?.startsWith("atomic") === true
+  );
 }
 
 /** Explains why there is no live object to compare with, and what the user can do about it. */
@@ -209,8 +260,10 @@ function describeMissingLiveObject({ live, namespaceProblem }: Snapshot): string
     case "live":
       return "";
     case "absent":
-      if (namespaceProblem === "missing") return `Apply will fail: there is no such namespace yet (${describeLiveSource(live.source)})`;
-      if (namespaceProblem === "terminating") return `Apply will fail: the namespace is being deleted (${describeLiveSource(live.source)})`;
+      if (namespaceProblem === "missing")
+        return `Apply will fail: there is no such namespace yet (${describeLiveSource(live.source)})`;
+      if (namespaceProblem === "terminating")
+        return `Apply will fail: the namespace is being deleted (${describeLiveSource(live.source)})`;
       return `Not in ${describeLiveSource(live.source)} yet`;
     case "ownersUnknown":
       return `Not checked: ${describeLiveSource(live.source)} has no managedFields. Save it again with --show-managed-fields`;

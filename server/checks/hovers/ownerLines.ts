@@ -14,7 +14,9 @@ import { formatAge, formatCount, formatList } from "../../../shared/util/text.ts
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
 
 /** A live object with the context needed to name its managers. */
-export interface OwnerDescriptionContext extends Pick<Snapshot, "applier" | "names" | "now">, Pick<RoleContext, "ownershipChanges"> {
+export interface OwnerDescriptionContext
+  extends Pick<Snapshot, "applier" | "names" | "now">,
+    Pick<RoleContext, "ownershipChanges"> {
   readonly live: LiveObject;
   readonly kind: Pick<KindInfo, "type" | "schemaSource">;
 }
@@ -25,7 +27,9 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
   if (live.managedFields.length === 0) return [describeMissingManagedFields(live)];
   const { applierEntries, otherOwners, atomicNote } = groupOwners(subject, path);
   const countsLine = atomicNote === "" ? describeFieldCountsByOwner(subject, path) : undefined;
-  const listOwnerLines = listWholeListOwners(subject, path).map((name) => `${name} owns the list, but none of its items`);
+  const listOwnerLines = listWholeListOwners(subject, path).map(
+    (name) => `${name} owns the list, but none of its items`,
+  );
   if (countsLine !== undefined) return [countsLine, ...listOwnerLines];
   if (listOwnerLines.length > 0 && isList(valueAtPath(live.object, path, kind.type))) return listOwnerLines;
   const [latestOwner, ...earlierOwners] = otherOwners;
@@ -33,16 +37,25 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
     return applierEntries[0] === undefined
       ? ["No field manager owns it", ...listOwnerLines]
       : [describeApplierEntry(applierEntries[0], subject, atomicNote)];
-  const coOwners = [...(applierEntries.length > 0 ? ["this file"] : []), ...earlierOwners.map((entry) => formatOwnerName(subject, entry))];
+  const coOwners = [
+    ...(applierEntries.length > 0 ? ["this file"] : []),
+    ...earlierOwners.map((entry) => formatOwnerName(subject, entry)),
+  ];
   const entryText = formatManagedFieldsEntry(latestOwner, subject, atomicNote);
   return [
-    includesManagerName(subject, latestOwner) ? `Set by ${entryText}` : `Set by ${formatOwnerName(subject, latestOwner)} · ${entryText}`,
+    includesManagerName(subject, latestOwner)
+      ? `Set by ${entryText}`
+      : `Set by ${formatOwnerName(subject, latestOwner)} · ${entryText}`,
     ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
   ];
 }
 
 /** Describes the co-owners of a field whose live value matches the file; undefined if there are none. */
-export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPath, value: Value): string[] | undefined {
+export function describeCoOwners(
+  subject: OwnerDescriptionContext,
+  path: FieldPath,
+  value: Value,
+): string[] | undefined {
   const { applier } = subject;
   const { otherOwners, atomicNote } = groupOwners(subject, path);
   if (!applier.decided || otherOwners.length === 0) return undefined;
@@ -51,7 +64,10 @@ export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPa
   const entryTexts = otherOwners
     .filter((owner) => !includesManagerName(subject, owner))
     .map((owner) => formatManagedFieldsEntry(owner, subject));
-  return [`Also set by ${names} to the same value (${escapeMarkdown(formatShortValue(value, 40))})${warning}${atomicNote}`, ...entryTexts];
+  return [
+    `Also set by ${names} to the same value (${escapeMarkdown(formatShortValue(value, 40))})${warning}${atomicNote}`,
+    ...entryTexts,
+  ];
 }
 
 interface OwnerGroups {
@@ -59,19 +75,27 @@ interface OwnerGroups {
   readonly applierEntries: readonly ManagedFieldsEntry[];
   /** All other owners, most recent writer first. */
   readonly otherOwners: readonly ManagedFieldsEntry[];
-  /** A suffix such as " · atomic list, owned as a whole" if the field is atomic or inside an atomic value; otherwise empty. */
+  /**
+   * A suffix such as " · atomic list, owned as a whole" if the field is atomic or inside an atomic value; otherwise
+   * empty.
+   */
   readonly atomicNote: string;
 }
 
 function groupOwners(subject: OwnerDescriptionContext, path: FieldPath): OwnerGroups {
   const { owners, ownedPath } = findFieldOwners(subject.live, path, subject.kind.type);
   const { live, kind } = subject;
-  const strategy = describeMergeStrategy(typeAtPath(kind.type, ownedPath), valueAtPath(live.object, ownedPath, kind.type));
+  const strategy = describeMergeStrategy(
+    typeAtPath(kind.type, ownedPath),
+    valueAtPath(live.object, ownedPath, kind.type),
+  );
   // Without a schema every list looks atomic, so also require a managedFields entry that owns the list itself.
   const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
   return {
     applierEntries: owners.filter((entry) => isEntryOfApplier(subject, entry)),
-    otherOwners: owners.filter((entry) => !isEntryOfApplier(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
+    otherOwners: owners
+      .filter((entry) => !isEntryOfApplier(subject, entry))
+      .sort((a, b) => getWriteTime(b) - getWriteTime(a)),
     atomicNote: isAtomic
       ? ` · ${ownedPath.length < path.length ? `${formatCode(formatShortFieldPath(ownedPath))} is an ` : ""}${strategy}, owned as a whole`
       : "",
@@ -92,13 +116,23 @@ function includesManagerName({ names }: OwnerDescriptionContext, entry: ManagedF
   return getManagerDisplayName(entry, names).includes(`"${entry.manager}"`);
 }
 
-/** Formats an entry: "`kube-controller-manager` · scaled it · a controller · last write 3 hours ago". The time is per entry, not per field. */
-function formatManagedFieldsEntry(entry: ManagedFieldsEntry, subject: OwnerDescriptionContext, atomicNote = ""): string {
+/**
+ * Formats an entry: "`kube-controller-manager` · scaled it · a controller · last write 3 hours ago". The time is per
+ * entry, not per field.
+ */
+function formatManagedFieldsEntry(
+  entry: ManagedFieldsEntry,
+  subject: OwnerDescriptionContext,
+  atomicNote = "",
+): string {
   const { live, now } = subject;
   const role = describeRole(subject, entry);
   const { manager, apiVersion, time } = entry;
-  const otherVersion = apiVersion === stringAt(live.object, "apiVersion") ? undefined : escapeMarkdown(`wrote it as ${apiVersion}`);
-  const parts = [formatCode(manager), describeHowItWrote(entry), otherVersion, role].filter((part) => part !== undefined);
+  const otherVersion =
+    apiVersion === stringAt(live.object, "apiVersion") ? undefined : escapeMarkdown(`wrote it as ${apiVersion}`);
+  const parts = [formatCode(manager), describeHowItWrote(entry), otherVersion, role].filter(
+    (part) => part !== undefined,
+  );
   const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
   return `${parts.join(" · ")}${lastWriteText}${atomicNote}`;
 }
@@ -116,15 +150,19 @@ function describeHowItWrote({ operation, subresource }: ManagedFieldsEntry): str
 function describeApplierEntry(entry: ManagedFieldsEntry, subject: OwnerDescriptionContext, atomicNote = ""): string {
   const { applier, now } = subject;
   const isFromApply =
-    applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
+    applier.decided &&
+    entry.manager === applier.manager &&
+    (entry.operation === "Apply" || applier.with !== "server-side");
   const lastWriteText =
-    entry.time === undefined ? "" : `, last ${isFromApply ? "apply" : "write"} ${escapeMarkdown(formatAge(entry.time, now))}`;
+    entry.time === undefined
+      ? ""
+      : `, last ${isFromApply ? "apply" : "write"} ${escapeMarkdown(formatAge(entry.time, now))}`;
   return `Set by this file · ${formatCode(entry.manager)}${lastWriteText}${atomicNote}`;
 }
 
 /**
- * Counts fields per owner: "Set by this file (22 fields) and the autoscaler (1)". The count for a whole object excludes status,
- * which no file sets.
+ * Counts fields per owner: "Set by this file (22 fields) and the autoscaler (1)". The count for a whole object excludes
+ * status, which no file sets.
  */
 export function describeFieldCountsByOwner(subject: OwnerDescriptionContext, path: FieldPath): string | undefined {
   const fieldCountsByOwner = new Map<string, number>();
@@ -147,10 +185,13 @@ export function describeMissingManagedFields({ problems }: LiveObject): string {
 }
 
 /**
- * Lists managers that own a granular list as a whole. The list was atomic or empty when they wrote it, and their entries cover no
- * items.
+ * Lists managers that own a granular list as a whole. The list was atomic or empty when they wrote it, and their
+ * entries cover no items.
  */
-function listWholeListOwners({ live, kind: { type, schemaSource } }: OwnerDescriptionContext, path: FieldPath): string[] {
+function listWholeListOwners(
+  { live, kind: { type, schemaSource } }: OwnerDescriptionContext,
+  path: FieldPath,
+): string[] {
   if (schemaSource === "deduced") return [];
   for (let length = 1; length <= path.length; length++) {
     const listPath = path.slice(0, length);

@@ -1,4 +1,6 @@
-/** Builds the inline annotation for one line of a manifest: the field's managers, and a note if other managers set it. */
+/**
+ * Builds the inline annotation for one line of a manifest: the field's managers, and a note if other managers set it.
+ */
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -14,13 +16,18 @@ import { findStoredSecretPath, listFieldOwners } from "../printers/fieldOwners.t
 const maxNoteLength = 60;
 
 /**
- * Describes the owners of one line's field. `isMultilineValue` means that the value continues on later lines; such a line gets owners only if all
- * fields below it have the same owner.
+ * Describes the owners of one line's field. `isMultilineValue` means that the value continues on later lines; such a
+ * line gets owners only if all fields below it have the same owner.
  */
-export function describeLineOwners(snapshot: Snapshot, manifestPath: FieldPath, isMultilineValue: boolean): FieldOwners | undefined {
+export function describeLineOwners(
+  snapshot: Snapshot,
+  manifestPath: FieldPath,
+  isMultilineValue: boolean,
+): FieldOwners | undefined {
   const { live, kind, object, names } = snapshot;
   if (live.state !== "live") return undefined;
-  const path = findStoredSecretPath(object.kind, manifestPath) ?? findAtomicAncestor(kind.type, manifestPath) ?? manifestPath;
+  const path =
+    findStoredSecretPath(object.kind, manifestPath) ?? findAtomicAncestor(kind.type, manifestPath) ?? manifestPath;
   const entries = new Set<ManagedFieldsEntry>();
   let value: Value | undefined;
   for (const ownedField of listFieldOwners(live.live, kind.type, path)) {
@@ -32,7 +39,11 @@ export function describeLineOwners(snapshot: Snapshot, manifestPath: FieldPath, 
   const otherEntries = [...entries].filter((entry) => !isEntryOfApplier(snapshot, entry));
   const others = [...new Set(otherEntries.map((entry) => toSanitizedLine(getManagerDisplayName(entry, names))))];
   const isOwn = otherEntries.length < entries.size;
-  const owners = { others, isOwn, isRepeated: path.length < manifestPath.length || (isMultilineValue && value === undefined) };
+  const owners = {
+    others,
+    isOwn,
+    isRepeated: path.length < manifestPath.length || (isMultilineValue && value === undefined),
+  };
   if (others.length === 0) return owners;
   const fieldPhrase = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
   const ownerPhrase = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${fieldPhrase}`;
@@ -40,7 +51,8 @@ export function describeLineOwners(snapshot: Snapshot, manifestPath: FieldPath, 
 }
 
 /**
- * Appends a scalar live value to the note if it fits. A long value is cut at the start, because image tags and versions differ at the end.
+ * Appends a scalar live value to the note if it fits. A long value is cut at the start, because image tags and versions
+ * differ at the end.
  */
 function appendLiveValue(ownerPhrase: string, value: Value | undefined): string {
   if (value === undefined || isMap(value) || isList(value)) return ownerPhrase;

@@ -5,7 +5,10 @@ import type { DecidedApplier, Snapshot } from "../../../shared/ownership/model/s
 import { findKnownManager, forcesConflicts, getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 
-/** Describes an object's applier, such as "server-side as team-cd" or "by Argo CD, on a manual sync"; undefined if it is not known. */
+/**
+ * Describes an object's applier, such as "server-side as team-cd" or "by Argo CD, on a manual sync"; undefined if it is
+ * not known.
+ */
 export function describeApplierOfObject({ applier, policy }: Snapshot): string | undefined {
   if (!applier.decided) return undefined;
   if (policy?.pauseReason === undefined) return describeApplier(applier);
@@ -20,10 +23,17 @@ export function describeApplier({
 }: Pick<DecidedApplier, "manager" | "with"> & Partial<Pick<DecidedApplier, "force">>): string {
   if (method === "helm3") return "by Helm 3";
   if (manager === kubectlClientSideManager) return "client-side by kubectl";
-  const identity = { manager, operation: method === "server-side" ? "Apply" : "Update", apiVersion: "", subresource: "" } as const;
+  const identity = {
+    manager,
+    operation: method === "server-side" ? "Apply" : "Update",
+    apiVersion: "",
+    subresource: "",
+  } as const;
   const kind = manager === kubectlManager ? undefined : findKnownManager(identity)?.kind;
   const isDeploymentTool = kind === "deployer" || kind === "release";
   // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
   const forceNote = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
-  return isDeploymentTool ? `by ${getManagerDisplayName(identity, { aliases: {} })}${forceNote}` : `${method} as ${manager}${forceNote}`;
+  return isDeploymentTool
+    ? `by ${getManagerDisplayName(identity, { aliases: {} })}${forceNote}`
+    : `${method} as ${manager}${forceNote}`;
 }

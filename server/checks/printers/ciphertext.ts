@@ -6,13 +6,16 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 const ciphertextPaths: readonly FieldPath[] = [fieldPath("spec", "encryptedData"), fieldPath("spec", "encryptedItems")];
 
 /**
- * Ciphertext within any text, such as a chart's values: that of SOPS, eyaml, ejson, Vault's transit engine and Spring, the armor of age and
- * PGP, and that of Sealed Secrets, which starts with the length of its 4096-bit session key.
+ * Ciphertext within any text, such as a chart's values: that of SOPS, eyaml, ejson, Vault's transit engine and Spring,
+ * the armor of age and PGP, and that of Sealed Secrets, which starts with the length of its 4096-bit session key.
  */
 const ciphertextPattern =
   /\b(?:ENC|EJ)\[[\w+/=,:]{16,}\]|\bvault:v\d{1,9}:[\w+/=]{16,}|\{cipher\}[\w+/=]{16,}|-----BEGIN (?:AGE ENCRYPTED FILE|PGP MESSAGE)-----[\w\s+/=:.]+-----END [A-Z ]{1,20}-----|(?<![\w+/])Ag[A-D][A-Za-z\d+/]{700,}={0,2}/g;
 
-/** Replaces each ciphertext by "(encrypted)", or by "(changed)" if `previousValue`, the same field before the write, had another. */
+/**
+ * Replaces each ciphertext by "(encrypted)", or by "(changed)" if `previousValue`, the same field before the write, had
+ * another.
+ */
 export function describeCiphertext(text: string, previousValue: Value | undefined, path: FieldPath): string {
   const describe = (isSame: boolean): string => (isSame || previousValue === undefined ? "(encrypted)" : "(changed)");
   // An empty value or a placeholder that was never sealed is a mistake that a reviewer should see.

@@ -1,4 +1,7 @@
-/** The two documents of the editor's diff view, shared by the apply preview, the dry run, migrations and explained writes. */
+/**
+ * The two documents of the editor's diff view, shared by the apply preview, the dry run, migrations and explained
+ * writes.
+ */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "./stateDiff.ts";
@@ -23,15 +26,22 @@ export interface DiffDocuments {
 const maxLinesAboveCaption = 5;
 
 /**
- * Builds both sides of the diff. The summary is the same on both, so that it is not coloured as an addition. The captions differ, so that
- * the editor opens the diff at the top.
+ * Builds both sides of the diff. The summary is the same on both, so that it is not coloured as an addition. The
+ * captions differ, so that the editor opens the diff at the top.
  */
-export function composeDiff(states: ObjectBeforeAndAfter, { summary, captions, comments = [] }: DiffAnnotations): DiffDocuments {
+export function composeDiff(
+  states: ObjectBeforeAndAfter,
+  { summary, captions, comments = [] }: DiffAnnotations,
+): DiffDocuments {
   const printedStates = printBeforeAndAfter(states);
   const summaryLines = printedStates === undefined ? [...summary, "The object is too large to show"] : summary;
   const buildHeader = (caption: string): string[] =>
     summaryLines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${toSanitizedLine(line)}`);
-  const locatedComments = comments.map(({ path, text }, index) => ({ text, index, line: printedStates?.after.findLineOfField(path) ?? 0 }));
+  const locatedComments = comments.map(({ path, text }, index) => ({
+    text,
+    index,
+    line: printedStates?.after.findLineOfField(path) ?? 0,
+  }));
   const afterLines = buildHeader(captions[1]);
   const commentLines: number[] = [];
   for (const [lineNumber, line] of (printedStates?.after.text ?? "").split("\n").entries()) {
@@ -41,5 +51,9 @@ export function composeDiff(states: ObjectBeforeAndAfter, { summary, captions, c
     }
     afterLines.push(line);
   }
-  return { before: [...buildHeader(captions[0]), printedStates?.before.text ?? ""].join("\n"), after: afterLines.join("\n"), commentLines };
+  return {
+    before: [...buildHeader(captions[0]), printedStates?.before.text ?? ""].join("\n"),
+    after: afterLines.join("\n"),
+    commentLines,
+  };
 }

@@ -1,6 +1,6 @@
 /**
- * Explains a write to a live object: the verdict, each changed value with its old and new owners, and which managers will react.
- * This shows why a controller and an apply keep reverting each other.
+ * Explains a write to a live object: the verdict, each changed value with its old and new owners, and which managers
+ * will react. This shows why a controller and an apply keep reverting each other.
  */
 
 import { extractAppliedConfiguration } from "../../../shared/apply/extractApplied.ts";
@@ -9,17 +9,34 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
-import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../../shared/fieldpath/set.ts";
+import {
+  difference,
+  emptySet,
+  type FieldSet,
+  iteratePaths,
+  leaves,
+  listTopmostPaths,
+  union,
+} from "../../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { predictWrite, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { findKnownManager, forcesConflicts, getApplyMethod, getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
+import {
+  findKnownManager,
+  forcesConflicts,
+  getApplyMethod,
+  getManagerDisplayName,
+} from "../../../shared/ownership/owners/managers.ts";
 import { findFieldOwners, readLastAppliedObject } from "../../../shared/ownership/owners/owners.ts";
 import { serverSetMetadataPaths } from "../../../shared/ownership/prediction/verification.ts";
 import { compareCollections, describeItemsOrKeys } from "../../../shared/ownership/wording/changeText.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
-import { formatShortFieldPath, formatShortValue, getObjectNameWithoutContext } from "../../../shared/ownership/wording/words.ts";
+import {
+  formatShortFieldPath,
+  formatShortValue,
+  getObjectNameWithoutContext,
+} from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { compare } from "../../../shared/typed/compare.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
@@ -62,22 +79,35 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
   switch (outcome.verdict) {
     case "undecided": {
       const reasons = describeMaskedSecrets(formatList(outcome.reasons));
-      return { ...noEffects, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${reasons}` };
+      return {
+        ...noEffects,
+        verdict: "undecided",
+        summary: `Only the cluster can tell what it does to ${name}: ${reasons}`,
+      };
     }
     case "refused":
     case "conflict": {
-      const refusal = { code: outcome.verdict === "refused" ? outcome.code : 409, message: describeMaskedSecrets(outcome.message) };
-      const next = "reason" in outcome && outcome.reason !== undefined ? [describeMaskedSecrets(capitalize(outcome.reason))] : [];
+      const refusal = {
+        code: outcome.verdict === "refused" ? outcome.code : 409,
+        message: describeMaskedSecrets(outcome.message),
+      };
+      const next =
+        "reason" in outcome && outcome.reason !== undefined ? [describeMaskedSecrets(capitalize(outcome.reason))] : [];
       return { ...noEffects, verdict: outcome.verdict, summary: `${verb} will fail for ${name}`, refusal, next };
     }
   }
   const { managedFields } = outcome;
   const after = { object: outcome.object, managedFields, problems: [] };
-  if (liveBefore === undefined) return { ...noEffects, verdict: "creates", summary: `${verb} will create ${name}`, after };
+  if (liveBefore === undefined)
+    return { ...noEffects, verdict: "creates", summary: `${verb} will create ${name}`, after };
   const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, liveBefore, after);
   const changedCount = fields.filter((field) => !isValueUnchanged(field)).length;
   const changeSummary =
-    changedCount > 0 ? formatCount(changedCount, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
+    changedCount > 0
+      ? formatCount(changedCount, "field")
+      : fields.length > 0
+        ? "no value, only who sets it,"
+        : "nothing";
   const verdict = fields.length === 0 ? "unchanged" : "changes";
   return {
     verdict,
@@ -103,19 +133,31 @@ export function buildWriteDiff(
     {
       summary: [summary, ...next, ...describeChangedFields(snapshot, fields.filter(isValueUnchanged))],
       captions: ["Live", "After the write"],
-      comments: commentedFields.map((field) => ({ path: field.path, text: describeChangedFields(snapshot, [field]).join("") })),
+      comments: commentedFields.map((field) => ({
+        path: field.path,
+        text: describeChangedFields(snapshot, [field]).join(""),
+      })),
     },
   );
   return { before: documents.before, after: documents.after };
 }
 
-const verbsByWriteMethod = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "Patch", json: "Patch" } as const;
+const verbsByWriteMethod = {
+  replace: "Replace",
+  apply: "Apply",
+  merge: "Patch",
+  strategic: "Patch",
+  json: "Patch",
+} as const;
 
 /**
- * Returns one line per changed value, such as `replicas: 5 becomes 2, set by "my-controller" (before: the autoscaler)`, and one
- * per group of fields with the same ownership-only change.
+ * Returns one line per changed value, such as `replicas: 5 becomes 2, set by "my-controller" (before: the autoscaler)`,
+ * and one per group of fields with the same ownership-only change.
  */
-export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields: readonly WrittenField[]): readonly string[] {
+export function describeChangedFields(
+  { names }: Pick<Snapshot, "names">,
+  fields: readonly WrittenField[],
+): readonly string[] {
   const describeOwners = ({ ownersAfter, ownersBefore }: WrittenField): string => {
     // Managers that share a display name, such as autoscalers, are shown by their field manager names.
     const nameOwner = (owner: ManagedFieldsEntry): string => {
@@ -125,7 +167,8 @@ export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields
       );
       return isNameAmbiguous ? `"${owner.manager}"` : name;
     };
-    const formatNames = (owners: readonly ManagedFieldsEntry[]): string => formatList([...new Set(owners.map(nameOwner))]);
+    const formatNames = (owners: readonly ManagedFieldsEntry[]): string =>
+      formatList([...new Set(owners.map(nameOwner))]);
     const namesAfter = formatNames(ownersAfter);
     const namesBefore = formatNames(ownersBefore);
     return `${namesAfter === "" ? "" : `, set by ${namesAfter}`}${namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`}`;
@@ -136,7 +179,8 @@ export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields
       .filter((field) => !isValueUnchanged(field))
       .map((field) => `${formatShortFieldPath(field.path)}: ${describeFieldWrite(field)}${describeOwners(field)}`),
     ...[...unchangedByOwnerText].map(
-      ([ownerText, group]) => `${formatFieldPaths(group)}: same value${ownerText.startsWith(",") ? "" : ", no longer owned"}${ownerText}`,
+      ([ownerText, group]) =>
+        `${formatFieldPaths(group)}: same value${ownerText.startsWith(",") ? "" : ", no longer owned"}${ownerText}`,
     ),
   ];
 }
@@ -149,9 +193,11 @@ function describeFieldWrite(field: WrittenField): string {
   if (partComparison !== undefined) {
     const { lacks, addedNames, changeDescriptions, reducedItems } = partComparison;
     const changedNames = changeDescriptions.length > 0 ? changeDescriptions : reducedItems.map(({ name }) => name);
-    const changes = [["loses", lacks] as const, ["gets", addedNames] as const, ["has other values in", changedNames] as const].filter(
-      ([, items]) => items.length > 0,
-    );
+    const changes = [
+      ["loses", lacks] as const,
+      ["gets", addedNames] as const,
+      ["has other values in", changedNames] as const,
+    ].filter(([, items]) => items.length > 0);
     return changes.length === 0
       ? "another order"
       : formatList(changes.map(([verb, items]) => `${verb} ${describeItemsOrKeys(partComparison, items)}`));
@@ -165,7 +211,11 @@ function isValueUnchanged({ before, after }: WrittenField): boolean {
 }
 
 /** Lists the affected fields in object order, value changes first. */
-function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
+function listWrittenFields(
+  { kind: { type } }: Snapshot,
+  before: LiveObject,
+  after: LiveObject,
+): readonly WrittenField[] {
   const listOwners = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
     const { owners, descendantOwners } = findFieldOwners(live, path, type);
     return owners.length > 0 ? owners : descendantOwners.map(({ entry }) => entry);
@@ -174,9 +224,9 @@ function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, aft
   const changedPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
     (path) => !serverSetMetadataPaths.some((metadataPath) => isAtOrBelow(path, metadataPath)),
   );
-  const ownerChangePaths = [...iteratePaths(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter(
-    (path) => !changedPaths.some((changedPath) => pathsOverlap(path, changedPath)),
-  );
+  const ownerChangePaths = [
+    ...iteratePaths(leaves(findOwnershipChanges(before.managedFields, after.managedFields))),
+  ].filter((path) => !changedPaths.some((changedPath) => pathsOverlap(path, changedPath)));
   return [...changedPaths, ...ownerChangePaths].map((path) => ({
     path,
     before: valueAtPath(before.object, path, type),
@@ -208,7 +258,9 @@ function describeConsequences(
 ): readonly string[] {
   const changedFields = fields.filter((field) => !isValueUnchanged(field));
   return [
-    ...(before.managedFields.length > 0 && after.managedFields.length === 0 ? ["All managedFields entries are removed"] : []),
+    ...(before.managedFields.length > 0 && after.managedFields.length === 0
+      ? ["All managedFields entries are removed"]
+      : []),
     ...(isHeldByFinalizer(before.object) && !isHeldByFinalizer(after.object)
       ? ["The object is removed: it was being deleted, and this was its last finalizer"]
       : []),
@@ -223,7 +275,9 @@ function isHeldByFinalizer(object: Value): boolean {
   return valueAt(object, "metadata", "deletionTimestamp") !== undefined && isList(finalizers) && finalizers.length > 0;
 }
 
-/** Predicts each existing applier's next apply: it either conflicts on fields that the write took, or reverts the write. */
+/**
+ * Predicts each existing applier's next apply: it either conflicts on fields that the write took, or reverts the write.
+ */
 function describeNextApplies(
   { kind, names }: Snapshot,
   write: WriteRequest,
@@ -236,20 +290,37 @@ function describeNextApplies(
     const { manager, operation, subresource } = entry;
     const isWriter = write.how === "apply" && write.manager === manager;
     const appliedConfig =
-      operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractAppliedConfiguration(before, manager, "", type).value;
+      operation !== "Apply" || subresource !== "" || isWriter
+        ? undefined
+        : extractAppliedConfiguration(before, manager, "", type).value;
     if (appliedConfig === undefined) return [];
     const force = forcesConflicts(manager, "server-side") === true;
-    const nextApply = predictApply({ live: after, config: appliedConfig, type, typeAt, manager, force, subresource, resetFields });
+    const nextApply = predictApply({
+      live: after,
+      config: appliedConfig,
+      type,
+      typeAt,
+      manager,
+      force,
+      subresource,
+      resetFields,
+    });
     const name = getManagerDisplayName(entry, names);
     if (nextApply.verdict === "accepted") {
       const revertedFields = changedFields.filter((field) =>
         isValueUnchanged({ ...field, after: valueAtPath(nextApply.object, field.path, type) }),
       );
-      return revertedFields.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatFieldPaths(revertedFields)}`];
+      return revertedFields.length === 0
+        ? []
+        : [`The next apply by ${name} will undo it: ${formatFieldPaths(revertedFields)}`];
     }
     if (nextApply.verdict !== "conflict") return [];
-    const relatedConflicts = nextApply.conflicts.filter(({ path }) => changedFields.some((field) => pathsOverlap(path, field.path)));
-    const conflictingManagers = [...new Set(relatedConflicts.map((conflict) => getManagerDisplayName(conflict.manager, names)))];
+    const relatedConflicts = nextApply.conflicts.filter(({ path }) =>
+      changedFields.some((field) => pathsOverlap(path, field.path)),
+    );
+    const conflictingManagers = [
+      ...new Set(relatedConflicts.map((conflict) => getManagerDisplayName(conflict.manager, names))),
+    ];
     if (relatedConflicts.length === 0) return [];
     const subject = `${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")}`;
     return [`The next apply by ${name} will fail: ${subject} ${formatFieldPaths(relatedConflicts)}`];
@@ -257,7 +328,8 @@ function describeNextApplies(
 }
 
 /**
- * Describes the field managers that will revert a changed field: controllers when they reconcile, client-side appliers on their next apply.
+ * Describes the field managers that will revert a changed field: controllers when they reconcile, client-side appliers
+ * on their next apply.
  */
 function describeRevertsByUpdaters(
   { kind, names }: Snapshot,
@@ -271,11 +343,14 @@ function describeRevertsByUpdaters(
     const reclaimedFields = changedFields.filter((field) => {
       if (isClientSide) {
         const lastAppliedValue = valueAtPath(lastApplied, field.path, kind.type);
-        return lastAppliedValue !== undefined && (field.after === undefined || !equalValues(lastAppliedValue, field.after));
+        return (
+          lastAppliedValue !== undefined && (field.after === undefined || !equalValues(lastAppliedValue, field.after))
+        );
       }
       const id = serializeManagerIdentity(entry);
       const hasLostOwnership =
-        field.ownersBefore.includes(entry) && !field.ownersAfter.some((owner) => serializeManagerIdentity(owner) === id);
+        field.ownersBefore.includes(entry) &&
+        !field.ownersAfter.some((owner) => serializeManagerIdentity(owner) === id);
       return hasLostOwnership && findKnownManager(entry)?.revertsChanges === "yes";
     });
     const name = getManagerDisplayName(entry, names);

@@ -2,23 +2,42 @@
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
 import { identityFields } from "../../../shared/apply/stripMeta.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { childAt, createFieldSet, difference, emptySet, type FieldSet, has, iteratePaths, union } from "../../../shared/fieldpath/set.ts";
+import {
+  childAt,
+  createFieldSet,
+  difference,
+  emptySet,
+  type FieldSet,
+  has,
+  iteratePaths,
+  union,
+} from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, mapChildren, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { renameStringDataToData } from "../../../shared/ownership/model/secrets.ts";
 import { describeMergeStrategy } from "../../../shared/ownership/owners/owners.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { describeMaskedSecrets, isTooLargeToPrint, type LiveObjectWithSchema, orderKeysForDisplay } from "./liveObject.ts";
+import {
+  describeMaskedSecrets,
+  isTooLargeToPrint,
+  type LiveObjectWithSchema,
+  orderKeysForDisplay,
+} from "./liveObject.ts";
 
 const clientSideOnlyFields = createFieldSet(
   fieldPath("metadata", "annotations"),
   fieldPath("metadata", "annotations", lastAppliedAnnotation),
 );
 
-/** Lists the managers whose fields can be extracted. Subresource entries are skipped, because a manifest cannot write them. */
+/**
+ * Lists the managers whose fields can be extracted. Subresource entries are skipped, because a manifest cannot write
+ * them.
+ */
 export function listExtractableManagers({ live }: LiveObjectWithSchema): readonly string[] {
-  return [...new Set(live.live.managedFields.filter(({ subresource }) => subresource === "").map(({ manager }) => manager))];
+  return [
+    ...new Set(live.live.managedFields.filter(({ subresource }) => subresource === "").map(({ manager }) => manager)),
+  ];
 }
 
 export function extractManifestOfManager(
@@ -27,7 +46,8 @@ export function extractManifestOfManager(
 ): { readonly text: string } | { readonly problem: string } {
   const { object, managedFields } = liveObject.live.live;
   const managerEntries = managedFields.filter((entry) => entry.manager === manager && entry.subresource === "");
-  // If the manager has an Apply entry, use only that one: applying the fields of its Update entries too would change their ownership.
+  // If the manager has an Apply entry, use only that one: applying the fields of its Update entries too would change
+  // their ownership.
   const applyEntry = managerEntries.find(({ operation }) => operation === "Apply");
   const entries = applyEntry === undefined ? managerEntries : [applyEntry];
   const ownedFields = entries.map(({ fields }) => fields).reduce(union, emptySet);
@@ -47,9 +67,13 @@ export function extractManifestOfManager(
     return refuse(`The lists of ${liveObject.object.kind} cannot be extracted without its CRD`);
 
   const storedFields = liveObject.object.kind === "Secret" ? renameStringDataToData(ownedFields) : ownedFields;
-  const fields = union(applyEntry === undefined ? difference(storedFields, clientSideOnlyFields) : storedFields, identityFields);
+  const fields = union(
+    applyEntry === undefined ? difference(storedFields, clientSideOnlyFields) : storedFields,
+    identityFields,
+  );
   let hasMaskedValues = false;
-  // Replaces each masked Secret value with a map, so that the API server rejects the manifest instead of storing a placeholder string.
+  // Replaces each masked Secret value with a map, so that the API server rejects the manifest instead of storing a
+  // placeholder string.
   function redact(value: Value): Value {
     if (typeof value !== "string" || describeMaskedSecrets(value) === value) return mapChildren(value, redact);
     hasMaskedValues = true;
@@ -65,10 +89,15 @@ export function extractManifestOfManager(
 }
 
 /**
- * Keeps only the given fields of a value. Unlike client-go's extraction, it keeps an owned empty map as `{}` instead of null, and supports
- * Update entries. Pass `includesListItemKeys` for an Update entry, which can own a field of a list item without the item's key.
+ * Keeps only the given fields of a value. Unlike client-go's extraction, it keeps an owned empty map as `{}` instead of
+ * null, and supports Update entries. Pass `includesListItemKeys` for an Update entry, which can own a field of a list
+ * item without the item's key.
  */
-function selectFields({ value, type }: Pick<MapFieldOrListItem, "value" | "type">, fields: FieldSet, includesListItemKeys: boolean): Value {
+function selectFields(
+  { value, type }: Pick<MapFieldOrListItem, "value" | "type">,
+  fields: FieldSet,
+  includesListItemKeys: boolean,
+): Value {
   if (!(isMap(value) || isList(value)) || describeMergeStrategy(type, value)?.startsWith("atomic")) return value;
   const selectedEntries = listValueChildren(value, type).flatMap((child): (readonly [string, Value])[] => {
     const { element } = child;

@@ -20,15 +20,22 @@ export interface OwnedField {
 
 /** For a path in a Secret's `stringData`, returns the path in `data` at which the server stores it. */
 export function findStoredSecretPath(kind: string, path: FieldPath): FieldPath | undefined {
-  return kind === "Secret" && isAtOrBelow(path, fieldPath("stringData")) ? [field("data"), ...path.slice(1)] : undefined;
+  return kind === "Secret" && isAtOrBelow(path, fieldPath("stringData"))
+    ? [field("data"), ...path.slice(1)]
+    : undefined;
 }
 
 /**
  * Renames `stringData` to `data` in a Secret's managedFields entries. The server stores the values in `data`, but
  * records their owner under the name that was sent.
  */
-export function toStoredEntries(kind: string | undefined, entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
-  return kind === "Secret" ? entries.map((entry) => ({ ...entry, fields: renameStringDataToData(entry.fields) })) : entries;
+export function toStoredEntries(
+  kind: string | undefined,
+  entries: readonly ManagedFieldsEntry[],
+): readonly ManagedFieldsEntry[] {
+  return kind === "Secret"
+    ? entries.map((entry) => ({ ...entry, fields: renameStringDataToData(entry.fields) }))
+    : entries;
 }
 
 /** The fields at or below `root`, in the object's order. */
@@ -40,9 +47,15 @@ export function* listFieldOwners(
   const storedEntries = toStoredEntries(stringAt(object, "kind"), managedFields);
 
   function* visit(path: FieldPath, value: Value, valueType: SchemaType | undefined): Generator<OwnedField> {
-    const children = describeMergeStrategy(valueType, value)?.startsWith("atomic") ? [] : listValueChildren(value, valueType);
+    const children = describeMergeStrategy(valueType, value)?.startsWith("atomic")
+      ? []
+      : listValueChildren(value, valueType);
     if (children.length === 0)
-      yield { path, value, managers: managedFields.filter((entry, index) => has((storedEntries[index] ?? entry).fields, path)) };
+      yield {
+        path,
+        value,
+        managers: managedFields.filter((entry, index) => has((storedEntries[index] ?? entry).fields, path)),
+      };
     for (const child of children) yield* visit([...path, child.element], child.value, child.type);
   }
 

@@ -1,13 +1,15 @@
 /**
- * Limits the findings shown in the editor: all errors, warnings and hints, but only three information findings per object. The
- * third states how many more there are.
+ * Limits the findings shown in the editor: all errors, warnings and hints, but only three information findings per
+ * object. The third states how many more there are.
  */
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 
 const maxInformationFindings = 3;
 
 /** Hides the information findings beyond the limit. `findings` must belong to one object and be in text order. */
-export function limitInformationFindings<F extends Pick<Finding, "severity" | "message" | "range">>(findings: readonly F[]): readonly F[] {
+export function limitInformationFindings<F extends Pick<Finding, "severity" | "message" | "range">>(
+  findings: readonly F[],
+): readonly F[] {
   const informationFindings = findings.filter(({ severity }) => severity === "information");
   const hiddenCount = informationFindings.length - maxInformationFindings;
   if (hiddenCount <= 0) return findings;

@@ -42,8 +42,8 @@ export interface LiveObjectWithSchema extends Pick<Snapshot, "kind" | "names" | 
 }
 
 /**
- * Prints the object; undefined if it is so large that printing would block the server. `focusPath` is the field to reveal. With `isBlame`,
- * every field gets its own comment with the raw manager names.
+ * Prints the object; undefined if it is so large that printing would block the server. `focusPath` is the field to
+ * reveal. With `isBlame`, every field gets its own comment with the raw manager names.
  */
 export function printLiveObjectWithOwners(
   subject: LiveObjectWithSchema,
@@ -60,10 +60,17 @@ export function printLiveObjectWithOwners(
   const foldedLines: number[] = [];
   let focusLine = 0;
 
-  /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
-  function annotate(node: YamlNode | undefined, { value, type, path, siblings }: PrintedValueContext): string | undefined {
+  /**
+   * Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are
+   * annotated.
+   */
+  function annotate(
+    node: YamlNode | undefined,
+    { value, type, path, siblings }: PrintedValueContext,
+  ): string | undefined {
     const childValues = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listValueChildren(value, type);
-    if (childValues.length === 0 || node === undefined || !("entries" in node)) return describeOwners(path, value, siblings);
+    if (childValues.length === 0 || node === undefined || !("entries" in node))
+      return describeOwners(path, value, siblings);
     const children = childValues.map((part, index) => {
       const entry = node.entries[index];
       const lineIndex = positionAt(entry?.start ?? 0).line;
@@ -90,15 +97,21 @@ export function printLiveObjectWithOwners(
 }
 
 /**
- * Lists are indented so that nesting and folding work for them. Long strings, such as certificates, are not printed beside their key, where
- * they would push the owner comment off screen.
+ * Lists are indented so that nesting and folding work for them. Long strings, such as certificates, are not printed
+ * beside their key, where they would push the owner comment off screen.
  */
 const liveObjectLayout: YamlLayout = { indent: 2, indentSeq: true, longestBesideKey: 72 };
 
-/** The limit on the number of values times the number of field managers. Printing 30,000 values with ten managers takes a second or two. */
+/**
+ * The limit on the number of values times the number of field managers. Printing 30,000 values with ten managers takes
+ * a second or two.
+ */
 const maxOwnerLookups = 600_000;
 
-/** Estimates the print size by counting values, weighting long strings by length. Stops counting once `maxSize` is exceeded. */
+/**
+ * Estimates the print size by counting values, weighting long strings by length. Stops counting once `maxSize` is
+ * exceeded.
+ */
 function estimateSize(value: Value, maxSize: number): number {
   let size = typeof value === "string" ? 1 + value.length / 64 : 1;
   if (isMap(value) || isList(value)) {
@@ -125,15 +138,20 @@ interface PrintedValueContext {
 
 const emptyMap: ValueMap = new Map();
 
-const initiallyFoldedPaths: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
+const initiallyFoldedPaths: readonly FieldPath[] = [
+  fieldPath("status"),
+  fieldPath("metadata", "annotations", lastAppliedAnnotation),
+];
 
 /** Builds the header: the object's name, its source, and a readable summary of managedFields. */
 function buildHeader({ object, live, names, evidentControllers }: LiveObjectWithSchema): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
-  const staleNote = stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
-  const origin = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${describeLiveSource(live.source)}`;
+  const staleNote =
+    stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
+  const origin =
+    live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${describeLiveSource(live.source)}`;
   const headerLines = [`${object.kind} ${name}, ${origin}${staleNote}`];
   if (live.state === "ownersUnknown")
     return [...headerLines, "It was saved without managedFields: save it again with --show-managed-fields"];
@@ -157,7 +175,10 @@ const unownedLegend: readonly string[] = [
   "No server-side apply removes such a value, but kubectl edit does",
 ];
 
-/** Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), a controller, last write 2026-11-28 17:40 UTC". */
+/**
+ * Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), a controller, last write 2026-11-28 17:40
+ * UTC".
+ */
 function formatManagedFieldsEntry(entry: ManagedFieldsEntry, context: RoleContext): string {
   const { manager, time } = entry;
   const name = getManagerDisplayName(entry, context.names);
@@ -183,9 +204,13 @@ function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjec
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";
     const { owners } = findFieldOwners(liveWithDataOwners, path, kind.type);
-    if (isBlame && owners.length > 0) return owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
-    if (owners.length > 0) return formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
-    return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind) ? "default" : unownedComment;
+    if (isBlame && owners.length > 0)
+      return owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
+    if (owners.length > 0)
+      return formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
+    return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind)
+      ? "default"
+      : unownedComment;
   };
 }
 
@@ -201,10 +226,13 @@ function isServerDefaulted(fieldDefault: FieldDefault, value: Value, { schemaSou
 export function orderKeysForDisplay(object: Value): Value {
   if (!isMap(object)) return object;
   const metadata = object.get("metadata");
-  const orderedMetadata = isMap(metadata) ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
+  const orderedMetadata = isMap(metadata)
+    ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"])
+    : new Map<string, Value>();
   orderedMetadata.delete("managedFields");
   const orderedObject = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
-  for (const [key, value] of orderedObject) orderedObject.set(key, key === "metadata" ? orderedMetadata : moveNameKeysFirst(value));
+  for (const [key, value] of orderedObject)
+    orderedObject.set(key, key === "metadata" ? orderedMetadata : moveNameKeysFirst(value));
   return orderedObject;
 }
 
@@ -214,7 +242,9 @@ function moveNameKeysFirst(value: Value): Value {
 
 function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readonly string[] = []): Map<string, Value> {
   const middleKeys = [...map.keys()].filter((key) => !firstKeys.includes(key) && !lastKeys.includes(key));
-  return new Map([...firstKeys, ...middleKeys, ...lastKeys].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])));
+  return new Map(
+    [...firstKeys, ...middleKeys, ...lastKeys].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])),
+  );
 }
 
 /** Replaces masked Secret values with readable placeholders, recursively. */

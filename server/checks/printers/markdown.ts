@@ -1,7 +1,9 @@
 /** Escapes untrusted text for Markdown, so that it can't produce links, images, HTML or formatting. */
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 
-/** Formats text as a one-line code span. It is never empty, since the backticks would then pair with the next span's. */
+/**
+ * Formats text as a one-line code span. It is never empty, since the backticks would then pair with the next span's.
+ */
 export function formatCode(text: string): string {
   const line = toSanitizedLine(text) || '""';
   const longestBacktickRun = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length));

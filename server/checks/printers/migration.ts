@@ -22,22 +22,33 @@ export function describeMigrationEffects(snapshot: Snapshot, migration: ServerSi
   const selfConflictText = `${formatList(selfConflicts.map(({ path }) => formatShortFieldPath(path)))} ${pluralize(selfConflicts.length, "conflicts", "conflict")}`;
   const omittedCount = otherConflicts.length - maxListedConflicts;
   const conflictPrefix = applier.force === true ? "will overwrite" : "will fail unless forced:";
-  const otherChanges = changedPaths.filter((path) => !otherConflicts.some((conflict) => equalPaths(conflict.path, path)));
+  const otherChanges = changedPaths.filter(
+    (path) => !otherConflicts.some((conflict) => equalPaths(conflict.path, path)),
+  );
   const effectTexts = [
-    ...(hasOnlySelfConflicts ? [`needs --force-conflicts: ${selfConflictText} only with your own earlier applies`] : []),
-    ...otherConflicts.slice(0, maxListedConflicts).map((conflict) => `${conflictPrefix} ${describeConflict(snapshot, conflict)}`),
+    ...(hasOnlySelfConflicts
+      ? [`needs --force-conflicts: ${selfConflictText} only with your own earlier applies`]
+      : []),
+    ...otherConflicts
+      .slice(0, maxListedConflicts)
+      .map((conflict) => `${conflictPrefix} ${describeConflict(snapshot, conflict)}`),
     ...(omittedCount > 0 ? [`${conflictPrefix} ${formatCount(omittedCount, "more field")}`] : []),
     ...describeRemovals({ ...snapshot, applier }, removedFields).map((text) => `will ${text}`),
-    ...(otherChanges.length > 0 ? [`will change ${formatCount(otherChanges.length, "field")} to what the file says`] : []),
+    ...(otherChanges.length > 0
+      ? [`will change ${formatCount(otherChanges.length, "field")} to what the file says`]
+      : []),
   ];
   return effectTexts.length > 0 ? effectTexts : ["will change nothing but managedFields"];
 }
 
 /** The live object before and after the migration, for the diff view. */
-export function buildMigrationDiff(snapshot: Snapshot): { readonly before: string; readonly after: string } | { readonly problem: string } {
+export function buildMigrationDiff(
+  snapshot: Snapshot,
+): { readonly before: string; readonly after: string } | { readonly problem: string } {
   const { live } = snapshot;
   const migration = predictMigration(snapshot);
-  if (migration === undefined || live.state !== "live") return { problem: "nothing to migrate, it was not applied client-side" };
+  if (migration === undefined || live.state !== "live")
+    return { problem: "nothing to migrate, it was not applied client-side" };
   if ("problem" in migration) return migration;
   const { before, after } = composeDiff(
     { before: live.live, after: migration.after, type: snapshot.kind.type },

@@ -30,7 +30,9 @@ export interface PrintedObjectYaml {
 }
 
 /** Prints the object before and after the write. Returns undefined if it is too large to print. */
-export function printBeforeAndAfter(states: ObjectBeforeAndAfter): Readonly<Record<"before" | "after", PrintedObjectYaml>> | undefined {
+export function printBeforeAndAfter(
+  states: ObjectBeforeAndAfter,
+): Readonly<Record<"before" | "after", PrintedObjectYaml>> | undefined {
   const { type } = states;
   const objects = [states.before?.object, states.after?.object];
   if (objects.some((object) => object !== undefined && isTooLargeToPrint(object))) return undefined;
@@ -42,13 +44,25 @@ export function printBeforeAndAfter(states: ObjectBeforeAndAfter): Readonly<Reco
   };
 }
 
-/** Whether the write changes `status`, as an apply can for kinds without a status subresource. Otherwise the diff omits `status`. */
+/**
+ * Whether the write changes `status`, as an apply can for kinds without a status subresource. Otherwise the diff omits
+ * `status`.
+ */
 function changesStatus({ before, after }: ObjectBeforeAndAfter): boolean {
   const status = valueAt(after?.object, "status");
-  return before !== undefined && status !== undefined && !equalValues(status, valueAt(before.object, "status") ?? new Map());
+  return (
+    before !== undefined && status !== undefined && !equalValues(status, valueAt(before.object, "status") ?? new Map())
+  );
 }
 
-const serverSetMetadataKeys = ["managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink"];
+const serverSetMetadataKeys = [
+  "managedFields",
+  "resourceVersion",
+  "generation",
+  "uid",
+  "creationTimestamp",
+  "selfLink",
+];
 
 function normalizeForDiff(object: Value, keepsStatus: boolean): Value {
   const storedObject = convertMaskedStringData(object);
@@ -66,10 +80,17 @@ function normalizeForDiff(object: Value, keepsStatus: boolean): Value {
   return sortedObject.set("metadata", metadata);
 }
 
-function sortKeys(map: ValueMap, firstKeys: readonly string[], omittedKeys: readonly string[] = []): Map<string, Value> {
+function sortKeys(
+  map: ValueMap,
+  firstKeys: readonly string[],
+  omittedKeys: readonly string[] = [],
+): Map<string, Value> {
   const remainingKeys = [...map.keys()].filter((key) => !firstKeys.includes(key) && !omittedKeys.includes(key)).sort();
   return new Map(
-    [...firstKeys.filter((key) => map.has(key)), ...remainingKeys].map((key) => [key, sortKeysRecursively(map.get(key) ?? null)]),
+    [...firstKeys.filter((key) => map.has(key)), ...remainingKeys].map((key) => [
+      key,
+      sortKeysRecursively(map.get(key) ?? null),
+    ]),
   );
 }
 
@@ -81,8 +102,8 @@ function sortKeysRecursively(value: Value): Value {
 type TypedValue = Pick<MapFieldOrListItem, "value" | "type">;
 
 /**
- * Replaces masked Secret values, ciphertext and unknown values with placeholders. A Secret value that differs from `previousValue` is labelled as
- * changed, since its length alone may not show that.
+ * Replaces masked Secret values, ciphertext and unknown values with placeholders. A Secret value that differs from
+ * `previousValue` is labelled as changed, since its length alone may not show that.
  */
 function redact(
   { value, type }: TypedValue,
@@ -110,7 +131,11 @@ function redact(
   );
 }
 
-function printObjectYaml(object: Value | undefined, type: SchemaType, redactValues: (object: Value) => Value): PrintedObjectYaml {
+function printObjectYaml(
+  object: Value | undefined,
+  type: SchemaType,
+  redactValues: (object: Value) => Value,
+): PrintedObjectYaml {
   if (object === undefined) return { text: "", findLineOfField: () => 0 };
   const yaml = printYaml(redactValues(object), { indent: 2, indentSeq: true });
   let parsedYaml: { readonly root: YamlNode | undefined; readonly lines: LineIndex } | undefined;
@@ -123,7 +148,10 @@ function printObjectYaml(object: Value | undefined, type: SchemaType, redactValu
   };
 }
 
-/** Finds a field's offset in the printed YAML. Children are matched by index, because a printed list key may be a placeholder. */
+/**
+ * Finds a field's offset in the printed YAML. Children are matched by index, because a printed list key may be a
+ * placeholder.
+ */
 function findFieldOffset(
   node: YamlNode | undefined,
   { value, type }: TypedValue,

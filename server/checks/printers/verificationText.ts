@@ -10,15 +10,21 @@ import { capitalize, formatCount } from "../../../shared/util/text.ts";
 /** The maximum number of differences listed individually. */
 const maxDifferences = 20;
 
-/** `summary` is one line, such as "As expected, the cluster would accept it". `details` has one complete sentence per difference. */
+/**
+ * `summary` is one line, such as "As expected, the cluster would accept it". `details` has one complete sentence per
+ * difference.
+ */
 export function describeDryRunVerification({ outcome, answer, differences }: DryRunVerification): {
   summary: string;
   details: readonly string[];
 } {
   const differenceLines = differences.slice(0, maxDifferences).map(describeDryRunDifference);
   const details =
-    differences.length > maxDifferences ? [...differenceLines, `and ${differences.length - maxDifferences} more`] : differenceLines;
-  const answerText = answer.kind === "refused" ? `the cluster would refuse it: ${answer.message}` : "the cluster would accept it";
+    differences.length > maxDifferences
+      ? [...differenceLines, `and ${differences.length - maxDifferences} more`]
+      : differenceLines;
+  const answerText =
+    answer.kind === "refused" ? `the cluster would refuse it: ${answer.message}` : "the cluster would accept it";
   const warningCount = (answer.kind === "accepted" && answer.warnings?.length) || 0;
   const warningText = warningCount === 0 ? "" : `, with ${formatCount(warningCount, "warning")}`;
   return {

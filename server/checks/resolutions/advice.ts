@@ -13,7 +13,11 @@ import type { Advice } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
 import { attributeCollectionChanges } from "../../../shared/ownership/prediction/history/mergeBase.ts";
-import { compareCollections, describeItemsOrKeys, explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
+import {
+  compareCollections,
+  describeItemsOrKeys,
+  explainEquivalentValues,
+} from "../../../shared/ownership/wording/changeText.ts";
 import { formatOwnerNames, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { capitalize, formatList } from "../../../shared/util/text.ts";
 import { isFromChart } from "../rules/advice/charts.ts";
@@ -70,7 +74,8 @@ export function selectAdvisedIntents(dispute: Dispute, { failures, risky }: Advi
 export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): Advice {
   const { recommended, intents } = selectAdvisedIntents(dispute, context);
   const proposals = intents.flatMap((intent) => listProposals(dispute, intent).slice(0, 1));
-  const unknownManagers = recommended === undefined ? listUnknownManagers(dispute.snapshot, dispute.field.managers) : [];
+  const unknownManagers =
+    recommended === undefined ? listUnknownManagers(dispute.snapshot, dispute.field.managers) : [];
   const origin: Advice = {
     isFromResolutions: true,
     contested: describeContestedField(dispute, recommended, context.failures),
@@ -78,14 +83,20 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   };
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), ...origin };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
-  const obstacles = [...(speech.isRecommended ? [] : describeObstacles(speech, intents)), ...mentionOwnOldEntry(dispute)];
+  const obstacles = [
+    ...(speech.isRecommended ? [] : describeObstacles(speech, intents)),
+    ...mentionOwnOldEntry(dispute),
+  ];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
     proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
   // If force is all that is left, the reason for that comes first, so that it does not read like a recommendation.
   const isForceOnly = !speech.isRecommended && intents.every((intent) => intent === "keep-mine");
   const joinSentences = (selected: readonly Advice[]): string => {
     const sentences = selected.flatMap(({ advice }) => advice ?? []);
-    return [...mentionFormerName(dispute), ...(isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles])].join(". ");
+    return [
+      ...mentionFormerName(dispute),
+      ...(isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles]),
+    ].join(". ");
   };
   const choices = describeChoices(true);
   return {
@@ -117,7 +128,8 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
     if (kind === "extra") return isAvailable(intent);
     // Prefer copying the live value to leaving the field to a person or another deployer, who will not keep it up to
     // date.
-    if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs")) return false;
+    if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs"))
+      return false;
     // Do not advise removing a field that was edited by hand even if copying it has failed: a chart that has no value
     // to set the field has none to remove it either.
     const isRemoval = intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "removal";
@@ -126,11 +138,14 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
     // exception is an unedited field that the apply would silently overwrite, if `leave` is unavailable: copying is
     // then the only protection.
     const isStopgap =
-      habit === "rewrites" && !hasChildren(field.sent) && (kind !== "overwrite" || authorship.hasOwnEdit || isAvailable("leave"));
+      habit === "rewrites" &&
+      !hasChildren(field.sent) &&
+      (kind !== "overwrite" || authorship.hasOwnEdit || isAvailable("leave"));
     if (intent === "take-theirs" && (isStopgap || isAvailable("merge"))) return false;
     // If the user has already merged the live changes into the file's list, copying the live list would undo all of the
     // user's edits to it.
-    const isMerged = authorship.hasOwnEdit && hasChildren(field.sent) && equalValues(authorship.merged ?? null, field.sent ?? null);
+    const isMerged =
+      authorship.hasOwnEdit && hasChildren(field.sent) && equalValues(authorship.merged ?? null, field.sent ?? null);
     return !(intent === "take-theirs" && kind === "overwrite" && isMerged) && isAvailable(intent);
   });
 }
@@ -167,9 +182,15 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | undef
     return speech.namesForceOption ? optOut?.advice : (optOut?.adviceWithoutForce ?? optOut?.advice);
   const damage = describeForceDamage(snapshot, field);
   if (damage !== undefined) return `Don't force it: that would ${damage}`;
-  if (authorship.changedBy === "me" && habit !== "rewrites") return `To keep your change, apply once with ${optionText}`;
-  if (habit === "rewrites") return `An apply with ${optionText} overwrites it only until ${nameOwners(dispute)} writes it again`;
-  const purpose = authorship.hasOwnEdit ? "To keep your change" : habit === "hand" ? "To undo that edit" : "To overwrite it";
+  if (authorship.changedBy === "me" && habit !== "rewrites")
+    return `To keep your change, apply once with ${optionText}`;
+  if (habit === "rewrites")
+    return `An apply with ${optionText} overwrites it only until ${nameOwners(dispute)} writes it again`;
+  const purpose = authorship.hasOwnEdit
+    ? "To keep your change"
+    : habit === "hand"
+      ? "To undo that edit"
+      : "To overwrite it";
   return `${purpose}, apply once with ${optionText}${describeOverwrittenItems(dispute)}`;
 }
 
@@ -183,7 +204,9 @@ function describeOverwrittenItems({ snapshot, field, authorship }: Dispute): str
   const effects: string[] = [];
   if (changes.lacks.length > 0) effects.push(`removes ${describeItemsOrKeys(changes, changes.lacks)}`);
   if (changes.addedNames.length > 0 && !authorship.hasOwnEdit)
-    effects.push(`puts ${authorship.changedBy === "them" ? "back" : "in"} ${describeItemsOrKeys(changes, changes.addedNames)}`);
+    effects.push(
+      `puts ${authorship.changedBy === "them" ? "back" : "in"} ${describeItemsOrKeys(changes, changes.addedNames)}`,
+    );
   return effects.length === 0 ? "" : `, which ${formatList(effects)}`;
 }
 
@@ -193,10 +216,12 @@ function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Spee
   if (equivalence !== undefined) return equivalence;
   const remark = authorship.hasOwnEdit && !isRecommended ? droppedEditRemark : "";
   if (leaving !== undefined) return `To leave the field unset, ${removal ?? "remove the line"}${remark}`;
-  if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit) return `To keep it, ${writing ?? "use the live value"}`;
+  if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit)
+    return `To keep it, ${writing ?? "use the live value"}`;
   // The advice for an ignore rule already offers "to keep the live value", so copying the value needs different words
   // next to it.
-  const hasIgnoreRule = !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
+  const hasIgnoreRule =
+    !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
   return `${hasIgnoreRule ? "To take this value once" : "To keep the live value"}, ${writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file")}${remark}`;
 }
 
@@ -204,8 +229,12 @@ function describeMerge(speech: Speech, proposal: Proposal): string {
   const { dispute, writing } = speech;
   const { field, authorship } = dispute;
   const changes = compareCollections(authorship.merged, field.sent);
-  const additions = changes?.lacks.length && changes.addedNames.length + changes.changeDescriptions.length === 0 ? changes : undefined;
-  const edit = additions === undefined ? "merge the live changes into the file" : `add ${describeItemsOrKeys(additions, additions.lacks)}`;
+  const additions =
+    changes?.lacks.length && changes.addedNames.length + changes.changeDescriptions.length === 0 ? changes : undefined;
+  const edit =
+    additions === undefined
+      ? "merge the live changes into the file"
+      : `add ${describeItemsOrKeys(additions, additions.lacks)}`;
   const forceStep = needsForce(proposal) ? `, then apply once with ${nameOptions(speech, proposal)}` : "";
   const purpose = authorship.changedBy === "both-apart" ? "To keep both changes" : "To merge both";
   return `${purpose}, ${writing === undefined ? edit : `${writing} with the live changes`}${forceStep}`;
@@ -222,7 +251,8 @@ function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, pro
   }
   if (isAtOrBelow(path, fieldPath("status")))
     return { advice: "Remove status from the file: controllers write it", removalResult: ": controllers write it" };
-  if (isTightenedAfterInstall(snapshot, field)) return { advice: `To ${purpose}, have the chart render it on install only` };
+  if (isTightenedAfterInstall(snapshot, field))
+    return { advice: `To ${purpose}, have the chart render it on install only` };
   const instruction = removal ?? (hasChildren(sent) ? "remove it from the file" : "remove the line");
   const [command] = (proposal.liveChange && planCommands(snapshot, [proposal.liveChange])) ?? [];
   // Flux corrects a HelmRelease's drift from the last release, which an edit of the chart alone does not replace. So
@@ -234,7 +264,8 @@ function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, pro
     ignoreDrift === undefined ? "" : `, and ${ignoreDrift}`,
   ].join("");
   if (!isRecommended) return { advice: `To ${purpose}, ${instruction}${conditions}${remark}`, command };
-  const showsValue = kind === "conflict" && !isCollection(live) && live !== undefined && !isRuntimePlaceholder(snapshot, field);
+  const showsValue =
+    kind === "conflict" && !isCollection(live) && live !== undefined && !isRuntimePlaceholder(snapshot, field);
   const goal = showsValue ? ` to keep ${formatShortValue(live, 40)}` : ` to ${purpose}`;
   const isSelfEvident = proposal.liveChange !== undefined || (kind === "conflict" && isInjectedValue(snapshot, field));
   const removalResult = `${isSelfEvident ? "" : goal}${conditions}`;
@@ -242,7 +273,10 @@ function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, pro
 }
 
 function adviseTakeOver({ dispute: { snapshot }, isRecommended }: Speech, { liveChange }: Proposal): Advice {
-  const cure = liveChange?.kind === "retire" ? adviseRetirement(snapshot, planRetirement(snapshot, liveChange.entries)) : undefined;
+  const cure =
+    liveChange?.kind === "retire"
+      ? adviseRetirement(snapshot, planRetirement(snapshot, liveChange.entries))
+      : undefined;
   return isRecommended ? { ...cure, advice: `${cure?.advice}. Force would settle only this apply` } : { ...cure };
 }
 
@@ -253,25 +287,30 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   const forceObstacle = findForceObstacle(dispute);
   if (forceObstacle === "invalid") return ["The server rejects the file's value even with force"];
   if (forceObstacle === "excluded")
-    return ["To keep the file's value, make this change with kubectl edit first: force would leave a field that it excludes"];
+    return [
+      "To keep the file's value, make this change with kubectl edit first: force would leave a field that it excludes",
+    ];
   if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
   const reconfiguration = `If ${ownerNames} writes it again, configure it to write your value, or to leave this field alone`;
   // Copying the value and leaving the field would both drop the user's edit, so also advise reconfiguring the
   // controller.
   const dropsEdit = kind === "overwrite" && habit === "controller" && dispute.authorship.hasOwnEdit;
   if (stated.includes("leave")) return dropsEdit ? [reconfiguration] : [];
-  if (kind === "overwrite" && isSecretData(snapshot, field.path)) return [`To keep it, first ${separateSecretInstruction}`];
+  if (kind === "overwrite" && isSecretData(snapshot, field.path))
+    return [`To keep it, first ${separateSecretInstruction}`];
   if (kind === "overwrite" && field.managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer"))
     return ["To deploy it from one place only, first protect it from pruning in the other"];
   const narrowingAdvice = adviseNarrowingIgnoreRule(snapshot, field.path);
   if (narrowingAdvice !== undefined) return [narrowingAdvice];
   const writingFailure = failures?.get("take-theirs");
-  if (habit !== "rewrites" && writingFailure !== undefined) return [`No safe edit was found to keep the live value: ${writingFailure}`];
+  if (habit !== "rewrites" && writingFailure !== undefined)
+    return [`No safe edit was found to keep the live value: ${writingFailure}`];
   if (habit === "controller" && !hasChildren(field.sent)) return [reconfiguration];
   if (habit !== "rewrites") return [];
   const leavingFailure = failures?.get("leave");
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
-  if (ignoreDrift !== undefined) return [`To leave it to ${ownerNames} between upgrades, ${ignoreDrift}. Each upgrade still overwrites it`];
+  if (ignoreDrift !== undefined)
+    return [`To leave it to ${ownerNames} between upgrades, ${ignoreDrift}. Each upgrade still overwrites it`];
   if (leavingFailure !== undefined) {
     const cure = isRuntimePlaceholder(snapshot, field)
       ? ". It is only a placeholder, so have it removed from the chart, or force every upgrade"
@@ -281,7 +320,9 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   const ignoreRuleAdvice = adviseOnIgnoreRule(snapshot, field.path);
   if (ignoreRuleAdvice !== undefined) return stated.includes("merge") ? [] : [ignoreRuleAdvice];
   if (hasChildren(field.sent) && stated.length > Number(stated.includes("keep-mine"))) return [];
-  return [`The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`];
+  return [
+    `The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`,
+  ];
 }
 
 /**
@@ -292,7 +333,9 @@ function mentionFormerName(dispute: Dispute): readonly string[] {
   const { applier } = dispute.snapshot;
   const name = findFormerManagerName(dispute);
   if (name === undefined || !applier.decided) return [];
-  return [`This file was applied as ${name} before, and never as ${applier.manager}: apply it as ${name}, unless you mean to move it`];
+  return [
+    `This file was applied as ${name} before, and never as ${applier.manager}: apply it as ${name}, unless you mean to move it`,
+  ];
 }
 
 /**
@@ -300,7 +343,10 @@ function mentionFormerName(dispute: Dispute): readonly string[] {
  * lists that manager too.
  */
 function mentionOwnOldEntry({ snapshot, kind, field, habit }: Dispute): readonly string[] {
-  const isShared = kind === "conflict" && habit !== "former" && field.managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner));
+  const isShared =
+    kind === "conflict" &&
+    habit !== "former" &&
+    field.managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner));
   return isShared ? ["An older managedFields entry of this file owns it too"] : [];
 }
 

@@ -12,7 +12,10 @@ import type { Consequence } from "./consequences.ts";
 import { listConsequences } from "./consequences.ts";
 import { predictResolvedState } from "./simulation.ts";
 
-/** What the applies of `applied` do to the live object of `snapshot`. `applied` is that snapshot after a resolution's steps. */
+/**
+ * What the applies of `applied` do to the live object of `snapshot`. `applied` is that snapshot after a resolution's
+ * steps.
+ */
 export function listConsequencesOfApply(snapshot: Snapshot, applied: Snapshot): readonly Consequence[] {
   const objectAfterCommands = getUpToDateLiveObject(applied.live);
   const listFor = (state: Snapshot | undefined): readonly Consequence[] => {
@@ -22,6 +25,12 @@ export function listConsequencesOfApply(snapshot: Snapshot, applied: Snapshot): 
   const certain = listFor(applied);
   const uncertain = listFor(assumeChartValuesAreNew(applied))
     .filter(({ path }) => !certain.some((other) => equalPaths(other.path, path)))
-    .map((consequence): Consequence => ({ ...consequence, text: `${consequence.text}, if the chart's value is new`, isUncertain: true }));
+    .map(
+      (consequence): Consequence => ({
+        ...consequence,
+        text: `${consequence.text}, if the chart's value is new`,
+        isUncertain: true,
+      }),
+    );
   return [...certain, ...uncertain].sort(compareByCategory);
 }

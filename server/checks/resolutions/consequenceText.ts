@@ -15,7 +15,9 @@ export interface ObjectConsequences {
 
 /** One line per distinct consequence, gravest first. The tools' own labels and annotations share the last line. */
 export function summarizeConsequences(objects: readonly ObjectConsequences[]): readonly string[] {
-  const entries = objects.flatMap(({ objectName, consequences }) => consequences.map((consequence) => ({ ...consequence, objectName })));
+  const entries = objects.flatMap(({ objectName, consequences }) =>
+    consequences.map((consequence) => ({ ...consequence, objectName })),
+  );
   const nameObjects = (group: readonly { readonly objectName: string }[]): string => {
     const names = [...new Set(group.map(({ objectName }) => objectName))];
     return names.length > 2 && names.length === objects.length ? `all ${names.length} objects` : formatList(names);

@@ -7,7 +7,13 @@ import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { parseJson, sortKeysRecursively } from "../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { equalPaths, field, fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
+import {
+  equalPaths,
+  field,
+  fieldPath,
+  isAtOrBelow,
+  serializePathElement,
+} from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import {
   asMap,
@@ -53,16 +59,24 @@ export interface Consequence {
 }
 
 /** The consequences of turning the snapshot's live object into `objectAfter`, gravest first. */
-export function listConsequences(snapshot: Snapshot, objectAfter: Value, objectAfterCommands?: Value): readonly Consequence[] {
+export function listConsequences(
+  snapshot: Snapshot,
+  objectAfter: Value,
+  objectAfterCommands?: Value,
+): readonly Consequence[] {
   const liveObject = getUpToDateLiveObject(snapshot.live);
   if (liveObject === undefined) return [];
   // A saved object has its keys in another order than the server's answer, and must give the same list.
   const normalize = (object: Value): Value => sortKeysRecursively(withoutServerRecords(object));
   const whole = { path: [], before: normalize(liveObject), after: normalize(objectAfter) };
-  const differences = [...splitDifference(whole, snapshot.kind.type, () => true)].filter((difference) => isStored(snapshot, difference));
+  const differences = [...splitDifference(whole, snapshot.kind.type, () => true)].filter((difference) =>
+    isStored(snapshot, difference),
+  );
   const changes = [
     ...differences.map((difference) => toConsequence(snapshot, difference, describeDifference(difference))),
-    ...listReorderedLists(whole, snapshot.kind.type).map((list) => toConsequence(snapshot, list, `reorders ${nameField(list.path)}`)),
+    ...listReorderedLists(whole, snapshot.kind.type).map((list) =>
+      toConsequence(snapshot, list, `reorders ${nameField(list.path)}`),
+    ),
   ];
   const effects = [
     ...findDeletedClaims(liveObject, objectAfter),
@@ -76,7 +90,9 @@ export function listConsequences(snapshot: Snapshot, objectAfter: Value, objectA
 const serverRecordKeys = ["managedFields", "resourceVersion", "generation", "uid", "creationTimestamp"];
 
 function withoutServerRecords(object: Value): Value {
-  const metadata = mapValues(asMap(valueAt(object, "metadata")), (value, key) => (serverRecordKeys.includes(key) ? undefined : value));
+  const metadata = mapValues(asMap(valueAt(object, "metadata")), (value, key) =>
+    serverRecordKeys.includes(key) ? undefined : value,
+  );
   return withEntry(withEntry(asMap(object), "status", undefined), "metadata", metadata);
 }
 
@@ -100,19 +116,36 @@ function isStored(snapshot: Snapshot, { path, before, after }: DifferingField): 
 function toConsequence(snapshot: Snapshot, difference: DifferingField, text: string): Consequence {
   const { path, before, after } = difference;
   const isDestructive = before !== undefined && destroysValue(snapshot, difference);
-  return { category: categorizeField(snapshot, path), path, change: { before, after }, text, ...(isDestructive && { isDestructive }) };
+  return {
+    category: categorizeField(snapshot, path),
+    path,
+    change: { before, after },
+    text,
+    ...(isDestructive && { isDestructive }),
+  };
 }
 
-/** Lists the keyed lists whose common items change places. Managers own items and not their order, so no other difference shows it. */
-function listReorderedLists({ path, before, after }: DifferingField, type: SchemaType | undefined): readonly DifferingField[] {
+/**
+ * Lists the keyed lists whose common items change places. Managers own items and not their order, so no other
+ * difference shows it.
+ */
+function listReorderedLists(
+  { path, before, after }: DifferingField,
+  type: SchemaType | undefined,
+): readonly DifferingField[] {
   if (!isCollection(before) || !isCollection(after) || equalValues(before, after)) return [];
   const indexChildren = (value: Value): ReadonlyMap<string, MapFieldOrListItem> =>
     new Map(listValueChildren(value, type).map((child) => [serializePathElement(child.element), child]));
   const childrenBefore = indexChildren(before);
   const childrenAfter = indexChildren(after);
-  const commonChildren = [...childrenBefore].filter(([key, { element }]) => element.kind !== "index" && childrenAfter.has(key));
+  const commonChildren = [...childrenBefore].filter(
+    ([key, { element }]) => element.kind !== "index" && childrenAfter.has(key),
+  );
   const nestedLists = commonChildren.flatMap(([key, child]) =>
-    listReorderedLists({ path: [...path, child.element], before: child.value, after: childrenAfter.get(key)?.value }, child.type),
+    listReorderedLists(
+      { path: [...path, child.element], before: child.value, after: childrenAfter.get(key)?.value },
+      child.type,
+    ),
   );
   const keysAfter = [...childrenAfter.keys()].filter((key) => childrenBefore.has(key));
   const isReordered = isList(before) && commonChildren.some(([key], index) => key !== keysAfter[index]);
@@ -120,22 +153,33 @@ function listReorderedLists({ path, before, after }: DifferingField, type: Schem
 }
 
 function findRestart(objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {
-  if (!rollsOutTemplateChanges(objectAfter) || !changes.some(({ path }) => isAtOrBelow(path, podTemplatePath))) return [];
+  if (!rollsOutTemplateChanges(objectAfter) || !changes.some(({ path }) => isAtOrBelow(path, podTemplatePath)))
+    return [];
   return [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
 }
 
 /** The API server chooses a node port for each port that lacks one, if the Service's type needs them. */
-function findAllocatedNodePorts({ object, kind }: Snapshot, liveObject: Value, objectAfter: Value): readonly Consequence[] {
+function findAllocatedNodePorts(
+  { object, kind }: Snapshot,
+  liveObject: Value,
+  objectAfter: Value,
+): readonly Consequence[] {
   const spec = valueAt(objectAfter, "spec");
   const type = stringAt(spec, "type");
-  const needsNodePorts = type === "NodePort" || (type === "LoadBalancer" && valueAt(spec, "allocateLoadBalancerNodePorts") !== false);
+  const needsNodePorts =
+    type === "NodePort" || (type === "LoadBalancer" && valueAt(spec, "allocateLoadBalancerNodePorts") !== false);
   if (object.kind !== "Service" || !needsNodePorts) return [];
   const portsPath = fieldPath("spec", "ports");
   return listValueChildren(valueAt(spec, "ports"), typeAtPath(kind.type, portsPath)).flatMap(
     ({ element, value }): Consequence | readonly [] => {
       const path = [...portsPath, element, field("nodePort")];
       if (isTruthy(valueAt(value, "nodePort")) || valueAtPath(liveObject, path, kind.type) !== undefined) return [];
-      return { category: "traffic", path, change: { before: undefined, after: undefined }, text: `allocates ${nameField(path)}` };
+      return {
+        category: "traffic",
+        path,
+        change: { before: undefined, after: undefined },
+        text: `allocates ${nameField(path)}`,
+      };
     },
   );
 }
@@ -150,7 +194,9 @@ function findTemplateGenerationChange(snapshot: Snapshot, states: readonly Value
   const templates = states.map((state) => valueAtPath(state, podTemplatePath, type));
   const changeCount = templates.slice(1).filter((after, index) => {
     const template = { path: podTemplatePath, before: templates[index], after };
-    return [...splitDifference(template, typeAtPath(type, podTemplatePath), () => true)].some((part) => isStored(snapshot, part));
+    return [...splitDifference(template, typeAtPath(type, podTemplatePath), () => true)].some((part) =>
+      isStored(snapshot, part),
+    );
   }).length;
   if (changeCount === 0) return [];
   const difference = { path: templateGenerationPath, before, after: String(Number(before) + changeCount) };
@@ -166,7 +212,9 @@ function findDeletedClaims(liveObject: Value, objectAfter: Value): readonly Cons
   const lostCount = before.end - before.start - keptCount;
   if (lostCount === 0) return [];
   const path = fieldPath("spec", before.start === after.start ? "replicas" : "ordinals");
-  return [{ category: "data", path, text: `deletes the claims of ${formatCount(lostCount, "pod")}`, isDestructive: true }];
+  return [
+    { category: "data", path, text: `deletes the claims of ${formatCount(lostCount, "pod")}`, isDestructive: true },
+  ];
 }
 
 function readOrdinalRange(statefulSet: Value): Range {

@@ -21,7 +21,9 @@ export function describeDifference({ path, before, after }: DifferingField): str
   // Never show the value of the last-applied annotation, which is a whole manifest.
   const showsValues = !equalPaths(path, lastAppliedPath);
   const describeValue = (value: Value | undefined): string =>
-    showsValues && value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field" ? ` (${formatShortValue(value, 40)})` : "";
+    showsValues && value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field"
+      ? ` (${formatShortValue(value, 40)})`
+      : "";
   if (before === undefined) return `adds ${name}${describeValue(after)}`;
   if (after === undefined) return `deletes ${name}${describeValue(before)}`;
   if (!showsValues) return `updates ${name}`;
@@ -61,7 +63,9 @@ function listInnerChanges(name: string, before: Value | undefined, after: Value 
   const indexesBefore = pairItems(after, before);
   const keptIndexes = new Set(indexesBefore.values());
   const changes = [
-    ...before.filter((_, index) => !keptIndexes.has(index)).map((item) => `removes ${nameChild(getItemDisplayName(item))}`),
+    ...before
+      .filter((_, index) => !keptIndexes.has(index))
+      .map((item) => `removes ${nameChild(getItemDisplayName(item))}`),
     ...after.flatMap((item, index) => {
       const itemBefore = before[indexesBefore.get(index) ?? -1];
       return listInnerChanges(

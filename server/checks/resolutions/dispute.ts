@@ -65,7 +65,10 @@ const disputeCodes: readonly string[] = [
 const refusalCodes: readonly string[] = [invalidField.code, excludedField.code];
 
 /** A cheap test before `findDispute`: false if the finding cannot have a dispute. */
-export function mayBeDisputed({ code, managers = [] }: Pick<Finding, "code"> & Partial<Pick<Finding, "managers">>): boolean {
+export function mayBeDisputed({
+  code,
+  managers = [],
+}: Pick<Finding, "code"> & Partial<Pick<Finding, "managers">>): boolean {
   return disputeCodes.includes(code) || (refusalCodes.includes(code) && managers.length > 0);
 }
 
@@ -86,7 +89,9 @@ export function findDisputeOfField(snapshot: Snapshot, path: FieldPath): Dispute
  * Caches disputes by snapshot and by Git history, because the history is read in the background and can arrive for an
  * existing snapshot.
  */
-const getDisputeCache = memoize((_: Snapshot) => new Map<CommitHistory | undefined, Map<string, readonly (Dispute | undefined)[]>>());
+const getDisputeCache = memoize(
+  (_: Snapshot) => new Map<CommitHistory | undefined, Map<string, readonly (Dispute | undefined)[]>>(),
+);
 
 function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Dispute | undefined {
   const leftovers = listLeftoversOfFinding(snapshot, code, path);
@@ -98,9 +103,16 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
   if (firstLeftover !== undefined) {
     const managers = [...new Set(leftovers.map(({ owner }) => owner))];
     if (code === excludedField.code) return toDispute("excluded", { ...readField(snapshot, path), managers });
-    return toDispute("extra", { path, managers, live: firstLeftover.live, sent: undefined, certainty: { kind: "certain" } });
+    return toDispute("extra", {
+      path,
+      managers,
+      live: firstLeftover.live,
+      sent: undefined,
+      certainty: { kind: "certain" },
+    });
   }
-  const changedKey = code === invalidField.code || code === editedByHand.code ? findChangedKey(snapshot, path) : undefined;
+  const changedKey =
+    code === invalidField.code || code === editedByHand.code ? findChangedKey(snapshot, path) : undefined;
   if (changedKey !== undefined) {
     const { live, owner } = changedKey.liveItem;
     return toDispute("changed-key", { ...readField(snapshot, changedKey.path), live, managers: [owner] });
@@ -117,7 +129,9 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
 function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPath): readonly Leftover[] {
   if (code === excludedField.code) {
     const pair = findExclusiveFieldPairs(snapshot).find((candidate) => equalPaths(candidate.path, path));
-    return pair === undefined ? [] : findLeftovers(snapshot).filter((leftover) => isAtOrBelow(leftover.path, pair.stays));
+    return pair === undefined
+      ? []
+      : findLeftovers(snapshot).filter((leftover) => isAtOrBelow(leftover.path, pair.stays));
   }
   if (code !== leftBehind.code && code !== editedByHand.code) return [];
   const groups = code === leftBehind.code ? groupLeftBehindFields(snapshot) : groupAddedFields(snapshot);
@@ -144,16 +158,24 @@ function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: A
   const { path, managers } = field;
   // Injectors rewrite their values and controllers rewrite `status`. A field such as `caBundle` that was filled in by
   // hand has no injector to do so.
-  if ((isInjectedValue(snapshot, field) && !isManualEdit(snapshot, managers)) || isAtOrBelow(path, fieldPath("status"))) return "rewrites";
+  if ((isInjectedValue(snapshot, field) && !isManualEdit(snapshot, managers)) || isAtOrBelow(path, fieldPath("status")))
+    return "rewrites";
   if (managers.length === 0) return "unknown";
   if (managers.every((owner) => isRetirable(snapshot, owner))) return "former";
   if (findFlippingField(snapshot, path) !== undefined) return "rewrites";
   if (isManualEdit(snapshot, managers)) return "hand";
-  if (managers.map((owner) => classifyManager(snapshot, owner)).every(({ role, isGuess }) => role === "deployer" && !isGuess))
+  if (
+    managers
+      .map((owner) => classifyManager(snapshot, owner))
+      .every(({ role, isGuess }) => role === "deployer" && !isGuess)
+  )
     return "deployer";
-  if (isTightenedAfterInstall(snapshot, field) || (isRuntimePlaceholder(snapshot, field) && !authorship.hasOwnEdit)) return "rewrites";
+  if (isTightenedAfterInstall(snapshot, field) || (isRuntimePlaceholder(snapshot, field) && !authorship.hasOwnEdit))
+    return "rewrites";
   if (!areControllers(snapshot, managers)) return "unknown";
-  return managers.some((owner) => classifyManager(snapshot, owner).revertsChanges === "yes") ? "rewrites" : "controller";
+  return managers.some((owner) => classifyManager(snapshot, owner).revertsChanges === "yes")
+    ? "rewrites"
+    : "controller";
 }
 
 /**

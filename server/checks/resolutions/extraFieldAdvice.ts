@@ -24,30 +24,42 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   const keepInstruction = adviseAddingField(snapshot, pronoun, field.path);
   const keepAdvice = `To keep ${pronoun}, ${keepInstruction}`;
   if (leftovers.some(({ fate }) => fate !== "stays")) return { advice: keepAdvice };
-  const findProposal = (intent: Intent): Proposal | undefined => proposals.find((proposal) => proposal.intent === intent);
+  const findProposal = (intent: Intent): Proposal | undefined =>
+    proposals.find((proposal) => proposal.intent === intent);
   if (habit === "hand") {
     const { writes = [], liveChange } = findProposal("keep-mine") ?? {};
     const [command] = (liveChange && planCommands(snapshot, [liveChange])) ?? [];
-    return { advice: [...writes.map((write) => describeWritingDefault(snapshot, write)), keepAdvice].join(". "), command };
+    return {
+      advice: [...writes.map((write) => describeWritingDefault(snapshot, write)), keepAdvice].join(". "),
+      command,
+    };
   }
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   const cure = findProposal("take-over") && adviseRetirement(snapshot, retirement);
   const harmSentences = describeWithheldFields(dispute, retirement);
   if (cure === undefined)
-    return { advice: harmSentences.join(". ") || `${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit` };
+    return {
+      advice: harmSentences.join(". ") || `${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit`,
+    };
   return { advice: [...adviseRollback(dispute), cure.advice, ...harmSentences].join(". "), command: cure.command };
 }
 
 function describeWritingDefault(snapshot: Snapshot, { path, value }: FieldValueWrite): string {
   const line = `${formatShortFieldPath(path.slice(-1))}: ${formatShortValue(value)}`;
-  return isFromChart(snapshot) ? `To undo it, have the chart render ${line}` : `To undo it, write ${line} into the file`;
+  return isFromChart(snapshot)
+    ? `To undo it, have the chart render ${line}`
+    : `To undo it, write ${line} into the file`;
 }
 
 function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Retirement): readonly string[] {
-  const withheld = retirement.withheld.filter(({ path }) => leftovers.some((leftover) => pathsOverlap(leftover.path, path)));
+  const withheld = retirement.withheld.filter(({ path }) =>
+    leftovers.some((leftover) => pathsOverlap(leftover.path, path)),
+  );
   return [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
     const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
-    const remedy = isSecretData(snapshot, fields[0].path) ? `${instruction}, or remove it with kubectl edit` : instruction;
+    const remedy = isSecretData(snapshot, fields[0].path)
+      ? `${instruction}, or remove it with kubectl edit`
+      : instruction;
     return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`;
   });
 }
@@ -59,5 +71,7 @@ function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Re
 function adviseRollback({ snapshot, leftovers: [leftover] }: Dispute): readonly string[] {
   const { failedRevision } = snapshot;
   if (failedRevision === undefined || leftover === undefined || !isInCurrentEntry(snapshot, leftover)) return [];
-  return [`A helm rollback to revision ${failedRevision.deployedNumber} before this upgrade would undo all of the failed one`];
+  return [
+    `A helm rollback to revision ${failedRevision.deployedNumber} before this upgrade would undo all of the failed one`,
+  ];
 }

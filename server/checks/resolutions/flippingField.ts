@@ -24,6 +24,10 @@ export function findFlippingField(snapshot: Snapshot, path: FieldPath): FieldCon
     })
     .map((manager) => ({ ...manager, fields: emptySet }));
   if (managers.length === 0) return undefined;
-  const [liveValue, sent] = [getUpToDateLiveObject(live), object.value].map((root) => valueAtPath(root, path, kind.type));
-  return sent === undefined || hasChildren(sent) ? undefined : { path, managers, live: liveValue, sent, certainty: { kind: "certain" } };
+  const [liveValue, sent] = [getUpToDateLiveObject(live), object.value].map((root) =>
+    valueAtPath(root, path, kind.type),
+  );
+  return sent === undefined || hasChildren(sent)
+    ? undefined
+    : { path, managers, live: liveValue, sent, certainty: { kind: "certain" } };
 }

@@ -1,6 +1,6 @@
 /**
- * A dispute is a field on which the file and another manager disagree. A proposal is one way to end it, as data. It becomes a resolution
- * once its steps have passed the simulation.
+ * A dispute is a field on which the file and another manager disagree. A proposal is one way to end it, as data. It
+ * becomes a resolution once its steps have passed the simulation.
  */
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
@@ -17,9 +17,9 @@ export interface Dispute {
   readonly snapshot: Snapshot;
   readonly code: string;
   /**
-   * `conflict`: the apply fails. `overwrite`: it silently replaces their value. `extra`: the live object has fields that the file lacks.
-   * `lost-item`: a client-side apply drops an item of the file. `changed-key`: the merge key of a list item was changed in the cluster.
-   * `excluded`: a live field that stays cannot be combined with the file's.
+   * `conflict`: the apply fails. `overwrite`: it silently replaces their value. `extra`: the live object has fields
+   * that the file lacks. `lost-item`: a client-side apply drops an item of the file. `changed-key`: the merge key of a
+   * list item was changed in the cluster. `excluded`: a live field that stays cannot be combined with the file's.
    */
   readonly kind: "conflict" | "overwrite" | "extra" | "lost-item" | "changed-key" | "excluded";
   /** The field of the finding, with both values and the other managers. */
@@ -31,8 +31,8 @@ export interface Dispute {
 }
 
 /**
- * What is known of the other managers. `rewrites`: there is evidence that they write the field again. `controller`: only their role is
- * known. `former`: they deployed this manifest before. `deployer`: they may still deploy it.
+ * What is known of the other managers. `rewrites`: there is evidence that they write the field again. `controller`:
+ * only their role is known. `former`: they deployed this manifest before. `deployer`: they may still deploy it.
  */
 export type WriterHabit = "rewrites" | "controller" | "hand" | "former" | "deployer" | "unknown";
 
@@ -48,7 +48,10 @@ export interface Proposal {
   readonly options?: readonly ApplyOption[];
 }
 
-/** What a command changes in the live object before the apply. The changes of one object are combined before their commands are built. */
+/**
+ * What a command changes in the live object before the apply. The changes of one object are combined before their
+ * commands are built.
+ */
 export type LiveChange =
   /** Takes fields out of kubectl's last-applied annotation. */
   | { readonly kind: "forget"; readonly paths: readonly FieldPath[] }

@@ -42,7 +42,12 @@ export function describeContestedField(
     const [proposal] = listProposals(dispute, intent);
     if (proposal === undefined) continue;
     const isRecommended = intent === recommended;
-    offers.push({ intent, title: composeTitle(dispute, proposal, isRecommended), isRecommended, needsReview: !onlyEditsFiles(proposal) });
+    offers.push({
+      intent,
+      title: composeTitle(dispute, proposal, isRecommended),
+      isRecommended,
+      needsReview: !onlyEditsFiles(proposal),
+    });
   }
   return { id: identifyDispute(dispute), offers };
 }
@@ -71,7 +76,8 @@ function describeStep(dispute: Dispute, proposal: Proposal, name: string, isReco
   if (kind === "extra") return intent === "leave" ? `keep ${name} out of the file` : `add ${name} to the file`;
   if (!isRecommended && (authorship.hasOwnEdit || hasChangedItems(dispute))) return `drop your edit of ${name}`;
   if (leaving === "ignore-rule") return `ignore ${name}`;
-  if (leaving === "removal") return snapshot.rendered === undefined ? `remove ${name} from the file` : `stop setting ${name}`;
+  if (leaving === "removal")
+    return snapshot.rendered === undefined ? `remove ${name} from the file` : `stop setting ${name}`;
   const values = formatValues(dispute);
   return values === undefined ? `copy the live ${name}` : `set ${name} to ${values.live}${describeDuration(dispute)}`;
 }

@@ -1,6 +1,7 @@
 /**
- * Proposes the steps for each intent. This is cheap enough for a keystroke, and rules out only what needs no simulation.
- * Invariants: no step writes a Secret's value into a file, or removes a list that holds the user's own items.
+ * Proposes the steps for each intent. This is cheap enough for a keystroke, and rules out only what needs no
+ * simulation. Invariants: no step writes a Secret's value into a file, or removes a list that holds the user's own
+ * items.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -92,7 +93,10 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
   ];
 }
 
-/** Why force cannot get the file's value in. `invalid`: the server rejects it. `excluded`: a live field that stays excludes it. */
+/**
+ * Why force cannot get the file's value in. `invalid`: the server rejects it. `excluded`: a live field that stays
+ * excludes it.
+ */
 export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid" | "excluded" | undefined {
   if (kind !== "conflict") return undefined;
   if (findInvalidFields(snapshot).some(({ path }) => isAtOrBelow(path, field.path))) return "invalid";
@@ -107,7 +111,8 @@ export function findFormerManagerName({ snapshot, kind, field }: Dispute): strin
   const { applier, live } = snapshot;
   if (kind !== "conflict") return undefined;
   const [owner, otherOwner] = field.managers;
-  if (owner === undefined || otherOwner !== undefined || owner.operation !== "Apply" || live.state !== "live") return undefined;
+  if (owner === undefined || otherOwner !== undefined || owner.operation !== "Apply" || live.state !== "live")
+    return undefined;
   // Rendered objects are excluded: the other tool applied its own rendering, and using its manager name would not add
   // this chart's objects to that tool's state.
   if (getTypicalKind(owner) !== "release" || snapshot.rendered !== undefined) return undefined;
@@ -115,7 +120,10 @@ export function findFormerManagerName({ snapshot, kind, field }: Dispute): strin
   if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return undefined;
   // Applying under the old name deletes every field that the tool applied and this file lacks, so there must be none.
   const renamed = withApplyOptions(snapshot, [{ kind: "field-manager", manager: owner.manager }]);
-  const isSameFile = hasDeployedManifest(snapshot, owner) && !isPartialManifest(renamed) && findDroppedFields(renamed).removed.length === 0;
+  const isSameFile =
+    hasDeployedManifest(snapshot, owner) &&
+    !isPartialManifest(renamed) &&
+    findDroppedFields(renamed).removed.length === 0;
   return isSameFile ? owner.manager : undefined;
 }
 
@@ -163,7 +171,8 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   const isFilledIn = isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));
   const isRemovable = isFilledIn || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
   if (isRemovable && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];
-  if (policy?.advice?.ignoreField !== undefined) return hasPendingEdit(snapshot, path) ? [] : [{ leaving: "ignore-rule" }];
+  if (policy?.advice?.ignoreField !== undefined)
+    return hasPendingEdit(snapshot, path) ? [] : [{ leaving: "ignore-rule" }];
   if (!isRemovable) return [];
   if (applier.with === "client-side" && policy === undefined)
     return [{ leaving: "removal", liveChange: { kind: "forget", paths: [path] } }];

@@ -2,8 +2,8 @@
  * What other groups may use of this folder: the resolutions of a finding, their simulation, and their wording.
  *
  * A dispute passes through these steps:
- * 1. What did the deployer last apply? `shared/ownership/prediction/history`. `unit/liveState/commitStore.ts` reads Git for it,
- *    only for files with a dispute.
+ * 1. What did the deployer last apply? `shared/ownership/prediction/history`. `unit/liveState/commitStore.ts` reads Git
+ *    for it, only for files with a dispute.
  * 2. Who changed the field? `shared/ownership/prediction/history/authorship.ts`.
  * 3. Which steps carry out each intent? `proposals.ts`.
  * 4. Does the evidence decide? `recommendation.ts`.

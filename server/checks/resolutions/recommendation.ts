@@ -1,7 +1,7 @@
 /**
  * Orders a dispute's resolutions by who changed the field and by the other manager's habit.
- * Invariants: nothing is recommended unless the evidence decides. No recommendation loses an edit of the user's, overwrites a Secret's
- * value or deletes a claim.
+ * Invariants: nothing is recommended unless the evidence decides. No recommendation loses an edit of the user's,
+ * overwrites a Secret's value or deletes a claim.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -21,7 +21,9 @@ import { onlyAddsTo } from "./dispute.ts";
 import type { Dispute } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 
-/** The intent that the evidence asks for, among those for which `isAvailable` holds. Undefined if the user must choose. */
+/**
+ * The intent that the evidence asks for, among those for which `isAvailable` holds. Undefined if the user must choose.
+ */
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
   return listDecidedIntents(dispute).find((intent) => !doesDamage(dispute, intent) && isAvailable(intent));
 }
@@ -37,10 +39,12 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (kind === "lost-item") return ["keep-mine"];
   if (kind === "changed-key") return [];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
-  if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
+  if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined)
+    return [];
   // Only the user knows whether the new field manager name is a mistake or a deliberate move to another tool.
   if (findFormerManagerName(dispute) !== undefined) return [];
-  if (isSameValue(dispute)) return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
+  if (isSameValue(dispute))
+    return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
   switch (authorship.changedBy) {
     case "me":
       if (habit === "rewrites" && !hasChildren(field.sent)) return [];
@@ -70,7 +74,11 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
  */
 function mayDropOwnEdit({ snapshot, field, authorship }: Dispute): boolean {
   if (authorship.hasOwnEdit) return true;
-  return !includesAutoscaler(snapshot, field.managers) && !isInjectedValue(snapshot, field) && mayHaveUnappliedEdit(snapshot, field.path);
+  return (
+    !includesAutoscaler(snapshot, field.managers) &&
+    !isInjectedValue(snapshot, field) &&
+    mayHaveUnappliedEdit(snapshot, field.path)
+  );
 }
 
 function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
@@ -85,18 +93,25 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
 export function orderIntents(dispute: Dispute): readonly Intent[] {
   const { kind, authorship, habit } = dispute;
   if (kind === "extra")
-    return habit === "hand" ? ["take-theirs", "keep-mine", "leave"] : ["take-over", "keep-mine", "take-theirs", "leave"];
+    return habit === "hand"
+      ? ["take-theirs", "keep-mine", "leave"]
+      : ["take-over", "keep-mine", "take-theirs", "leave"];
   if (habit === "former") return ["take-over", "keep-mine", "merge", "take-theirs", "leave"];
   if (habit === "rewrites") return ["merge", "leave", "take-theirs", "keep-mine"];
   // A controller's single value may be out of date soon, so copying it comes last.
-  if (habit === "controller" && !authorship.hasOwnEdit && !hasChildren(dispute.field.sent)) return ["leave", "keep-mine", "take-theirs"];
+  if (habit === "controller" && !authorship.hasOwnEdit && !hasChildren(dispute.field.sent))
+    return ["leave", "keep-mine", "take-theirs"];
   if (authorship.hasOwnEdit || habit === "hand") return ["merge", "keep-mine", "take-theirs", "leave"];
   return ["merge", "take-theirs", "leave", "keep-mine"];
 }
 
-/** Whether both sides mean one value, and only spell it differently. 80 and "80" do not: in a port, one is a number and the other a name. */
+/**
+ * Whether both sides mean one value, and only spell it differently. 80 and "80" do not: in a port, one is a number and
+ * the other a name.
+ */
 export function isSameValue({ snapshot, field: { path, live, sent } }: Dispute): boolean {
-  const causes = live === undefined || sent === undefined ? undefined : findNotationDifferences(snapshot, path, live, sent);
+  const causes =
+    live === undefined || sent === undefined ? undefined : findNotationDifferences(snapshot, path, live, sent);
   return causes !== undefined && !causes.includes("numberOrText");
 }
 
@@ -104,7 +119,10 @@ function holdsOwnItems({ snapshot, field }: Dispute): boolean {
   return hasItemsToKeep(snapshot, field.path) && !isInjectedValue(snapshot, field);
 }
 
-/** Whether the live value fits only this instance of the object: a hash that a controller adds to a selector, or a generated Secret's name. */
+/**
+ * Whether the live value fits only this instance of the object: a hash that a controller adds to a selector, or a
+ * generated Secret's name.
+ */
 export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
   if (snapshot.object.kind === "ServiceAccount") return /^\.(?:imagePullS|s)ecrets$/.test(printPath(field.path));
   return (

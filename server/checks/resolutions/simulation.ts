@@ -21,7 +21,12 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { isCurrentEntry } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { dropRefusedFields, findConflict, predict, withoutFields } from "../../../shared/ownership/prediction/predict.ts";
+import {
+  dropRefusedFields,
+  findConflict,
+  predict,
+  withoutFields,
+} from "../../../shared/ownership/prediction/predict.ts";
 import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/schemaProblems.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -43,7 +48,11 @@ export interface SimulationFailure {
 }
 
 /** `prepared` is the dispute's snapshot after all steps, which may include those of other resolutions. */
-export function simulateResolution(dispute: Dispute, proposal: Proposal, prepared: Snapshot): Outcome | SimulationFailure {
+export function simulateResolution(
+  dispute: Dispute,
+  proposal: Proposal,
+  prepared: Snapshot,
+): Outcome | SimulationFailure {
   const { snapshot, field } = dispute;
   if (findConflict(prepared, field.path) !== undefined) return { failure: "the field would still conflict" };
   const applied = setConflictsAside(prepared);
@@ -52,7 +61,8 @@ export function simulateResolution(dispute: Dispute, proposal: Proposal, prepare
   if (causesNewFailure(snapshot, applied)) return { failure: "the apply would fail" };
   if (prepared.object !== snapshot.object && breaksObjectCreation(snapshot, prepared))
     return { failure: "the object could not be created on an empty cluster" };
-  if (!reachesIntent(dispute, proposal, applied, state.object)) return { failure: "the apply would not end with that value" };
+  if (!reachesIntent(dispute, proposal, applied, state.object))
+    return { failure: "the apply would not end with that value" };
   return {
     get nextApply() {
       return playNextApply(dispute, applied, state);
@@ -86,7 +96,8 @@ export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]):
   let value = object.value;
   for (const path of paths) {
     const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, kind.type);
-    value = live === undefined ? withoutFields(value, [path], kind.type) : withLiveValue(value, { path, live }, kind.type);
+    value =
+      live === undefined ? withoutFields(value, [path], kind.type) : withLiveValue(value, { path, live }, kind.type);
   }
   return { ...snapshot, object: { ...object, value } };
 }
@@ -99,7 +110,12 @@ export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefin
   predictSettledState((predict(snapshot).verdict === "refused" && dropRefusedFields(snapshot)) || snapshot),
 );
 
-function reachesIntent({ kind, field, leftovers }: Dispute, proposal: Proposal, applied: Snapshot, objectAfter: Value): boolean {
+function reachesIntent(
+  { kind, field, leftovers }: Dispute,
+  proposal: Proposal,
+  applied: Snapshot,
+  objectAfter: Value,
+): boolean {
   const hasValue = (path: FieldPath, value: Value | undefined): boolean => {
     const stored = valueAtPath(objectAfter, path, applied.kind.type);
     if (stored === undefined || value === undefined) return stored === value;
@@ -110,10 +126,15 @@ function reachesIntent({ kind, field, leftovers }: Dispute, proposal: Proposal, 
     return proposal.resetsOnce === true || theirFields.every(({ path, live }) => hasValue(path, live));
   if (kind === "excluded") return !findExclusiveFieldPairs(applied).some(({ path }) => equalPaths(path, field.path));
   if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
-  if (kind === "lost-item" || kind === "changed-key") return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
+  if (kind === "lost-item" || kind === "changed-key")
+    return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
   // Success if the other manager's value is replaced. Also if the live value is the file's already, as happens with a
   // flipping field, or is a zero value, which the server may not store at all.
-  return !hasValue(field.path, field.live) || !isTruthy(field.live) || hasValue(field.path, readSentValue(applied, field.path));
+  return (
+    !hasValue(field.path, field.live) ||
+    !isTruthy(field.live) ||
+    hasValue(field.path, readSentValue(applied, field.path))
+  );
 }
 
 function readSentValue({ object, kind }: Snapshot, path: FieldPath): Value | undefined {
@@ -139,7 +160,8 @@ function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState):
   const isRetired = habit === "former" && dispute.authorship.changedBy !== "them";
   if (kind === "lost-item" || habit === "hand" || isRetired) return "holds";
   if (kind !== "excluded" && !isContestedAfterRewrite(dispute, applied, state)) return "holds";
-  const rewrites = habit === "rewrites" || field.managers.some((owner) => classifyManager(applied, owner).revertsChanges === "yes");
+  const rewrites =
+    habit === "rewrites" || field.managers.some((owner) => classifyManager(applied, owner).revertsChanges === "yes");
   return rewrites ? "contested" : "contestedIfRewritten";
 }
 
@@ -157,7 +179,14 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
   if (equalValues(nextValue, storedValue)) return false;
   const object = withValueAtKeyPath(state.object, keys, nextValue);
   const { manager, subresource } = writer;
-  const managedFields = predictUpdate({ live: { ...state, problems: [] }, object, type, manager, subresource, resetFields });
+  const managedFields = predictUpdate({
+    live: { ...state, problems: [] },
+    object,
+    type,
+    manager,
+    subresource,
+    resetFields,
+  });
   const next = toNextSnapshot(dispute, applied, { object, managedFields });
   const valueAfter = valueAtPath(predict(next).result?.object, path, type);
   return valueAfter === undefined || !equalValues(valueAfter, nextValue);

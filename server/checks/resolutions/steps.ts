@@ -14,13 +14,20 @@ import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { planKeyRestoration } from "../rules/validity/changedKeys.ts";
 import type { ApplyOption, LiveChange } from "./model.ts";
 
-/** Builds one command per kind of change, since a command is planned against the object as it is now. Undefined if one cannot be built. */
-export function planCommands(snapshot: Snapshot, changes: readonly LiveChange[]): readonly AdvisedCommand[] | undefined {
+/**
+ * Builds one command per kind of change, since a command is planned against the object as it is now. Undefined if one
+ * cannot be built.
+ */
+export function planCommands(
+  snapshot: Snapshot,
+  changes: readonly LiveChange[],
+): readonly AdvisedCommand[] | undefined {
   const entries = changes.flatMap((change) => (change.kind === "retire" ? change.entries : []));
   const paths = changes.flatMap((change) => (change.kind === "forget" ? change.paths : []));
   const leftovers = changes.flatMap((change) => (change.kind === "remove" ? change.leftovers : []));
   const commands: (AdvisedCommand | undefined)[] = [];
-  for (const change of changes) if (change.kind === "restore-key") commands.push(planKeyRestoration(snapshot, change.path));
+  for (const change of changes)
+    if (change.kind === "restore-key") commands.push(planKeyRestoration(snapshot, change.path));
   if (entries.length > 0) commands.push(adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
   if (leftovers.length > 0) commands.push(planLiveRemoval(snapshot, leftovers)?.command);
   if (paths.length > 0) commands.push(buildLastAppliedRemoval(snapshot, ...paths));
@@ -35,7 +42,10 @@ export function withCommands(edited: Snapshot, commands: readonly AdvisedCommand
     if (after === undefined) return undefined;
     // After a take-over, the applier's entry owns more fields than the file has. Keep that from being read as a sign
     // that the file is partial.
-    snapshot = after.applier.decided && !isPartialManifest(edited) ? { ...after, applier: { ...after.applier, partial: false } } : after;
+    snapshot =
+      after.applier.decided && !isPartialManifest(edited)
+        ? { ...after, applier: { ...after.applier, partial: false } }
+        : after;
   }
   return snapshot;
 }

@@ -1,7 +1,7 @@
 /**
  * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
- * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding: the first error, or
- * else the finding of the rule listed first, which a later one may extend by its `consequence`.
+ * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding:
+ * the first error, or else the finding of the rule listed first, which a later one may extend by its `consequence`.
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -76,7 +76,10 @@ function reportsFailure({ severity, verdict }: Pick<RuleFinding, "severity" | "v
   return severity === "error" || verdict === "fails" || verdict === "failsServerSide";
 }
 
-/** Whether any rule reports an error or predicts that the apply fails, regardless of the user's severities and suppressions. */
+/**
+ * Whether any rule reports an error or predicts that the apply fails, regardless of the user's severities and
+ * suppressions.
+ */
 export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
   if (getDecisiveSnapshot(snapshot) !== snapshot) return doesAnyRuleReportFailure(getDecisiveSnapshot(snapshot));
   const ruleFindings: RuleFinding[] = [];
@@ -89,16 +92,21 @@ export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
 
 /** If the field manager is undecided, returns the findings that all candidate managers have in common. */
 function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, UnadvisedDraft])[] {
-  const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map((applierSnapshot) =>
-    runRules(applierSnapshot),
+  const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map(
+    (applierSnapshot) => runRules(applierSnapshot),
   );
   return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
-    otherApplierFindings.every((otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict),
+    otherApplierFindings.every(
+      (otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict,
+    ),
   );
 }
 
 /** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
-function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRules): ReadonlyMap<string, UnadvisedDraft> {
+function runRules(
+  snapshot: Snapshot,
+  rulesToRun: readonly Rule[] = specificRules,
+): ReadonlyMap<string, UnadvisedDraft> {
   const prediction = predict(snapshot);
   const findingsByField = new Map<string, UnadvisedDraft>();
   const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
@@ -134,7 +142,11 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
  * Makes a finding about another manager's field take its advice from the dispute's resolutions, unless its rule gives
  * advice of its own.
  */
-function withDisputeAdvice(snapshot: Snapshot, code: string, { yieldsToResolutions, ...finding }: RuleFinding): RuleFinding {
+function withDisputeAdvice(
+  snapshot: Snapshot,
+  code: string,
+  { yieldsToResolutions, ...finding }: RuleFinding,
+): RuleFinding {
   if (!mayBeDisputed({ code, managers: finding.managers ?? [] })) return finding;
   const hasOwnAdvice = (finding.advice !== undefined && !yieldsToResolutions) || !mayBeDisputed({ code });
   return {
@@ -160,12 +172,24 @@ function deferIfPaused(snapshot: Snapshot, finding: UnadvisedDraft): UnadvisedDr
   return { ...finding, isDeferred: true, ...(isError && !(finding.code in levels) && { severity: "warning" }) };
 }
 
-/** Downgrades an error to a warning if the failure depends on the version of the deployer or of the object's CRD, or on unread values. */
-function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity, detail, advise }: RuleFinding): Partial<UnadvisedDraft> {
+/**
+ * Downgrades an error to a warning if the failure depends on the version of the deployer or of the object's CRD, or on
+ * unread values.
+ */
+function downgradeIfVersionDependent(
+  snapshot: Snapshot,
+  rule: Rule,
+  { severity, detail, advise }: RuleFinding,
+): Partial<UnadvisedDraft> {
   if ((severity ?? rule.severity) !== "error") return {};
   const crdCaveat = findPendingCrdCaveat(snapshot);
   if (crdCaveat !== undefined) {
-    const crdAdvice = { advice: pendingCrdAdvice, adviceWithoutForce: undefined, command: undefined, isFromResolutions: undefined };
+    const crdAdvice = {
+      advice: pendingCrdAdvice,
+      adviceWithoutForce: undefined,
+      command: undefined,
+      isFromResolutions: undefined,
+    };
     return {
       severity: "warning",
       verdict: "possiblyFails",
@@ -174,7 +198,8 @@ function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity,
     };
   }
   const valuesCaveat = findGuessedValuesCaveat(snapshot);
-  if (valuesCaveat !== undefined) return { severity: "warning", verdict: "possiblyFails", detail: `${detail} (${valuesCaveat})` };
+  if (valuesCaveat !== undefined)
+    return { severity: "warning", verdict: "possiblyFails", detail: `${detail} (${valuesCaveat})` };
   const caveat = findDeployerVersionCaveat(snapshot);
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
@@ -209,14 +234,17 @@ function withoutHarmfulCommand(draft: Draft, snapshot: Snapshot | undefined): Dr
   return {
     ...draft,
     command: undefined,
-    advice: [draft.adviceWithoutCommand ?? draft.advice ?? [], `No command is offered, because it would ${harm}`].flat().join(". "),
+    advice: [draft.adviceWithoutCommand ?? draft.advice ?? [], `No command is offered, because it would ${harm}`]
+      .flat()
+      .join(". "),
   };
 }
 
 function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Draft | undefined {
   const { code } = rule;
   const severity = config.levels[code] ?? partialFinding.severity ?? rule.severity;
-  if (severity === "off" || isFindingSuppressed(config, code, printPath(partialFinding.path), partialFinding.range)) return undefined;
+  if (severity === "off" || isFindingSuppressed(config, code, printPath(partialFinding.path), partialFinding.range))
+    return undefined;
   const dataLoss = partialFinding.verdict === "losesData" && { dataLoss: true };
   return { ...findingDefaults, ...partialFinding, ...dataLoss, code, severity };
 }

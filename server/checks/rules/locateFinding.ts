@@ -7,23 +7,28 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RuleFinding } from "./rule.ts";
 
 /**
- * Finds the diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest ancestor. A value from a
- * YAML anchor is marked at the alias, and the anchor becomes a related location.
+ * Finds the diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest
+ * ancestor. A value from a YAML anchor is marked at the alias, and the anchor becomes a related location.
  */
 export function findDiagnosticRange(
   snapshot: Snapshot,
   ruleFinding: Pick<RuleFinding, "path" | "ordinal" | "range" | "related">,
 ): Pick<Finding, "range" | "ordinal" | "related"> {
   const { document, object } = snapshot;
-  if (ruleFinding.range !== undefined) return { range: ruleFinding.range, ordinal: ruleFinding.ordinal ?? 0, related: [] };
+  if (ruleFinding.range !== undefined)
+    return { range: ruleFinding.range, ordinal: ruleFinding.ordinal ?? 0, related: [] };
   const related = (ruleFinding.related ?? []).flatMap(({ path, ordinal, message }) => {
     const location = locateField(snapshot, path, ordinal);
     return location === undefined ? [] : [{ message, range: selectKeyRange(document.text, location) }];
   });
-  const location = locateField(snapshot, ruleFinding.path, ruleFinding.ordinal) ?? locateNearestAncestor(snapshot, ruleFinding.path);
+  const location =
+    locateField(snapshot, ruleFinding.path, ruleFinding.ordinal) ?? locateNearestAncestor(snapshot, ruleFinding.path);
   if (location === undefined) return { range: clipToFirstLine(document.text, object.range), ordinal: 0, related };
   if (location.anchor !== undefined) {
-    related.unshift({ message: "the value stands here, at its anchor", range: clipToFirstLine(document.text, location.anchor) });
+    related.unshift({
+      message: "the value stands here, at its anchor",
+      range: clipToFirstLine(document.text, location.anchor),
+    });
   }
   return { range: selectKeyRange(document.text, location), ordinal: location.ordinal, related };
 }
@@ -36,14 +41,21 @@ function locateNearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocati
   return undefined;
 }
 
-/** Locates a field in the text. If it occurs several times, picks the occurrence with this ordinal, or else the one that takes effect. */
+/**
+ * Locates a field in the text. If it occurs several times, picks the occurrence with this ordinal, or else the one that
+ * takes effect.
+ */
 function locateField({ object, kind }: Snapshot, path: FieldPath, ordinal?: number): FieldLocation | undefined {
   const locations = findFieldLocations(object, path, kind.type);
-  const match = locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
+  const match =
+    locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
   const [firstElement, ...remainingPath] = path;
-  if (match !== undefined || object.kind !== "Secret" || firstElement?.kind !== "field" || firstElement.name !== "data") return match;
+  if (match !== undefined || object.kind !== "Secret" || firstElement?.kind !== "field" || firstElement.name !== "data")
+    return match;
   // A key of a Secret's data may be written in stringData.
-  return findFieldLocations(object, [...fieldPath("stringData"), ...remainingPath], kind.type).find((location) => location.effective);
+  return findFieldLocations(object, [...fieldPath("stringData"), ...remainingPath], kind.type).find(
+    (location) => location.effective,
+  );
 }
 
 function selectKeyRange(text: string, { key, value }: FieldLocation): Range {

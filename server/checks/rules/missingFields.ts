@@ -4,7 +4,11 @@ import { type FieldPath, pathsOverlap } from "../../../shared/fieldpath/pathElem
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listFieldsHelm3MayRemove } from "../../../shared/ownership/prediction/unreadRelease.ts";
-import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import {
+  formatFieldPaths,
+  groupByExistingAncestor,
+  type NonEmptyArray,
+} from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
 import type { RuleFinding } from "./rule.ts";
@@ -35,16 +39,24 @@ export function locateMissingFields(
   };
 }
 
-/** Says that the fields stay, unless that depends on a Helm release that was not read. `subject` names them and their origin. */
+/**
+ * Says that the fields stay, unless that depends on a Helm release that was not read. `subject` names them and their
+ * origin.
+ */
 export function describeStaying(
   snapshot: Snapshot,
   fields: readonly MissingField[],
   subject: string,
   reason = "",
 ): Pick<RuleFinding, "verdict" | "detail"> {
-  const mayBeRemoved = listFieldsHelm3MayRemove(snapshot, true).some((path) => fields.some((field) => pathsOverlap(field.path, path)));
+  const mayBeRemoved = listFieldsHelm3MayRemove(snapshot, true).some((path) =>
+    fields.some((field) => pathsOverlap(field.path, path)),
+  );
   return mayBeRemoved
-    ? { verdict: "possiblyChanges", detail: `keep ${subject}: Helm deletes only what its last release had, which was not read` }
+    ? {
+        verdict: "possiblyChanges",
+        detail: `keep ${subject}: Helm deletes only what its last release had, which was not read`,
+      }
     : { verdict: "keeps", detail: `delete ${subject}${reason}` };
 }
 
@@ -52,7 +64,11 @@ export function describeStaying(
  * Drops the missing fields for which the user has suppressed the rule. Each place in the file is tested separately, so
  * that one ignore comment does not hide the fields that are missing elsewhere.
  */
-export function selectUnsuppressed<T extends MissingField>(snapshot: Snapshot, code: string, fields: readonly T[]): readonly T[] {
+export function selectUnsuppressed<T extends MissingField>(
+  snapshot: Snapshot,
+  code: string,
+  fields: readonly T[],
+): readonly T[] {
   const config = { ignores: snapshot.ignores, text: snapshot.document.text };
   return groupByExistingAncestor(snapshot, fields).flatMap((group) => {
     const { range } = findDiagnosticRange(snapshot, group[0]);

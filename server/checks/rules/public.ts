@@ -3,8 +3,8 @@
  * advice.
  *
  * - A rule puts advice that needs simulations of its own in `advise`, which simulated fixes never call.
- * - `left-behind` and `edited-by-hand` report what `shared/ownership/prediction/fields/leftovers.ts` finds: the fields that the
- *   live object has and the file would not create.
+ * - `left-behind` and `edited-by-hand` report what `shared/ownership/prediction/fields/leftovers.ts` finds: the fields
+ *   that the live object has and the file would not create.
  * - `retirement` plans the patch that hands a former deployer's fields over, for findings, the take-over and `migrate
  *   --retire`. Its `protectedFields.ts` lists what it leaves out.
  * - `commands` simulates the effect of any command, and judges the deployer's next run after it.

@@ -4,7 +4,10 @@ import type { Advice, Finding, FindingStatement, Severity } from "../../../share
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Prediction } from "../../../shared/ownership/prediction/predict.ts";
 
-/** A check that reports findings under one diagnostic code. Each rule's page in docs/rules is generated from its doc comment. */
+/**
+ * A check that reports findings under one diagnostic code. Each rule's page in docs/rules is generated from its doc
+ * comment.
+ */
 export interface Rule {
   /** The diagnostic code, in kebab-case. It must never change. */
   readonly code: string;
@@ -18,8 +21,8 @@ export interface Rule {
 export type UnitRule = Omit<Rule, "check">;
 
 /**
- * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is marked at its nearest
- * ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.
+ * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is
+ * marked at its nearest ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.
  */
 export interface RuleFinding
   extends FindingStatement,
@@ -44,7 +47,10 @@ export interface RuleFinding
   readonly isAboutUnknownInput?: true;
   /** A clause that is added to the field's other warning, if it has one: "Application shop will stay OutOfSync". */
   readonly consequence?: string;
-  /** Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl sends. */
+  /**
+   * Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl
+   * sends.
+   */
   readonly ordinal?: number;
   /** An explicit text range, if the path does not identify it. */
   readonly range?: Range;

@@ -63,7 +63,10 @@ import { writeOnlyField } from "./validity/writeOnlyField.ts";
 import { wrongType } from "./validity/wrongType.ts";
 import { yamlValue } from "./validity/yamlValue.ts";
 
-/** All rules in priority order: if several report the same field, the first wins. Failures come first, then changes, then advice. */
+/**
+ * All rules in priority order: if several report the same field, the first wins. Failures come first, then changes,
+ * then advice.
+ */
 export const rules: readonly Rule[] = [
   invalidValues,
   unsetVariable,

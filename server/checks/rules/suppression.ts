@@ -7,9 +7,18 @@ export interface Suppressions extends Pick<Snapshot, "ignores"> {
   readonly text: string;
 }
 
-/** Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above it. */
-export function isFindingSuppressed({ text, ignores }: Suppressions, code: string, pathText: string, range: Range): boolean {
-  if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === pathText))) return true;
+/**
+ * Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above
+ * it.
+ */
+export function isFindingSuppressed(
+  { text, ignores }: Suppressions,
+  code: string,
+  pathText: string,
+  range: Range,
+): boolean {
+  if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === pathText)))
+    return true;
   return hasIgnoreComment(text, code, range);
 }
 
@@ -17,7 +26,10 @@ export function hasIgnoreComment(text: string, code: string, range: Range): bool
   return text.includes("field-ownership-ignore:") && readIgnoreComments(text, range.start).includes(code);
 }
 
-/** Reads the rule codes of `# field-ownership-ignore: CODE reason` comments on or above this line. The reason is required. */
+/**
+ * Reads the rule codes of `# field-ownership-ignore: CODE reason` comments on or above this line. The reason is
+ * required.
+ */
 function readIgnoreComments(text: string, offset: number): readonly string[] {
   let start = findLineStart(text, offset);
   const end = text.indexOf("\n", offset);

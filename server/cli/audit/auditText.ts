@@ -5,7 +5,16 @@ import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../shared/util/text.ts";
 import { countColumns, sanitizeLine } from "../terminal/printable.ts";
-import type { Audit, AuditedObject, AuditGap, AuditScope, GoneVersion, HandEdit, ManagerSummary, SharedDeployment } from "./model.ts";
+import type {
+  Audit,
+  AuditedObject,
+  AuditGap,
+  AuditScope,
+  GoneVersion,
+  HandEdit,
+  ManagerSummary,
+  SharedDeployment,
+} from "./model.ts";
 import { composeBlameCommand, composeGoneVersionCommand } from "./nextCommands.ts";
 import type { AuditOptions } from "./options.ts";
 import { describeGaps, formatObjectName, formatWriteTime } from "./words.ts";
@@ -35,7 +44,9 @@ export function formatAuditText(audit: Audit, context: TextContext, useColor: bo
     { heading: describeVerdict(audit), lines: listVerdictNotes(audit) },
   ];
   const emphasize = (text: string): string => (useColor ? styleText("bold", text, { validateStream: false }) : text);
-  return sections.map(({ heading, lines }) => `${[emphasize(sanitizeLine(heading)), ...lines.map(sanitizeLine)].join("\n")}\n`).join("\n");
+  return sections
+    .map(({ heading, lines }) => `${[emphasize(sanitizeLine(heading)), ...lines.map(sanitizeLine)].join("\n")}\n`)
+    .join("\n");
 }
 
 function describeManagers(managers: readonly ManagerSummary[], { options, now }: TextContext): readonly Section[] {
@@ -79,22 +90,36 @@ function describeEditedFields({ fields, fieldCount }: HandEdit): string {
 
 /** A move between tools leaves the same two managers on many objects, so those are told once. */
 function describeSharedDeployments(findings: readonly SharedDeployment[], context: TextContext): readonly Section[] {
-  const groups = groupFindings(findings, ({ deployers }) => deployers.map(({ manager }) => manager).toSorted(), context);
+  const groups = groupFindings(
+    findings,
+    ({ deployers }) => deployers.map(({ manager }) => manager).toSorted(),
+    context,
+  );
   return describeList("Two deployers", groups, context, ({ first: { object, deployers }, count }) => {
-    const writers = deployers.map(({ manager, time }) => `${formatManager(manager)} (${formatWriteTime(time, context.now)})`);
-    return [`${formatObject(object)}: ${formatList(writers, 4)}${describeOthers(count - 1)}`, composeBlameCommand(object, context.options)];
+    const writers = deployers.map(
+      ({ manager, time }) => `${formatManager(manager)} (${formatWriteTime(time, context.now)})`,
+    );
+    return [
+      `${formatObject(object)}: ${formatList(writers, 4)}${describeOthers(count - 1)}`,
+      composeBlameCommand(object, context.options),
+    ];
   });
 }
 
 function describeGoneVersions(findings: readonly GoneVersion[], context: TextContext): readonly Section[] {
   const groups = groupFindings(findings, ({ object, apiVersion }) => [getGroupKind(object.kind), apiVersion], context);
-  return describeList("Entries of API versions that are gone", groups, context, ({ first: { object, apiVersion, managers }, count }) => {
-    const risk = isBuiltInKind(object.kind) ? "" : ", so a server-side apply may fail";
-    return [
-      `${formatObject(object)}: ${formatList(managers.map(formatManager))} wrote at ${apiVersion}${risk}${describeOthers(count - 1)}`,
-      composeGoneVersionCommand(object, context.options),
-    ];
-  });
+  return describeList(
+    "Entries of API versions that are gone",
+    groups,
+    context,
+    ({ first: { object, apiVersion, managers }, count }) => {
+      const risk = isBuiltInKind(object.kind) ? "" : ", so a server-side apply may fail";
+      return [
+        `${formatObject(object)}: ${formatList(managers.map(formatManager))} wrote at ${apiVersion}${risk}${describeOthers(count - 1)}`,
+        composeGoneVersionCommand(object, context.options),
+      ];
+    },
+  );
 }
 
 /** The largest group comes first. Without a limit, every finding stands alone. */
@@ -127,7 +152,12 @@ function describeGapSection(title: string, gaps: readonly AuditGap[], { options 
   const maxNames = Math.max(options.limit, 2);
   const reasons = describeGaps(gaps, maxNames);
   const isShortened = [...groupBy(gaps, ({ message }) => message).values()].some(({ length }) => length > maxNames);
-  return [{ heading: `${title}:`, lines: [...reasons, ...(isShortened ? ["--limit 0 names all"] : [])].map((line) => `  ${line}`) }];
+  return [
+    {
+      heading: `${title}:`,
+      lines: [...reasons, ...(isShortened ? ["--limit 0 names all"] : [])].map((line) => `  ${line}`),
+    },
+  ];
 }
 
 function describeVerdict(audit: Audit): string {
@@ -153,7 +183,10 @@ function listFindingCounts({ handEdits, sharedDeployments, goneVersions }: Audit
 function countGaps(gaps: readonly AuditGap[]): readonly string[] {
   const kindCount = new Set(gaps.flatMap(({ kind }) => kind ?? [])).size;
   const apiCount = gaps.filter(({ kind }) => kind === undefined).length;
-  const counts = [...(kindCount === 0 ? [] : [formatCount(kindCount, "kind")]), ...(apiCount === 0 ? [] : [formatCount(apiCount, "API")])];
+  const counts = [
+    ...(kindCount === 0 ? [] : [formatCount(kindCount, "kind")]),
+    ...(apiCount === 0 ? [] : [formatCount(apiCount, "API")]),
+  ];
   return counts.length === 0 ? [] : [`${formatList(counts)} not checked`];
 }
 
@@ -162,9 +195,13 @@ function listVerdictNotes({ managers, olderEditCount, untrackedCount }: Audit): 
   const notes: string[] = [];
   if (olderEditCount > 0) notes.push(`--since leaves out ${formatCount(olderEditCount, "older edit")} by hand`);
   if (untrackedCount > 0)
-    notes.push(`${formatCount(untrackedCount, "object")} ${pluralize(untrackedCount, "has", "have")} no recorded manager`);
+    notes.push(
+      `${formatCount(untrackedCount, "object")} ${pluralize(untrackedCount, "has", "have")} no recorded manager`,
+    );
   if (unknownCount > 0)
-    notes.push(`${formatCount(unknownCount, "manager")} of unknown role may also deploy or edit: -o roles prints a block to fill in`);
+    notes.push(
+      `${formatCount(unknownCount, "manager")} of unknown role may also deploy or edit: -o roles prints a block to fill in`,
+    );
   return notes.map(capitalize);
 }
 

@@ -7,8 +7,22 @@ import { formatCount } from "../../../shared/util/text.ts";
 import type { MetadataListFailure, ServedApis, ServedKind } from "../../io/cluster/ports.ts";
 import { classifyEntries } from "./entryRoles.ts";
 import { createManagerTally } from "./managerTally.ts";
-import type { AuditedObject, AuditGap, AuditScope, AuditTotals, GoneVersion, HandEdit, SharedDeployment } from "./model.ts";
-import { boundName, compareNewestFirst, findGoneVersions, findHandEdits, findSharedDeployments } from "./objectFindings.ts";
+import type {
+  AuditedObject,
+  AuditGap,
+  AuditScope,
+  AuditTotals,
+  GoneVersion,
+  HandEdit,
+  SharedDeployment,
+} from "./model.ts";
+import {
+  boundName,
+  compareNewestFirst,
+  findGoneVersions,
+  findHandEdits,
+  findSharedDeployments,
+} from "./objectFindings.ts";
 import { formatObjectName } from "./words.ts";
 
 export interface AuditCollector {
@@ -23,8 +37,18 @@ export interface AuditCollector {
 /** Bounds the memory that a server can fill with managers, findings and their fields. */
 const maxRecords = 200_000;
 
-export function createAuditCollector(scope: AuditScope, apis: ServedApis, names: ManagerNameSettings, readAt: number): AuditCollector {
-  const source: LiveSource = { from: "cluster", context: scope.context, namespace: scope.namespace, namespaceAssumed: false };
+export function createAuditCollector(
+  scope: AuditScope,
+  apis: ServedApis,
+  names: ManagerNameSettings,
+  readAt: number,
+): AuditCollector {
+  const source: LiveSource = {
+    from: "cluster",
+    context: scope.context,
+    namespace: scope.namespace,
+    namespaceAssumed: false,
+  };
   const managers = createManagerTally();
   const handEdits: HandEdit[] = [];
   const sharedDeployments: SharedDeployment[] = [];
@@ -53,7 +77,10 @@ export function createAuditCollector(scope: AuditScope, apis: ServedApis, names:
       const { example = formatObjectName(object), count = 0 } = unreadableByKind.get(kind) ?? {};
       unreadableByKind.set(kind, { example, count: count + 1 });
     } else if (managedFields.length === 0) untrackedCount++;
-    const entries = classifyEntries({ state: "live", live: { object: value, managedFields, problems }, source, readAt }, names);
+    const entries = classifyEntries(
+      { state: "live", live: { object: value, managedFields, problems }, source, readAt },
+      names,
+    );
     managers.addObject(kind.kind, entries);
     for (const edit of findHandEdits(object, entries)) addHandEdit(edit);
     sharedDeployments.push(...findSharedDeployments(object, entries, names));
@@ -64,7 +91,10 @@ export function createAuditCollector(scope: AuditScope, apis: ServedApis, names:
     addPage(kind, objects) {
       for (const object of objects) {
         if (managers.countManagers() + editedFieldCount + sharedDeployments.length + goneVersions.length >= maxRecords)
-          return { cause: "too-large", message: `the audit has reached ${maxRecords} managers, edited fields and other findings` };
+          return {
+            cause: "too-large",
+            message: `the audit has reached ${maxRecords} managers, edited fields and other findings`,
+          };
         addObject(kind, object);
       }
       return undefined;
@@ -99,7 +129,10 @@ function toAuditedObject(kind: ServedKind, value: Value): AuditedObject {
 }
 
 /** Kinds are listed concurrently, so the order of arrival differs between runs. */
-function compareByObject({ object: a }: { readonly object: AuditedObject }, { object: b }: { readonly object: AuditedObject }): number {
+function compareByObject(
+  { object: a }: { readonly object: AuditedObject },
+  { object: b }: { readonly object: AuditedObject },
+): number {
   return (
     compareUtf8Strings(a.namespace ?? "", b.namespace ?? "") ||
     compareUtf8Strings(a.kind.kind, b.kind.kind) ||

@@ -33,7 +33,8 @@ export function createManagerTally(): ManagerTally {
         counts.objectCount++;
         increment(counts.objectsByKind, kind);
         for (const role of new Set(managerWrites.map((write) => write.role))) increment(counts.objectsByRole, role);
-        for (const { time } of managerWrites) if (time !== undefined) counts.lastWrite = Math.max(counts.lastWrite ?? time, time);
+        for (const { time } of managerWrites)
+          if (time !== undefined) counts.lastWrite = Math.max(counts.lastWrite ?? time, time);
       }
     },
     countManagers: () => countsByManager.size,
@@ -49,8 +50,17 @@ function increment<Key>(counts: Map<Key, number>, key: Key): void {
   counts.set(key, (counts.get(key) ?? 0) + 1);
 }
 
-function toSummary(manager: string, { objectsByRole, objectsByKind, objectCount, lastWrite }: ManagerCounts): ManagerSummary {
-  return { manager, roles: sortByCount(objectsByRole), objectCount, kinds: sortByCount(objectsByKind).map(([kind]) => kind), lastWrite };
+function toSummary(
+  manager: string,
+  { objectsByRole, objectsByKind, objectCount, lastWrite }: ManagerCounts,
+): ManagerSummary {
+  return {
+    manager,
+    roles: sortByCount(objectsByRole),
+    objectCount,
+    kinds: sortByCount(objectsByKind).map(([kind]) => kind),
+    lastWrite,
+  };
 }
 
 function sortByCount<Key extends string>(counts: ReadonlyMap<Key, number>): readonly (readonly [Key, number])[] {

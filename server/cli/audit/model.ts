@@ -17,7 +17,10 @@ export interface ManagerWrite {
 
 export interface ManagerSummary {
   readonly manager: string;
-  /** Each role with its number of objects, the most frequent first. One name can have several, as `kubectl` applies and scales. */
+  /**
+   * Each role with its number of objects, the most frequent first. One name can have several, as `kubectl` applies and
+   * scales.
+   */
   readonly roles: readonly (readonly [role: ManagerRole, objectCount: number])[];
   readonly objectCount: number;
   /** The most frequent first. */

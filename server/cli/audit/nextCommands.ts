@@ -1,4 +1,6 @@
-/** The commands to go on with after an audit. They only read, and repeat the flags that chose the cluster and the user. */
+/**
+ * The commands to go on with after an audit. They only read, and repeat the flags that chose the cluster and the user.
+ */
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";

@@ -4,7 +4,11 @@ import { equalPaths, type FieldPath, fieldPath } from "../../../shared/fieldpath
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
-import { isBookkeepingField, isDeletionProtection, isTrackingLabel } from "../../../shared/ownership/owners/deployers.ts";
+import {
+  isBookkeepingField,
+  isDeletionProtection,
+  isTrackingLabel,
+} from "../../../shared/ownership/owners/deployers.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { readEntryTime } from "../../../shared/ownership/prediction/history/lastWrite.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
@@ -38,11 +42,19 @@ export function findHandEdits(object: AuditedObject, entries: readonly Classifie
   return entries.flatMap(({ role, entry }) => {
     const paths = role === "hand" ? listSignificantPaths(entry) : [];
     if (paths.length === 0) return [];
-    return { object, ...toManagerWrite(entry), fields: paths.slice(0, maxFieldsPerEdit).map(toEditedField), fieldCount: paths.length };
+    return {
+      object,
+      ...toManagerWrite(entry),
+      fields: paths.slice(0, maxFieldsPerEdit).map(toEditedField),
+      fieldCount: paths.length,
+    };
   });
 }
 
-/** One tool may write under several names. Flux's two controllers share a display name, but their kinds of manager differ. */
+/**
+ * One tool may write under several names. Flux's two controllers share a display name, but their kinds of manager
+ * differ.
+ */
 export function findSharedDeployments(
   object: AuditedObject,
   entries: readonly ClassifiedEntry[],
@@ -52,14 +64,21 @@ export function findSharedDeployments(
   if (candidates.length < 2) return [];
   const deployers = candidates
     .filter(({ entry }) => listSignificantPaths(entry).length > 0)
-    .map(({ entry, kind }) => ({ write: toManagerWrite(entry), tool: `${kind} ${getManagerDisplayName(entry, names)}` }))
+    .map(({ entry, kind }) => ({
+      write: toManagerWrite(entry),
+      tool: `${kind} ${getManagerDisplayName(entry, names)}`,
+    }))
     .sort((a, b) => compareNewestFirst(a.write, b.write));
   const latestByManager = [...groupBy(deployers, ({ write }) => write.manager).values()].map(([latest]) => latest);
   const toolCount = new Set(latestByManager.map(({ tool }) => tool)).size;
   return toolCount < 2 ? [] : [{ object, deployers: latestByManager.map(({ write }) => write) }];
 }
 
-export function findGoneVersions(object: AuditedObject, entries: readonly ManagedFieldsEntry[], apis: ServedApis): readonly GoneVersion[] {
+export function findGoneVersions(
+  object: AuditedObject,
+  entries: readonly ManagedFieldsEntry[],
+  apis: ServedApis,
+): readonly GoneVersion[] {
   const goneEntries = entries.filter(({ apiVersion }) => isVersionGone(apiVersion, object.kind, apis));
   return [...groupBy(goneEntries, ({ apiVersion }) => boundName(apiVersion))].map(([apiVersion, versionEntries]) => ({
     object,
@@ -68,7 +87,11 @@ export function findGoneVersions(object: AuditedObject, entries: readonly Manage
   }));
 }
 
-function isVersionGone(apiVersion: string, kind: ServedKind, { kindNamesByApiVersion, undiscoveredVersions }: ServedApis): boolean {
+function isVersionGone(
+  apiVersion: string,
+  kind: ServedKind,
+  { kindNamesByApiVersion, undiscoveredVersions }: ServedApis,
+): boolean {
   const kindNames = kindNamesByApiVersion.get(apiVersion);
   if (kindNames === undefined) return !undiscoveredVersions.includes(apiVersion);
   // An aggregated API may show the objects of another group under a kind of its own.

@@ -6,7 +6,12 @@ import { combineFlags, type FlagGroup, type ParsedFlags, requireChoice, UsageErr
 export type FailureCondition = "edited-by-hand" | "two-deployers" | "gone-version" | "unknown-manager";
 
 const findingNames: readonly FailureCondition[] = ["edited-by-hand", "two-deployers", "gone-version"];
-const failOnChoices: readonly (FailureCondition | "any" | "never")[] = [...findingNames, "unknown-manager", "any", "never"];
+const failOnChoices: readonly (FailureCondition | "any" | "never")[] = [
+  ...findingNames,
+  "unknown-manager",
+  "any",
+  "never",
+];
 
 interface SelectionOptions {
   /** Empty for every kind. */
@@ -36,7 +41,11 @@ const selectionFlags: FlagGroup<SelectionOptions> = {
       description: "the namespace to audit (default: that of the context)",
     },
     { name: "all-namespaces", short: "A", description: "audit all namespaces, and cluster-scoped objects" },
-    { name: "since", value: "TIME", description: "only edits by hand since then: 90m, 24h, 7d, or a date such as 2026-03-31" },
+    {
+      name: "since",
+      value: "TIME",
+      description: "only edits by hand since then: 90m, 24h, 7d, or a date such as 2026-03-31",
+    },
     {
       name: "fail-on",
       value: "LIST",
@@ -44,7 +53,12 @@ const selectionFlags: FlagGroup<SelectionOptions> = {
       completion: failOnChoices,
       description: `exit with 1 on ${findingNames.join(", ")}, any (these three), or unknown-manager`,
     },
-    { name: "out-of-scope", value: "LIST", section: "ci", description: "kinds, API groups or causes that need not be checked" },
+    {
+      name: "out-of-scope",
+      value: "LIST",
+      section: "ci",
+      description: "kinds, API groups or causes that need not be checked",
+    },
     {
       name: "limit",
       value: "N",
@@ -80,7 +94,8 @@ function splitAtCommas(texts: readonly string[]): readonly string[] {
 function readTypes({ positionals }: ParsedFlags): readonly string[] {
   const types = splitAtCommas(positionals);
   const reference = types.find((type) => type.includes("/"));
-  if (reference !== undefined) throw new UsageError(`audit takes types, not objects: try "kubectl ownership blame ${reference}"`);
+  if (reference !== undefined)
+    throw new UsageError(`audit takes types, not objects: try "kubectl ownership blame ${reference}"`);
   return types.includes("all") ? [] : types;
 }
 
@@ -96,7 +111,13 @@ function parseLimit(text: string | undefined): number {
   return Number(text) === 0 ? Number.POSITIVE_INFINITY : Number(text);
 }
 
-const msPerUnit: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
+const msPerUnit: Readonly<Record<string, number>> = {
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+  w: 604_800_000,
+};
 
 function parseSince(text: string | undefined): SelectionOptions["since"] {
   if (text === undefined) return undefined;
@@ -106,6 +127,8 @@ function parseSince(text: string | undefined): SelectionOptions["since"] {
   }
   const time = /^\d{4}-\d\d-\d\d(?:T|$)/.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(time))
-    throw new UsageError(`invalid value "${text}" for --since: use a duration such as 24h or 7d, or a date such as 2026-03-31`);
+    throw new UsageError(
+      `invalid value "${text}" for --since: use a duration such as 24h or 7d, or a date such as 2026-03-31`,
+    );
   return { time };
 }

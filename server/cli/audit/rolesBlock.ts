@@ -1,6 +1,7 @@
 /**
  * An audit's managers as the `roles` of a `.field-ownership.yaml`.
- * Invariant: a detected role is only a comment. A configured role counts as certain, and would turn a guess into a fact.
+ * Invariant: a detected role is only a comment. A configured role counts as certain, and would turn a guess into a
+ * fact.
  */
 
 import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
@@ -12,7 +13,8 @@ import type { ManagerSummary } from "./model.ts";
 export function formatRolesBlock(managers: readonly ManagerSummary[], names: ManagerNameSettings): string {
   // A name with a star would be read as a pattern for other managers.
   const isSetting = ({ manager, roles }: ManagerSummary): boolean =>
-    isConfigurableName(manager) && (findConfiguredRole(manager, names) !== undefined || roles.every(([role]) => role === "unknown"));
+    isConfigurableName(manager) &&
+    (findConfiguredRole(manager, names) !== undefined || roles.every(([role]) => role === "unknown"));
   const settings = managers.filter(isSetting);
   const lines = [
     "# For .field-ownership.yaml. Replace each unknown by deployer, hand or controller, or delete its line.",

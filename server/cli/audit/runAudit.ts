@@ -21,8 +21,13 @@ export async function runAudit(
 ): Promise<Audit | AuditProblem> {
   const now = environment.now();
   const since = options.since && ("time" in options.since ? options.since.time : now - options.since.ageMs);
-  if (since !== undefined && since > now) return { problem: "the time of --since is in the future", exitCode: exitCodes.usage };
-  const target: ClusterTarget = { kubeconfig: options.kubeconfig, context: options.context, namespace: options.namespace };
+  if (since !== undefined && since > now)
+    return { problem: "the time of --since is in the future", exitCode: exitCodes.usage };
+  const target: ClusterTarget = {
+    kubeconfig: options.kubeconfig,
+    context: options.context,
+    namespace: options.namespace,
+  };
   const description = cluster.describe(target);
   if ("problem" in description) return { ...description, exitCode: exitCodes.unreachable };
   const survey = cluster.openSurvey?.(target) ?? { problem: "an audit needs a live cluster" };
@@ -43,12 +48,17 @@ export async function runAudit(
   const selectorGap = listGaps.find(({ cause }) => cause === "invalid-selector");
   if (selectorGap !== undefined && listedKinds.length === 0)
     return { problem: `invalid value for --selector: ${selectorGap.message}`, exitCode: exitCodes.usage };
-  if (namespace !== undefined && collector.countObjects() === 0 && (await isNamespaceAbsent(cluster, target, namespace)))
+  if (
+    namespace !== undefined &&
+    collector.countObjects() === 0 &&
+    (await isNamespaceAbsent(cluster, target, namespace))
+  )
     return { problem: `context ${scope.context} has no namespace "${namespace}"`, exitCode: exitCodes.usage };
 
   const gaps = [...listGaps, ...selection.gaps, ...collector.listGaps()];
   // An audit that could list nothing must not pass, whatever the user accepts.
-  const isAccepted = (gap: AuditGap): boolean => listedKinds.length > 0 && options.outOfScope.some((name) => isGapAccepted(gap, name));
+  const isAccepted = (gap: AuditGap): boolean =>
+    listedKinds.length > 0 && options.outOfScope.some((name) => isGapAccepted(gap, name));
   return {
     scope,
     listedKinds,
@@ -93,6 +103,10 @@ async function listKinds(
 
 /** The server answers the lists of a misspelled namespace with no objects, which would pass for a clean one. */
 async function isNamespaceAbsent(cluster: Cluster, target: ClusterTarget, name: string): Promise<boolean> {
-  const answer = await cluster.get(target, { apiVersion: "v1", kind: "Namespace", namespace: undefined, name }, neverAborted);
+  const answer = await cluster.get(
+    target,
+    { apiVersion: "v1", kind: "Namespace", namespace: undefined, name },
+    neverAborted,
+  );
   return answer.state === "absent";
 }

@@ -20,12 +20,24 @@ export interface AuditProblem {
 /** Events are numerous, short-lived, and served by two groups. */
 const eventKinds: ReadonlySet<string> = new Set(["Event", "events.k8s.io/Event"]);
 
-/** Without `types`, every kind that can be written. Cluster-scoped ones then belong only to an audit of all namespaces. */
-export function selectKinds(apis: ServedApis, types: readonly string[], isClusterWide: boolean): KindSelection | AuditProblem {
+/**
+ * Without `types`, every kind that can be written. Cluster-scoped ones then belong only to an audit of all namespaces.
+ */
+export function selectKinds(
+  apis: ServedApis,
+  types: readonly string[],
+  isClusterWide: boolean,
+): KindSelection | AuditProblem {
   if (types.length === 0)
     return {
-      kinds: apis.kinds.filter((kind) => (isClusterWide || kind.namespaced) && isWritable(kind) && !eventKinds.has(getGroupKind(kind))),
-      gaps: apis.undiscoveredVersions.map((apiVersion) => ({ apiVersion, cause: "unreachable", message: "the API does not answer" })),
+      kinds: apis.kinds.filter(
+        (kind) => (isClusterWide || kind.namespaced) && isWritable(kind) && !eventKinds.has(getGroupKind(kind)),
+      ),
+      gaps: apis.undiscoveredVersions.map((apiVersion) => ({
+        apiVersion,
+        cause: "unreachable",
+        message: "the API does not answer",
+      })),
     };
   const kinds = new Set<ServedKind>();
   for (const type of types) {
@@ -39,7 +51,9 @@ export function selectKinds(apis: ServedApis, types: readonly string[], isCluste
 
 /** Whether a name of `--out-of-scope` is the gap's cause, its kind, or its API group or version. */
 export function isGapAccepted({ apiVersion, kind, cause }: AuditGap, name: string): boolean {
-  return [cause, apiVersion, getApiGroup(apiVersion)].includes(name) || (kind !== undefined && isNameOfKind(name, kind));
+  return (
+    [cause, apiVersion, getApiGroup(apiVersion)].includes(name) || (kind !== undefined && isNameOfKind(name, kind))
+  );
 }
 
 /** Nobody writes computed kinds, such as metrics. */
@@ -52,5 +66,8 @@ function describeUnknownType(type: string, { kinds, undiscoveredVersions }: Serv
   const nearest = findMostSimilarName(type, resources);
   const problem = `no kind that can be listed is called "${type}"${nearest === undefined ? "" : ` (did you mean ${nearest}?)`}`;
   if (undiscoveredVersions.length === 0) return { problem, exitCode: exitCodes.usage };
-  return { problem: `${problem}, but ${formatList(undiscoveredVersions)} did not answer`, exitCode: exitCodes.unreachable };
+  return {
+    problem: `${problem}, but ${formatList(undiscoveredVersions)} did not answer`,
+    exitCode: exitCodes.unreachable,
+  };
 }

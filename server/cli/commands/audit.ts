@@ -35,12 +35,17 @@ export const auditCommand: CliCommand<AuditOptions> = {
     const audit = await runAudit(cluster, options, names, environment).finally(() => cluster.dispose());
     if ("problem" in audit) return failWith(environment, audit.problem, audit.exitCode);
     if (options.output === "text") {
-      environment.stdout(formatAuditText(audit, { options, now: environment.now() }, shouldUseColor(options, environment)));
+      environment.stdout(
+        formatAuditText(audit, { options, now: environment.now() }, shouldUseColor(options, environment)),
+      );
     } else {
       environment.stdout(
-        options.output === "json" ? `${printSafeJson(toAuditJson(audit, options))}\n` : formatRolesBlock(audit.managers, names),
+        options.output === "json"
+          ? `${printSafeJson(toAuditJson(audit, options))}\n`
+          : formatRolesBlock(audit.managers, names),
       );
-      for (const gap of describeGaps(audit.notChecked, 10)) printLine(environment.stderr, `warning: not checked: ${gap}`);
+      for (const gap of describeGaps(audit.notChecked, 10))
+        printLine(environment.stderr, `warning: not checked: ${gap}`);
     }
     if (options.failOn.some((condition) => isConditionMet(audit, condition))) return exitCodes.findings;
     return audit.notChecked.length > 0 || audit.listedKinds.length === 0 ? exitCodes.unreachable : exitCodes.clean;

@@ -59,7 +59,9 @@ export const blameCommand: CliCommand<BlameOptions> = {
     const evidentControllers = [...new Set(objects.flatMap(({ live }) => listEvidentControllers(live.live)))];
     const judged = objects.map((object) => ({ ...object, evidentControllers }));
     environment.stdout(
-      options.output === "json" ? `${printSafeJson({ objects: judged.map(toBlameJson) })}\n` : judged.map(formatBlameText).join("---\n"),
+      options.output === "json"
+        ? `${printSafeJson({ objects: judged.map(toBlameJson) })}\n`
+        : judged.map(formatBlameText).join("---\n"),
     );
     return exitCode;
   },

@@ -30,11 +30,17 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     "Check a pull request without a cluster": "-R -f . --base origin/main",
     "Check a Helm upgrade": "--helm charts/web --release web --values prod.yaml -n shop",
   },
-  notes: "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 no answer or no permission.",
+  notes:
+    "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...planFlags.flags,
     { name: "verify", description: "also run a server-side dry run (needs the patch permission)" },
-    { name: "markdown-file", value: "FILE", section: "report", description: "also write the Markdown report to this file" },
+    {
+      name: "markdown-file",
+      value: "FILE",
+      section: "report",
+      description: "also write the Markdown report to this file",
+    },
   ],
   read(parsedFlags) {
     const verify = parsedFlags.getBoolean("verify");
@@ -74,7 +80,8 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   if (output === "text") environment.stdout(printRecipeSteps(planRun, options.resolveCommand));
   logFindings(planRun, options, environment);
   try {
-    if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));
+    if (markdownFile !== undefined)
+      writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));
   } catch (error) {
     return failWith(environment, `cannot write ${markdownFile} (${getErrorCode(error)})`, exitCodes.unwritten);
   }

@@ -43,7 +43,9 @@ async function runDiff(options: CheckOptions, environment: CliEnvironment): Prom
   return chooseDiffExitCode(planRun, options);
 }
 
-/** Chooses the exit code of `diff`. Code 0 means that nothing differs, so it is returned only if everything was checked. */
+/**
+ * Chooses the exit code of `diff`. Code 0 means that nothing differs, so it is returned only if everything was checked.
+ */
 function chooseDiffExitCode(run: PlanRun, options: CheckOptions): number {
   const exitCode = chooseExitCode(run, options);
   if (exitCode !== exitCodes.clean) return exitCode === exitCodes.findings ? exitCodes.diffTrouble : exitCode;

@@ -15,11 +15,17 @@ export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undef
   name: "explain",
   summary: "Explain an apply error from stdin",
   usage: "[-f PATH | -k FOLDER | --helm CHART] [flags] < ERROR",
-  examples: { "Explain a failed pipeline": "< deploy.log", "Also find the source lines": "-k overlays/prod < deploy.log" },
+  examples: {
+    "Explain a failed pipeline": "< deploy.log",
+    "Also find the source lines": "-k overlays/prod < deploy.log",
+  },
   notes: "Exit codes: 0 explained, 1 no error was recognized, 2 bad usage or input.",
   flags: sourceFlags.flags,
   read(parsedFlags) {
-    const inputs = [...parsedFlags.positionals, ...["filename", "kustomize", "helm", "helmfile"].flatMap((name) => parsedFlags.list(name))];
+    const inputs = [
+      ...parsedFlags.positionals,
+      ...["filename", "kustomize", "helm", "helmfile"].flatMap((name) => parsedFlags.list(name)),
+    ];
     if (inputs.includes("-")) throw new UsageError("stdin is for the error text: give the manifests as files");
     return { sources: inputs.length === 0 ? undefined : { ...defaultCheckOptions, ...sourceFlags.read(parsedFlags) } };
   },

@@ -12,7 +12,10 @@ import { openSessionForNamedObjects, stubManifestUri } from "../objects/namedObj
 import { formatWriteReport } from "../reports/writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
-interface ExplainWriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omit<WriteRequest, "body" | "manager"> {
+interface ExplainWriteOptions
+  extends ClusterOptions,
+    Pick<CheckOptions, "output">,
+    Omit<WriteRequest, "body" | "manager"> {
   /** The target, such as "deployment/web"; undefined if the body names it. */
   readonly object: string | undefined;
   /** The text of the body, or the name of the file that holds it. */
@@ -40,7 +43,12 @@ export const explainWriteCommand: CliCommand<ExplainWriteOptions> = {
     { name: "patch", short: "p", value: "PATCH", description: "the patch" },
     { name: "patch-file", value: "FILE", description: "a file with the patch" },
     { name: "replace-file", value: "FILE", description: "a file with the whole object (PUT)" },
-    { name: "type", value: "TYPE", completion: patchTypes, description: `the patch type: ${patchTypes.join(", ")} (default: strategic)` },
+    {
+      name: "type",
+      value: "TYPE",
+      completion: patchTypes,
+      description: `the patch type: ${patchTypes.join(", ")} (default: strategic)`,
+    },
     { name: "subresource", value: "NAME", completion: subresources, description: subresources.join(" or ") },
     { name: "user-agent", value: "TEXT", description: "the User-Agent of a client that sends no field manager" },
     ...sharedFlags.flags,
@@ -72,7 +80,10 @@ function readExplainWriteOptions(parsedFlags: ParsedFlags): ExplainWriteOptions 
 
 /** Predicts the write, prints the report and returns the exit code. */
 async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnvironment): Promise<number> {
-  const bodyInputs = "file" in options.body ? await readInputs([options.body.file], environment) : { inputs: [options.body], problems: [] };
+  const bodyInputs =
+    "file" in options.body
+      ? await readInputs([options.body.file], environment)
+      : { inputs: [options.body], problems: [] };
   const [problem] = bodyInputs.problems;
   if (problem !== undefined) return failWith(environment, problem);
   const [{ text } = { text: "" }, ...extraInputs] = bodyInputs.inputs;

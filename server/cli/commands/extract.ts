@@ -11,8 +11,12 @@ export const extractCommand: CliCommand<LiveObjectOptions & { readonly manager: 
   usage: "(TYPE/NAME… | TYPE [NAME… | -l SELECTOR] | -f FILE) --field-manager NAME [flags]",
   completion: "objects",
   examples: { "Recover what a pipeline applied": "deployment/web -n shop --field-manager team-cd" },
-  notes: "Exit codes: 0 done, 1 nothing could be extracted from an object, 2 bad usage or input, 3 no answer or no permission.",
-  flags: [{ name: "field-manager", value: "NAME", description: "the manager whose fields are printed" }, ...liveObjectFlags.flags],
+  notes:
+    "Exit codes: 0 done, 1 nothing could be extracted from an object, 2 bad usage or input, 3 no answer or no permission.",
+  flags: [
+    { name: "field-manager", value: "NAME", description: "the manager whose fields are printed" },
+    ...liveObjectFlags.flags,
+  ],
   read(parsedFlags) {
     const manager = parsedFlags.getString("field-manager");
     if (manager === undefined) throw new UsageError("give --field-manager NAME; the blame command lists the names");

@@ -1,6 +1,6 @@
 /**
- * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It also writes live values back. It prints
- * a diff, and edits the files with `--write`.
+ * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It also writes live
+ * values back. It prints a diff, and edits the files with `--write`.
  */
 import { formatCount } from "../../../shared/util/text.ts";
 import { countActions, listFindings } from "../../unit/plan/public.ts";
@@ -54,7 +54,8 @@ export const fixCommand: CliCommand<FixOptions> = {
   read(parsedFlags) {
     const options = sharedFlags.read(parsedFlags);
     const writesFiles = parsedFlags.getBoolean("write");
-    if (writesFiles && options.inputs.includes("-")) throw new UsageError("--write cannot change stdin: save it to a file first");
+    if (writesFiles && options.inputs.includes("-"))
+      throw new UsageError("--write cannot change stdin: save it to a file first");
     const removesUnownedFields = parsedFlags.getBoolean("unowned");
     const keepLiveValues = parsedFlags.list("keep-live");
     if (removesUnownedFields && keepLiveValues.length > 0)
@@ -73,19 +74,32 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
   const { rewrites, overlappingRewrites } = mergeRewrites(planRun.plans);
   const unmatchedPath = exitCode === exitCodes.clean ? findUnmatchedPath(planRun, keepLivePaths ?? []) : undefined;
   if (unmatchedPath !== undefined)
-    return failWith(environment, `no object has a field ${unmatchedPath}: give a path as check or blame -o json prints it`);
+    return failWith(
+      environment,
+      `no object has a field ${unmatchedPath}: give a path as check or blame -o json prints it`,
+    );
   const outcomes = listKeepLiveOutcomes(planRun, overlappingRewrites);
   const publicTexts = outcomes.flatMap((outcome) => outcome.publicTexts);
   const nonEmptyRewrites = rewrites.filter(({ edits }) => edits.length > 0);
 
-  // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them written.
-  const writeProblems = options.writesFiles && exitCode === exitCodes.clean ? await writeRewrites(nonEmptyRewrites) : [];
-  const writeFailures = writeProblems.map(({ file, problem }) => `error: cannot write ${planRun.getFileName(file)}: ${problem}`);
+  // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them
+  // written.
+  const writeProblems =
+    options.writesFiles && exitCode === exitCodes.clean ? await writeRewrites(nonEmptyRewrites) : [];
+  const writeFailures = writeProblems.map(
+    ({ file, problem }) => `error: cannot write ${planRun.getFileName(file)}: ${problem}`,
+  );
   const findings = listFindings(planRun.plans).filter((finding) => finding.object !== undefined);
   for (const rewrite of nonEmptyRewrites) {
     const fileFindings = findings.filter(({ file }) => file === rewrite.file);
     environment.stdout(
-      printFileRewrite(rewrite, planRun.getFileName(rewrite.file), fileFindings, shouldUseColor(options, environment), publicTexts),
+      printFileRewrite(
+        rewrite,
+        planRun.getFileName(rewrite.file),
+        fileFindings,
+        shouldUseColor(options, environment),
+        publicTexts,
+      ),
     );
   }
   const notes = options.removesUnownedFields
@@ -99,10 +113,17 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
   const refusedCount = outcomes.filter(({ state }) => state === "refused").length;
   const summary =
     exitCode === exitCodes.clean
-      ? summarizeFixRun(planRun, writeFailures.length > 0 ? 0 : nonEmptyRewrites.length, options.writesFiles, refusedCount)
+      ? summarizeFixRun(
+          planRun,
+          writeFailures.length > 0 ? 0 : nonEmptyRewrites.length,
+          options.writesFiles,
+          refusedCount,
+        )
       : "No file was changed: some inputs or live objects could not be read";
-  const commandNotes = exitCode === exitCodes.clean && writeFailures.length === 0 ? describeCommandsToRunFirst(rewrites) : [];
-  for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes]) printLine(environment.stderr, line);
+  const commandNotes =
+    exitCode === exitCodes.clean && writeFailures.length === 0 ? describeCommandsToRunFirst(rewrites) : [];
+  for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes])
+    printLine(environment.stderr, line);
   if (writeFailures.length > 0) return exitCodes.unwritten;
   return exitCode === exitCodes.clean && refusedCount > 0 ? exitCodes.findings : exitCode;
 }
@@ -113,9 +134,13 @@ function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions): Pla
 }
 
 function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
-  const countErrors = (findings: FileRewrite["resolved"]): number => findings.filter(({ severity }) => severity === "error").length;
-  const remainingErrorCount = countErrors(listFindings(plans)) - countErrors(rewrites.flatMap(({ resolved }) => resolved));
-  return remainingErrorCount > 0 ? [`No safe fix for ${formatCount(remainingErrorCount, "error")}: see kubectl ownership check`] : [];
+  const countErrors = (findings: FileRewrite["resolved"]): number =>
+    findings.filter(({ severity }) => severity === "error").length;
+  const remainingErrorCount =
+    countErrors(listFindings(plans)) - countErrors(rewrites.flatMap(({ resolved }) => resolved));
+  return remainingErrorCount > 0
+    ? [`No safe fix for ${formatCount(remainingErrorCount, "error")}: see kubectl ownership check`]
+    : [];
 }
 
 function summarizeFixRun({ plans }: PlanRun, fileCount: number, isWritten: boolean, refusedCount: number): string {
@@ -126,5 +151,7 @@ function summarizeFixRun({ plans }: PlanRun, fileCount: number, isWritten: boole
   ];
   const suffix = remarks.length > 0 ? ` (${remarks.join(", ")})` : "";
   if (isWritten) return `Changed ${formatCount(fileCount, "file")}${suffix}`;
-  return fileCount === 0 ? `No changes${suffix}` : `Would change ${formatCount(fileCount, "file")}${suffix}. Add --write to do it`;
+  return fileCount === 0
+    ? `No changes${suffix}`
+    : `Would change ${formatCount(fileCount, "file")}${suffix}. Add --write to do it`;
 }

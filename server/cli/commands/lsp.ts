@@ -1,4 +1,7 @@
-/** `lsp --stdio`: the language server for other editors. It is a bundle of its own, so that the other commands do not load it. */
+/**
+ * `lsp --stdio`: the language server for other editors. It is a bundle of its own, so that the other commands do not
+ * load it.
+ */
 import { type CliCommand, UsageError } from "../flags/flags.ts";
 import { startLanguageServer } from "../process/installation.ts";
 
@@ -12,7 +15,8 @@ export const lspCommand: CliCommand<object> = {
     { name: "clientProcessId", value: "PID", description: "exit when this process ends" },
   ],
   read(parsedFlags) {
-    if (!parsedFlags.getBoolean("stdio")) throw new UsageError("the language server speaks on stdin and stdout: add --stdio");
+    if (!parsedFlags.getBoolean("stdio"))
+      throw new UsageError("the language server speaks on stdin and stdout: add --stdio");
     return {};
   },
   run() {

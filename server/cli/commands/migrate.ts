@@ -1,4 +1,7 @@
-/** The `migrate` command: previews the migration to server-side apply, or with `--retire` that from another tool, and prints its commands. */
+/**
+ * The `migrate` command: previews the migration to server-side apply, or with `--retire` that from another tool, and
+ * prints its commands.
+ */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import {
@@ -29,7 +32,14 @@ import { runRetire } from "../migrate/retire.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 
-const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, createOutputFlags("text", "json"), colorFlags, strictFlags);
+const sharedFlags = combineFlags(
+  inputFlags,
+  clusterFlags,
+  managerFlags,
+  createOutputFlags("text", "json"),
+  colorFlags,
+  strictFlags,
+);
 
 export const migrateCommand: CliCommand<MigrateOptions> = {
   name: "migrate",
@@ -39,28 +49,45 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
     "Print what the migration removes, and the commands that perform it": "-R -f deploy --field-manager ci",
     "Take over the fields that Helm still holds after a move to another tool": "--retire helm -R -f .",
   },
-  notes: "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 no answer or no permission.",
+  notes:
+    "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...sharedFlags.flags,
     ...applyMethodFlags.flags,
     { name: "undo", value: "FILE", description: "where to write the undo script (default: undo-migration.sh)" },
     { name: "retire", value: "MANAGER", description: "retire a former deployer: a field manager, a tool, or all" },
     { name: "object", value: "KIND/NAME", description: "with --retire: only this object" },
-    { name: "script", value: "FILE", description: "with --retire: where to write the commands (default: retirement.sh)" },
+    {
+      name: "script",
+      value: "FILE",
+      description: "with --retire: where to write the commands (default: retirement.sh)",
+    },
   ],
   read: readOptions,
   run: (options, environment) =>
     options.retire === undefined ? runMigrate(options, environment) : runRetire(options, options.retire, environment),
 };
 
-/** A migration's apply is always server-side, so it accepts `--server-side` as kubectl does, and no other way of applying. */
-const retireOnlyFlags = ["object", "script", ...applyMethodFlags.flags.map(({ name }) => name).filter((name) => name !== "server-side")];
+/**
+ * A migration's apply is always server-side, so it accepts `--server-side` as kubectl does, and no other way of
+ * applying.
+ */
+const retireOnlyFlags = [
+  "object",
+  "script",
+  ...applyMethodFlags.flags.map(({ name }) => name).filter((name) => name !== "server-side"),
+];
 
 function readOptions(parsedFlags: ParsedFlags): MigrateOptions {
-  const options = { ...defaultCheckOptions, ...sharedFlags.read(parsedFlags), undoScriptPath: parsedFlags.getString("undo") };
+  const options = {
+    ...defaultCheckOptions,
+    ...sharedFlags.read(parsedFlags),
+    undoScriptPath: parsedFlags.getString("undo"),
+  };
   const [manager, object, scriptPath] = ["retire", "object", "script"].map((name) => parsedFlags.getString(name));
   if (manager === "") throw new UsageError("--retire needs a field manager, a tool, or all");
-  const strayFlag = manager === undefined ? retireOnlyFlags.find((name) => parsedFlags.getString(name) !== undefined) : undefined;
+  const strayFlag =
+    manager === undefined ? retireOnlyFlags.find((name) => parsedFlags.getString(name) !== undefined) : undefined;
   if (strayFlag !== undefined) throw new UsageError(`--${strayFlag} needs --retire`);
   if (manager === undefined) return options;
   return { ...options, ...applyMethodFlags.read(parsedFlags), retire: { manager, object, scriptPath } };
@@ -75,7 +102,11 @@ async function runMigrate(options: MigrateOptions, environment: CliEnvironment):
     whole: true,
     snapshots: true,
     transformPlan(unitPlan, getFileName) {
-      const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, getFileName });
+      const migration = planMigration(unitPlan, {
+        folder: environment.cwd,
+        isForced: options.forceConflicts,
+        getFileName,
+      });
       migrations.push(migration);
       return dropMigratedObjects(unitPlan, migration);
     },
@@ -83,11 +114,16 @@ async function runMigrate(options: MigrateOptions, environment: CliEnvironment):
   if (planRun === undefined) return exitCodes.usage;
   const plan = mergeMigrationPlans(migrations);
   const { objects, commands } = plan;
-  const undoResult = commands.length > 0 ? await writeUndoScript(plan, { cwd: environment.cwd, name: options.undoScriptPath }) : undefined;
+  const undoResult =
+    commands.length > 0
+      ? await writeUndoScript(plan, { cwd: environment.cwd, name: options.undoScriptPath })
+      : undefined;
   // No commands are printed unless the undo file was written.
   if (undoResult !== undefined && "problem" in undoResult) return failWith(environment, undoResult.problem);
   const report = { objects, undo: undoResult?.name ?? null, commands };
-  environment.stdout(options.output === "json" ? `${printSafeJson(report)}\n` : printMigrationPlan(plan, undoResult?.name));
+  environment.stdout(
+    options.output === "json" ? `${printSafeJson(report)}\n` : printMigrationPlan(plan, undoResult?.name),
+  );
   return chooseExitCode(
     planRun,
     options,
@@ -96,8 +132,8 @@ async function runMigrate(options: MigrateOptions, environment: CliEnvironment):
 }
 
 /**
- * Removes the migrated objects from a plan: the migration report covers them, so the notes on stderr should not. Also drops snapshots,
- * which are too large to keep.
+ * Removes the migrated objects from a plan: the migration report covers them, so the notes on stderr should not. Also
+ * drops snapshots, which are too large to keep.
  */
 function dropMigratedObjects(plan: Plan, { objects }: MigrationPlan): Plan {
   const migratedKeys = new Set(objects.map(({ object }) => formatObjectKey(object)));
@@ -113,7 +149,9 @@ function dropMigratedObjects(plan: Plan, { objects }: MigrationPlan): Plan {
 /** Formats the plan: the verdict first, then the steps. */
 function printMigrationPlan(plan: MigrationPlan, undoScriptName: string | undefined): string {
   const steps =
-    undoScriptName === undefined ? [] : [describeUndo(plan, undoScriptName), ["To do it, run in this order:", ...plan.commands].join("\n")];
+    undoScriptName === undefined
+      ? []
+      : [describeUndo(plan, undoScriptName), ["To do it, run in this order:", ...plan.commands].join("\n")];
   const lines = [formatMigrationPlan(plan), ...steps].join("\n\n").split("\n");
   return `${lines.map(sanitizeLine).join("\n")}\n`;
 }

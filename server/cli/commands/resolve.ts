@@ -1,6 +1,6 @@
 /**
- * The `resolve` command: chooses a resolution for each field that is contested with another manager, shows what they do together, and
- * writes their edits. It never writes to the cluster: commands and options of the apply are printed.
+ * The `resolve` command: chooses a resolution for each field that is contested with another manager, shows what they do
+ * together, and writes their edits. It never writes to the cluster: commands and options of the apply are printed.
  * Invariant: nothing is written unless a fresh read of the files and the live objects gives the result that was shown.
  */
 
@@ -49,15 +49,26 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
   flags: [
     ...sharedFlags.flags,
     { name: "yes", short: "y", description: "take the recommended resolutions, and ask nothing" },
-    { name: "choose", value: "PATH=INTENT", description: "decide the fields at a path, which KIND/NAME: may precede (repeatable)" },
+    {
+      name: "choose",
+      value: "PATH=INTENT",
+      description: "decide the fields at a path, which KIND/NAME: may precede (repeatable)",
+    },
     { name: "write", description: "change the files without asking; otherwise only the diff is printed" },
   ],
   read(parsedFlags) {
     const options = sharedFlags.read(parsedFlags);
     const writesFiles = parsedFlags.getBoolean("write");
-    if (writesFiles && options.inputs.includes("-")) throw new UsageError("--write cannot change stdin: save it to a file first");
+    if (writesFiles && options.inputs.includes("-"))
+      throw new UsageError("--write cannot change stdin: save it to a file first");
     const choices = parsedFlags.list("choose").map(parseChoice);
-    return { ...defaultCheckOptions, ...options, choices, takesRecommendations: parsedFlags.getBoolean("yes"), writesFiles };
+    return {
+      ...defaultCheckOptions,
+      ...options,
+      choices,
+      takesRecommendations: parsedFlags.getBoolean("yes"),
+      writesFiles,
+    };
   },
   run: runResolve,
 };
@@ -67,7 +78,9 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   const ask = output === "text" && !takesRecommendations && !options.inputs.includes("-") ? environment.ask : undefined;
   let answers: ReadonlyMap<string, Intent> = new Map();
   const choose: ResolutionRequest["choose"] = (finding) =>
-    findChosenIntent(choices, finding) ?? answers.get(identifyField(finding)) ?? (takesRecommendations ? "recommended" : undefined);
+    findChosenIntent(choices, finding) ??
+    answers.get(identifyField(finding)) ??
+    (takesRecommendations ? "recommended" : undefined);
   // The notes about the inputs are the same in every plan, so only the first prints them.
   const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
     planInputs(options, { ...environment, stderr: () => undefined }, { resolutions: { tries, choose } });
@@ -114,7 +127,8 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
 
 function findChoiceProblem(choices: readonly FieldChoice[], fields: readonly DisputedField[]): string | undefined {
   const unmatched = choices.find((choice) => !fields.some(({ finding }) => namesField(choice, finding)));
-  if (unmatched !== undefined) return `no contested field is named ${unmatched.text}: run resolve without --choose to list them`;
+  if (unmatched !== undefined)
+    return `no contested field is named ${unmatched.text}: run resolve without --choose to list them`;
   for (const { finding, dispute } of fields) {
     const intent = findChosenIntent(choices, finding);
     if (intent === undefined || dispute.chosen === intent) continue;
@@ -127,6 +141,7 @@ function findChoiceProblem(choices: readonly FieldChoice[], fields: readonly Dis
 }
 
 function areSameFields(before: readonly DisputedField[], after: readonly DisputedField[]): boolean {
-  const describe = (fields: readonly DisputedField[]): string => JSON.stringify(fields.map(({ id, dispute }) => [id, dispute.fingerprint]));
+  const describe = (fields: readonly DisputedField[]): string =>
+    JSON.stringify(fields.map(({ id, dispute }) => [id, dispute.fingerprint]));
   return describe(before) === describe(after);
 }

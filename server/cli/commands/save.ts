@@ -1,5 +1,6 @@
 /**
- * The `save` command: saves the live objects and schemas that the inputs need, so that they can be checked later without cluster access.
+ * The `save` command: saves the live objects and schemas that the inputs need, so that they can be checked later
+ * without cluster access.
  */
 import { statSync } from "node:fs";
 import path from "node:path";
@@ -43,17 +44,29 @@ export const saveCommand: CliCommand<SaveOptions> = {
 
 async function runSave(options: SaveOptions, environment: CliEnvironment): Promise<number> {
   const { saved, contexts, wrap } = createClusterResponseRecorder(options.namespace);
-  const fail = (reason: string, exitCode: number): number => failWith(environment, `nothing was saved: ${reason}`, exitCode);
-  const planRun = await planInputs(options, { ...environment, cluster: (...args) => environment.cluster(...args).then(wrap) });
+  const fail = (reason: string, exitCode: number): number =>
+    failWith(environment, `nothing was saved: ${reason}`, exitCode);
+  const planRun = await planInputs(options, {
+    ...environment,
+    cluster: (...args) => environment.cluster(...args).then(wrap),
+  });
   const code = planRun === undefined ? exitCodes.usage : chooseExitCode(planRun, options, false);
   // A read-only role usually cannot read Secrets, so "denied" counts as an answer and is saved like any other.
   const areAllAnswered =
-    saved.objects.size > 0 && [...saved.objects.values()].every(({ state }) => ["live", "absent", "denied", "noSuchKind"].includes(state));
+    saved.objects.size > 0 &&
+    [...saved.objects.values()].every(({ state }) => ["live", "absent", "denied", "noSuchKind"].includes(state));
   if (code === exitCodes.usage || (code !== exitCodes.clean && !areAllAnswered))
     return fail("some inputs or live objects could not be read", code);
   if (contexts.size > 1)
-    return fail(`the inputs belong to several contexts (${[...contexts].join(", ")}). Save each by itself`, exitCodes.usage);
-  if (planRun !== undefined && options.file !== undefined && isInputFile(path.resolve(environment.cwd, options.file), planRun))
+    return fail(
+      `the inputs belong to several contexts (${[...contexts].join(", ")}). Save each by itself`,
+      exitCodes.usage,
+    );
+  if (
+    planRun !== undefined &&
+    options.file !== undefined &&
+    isInputFile(path.resolve(environment.cwd, options.file), planRun)
+  )
     return fail(`${options.file} is one of the inputs. Give --to another file`, exitCodes.usage);
   try {
     if (options.file === undefined) environment.stdout(printSavedCluster(saved));
@@ -65,7 +78,10 @@ async function runSave(options: SaveOptions, environment: CliEnvironment): Promi
   return exitCodes.clean;
 }
 
-/** Whether `file` is one of the run's input files. Compares inodes, since a link or a different path may name the same file. */
+/**
+ * Whether `file` is one of the run's input files. Compares inodes, since a link or a different path may name the same
+ * file.
+ */
 function isInputFile(file: string, { plans }: PlanRun): boolean {
   const getInodeId = (name: string): string | undefined => {
     try {
@@ -76,5 +92,8 @@ function isInputFile(file: string, { plans }: PlanRun): boolean {
     }
   };
   const targetInodeId = getInodeId(file);
-  return targetInodeId !== undefined && plans.some(({ texts }) => texts.files.some((input) => getInodeId(input) === targetInodeId));
+  return (
+    targetInodeId !== undefined &&
+    plans.some(({ texts }) => texts.files.some((input) => getInodeId(input) === targetInodeId))
+  );
 }

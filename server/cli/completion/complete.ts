@@ -1,6 +1,7 @@
 /**
- * Answers a shell's request for completions, from the declarations of the commands and flags. The answer has the format that kubectl reads
- * from a plugin: one candidate per line, with a tab before its description, and last a colon with a directive.
+ * Answers a shell's request for completions, from the declarations of the commands and flags. The answer has the format
+ * that kubectl reads from a plugin: one candidate per line, with a tab before its description, and last a colon with a
+ * directive.
  */
 import path from "node:path";
 import type { ClusterOptions } from "../flags/arguments.ts";
@@ -32,7 +33,11 @@ interface ValueRequest {
   readonly environment: CliEnvironment;
 }
 
-const sourcesByPlaceholder: Readonly<Record<string, CompletionSource>> = { PATH: "files", FILE: "files", FOLDER: "folders" };
+const sourcesByPlaceholder: Readonly<Record<string, CompletionSource>> = {
+  PATH: "files",
+  FILE: "files",
+  FOLDER: "folders",
+};
 
 /** `args` follow the program's name. The last one is the word at the cursor, which may be empty. */
 export async function printCompletions(
@@ -41,11 +46,15 @@ export async function printCompletions(
   environment: CliEnvironment,
 ): Promise<string> {
   const earlierArgs = translateHelmSpellings(args.slice(0, -1));
-  const { candidates, directive } = await complete(earlierArgs, args.at(-1) ?? "", commands, environment).catch((error: unknown) => {
-    if (error instanceof UsageError) return offer([], "");
-    throw error;
-  });
-  const lines = candidates.map(({ word, description }) => (description === undefined ? word : `${word}\t${description}`));
+  const { candidates, directive } = await complete(earlierArgs, args.at(-1) ?? "", commands, environment).catch(
+    (error: unknown) => {
+      if (error instanceof UsageError) return offer([], "");
+      throw error;
+    },
+  );
+  const lines = candidates.map(({ word, description }) =>
+    description === undefined ? word : `${word}\t${description}`,
+  );
   return `${[...lines, `:${directive}`].join("\n")}\n`;
 }
 
@@ -60,17 +69,26 @@ async function complete(
   const command = commands.find(({ name }) => name === commandName);
   const flags = command === undefined ? allFlags : [...command.flags, ...globalFlags];
   const argument = classifyLastArgument([...earlierArgs, word], flags);
-  if (argument.is === "flagName") return offer((command === undefined ? globalFlags : flags).filter(isListed).map(describeFlag), word);
+  if (argument.is === "flagName")
+    return offer((command === undefined ? globalFlags : flags).filter(isListed).map(describeFlag), word);
   if (argument.is === "flagValue") {
     const options = readClusterOptions(argument.isInline ? earlierArgs : earlierArgs.slice(0, -1), flags, environment);
-    return completeValue(findValueSource(argument.flag), { prefix: argument.prefix, positionals: [], options, environment });
+    return completeValue(findValueSource(argument.flag), {
+      prefix: argument.prefix,
+      positionals: [],
+      options,
+      environment,
+    });
   }
   if (command !== undefined) {
     const options = readClusterOptions(earlierArgs, flags, environment);
     return completeValue(findPositionalSource(command), { prefix: word, positionals, options, environment });
   }
   const isCommandExpected = commandName === undefined || (commandName === "help" && positionals.length === 0);
-  return offer(isCommandExpected ? commands.map(({ name, summary }) => ({ word: name, description: summary })) : [], word);
+  return offer(
+    isCommandExpected ? commands.map(({ name, summary }) => ({ word: name, description: summary })) : [],
+    word,
+  );
 }
 
 function describeFlag({ name, description }: CliFlag): Candidate {
@@ -87,9 +105,15 @@ function findPositionalSource({ completion, flags }: CliCommand): CompletionSour
 }
 
 /** A shell hands over `~/` as it was typed. */
-function readClusterOptions(args: readonly string[], flags: readonly CliFlag[], { variables }: CliEnvironment): ClusterOptions {
+function readClusterOptions(
+  args: readonly string[],
+  flags: readonly CliFlag[],
+  { variables }: CliEnvironment,
+): ClusterOptions {
   const home = variables.HOME ?? variables.USERPROFILE;
-  const expandedArgs = args.map((arg) => (home !== undefined && arg.startsWith("~/") ? path.join(home, arg.slice(2)) : arg));
+  const expandedArgs = args.map((arg) =>
+    home !== undefined && arg.startsWith("~/") ? path.join(home, arg.slice(2)) : arg,
+  );
   return clusterFlags.read(parseFlags(expandedArgs, flags, (flag) => `unknown flag: ${flag}`));
 }
 
@@ -126,7 +150,8 @@ async function completeTypeList(request: ValueRequest): Promise<Completions> {
 async function completeObject(request: ValueRequest): Promise<Completions> {
   const { prefix, positionals, options, environment } = request;
   const [first] = positionals;
-  if (first !== undefined && !first.includes("/")) return offerNames(await listObjectNames(first, options, environment), request);
+  if (first !== undefined && !first.includes("/"))
+    return offerNames(await listObjectNames(first, options, environment), request);
   if (prefix.includes("/")) {
     const type = prefix.slice(0, prefix.indexOf("/"));
     const references = (await listObjectNames(type, options, environment)).map((name) => `${type}/${name}`);
@@ -138,8 +163,8 @@ async function completeObject(request: ValueRequest): Promise<Completions> {
 }
 
 /**
- * Names come from clusters and files. A shell inserts a candidate as it is, and kubectl's scripts evaluate the line at the next request, so
- * a name that would need quotes in any shell is not offered.
+ * Names come from clusters and files. A shell inserts a candidate as it is, and kubectl's scripts evaluate the line at
+ * the next request, so a name that would need quotes in any shell is not offered.
  */
 function offerNames(names: readonly string[], { prefix, positionals }: ValueRequest): Completions {
   const plainNames = [...new Set(names)].filter((name) => /^\w[\w.:@/+-]*$/.test(name) && !positionals.includes(name));

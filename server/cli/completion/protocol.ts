@@ -1,4 +1,7 @@
-/** What the program and the shells' scripts agree on. Counterpart in Go: cobra's `ShellCompRequestCmd` and `ShellCompDirective`. */
+/**
+ * What the program and the shells' scripts agree on. Counterpart in Go: cobra's `ShellCompRequestCmd` and
+ * `ShellCompDirective`.
+ */
 
 /** The first argument of a request for completions. It is no command, since the words after it need not parse. */
 export const completionRequest = "__complete";

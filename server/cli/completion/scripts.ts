@@ -1,6 +1,6 @@
 /**
- * The scripts that connect a shell, or kubectl, to the program's completions. They know no command or flag: each passes the words up to the
- * cursor, and evaluates neither those nor the answer.
+ * The scripts that connect a shell, or kubectl, to the program's completions. They know no command or flag: each passes
+ * the words up to the cursor, and evaluates neither those nor the answer.
  */
 import { programName } from "../flags/help.ts";
 import { completionRequest, directives } from "./protocol.ts";
@@ -133,7 +133,9 @@ const powershell = `Register-ArgumentCompleter -Native -CommandName '${programNa
 
 /** The text of kubectl's completer: a batch file on Windows, and elsewhere a shell script. */
 export function printKubectlCompleter(isForWindows: boolean): string {
-  return isForWindows ? `@${programName} ${completionRequest} %*\r\n` : `#!/bin/sh\nexec ${programName} ${completionRequest} "$@"\n`;
+  return isForWindows
+    ? `@${programName} ${completionRequest} %*\r\n`
+    : `#!/bin/sh\nexec ${programName} ${completionRequest} "$@"\n`;
 }
 
 export type Shell = "bash" | "zsh" | "fish" | "powershell" | "kubectl";

@@ -3,12 +3,17 @@ import type { FileRewrite, KeepLiveOutcome } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 
 export function findUnmatchedPath({ plans }: PlanRun, paths: readonly string[]): string | undefined {
-  const matchedPaths = new Set(plans.flatMap(({ rewrites = [] }) => rewrites).flatMap(({ keptLive }) => keptLive?.matchedPaths ?? []));
+  const matchedPaths = new Set(
+    plans.flatMap(({ rewrites = [] }) => rewrites).flatMap(({ keptLive }) => keptLive?.matchedPaths ?? []),
+  );
   return paths.find((path) => !matchedPaths.has(path));
 }
 
 /** The values of `overlappingRewrites` are not written in this run. */
-export function listKeepLiveOutcomes({ plans }: PlanRun, overlappingRewrites: readonly FileRewrite[]): readonly KeepLiveOutcome[] {
+export function listKeepLiveOutcomes(
+  { plans }: PlanRun,
+  overlappingRewrites: readonly FileRewrite[],
+): readonly KeepLiveOutcome[] {
   const postponement = { state: "refused", detail: "another unit changes the same lines", warnings: [] } as const;
   return plans
     .flatMap(({ rewrites = [] }) => rewrites)

@@ -28,9 +28,14 @@ export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedR
       mergedRewrite.text !== rewrite.text ||
       rewrite.edits.some(({ range }) => mergedRewrite.edits.some((edit) => rangesTouch(edit.range, range)))
     ) {
-      const isMerged = (edit: TextEdit): boolean => mergedRewrite.edits.some((mergedEdit) => isDeepStrictEqual(mergedEdit, edit));
+      const isMerged = (edit: TextEdit): boolean =>
+        mergedRewrite.edits.some((mergedEdit) => isDeepStrictEqual(mergedEdit, edit));
       if (!rewrite.edits.every(isMerged)) postponed.push(rewrite);
-      else rewritesByFile.set(rewrite.file, { ...mergedRewrite, resolved: [...mergedRewrite.resolved, ...rewrite.resolved] });
+      else
+        rewritesByFile.set(rewrite.file, {
+          ...mergedRewrite,
+          resolved: [...mergedRewrite.resolved, ...rewrite.resolved],
+        });
       continue;
     }
     rewritesByFile.set(rewrite.file, {
@@ -44,8 +49,8 @@ export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedR
 }
 
 /**
- * Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that file. A changed line is
- * also shown if its value is part of one of the `publicTexts`.
+ * Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that
+ * file. A changed line is also shown if its value is part of one of the `publicTexts`.
  */
 export function printFileRewrite(
   { file, text, edits }: FileEdits,
@@ -55,10 +60,16 @@ export function printFileRewrite(
   publicTexts: readonly string[] = [],
 ): string {
   const editedText = applyEdits(text, edits);
-  const toDiffSide = (content: string, otherContent: string, sideFindings: readonly ObjectFinding<PlanFinding>[]): DiffSide => {
+  const toDiffSide = (
+    content: string,
+    otherContent: string,
+    sideFindings: readonly ObjectFinding<PlanFinding>[],
+  ): DiffSide => {
     const redactedLines = redactForCodeFrames(file, content, sideFindings).split(/\r?\n/);
     // A Secret's value may happen to be a part of a public text.
-    const linesWithoutSecrets = (/\bkind["']?: *["']?Secret\b/.test(content) ? redactSecrets(content) : content).split(/\r?\n/);
+    const linesWithoutSecrets = (/\bkind["']?: *["']?Secret\b/.test(content) ? redactSecrets(content) : content).split(
+      /\r?\n/,
+    );
     const otherLines = new Set(otherContent.split(/\r?\n/));
     return {
       name,
@@ -66,18 +77,24 @@ export function printFileRewrite(
       show(line, originalLine) {
         const isShowable = !otherLines.has(originalLine) && linesWithoutSecrets[line]?.trim() === originalLine.trim();
         const publicLine = isShowable ? showPublicValues(originalLine, otherContent, publicTexts) : undefined;
-        if (publicLine !== undefined && (publicLine === originalLine || redactedLines[line] !== originalLine)) return publicLine;
+        if (publicLine !== undefined && (publicLine === originalLine || redactedLines[line] !== originalLine))
+          return publicLine;
         return redactedLines[line]?.trim() ? redactedLines[line] : originalLine.replace(/\S.*/s, "•••");
       },
     };
   };
   const shiftedFindings = findings.flatMap((finding) => shiftFindingByEdits(finding, edits));
-  return printUnifiedDiff(toDiffSide(text, editedText, findings), toDiffSide(editedText, text, shiftedFindings), useColor);
+  return printUnifiedDiff(
+    toDiffSide(text, editedText, findings),
+    toDiffSide(editedText, text, shiftedFindings),
+    useColor,
+  );
 }
 
 /**
- * A line of YAML with its keys and those values that are a public text, or a part of one such as an image's tag. Other values and a comment
- * are hidden. Undefined if that hides its only value. `otherContent` is the other side of the diff.
+ * A line of YAML with its keys and those values that are a public text, or a part of one such as an image's tag. Other
+ * values and a comment are hidden. Undefined if that hides its only value. `otherContent` is the other side of the
+ * diff.
  */
 function showPublicValues(line: string, otherContent: string, publicTexts: readonly string[]): string | undefined {
   const isPublic = (text: string): boolean => {
@@ -104,7 +121,10 @@ function showPublicValues(line: string, otherContent: string, publicTexts: reado
 }
 
 /** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */
-function shiftFindingByEdits(finding: ObjectFinding<PlanFinding>, edits: readonly TextEdit[]): readonly ObjectFinding<PlanFinding>[] {
+function shiftFindingByEdits(
+  finding: ObjectFinding<PlanFinding>,
+  edits: readonly TextEdit[],
+): readonly ObjectFinding<PlanFinding>[] {
   const precedingEdits = edits.filter(({ range }) => range.start <= finding.range.start);
   if (precedingEdits.some(({ range }) => range.end > finding.range.start)) return [];
   const start = precedingEdits.reduce(
@@ -140,9 +160,15 @@ export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<rea
       const editedBytes = encode(applyEdits(text, edits));
       const realPath = fs.realpathSync(file);
       if (!encode(text).equals(originalBytes))
-        problems.push({ file, problem: "it has changed since it was read, or is neither UTF-8 nor UTF-16. Check it and try again" });
+        problems.push({
+          file,
+          problem: "it has changed since it was read, or is neither UTF-8 nor UTF-16. Check it and try again",
+        });
       else if (replacementsByRealPath.get(realPath)?.editedBytes.equals(editedBytes) === false)
-        problems.push({ file, problem: "the same file also gets other edits. Run the command for one input at a time" });
+        problems.push({
+          file,
+          problem: "the same file also gets other edits. Run the command for one input at a time",
+        });
       else replacementsByRealPath.set(realPath, { file, originalBytes, editedBytes });
     } catch (error) {
       problems.push(toWriteProblem(file, error));
@@ -175,16 +201,23 @@ function replaceFiles(replacements: readonly Replacement[]): readonly WriteProbl
     attempt(file, () => swaps.push({ file, edited: stage(file, editedBytes), original: stage(file, originalBytes) }));
   if (problems.length === 0) {
     const failedIndex = swaps.findIndex(({ file, edited }) => !attempt(file, edited.commit));
-    for (const { file, original } of swaps.slice(0, Math.max(failedIndex, 0))) attempt(file, original.commit, toRollbackProblem);
+    for (const { file, original } of swaps.slice(0, Math.max(failedIndex, 0)))
+      attempt(file, original.commit, toRollbackProblem);
   }
   for (const stagedFile of stagedFiles) stagedFile.discard();
   return problems;
 }
 
 function toWriteProblem(file: string, error: unknown): WriteProblem {
-  return { file, problem: `${getErrorCode(error)}. Check the free space, and the permissions of the file and its folder` };
+  return {
+    file,
+    problem: `${getErrorCode(error)}. Check the free space, and the permissions of the file and its folder`,
+  };
 }
 
 function toRollbackProblem(file: string, error: unknown): WriteProblem {
-  return { file, problem: `${getErrorCode(error)} while restoring it, so it keeps the new content. Undo that edit yourself` };
+  return {
+    file,
+    problem: `${getErrorCode(error)} while restoring it, so it keeps the new content. Undo that edit yourself`,
+  };
 }

@@ -6,16 +6,23 @@ import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { FileRewrite } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 
-export function describeUnownedFields({ plans, getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
+export function describeUnownedFields(
+  { plans, getFileName }: PlanRun,
+  rewrites: readonly FileRewrite[],
+): readonly string[] {
   const disputes = plans.flatMap((plan) => plan.rewrites ?? []).flatMap(({ unowned }) => unowned?.disputes ?? []);
-  const resolvedIds = new Set(disputes.filter(({ finding }) => finding.dispute.chosen !== undefined).map(({ fieldId }) => fieldId));
+  const resolvedIds = new Set(
+    disputes.filter(({ finding }) => finding.dispute.chosen !== undefined).map(({ fieldId }) => fieldId),
+  );
   return rewrites.flatMap(({ file, fields }) => {
     const keptFieldNotes = fields
       .filter(({ id, state }) => state !== "ticked" && !resolvedIds.has(id))
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
     // The diff of a values file hides the values, since any of them may be a secret.
     const editNotes = fields.flatMap(({ state, name, object, instruction }) =>
-      state === "ticked" && instruction !== undefined ? [`to leave ${name} of ${object} to its owner: ${instruction}`] : [],
+      state === "ticked" && instruction !== undefined
+        ? [`to leave ${name} of ${object} to its owner: ${instruction}`]
+        : [],
     );
     return [
       ...new Set([...editNotes, ...keptFieldNotes]),
@@ -38,8 +45,14 @@ export function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): re
   return [...new Set(notes)];
 }
 
-/** Names each unit's resolved conflicts, and says whether its apply will succeed. That is unknown if some of its edits are postponed. */
-export function describeUnitOutcomes({ plans, getFileName }: PlanRun, postponedRewrites: readonly FileRewrite[]): readonly string[] {
+/**
+ * Names each unit's resolved conflicts, and says whether its apply will succeed. That is unknown if some of its edits
+ * are postponed.
+ */
+export function describeUnitOutcomes(
+  { plans, getFileName }: PlanRun,
+  postponedRewrites: readonly FileRewrite[],
+): readonly string[] {
   return plans.flatMap(({ rewrites = [] }) => {
     if (rewrites.some((rewrite) => postponedRewrites.includes(rewrite))) return [];
     return rewrites.flatMap(({ unowned }) => {
@@ -51,8 +64,11 @@ export function describeUnitOutcomes({ plans, getFileName }: PlanRun, postponedR
         return resolution === undefined ? [] : `${formatObjectKey(object)}: ${composeResolutionTitle(resolution)}`;
       });
       const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
-      const advice = verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
-      return [...resolutionNotes, verdict.text + advice].map((line) => (file === undefined ? line : `${getFileName(file)}: ${line}`));
+      const advice =
+        verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
+      return [...resolutionNotes, verdict.text + advice].map((line) =>
+        file === undefined ? line : `${getFileName(file)}: ${line}`,
+      );
     });
   });
 }

@@ -60,7 +60,10 @@ export interface CheckOptions extends ClusterOptions {
   /** The Git revision to compare with, in place of a cluster. */
   readonly base?: string | undefined;
   readonly shard?: UnitFilter["shard"];
-  /** The lowest severity that fails the command; default error. `data-loss` fails on errors and on findings with `dataLoss`. */
+  /**
+   * The lowest severity that fails the command; default error. `data-loss` fails on errors and on findings with
+   * `dataLoss`.
+   */
   readonly failOn?: Severity | "data-loss" | "never" | undefined;
   readonly output: "text" | "json" | "markdown" | "github" | "gitlab" | "sarif";
   readonly color: "auto" | "always" | "never";
@@ -68,7 +71,14 @@ export interface CheckOptions extends ClusterOptions {
 
 /** The options for which a command has no flags. The field manager and apply method are detected. */
 export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterOptions | "inputs"> = {
-  ...{ recursive: false, kustomize: undefined, chart: undefined, fieldManager: undefined, applyWith: undefined, released: undefined },
+  ...{
+    recursive: false,
+    kustomize: undefined,
+    chart: undefined,
+    fieldManager: undefined,
+    applyWith: undefined,
+    released: undefined,
+  },
   ...{ readRelease: false, forceConflicts: false, verify: false, strict: false, output: "text", color: "never" },
 };
 
@@ -82,7 +92,10 @@ export interface ChartFlags {
   /** The names of the passed flags that tell Helm how to download, such as "--username". Their values are not kept. */
   readonly downloadFlags?: readonly string[];
   readonly valuesPolicy?: Release["valuesPolicy"];
-  /** If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of `helm template`. */
+  /**
+   * If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of
+   * `helm template`.
+   */
   readonly detectsTool?: boolean;
   readonly values: readonly string[];
   /** The release name; undefined to infer it. */

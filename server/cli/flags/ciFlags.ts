@@ -1,18 +1,39 @@
 /** The flags by which a pipeline selects units, and all flags that `check` and `diff` share. */
 import { isScopeName, scopeNameHint } from "../../../shared/manifest/gapCause.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "./flagGroups.ts";
+import {
+  applyMethodFlags,
+  clusterFlags,
+  colorFlags,
+  createOutputFlags,
+  inputFlags,
+  managerFlags,
+  strictFlags,
+} from "./flagGroups.ts";
 import { combineFlags, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
 
 const failOnLevels = ["error", "data-loss", "warning", "information", "hint", "never"] as const;
 
 const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "base" | "shard" | "failOn" | "outOfScope">> = {
   flags: putInSection("ci", [
-    { name: "changed-since", value: "REF", description: "only the units that the changes since this Git revision affect" },
+    {
+      name: "changed-since",
+      value: "REF",
+      description: "only the units that the changes since this Git revision affect",
+    },
     { name: "base", value: "REF", description: "compare with what this Git revision deploys, without a cluster" },
     { name: "shard", value: "I/N", description: "only the I-th of N shares of the units, counted from 1" },
-    { name: "fail-on", value: "SEVERITY", completion: failOnLevels, description: `${failOnLevels.join(", ")} (default: error)` },
-    { name: "out-of-scope", value: "KIND|CAUSE", description: "accept that these are not checked, such as Secret,encrypted" },
+    {
+      name: "fail-on",
+      value: "SEVERITY",
+      completion: failOnLevels,
+      description: `${failOnLevels.join(", ")} (default: error)`,
+    },
+    {
+      name: "out-of-scope",
+      value: "KIND|CAUSE",
+      description: "accept that these are not checked, such as Secret,encrypted",
+    },
   ]),
   read: (parsedFlags) => ({
     changedSince: parsedFlags.getString("changed-since"),
@@ -30,9 +51,11 @@ function readBase(parsedFlags: ParsedFlags): string | undefined {
   const base = parsedFlags.getString("base");
   const changedSince = parsedFlags.getString("changed-since");
   if (base === undefined) return undefined;
-  if (changedSince !== undefined && changedSince !== base) throw new UsageError("--base and --changed-since must name the same revision");
+  if (changedSince !== undefined && changedSince !== base)
+    throw new UsageError("--base and --changed-since must name the same revision");
   const otherSource = ["live", "released"].find((name) => parsedFlags.getString(name) !== undefined);
-  if (otherSource !== undefined) throw new UsageError(`--base and --${otherSource} both say what is deployed: use one of them`);
+  if (otherSource !== undefined)
+    throw new UsageError(`--base and --${otherSource} both say what is deployed: use one of them`);
   return base;
 }
 
@@ -43,12 +66,19 @@ function parseScopeName(name: string): string {
 
 function parseShard(text: string): CheckOptions["shard"] {
   const [, index = 0, count = 0] = /^(\d{1,6})\/(\d{1,6})$/.exec(text)?.map(Number) ?? [];
-  if (index < 1 || index > count) throw new UsageError(`invalid value "${text}" for --shard: write I/N with I from 1 to N, such as 2/4`);
+  if (index < 1 || index > count)
+    throw new UsageError(`invalid value "${text}" for --shard: write I/N with I from 1 to N, such as 2/4`);
   return { index, count };
 }
 
 const fullCommandFlags: FlagGroup<Pick<CheckOptions, "printsFullCommands">> = {
-  flags: [{ name: "full-commands", section: "report", description: "print the long commands that the text report leaves out" }],
+  flags: [
+    {
+      name: "full-commands",
+      section: "report",
+      description: "print the long commands that the text report leaves out",
+    },
+  ],
   read: (parsedFlags) => (parsedFlags.getBoolean("full-commands") ? { printsFullCommands: true } : {}),
 };
 

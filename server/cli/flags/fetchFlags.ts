@@ -11,7 +11,11 @@ export const fetchFlags: FlagGroup<Pick<CheckOptions, "fetch">> = {
       isValueOptional: true,
       description: "download remote charts and bases, from any host or from these (comma-separated)",
     },
-    { name: "mirror", value: "FROM=TO", description: "download addresses that start with FROM from TO instead (repeatable)" },
+    {
+      name: "mirror",
+      value: "FROM=TO",
+      description: "download addresses that start with FROM from TO instead (repeatable)",
+    },
   ],
   read(parsedFlags) {
     const hosts = parsedFlags.list("fetch");
@@ -21,7 +25,10 @@ export const fetchFlags: FlagGroup<Pick<CheckOptions, "fetch">> = {
   },
 };
 
-/** Parses the values of `--fetch` into the allowed hosts. A bare `--fetch` allows all hosts, unless another `--fetch` lists some. */
+/**
+ * Parses the values of `--fetch` into the allowed hosts. A bare `--fetch` allows all hosts, unless another `--fetch`
+ * lists some.
+ */
 function parseAllowedHosts(values: readonly string[]): FetchPolicy["allowedHosts"] {
   const effectiveValues = values.slice(values.lastIndexOf("false") + 1);
   const hosts = effectiveValues

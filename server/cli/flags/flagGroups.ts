@@ -20,7 +20,11 @@ const capabilityFlags: readonly CliFlag[] = [
 ];
 
 const chartFlags: readonly CliFlag[] = [
-  { name: "chart-version", value: "VERSION", description: "the version or range of a remote chart (default: the latest)" },
+  {
+    name: "chart-version",
+    value: "VERSION",
+    description: "the version or range of a remote chart (default: the latest)",
+  },
   { name: "values", value: "FILE", description: "a values file of the chart (repeatable)" },
   { name: "release", value: "NAME", description: "the release name (default: detected)" },
   { name: "reset-values", description: "the upgrade uses --reset-values" },
@@ -35,7 +39,12 @@ export const inputFlags: FlagGroup<
   Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "helmfile" | "chart" | "capabilities" | "fetch">
 > = {
   flags: [
-    { name: "filename", short: "f", value: "PATH", description: "a manifest, a folder of manifests, or - for stdin (repeatable)" },
+    {
+      name: "filename",
+      short: "f",
+      value: "PATH",
+      description: "a manifest, a folder of manifests, or - for stdin (repeatable)",
+    },
     { name: "recursive", short: "R", description: "include subfolders" },
     { name: "kustomize", short: "k", value: "FOLDER", description: "a kustomization" },
     {
@@ -47,7 +56,11 @@ export const inputFlags: FlagGroup<
     ...putInSection("helm", [
       ...chartFlags,
       ...capabilityFlags,
-      { name: "helmfile", value: "FILE", description: "a plain helmfile, or - for the output of helmfile build --embed-values" },
+      {
+        name: "helmfile",
+        value: "FILE",
+        description: "a plain helmfile, or - for the output of helmfile build --embed-values",
+      },
     ]),
     ...putInSection("download", fetchFlags.flags),
   ],
@@ -58,14 +71,19 @@ export const inputFlags: FlagGroup<
     const helmfile = parsedFlags.getString("helmfile");
     const inputsByFlag = { "-f": inputs[0], "-k": kustomize, "--helm": folder, "--helmfile": helmfile };
     const usedInputFlags = Object.entries(inputsByFlag).flatMap(([flag, input]) => (input === undefined ? [] : flag));
-    if (usedInputFlags.length > 1) throw new UsageError(`use ${usedInputFlags.join(" or ")}: each is an apply of its own`);
+    if (usedInputFlags.length > 1)
+      throw new UsageError(`use ${usedInputFlags.join(" or ")}: each is an apply of its own`);
     if (usedInputFlags.length === 0)
       throw new UsageError("nothing to check: pass -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
-    const misplacedFlag = folder === undefined ? chartFlags.find(({ name }) => parsedFlags.list(name).length > 0) : undefined;
+    const misplacedFlag =
+      folder === undefined ? chartFlags.find(({ name }) => parsedFlags.list(name).length > 0) : undefined;
     if (misplacedFlag !== undefined) throw new UsageError(`--${misplacedFlag.name} is for a chart: pass --helm CHART`);
     const kubeVersion = parsedFlags.getString("kube-version");
     const apiVersions = parsedFlags.list("api-versions").flatMap((list) => list.split(","));
-    const capabilities = { ...(kubeVersion !== undefined && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) };
+    const capabilities = {
+      ...(kubeVersion !== undefined && { kubeVersion }),
+      ...(apiVersions.length > 0 && { apiVersions }),
+    };
     return {
       inputs,
       recursive: parsedFlags.getBoolean("recursive"),
@@ -91,23 +109,44 @@ function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
     version: parsedFlags.getString("chart-version"),
     allowsPrerelease: parsedFlags.getBoolean("devel") || undefined,
     // As in Helm, `--reset-values` overrides `--reuse-values`, which overrides `--reset-then-reuse-values`.
-    valuesPolicy: (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => parsedFlags.getBoolean(`${policy}-values`)),
+    valuesPolicy: (["reset", "reuse", "reset-then-reuse"] as const).find((policy) =>
+      parsedFlags.getBoolean(`${policy}-values`),
+    ),
   };
 }
 
 /** The flags that select where live objects and schemas come from. */
 export const clusterFlags: FlagGroup<ClusterOptions> = {
   flags: [
-    { name: "namespace", short: "n", value: "NAME", completion: "namespaces", description: "the namespace of objects that name none" },
-    { name: "context", value: "NAME", completion: "contexts", description: "the kubeconfig context (default: the current one)" },
+    {
+      name: "namespace",
+      short: "n",
+      value: "NAME",
+      completion: "namespaces",
+      description: "the namespace of objects that name none",
+    },
+    {
+      name: "context",
+      value: "NAME",
+      completion: "contexts",
+      description: "the kubeconfig context (default: the current one)",
+    },
     ...putInSection("cluster", [
       { name: "use-file-context", description: "allow the contexts that .field-ownership.yaml names" },
       { name: "kubeconfig", value: "FILE", description: "the kubeconfig file" },
       { name: "as", value: "USER", description: "the user or service account to impersonate" },
       { name: "as-group", value: "GROUP", description: "a group to impersonate (repeatable)" },
       { name: "as-uid", value: "UID", description: "the UID to impersonate" },
-      { name: "request-timeout", value: "TIME", description: "how long to wait for one response; 0 for no limit (default: 30s)" },
-      { name: "live", value: "PATH", description: "use saved live objects (kubectl get -o yaml --show-managed-fields), not a cluster" },
+      {
+        name: "request-timeout",
+        value: "TIME",
+        description: "how long to wait for one response; 0 for no limit (default: 30s)",
+      },
+      {
+        name: "live",
+        value: "PATH",
+        description: "use saved live objects (kubectl get -o yaml --show-managed-fields), not a cluster",
+      },
       { name: "crds", value: "PATH", description: "CRDs of kinds that the cluster does not have (repeatable)" },
     ]),
   ],
@@ -127,15 +166,28 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
 };
 
 function readImpersonation(parsedFlags: ParsedFlags): Pick<ClusterOptions, "impersonation"> {
-  const unsendableFlag = ["as", "as-group", "as-uid"].find((name) => parsedFlags.list(name).some((value) => /[^ -~]/.test(value)));
+  const unsendableFlag = ["as", "as-group", "as-uid"].find((name) =>
+    parsedFlags.list(name).some((value) => /[^ -~]/.test(value)),
+  );
   if (unsendableFlag !== undefined) throw new UsageError(`--${unsendableFlag} takes printable ASCII characters only`);
-  const [user = "", uid = "", groups] = [parsedFlags.getString("as"), parsedFlags.getString("as-uid"), parsedFlags.list("as-group")];
+  const [user = "", uid = "", groups] = [
+    parsedFlags.getString("as"),
+    parsedFlags.getString("as-uid"),
+    parsedFlags.list("as-group"),
+  ];
   return user === "" && uid === "" && groups.length === 0 ? {} : { impersonation: { user, uid, groups } };
 }
 
 /** The label selector of the commands that select live objects. */
 export const selectorFlags: FlagGroup<{ readonly selector: string | undefined }> = {
-  flags: [{ name: "selector", short: "l", value: "SELECTOR", description: "only the objects with these labels, such as app=web,tier!=db" }],
+  flags: [
+    {
+      name: "selector",
+      short: "l",
+      value: "SELECTOR",
+      description: "only the objects with these labels, such as app=web,tier!=db",
+    },
+  ],
   read: (parsedFlags) => ({ selector: parsedFlags.getString("selector") }),
 };
 
@@ -152,7 +204,9 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
 };
 
 /** The flags for the apply method (server-side, client-side or Helm 3) and for Helm upgrades. */
-export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">> = {
+export const applyMethodFlags: FlagGroup<
+  Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">
+> = {
   flags: [
     { name: "server-side", section: "apply", description: "the apply uses --server-side" },
     {
@@ -173,13 +227,17 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     const releaseManifestFile = parsedFlags.getString("released");
     const readRelease = parsedFlags.getBoolean("read-release");
     if (readRelease && parsedFlags.getString("live") !== undefined)
-      throw new UsageError("--read-release asks the cluster, --live compares with saved objects: give --released FILE with it");
+      throw new UsageError(
+        "--read-release asks the cluster, --live compares with saved objects: give --released FILE with it",
+      );
     const explicitMethod = parsedFlags.getChoice("apply-with", applyMethods);
-    const serverSide = parsedFlags.getString("server-side") === undefined ? undefined : parsedFlags.getBoolean("server-side");
+    const serverSide =
+      parsedFlags.getString("server-side") === undefined ? undefined : parsedFlags.getBoolean("server-side");
     if (explicitMethod !== undefined && serverSide !== undefined && serverSide !== (explicitMethod === "server-side"))
       throw new UsageError(`--server-side=${serverSide} contradicts --apply-with ${explicitMethod}: use one of them`);
     const hasRelease = releaseManifestFile !== undefined || readRelease;
-    // For a Helm release, `--server-side=false` means the Helm 3 method: Helm 4 has the same flag, and then patches as Helm 3 does.
+    // For a Helm release, `--server-side=false` means the Helm 3 method: Helm 4 has the same flag, and then patches as
+    // Helm 3 does.
     const clientSideMethod = hasRelease || parsedFlags.getString("helm") !== undefined ? "helm3" : "client-side";
     const impliedMethod = serverSide ? "server-side" : serverSide === false ? clientSideMethod : undefined;
     const passed = parsedFlags.getString("helm") === undefined ? [] : listRefusableFlags(parsedFlags);
@@ -201,7 +259,13 @@ const colorModes = ["auto", "always", "never"] as const;
 
 export const colorFlags: FlagGroup<Pick<CheckOptions, "color">> = {
   flags: [
-    { name: "color", value: "WHEN", section: "report", completion: colorModes, description: `${colorModes.join(", ")} (default: auto)` },
+    {
+      name: "color",
+      value: "WHEN",
+      section: "report",
+      completion: colorModes,
+      description: `${colorModes.join(", ")} (default: auto)`,
+    },
   ],
   read: (parsedFlags) => ({ color: parsedFlags.getChoice("color", colorModes) ?? "auto" }),
 };
@@ -212,10 +276,18 @@ export const strictFlags: FlagGroup<Pick<CheckOptions, "strict">> = {
 };
 
 /** `-o` with a command's formats. The first is the default. */
-export function createOutputFlags<Format extends string>(...formats: [Format, ...Format[]]): FlagGroup<{ readonly output: Format }> {
+export function createOutputFlags<Format extends string>(
+  ...formats: [Format, ...Format[]]
+): FlagGroup<{ readonly output: Format }> {
   return {
     flags: [
-      { name: "output", short: "o", value: "FORMAT", completion: formats, description: `${formats.join(", ")} (default: ${formats[0]})` },
+      {
+        name: "output",
+        short: "o",
+        value: "FORMAT",
+        completion: formats,
+        description: `${formats.join(", ")} (default: ${formats[0]})`,
+      },
     ],
     read: (parsedFlags) => ({ output: parsedFlags.getChoice("output", formats) ?? formats[0] }),
   };

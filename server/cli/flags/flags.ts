@@ -4,8 +4,18 @@ import type { CliEnvironment } from "../model.ts";
 
 export type HelpSection = "apply" | "report" | "ci" | "cluster" | "helm" | "download";
 
-/** What shell completion offers for a value: these words, or the names of such things. `objects` are TYPE/NAME and TYPE NAME. */
-export type CompletionSource = readonly string[] | "files" | "folders" | "contexts" | "namespaces" | "types" | "objects";
+/**
+ * What shell completion offers for a value: these words, or the names of such things. `objects` are TYPE/NAME and TYPE
+ * NAME.
+ */
+export type CompletionSource =
+  | readonly string[]
+  | "files"
+  | "folders"
+  | "contexts"
+  | "namespaces"
+  | "types"
+  | "objects";
 
 export interface CliFlag {
   /** The long name without dashes. */
@@ -44,7 +54,10 @@ export interface FlagGroup<Options> {
 /** An invalid command line. It is printed with a pointer to the help, and the exit code is 2. */
 export class UsageError extends Error {}
 
-/** The flags and positional arguments of one command line. As in kubectl, a flag that is not a list keeps its last value. */
+/**
+ * The flags and positional arguments of one command line. As in kubectl, a flag that is not a list keeps its last
+ * value.
+ */
 export class ParsedFlags {
   readonly positionals: readonly string[];
   readonly #values: ReadonlyMap<string, readonly string[]>;
@@ -78,10 +91,14 @@ export function requireChoice<Choice extends string>(flag: string, value: string
   throw new UsageError(`invalid value "${value}" for ${flag}: ${choices.join(choices.length === 2 ? " or " : ", ")}`);
 }
 
-type CombinedOptions<Groups> = Groups extends readonly [FlagGroup<infer First>, ...infer Rest] ? First & CombinedOptions<Rest> : unknown;
+type CombinedOptions<Groups> = Groups extends readonly [FlagGroup<infer First>, ...infer Rest]
+  ? First & CombinedOptions<Rest>
+  : unknown;
 
 /** One group with the flags and options of all the given ones. */
-export function combineFlags<Groups extends readonly FlagGroup<object>[]>(...groups: Groups): FlagGroup<CombinedOptions<Groups>> {
+export function combineFlags<Groups extends readonly FlagGroup<object>[]>(
+  ...groups: Groups
+): FlagGroup<CombinedOptions<Groups>> {
   return {
     flags: groups.flatMap(({ flags }) => flags),
     read: (parsedFlags) => Object.assign({}, ...groups.map((group) => group.read(parsedFlags))),
@@ -95,7 +112,10 @@ export interface CliCommand<Options = unknown> extends FlagGroup<Options> {
   readonly summary: string;
   /** What follows the command's name in the usage line. */
   readonly usage: string;
-  /** What shell completion offers for positional arguments. The default is files if the command has `-f`, and otherwise nothing. */
+  /**
+   * What shell completion offers for positional arguments. The default is files if the command has `-f`, and otherwise
+   * nothing.
+   */
   readonly completion?: CompletionSource;
   /** Usage examples: each key describes a task, and its value is the arguments after the command's name. */
   readonly examples: Readonly<Record<string, string>>;

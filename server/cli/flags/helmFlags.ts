@@ -1,20 +1,44 @@
-/** The further flags of `helm upgrade`, so that a pipeline can give the check what it gives Helm. The help does not list them. */
+/**
+ * The further flags of `helm upgrade`, so that a pipeline can give the check what it gives Helm. The help does not list
+ * them.
+ */
 import type { Release } from "../../repository/render/public.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 
 const switches = [
-  ...["wait-for-jobs", "atomic", "rollback-on-failure", "cleanup-on-fail", "dependency-update", "hide-notes", "hide-secret", "debug"],
+  ...[
+    "wait-for-jobs",
+    "atomic",
+    "rollback-on-failure",
+    "cleanup-on-fail",
+    "dependency-update",
+    "hide-notes",
+    "hide-secret",
+    "debug",
+  ],
   ...["render-subchart-notes", "disable-openapi-validation", "enable-dns", "recreate-pods", "force", "force-replace"],
   ...["no-hooks", "skip-crds", "skip-schema-validation", "devel"],
 ];
 const flagsWithValue = [
-  ...["timeout", "history-max", "description", "burst-limit", "qps", "repo", "set-file", "post-renderer", "post-renderer-args"],
+  ...[
+    "timeout",
+    "history-max",
+    "description",
+    "burst-limit",
+    "qps",
+    "repo",
+    "set-file",
+    "post-renderer",
+    "post-renderer-args",
+  ],
   ...["keyring", "repository-cache", "content-cache"],
 ];
 /** These flags say how Helm reaches a registry or a repository. A download by `--fetch` does not use them. */
 const downloadFlags: readonly Omit<CliFlag, "description">[] = [
   ...["plain-http", "insecure-skip-tls-verify", "pass-credentials"].map((name) => ({ name })),
-  ...["username", "password", "ca-file", "cert-file", "key-file", "registry-config", "repository-config"].map(toFlagWithValue),
+  ...["username", "password", "ca-file", "cert-file", "key-file", "registry-config", "repository-config"].map(
+    toFlagWithValue,
+  ),
 ];
 /** These flags override the kubeconfig. Ignoring them could compare the release with another cluster. */
 const connectionFlags: readonly Omit<CliFlag, "description">[] = [
@@ -49,10 +73,13 @@ const ownSpellings: ReadonlyMap<string, string> = new Map([
 export function translateHelmSpellings(args: readonly string[]): readonly string[] {
   if (!args.some((arg) => /^--helm(?:=|$)/.test(arg))) return args;
   // Helm's --server-side takes a value, which may be the next argument.
-  const isMode = (index: number): boolean => args[index - 1] === "--server-side" && /^(?:auto|true|false)$/.test(args[index] ?? "");
+  const isMode = (index: number): boolean =>
+    args[index - 1] === "--server-side" && /^(?:auto|true|false)$/.test(args[index] ?? "");
   return args
     .flatMap((arg, index) => (isMode(index) ? [] : isMode(index + 1) ? `${arg}=${args[index + 1]}` : arg))
-    .flatMap((arg) => (arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, (name) => ownSpellings.get(name) ?? name)));
+    .flatMap((arg) =>
+      arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, (name) => ownSpellings.get(name) ?? name),
+    );
 }
 
 export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipSchemaValidation"> & {
@@ -65,7 +92,9 @@ export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
     throw new UsageError("a post-renderer is not run here: pipe the output of helm template into check -f -");
   const [connectionFlag] = listPassedFlags(parsedFlags, connectionFlags);
   if (connectionFlag !== undefined && ["base", "live"].every((name) => parsedFlags.getString(name) === undefined))
-    throw new UsageError(`${connectionFlag} is not used here: put it into a kubeconfig, and pass --kubeconfig or --context`);
+    throw new UsageError(
+      `${connectionFlag} is not used here: put it into a kubeconfig, and pass --kubeconfig or --context`,
+    );
   return {
     ...(parsedFlags.getBoolean("skip-crds") && { skipsCrds: true }),
     ...(parsedFlags.getBoolean("no-hooks") && { skipsHooksOn: ["install", "upgrade"] }),

@@ -34,10 +34,14 @@ export function formatTopLevelHelp(commands: readonly CliCommand[]): string {
 }
 
 export function formatCommandHelp({ name, summary, usage, examples, notes, flags }: CliCommand): string {
-  const exampleTexts = Object.entries(examples).map(([purpose, args]) => `  # ${purpose}\n  kubectl ownership ${name} ${args}`);
+  const exampleTexts = Object.entries(examples).map(
+    ([purpose, args]) => `  # ${purpose}\n  kubectl ownership ${name} ${args}`,
+  );
   const selectFlags = (wantedSection: string | undefined): readonly CliFlag[] =>
     flags.filter(isListed).filter(({ section }) => section === wantedSection);
-  const sections = Object.entries(headingsBySection).flatMap(([section, heading]) => formatFlags(heading, selectFlags(section)) ?? []);
+  const sections = Object.entries(headingsBySection).flatMap(
+    ([section, heading]) => formatFlags(heading, selectFlags(section)) ?? [],
+  );
   return joinParagraphs([
     `Usage: ${programName} ${name} ${usage}`,
     summary,

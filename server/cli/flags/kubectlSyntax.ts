@@ -15,7 +15,11 @@ export function isSpelled({ name, short }: CliFlag, spelling: string): boolean {
 }
 
 /** `describeUnknown` words the error for a flag that is not among `flags`. */
-export function parseFlags(args: readonly string[], flags: readonly CliFlag[], describeUnknown: (flag: string) => string): ParsedFlags {
+export function parseFlags(
+  args: readonly string[],
+  flags: readonly CliFlag[],
+  describeUnknown: (flag: string) => string,
+): ParsedFlags {
   const valuesByFlag = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
   for (const token of tokenize(args, flags).filter((one) => one.kind === "option")) {
     const flag = flags.find(({ name }) => name === token.name);
@@ -28,7 +32,12 @@ export function parseFlags(args: readonly string[], flags: readonly CliFlag[], d
 export type ArgumentRole =
   | { readonly is: "positional" | "flagName" }
   /** `isInline` is set for `--name=VALUE`, and `prefix` is what is typed of the value. An unknown flag is undefined. */
-  | { readonly is: "flagValue"; readonly flag: CliFlag | undefined; readonly prefix: string; readonly isInline: boolean };
+  | {
+      readonly is: "flagValue";
+      readonly flag: CliFlag | undefined;
+      readonly prefix: string;
+      readonly isInline: boolean;
+    };
 
 /** Tells what the last argument is, which may be incomplete or empty. */
 export function classifyLastArgument(args: readonly string[], flags: readonly CliFlag[]): ArgumentRole {
@@ -39,8 +48,11 @@ export function classifyLastArgument(args: readonly string[], flags: readonly Cl
   if (isAfterTerminator || (token?.kind === "positional" && word !== "-")) return { is: "positional" };
   if (token?.kind !== "option") return { is: "flagName" };
   const flag = flags.find(({ name }) => name === token.name);
-  if (!word.startsWith("-") || token.inlineValue === false) return { is: "flagValue", flag, prefix: word, isInline: false };
-  return word.includes("=") ? { is: "flagValue", flag, prefix: word.slice(word.indexOf("=") + 1), isInline: true } : { is: "flagName" };
+  if (!word.startsWith("-") || token.inlineValue === false)
+    return { is: "flagValue", flag, prefix: word, isInline: false };
+  return word.includes("=")
+    ? { is: "flagValue", flag, prefix: word.slice(word.indexOf("=") + 1), isInline: true }
+    : { is: "flagName" };
 }
 
 function readFlagValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: CliFlag): string {
@@ -55,15 +67,27 @@ function tokenize(args: readonly string[], flags: readonly CliFlag[]): readonly 
   const options = Object.fromEntries(
     flags.map(({ name, short, value, isValueOptional }) => [
       name,
-      { type: value === undefined || isValueOptional ? "boolean" : "string", ...(short !== undefined && { short }) } as const,
+      {
+        type: value === undefined || isValueOptional ? "boolean" : "string",
+        ...(short !== undefined && { short }),
+      } as const,
     ]),
   );
-  return parseArgs({ args: attachOptionalValues(args, flags), options, allowPositionals: true, strict: false, tokens: true }).tokens;
+  return parseArgs({
+    args: attachOptionalValues(args, flags),
+    options,
+    allowPositionals: true,
+    strict: false,
+    tokens: true,
+  }).tokens;
 }
 
 /** Rewrites `--name VALUE` to `--name=VALUE` for the flags with `takesNextArgument`. */
 function attachOptionalValues(args: readonly string[], flags: readonly CliFlag[]): string[] {
   const names = flags.filter(({ takesNextArgument }) => takesNextArgument).map(({ name }) => `--${name}`);
-  const isValueAt = (index: number): boolean => names.includes(args[index - 1] ?? "") && args[index]?.startsWith("-") === false;
-  return args.flatMap((argument, index) => (isValueAt(index) ? [] : isValueAt(index + 1) ? `${argument}=${args[index + 1]}` : argument));
+  const isValueAt = (index: number): boolean =>
+    names.includes(args[index - 1] ?? "") && args[index]?.startsWith("-") === false;
+  return args.flatMap((argument, index) =>
+    isValueAt(index) ? [] : isValueAt(index + 1) ? `${argument}=${args[index + 1]}` : argument,
+  );
 }

@@ -22,7 +22,9 @@ export function parseCommandLine(givenArgs: readonly string[], commands: readonl
     const commandNames = commands.map((candidate) => candidate.name);
     const commandList = commandNames.join(", ");
     if (command === undefined && commandName !== undefined && commandName !== "help")
-      throw new UsageError(`unknown command "${commandName}": try ${findMostSimilarName(commandName, commandNames) ?? commandList}`);
+      throw new UsageError(
+        `unknown command "${commandName}": try ${findMostSimilarName(commandName, commandNames) ?? commandList}`,
+      );
     const flags = command === undefined ? allFlags : [...command.flags, ...globalFlags];
     const parsedFlags = parseFlags(args, flags, (flag) => describeUnknownFlag(flag, flags, commands));
     if (parsedFlags.getBoolean("version")) return { kind: "version" };
@@ -32,7 +34,11 @@ export function parseCommandLine(givenArgs: readonly string[], commands: readonl
     return { kind: "run", command, options: command.read(parsedFlags) };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    return { kind: "usageError", message: error.message, helpCommand: [programName, command?.name ?? [], "--help"].flat().join(" ") };
+    return {
+      kind: "usageError",
+      message: error.message,
+      helpCommand: [programName, command?.name ?? [], "--help"].flat().join(" "),
+    };
   }
 }
 
@@ -40,7 +46,8 @@ export function parseCommandLine(givenArgs: readonly string[], commands: readonl
 function describeUnknownFlag(flag: string, ownFlags: readonly CliFlag[], commands: readonly CliCommand[]): string {
   const isMeant = (candidate: CliFlag): boolean => isSpelled(candidate, flag);
   const owningCommand =
-    commands.find(({ flags }) => flags.filter(isListed).some(isMeant)) ?? commands.find(({ flags }) => flags.some(isMeant));
+    commands.find(({ flags }) => flags.filter(isListed).some(isMeant)) ??
+    commands.find(({ flags }) => flags.some(isMeant));
   if (owningCommand !== undefined) return `${flag} is a flag of "${owningCommand.name}"`;
   const names = ownFlags.filter(isListed).map(({ name }) => name);
   const nearest = findMostSimilarName(flag.slice(2), names);

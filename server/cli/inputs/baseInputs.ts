@@ -38,7 +38,9 @@ export async function mergeSubmoduleRoots(roots: readonly string[], cwd: string)
   return roots;
 }
 
-/** Undefined if neither flag is given. Reads are confined to the repository's content until the caller closes the base. */
+/**
+ * Undefined if neither flag is given. Reads are confined to the repository's content until the caller closes the base.
+ */
 export async function openBase(
   options: CheckOptions,
   repositoryRoots: readonly string[],
@@ -46,7 +48,9 @@ export async function openBase(
 ): Promise<OpenBase | { readonly problem: string } | undefined> {
   const ref = options.base ?? options.changedSince;
   if (ref === undefined) return undefined;
-  const fail = (problem: string) => ({ problem: `${options.base === undefined ? "--changed-since" : "--base"}: ${problem}` });
+  const fail = (problem: string) => ({
+    problem: `${options.base === undefined ? "--changed-since" : "--base"}: ${problem}`,
+  });
   const [root, ...otherRoots] = repositoryRoots;
   if (root === undefined || otherRoots.length > 0) return fail("the inputs must be files of one Git repository");
   const env = { ...process.env, ...environment.variables };
@@ -55,12 +59,15 @@ export async function openBase(
   if ("problem" in revision) return fail(revision.problem);
   if (options.base !== undefined && !revision.isComplete) {
     revision.close();
-    return fail(`this partial clone lacks the files of ${ref}. Clone without a filter, or fetch them with "git diff ${revision.commit}"`);
+    return fail(
+      `this partial clone lacks the files of ${ref}. Clone without a filter, or fetch them with "git diff ${revision.commit}"`,
+    );
   }
 
   const { cwd } = environment;
   const toBasePath = (name: string): string => (name === "-" ? name : toMountPath(revision, path.resolve(cwd, name)));
-  const toBasePaths = (names: readonly string[]): readonly string[] => names.flatMap((name) => splitAtCommas(name, cwd)).map(toBasePath);
+  const toBasePaths = (names: readonly string[]): readonly string[] =>
+    names.flatMap((name) => splitAtCommas(name, cwd)).map(toBasePath);
   const { inputs, kustomize, helmfile, chart } = options;
   const baseOptions: CheckOptions = {
     ...options,
@@ -77,7 +84,8 @@ export async function openBase(
   const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
   const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
   // The base's messages have absolute paths. A path that the user typed must be readable in any case.
-  const isAboutArgument = (problem: string): boolean => baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
+  const isAboutArgument = (problem: string): boolean =>
+    baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
   const formerProblems = new Set(
     subject.problems.flatMap((problem) => {
       const [, file = ""] = /^cannot read (.*): /s.exec(problem) ?? [];
@@ -93,7 +101,9 @@ export async function openBase(
     name: mergeTarget === undefined ? ref : `${mergeTarget.slice(0, 12)} (the target of this merge)`,
     hadProblem: (problem) => formerProblems.has(problem),
     isInScope: (file) =>
-      namedPaths.some((named) => (options.recursive ? isWithin(file, named) : [file, path.dirname(file)].includes(named))),
+      namedPaths.some((named) =>
+        options.recursive ? isWithin(file, named) : [file, path.dirname(file)].includes(named),
+      ),
     inputs: isNewChart ? [] : subject.inputs,
     only: isNewChart ? undefined : subject.unit,
     isSimulated: options.base !== undefined,

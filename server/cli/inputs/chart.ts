@@ -1,11 +1,19 @@
-/** Resolves the Helm release for `--helm`. Whatever the flags do not specify is taken from `.field-ownership.yaml` and the live objects. */
+/**
+ * Resolves the Helm release for `--helm`. Whatever the flags do not specify is taken from `.field-ownership.yaml` and
+ * the live objects.
+ */
 
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { type ConfiguredRelease, createProjectConfigs, parseChartReference } from "../../io/files/public.ts";
-import { type ApplyUnit, createReleaseUnit, findChartFile, type ReleaseRequest } from "../../repository/deployers/public.ts";
+import {
+  type ApplyUnit,
+  createReleaseUnit,
+  findChartFile,
+  type ReleaseRequest,
+} from "../../repository/deployers/public.ts";
 import type { Release } from "../../repository/render/public.ts";
 import { listSentObjects } from "../../unit/plan/public.ts";
 import type { InputFileText, OwnershipService, Plan } from "../../unit/types/public.ts";
@@ -14,13 +22,20 @@ import type { CheckInputs, CliEnvironment } from "../model.ts";
 import { readInputs } from "./inputs.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
-export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
+export async function resolveReleaseFromFlags(
+  flags: ChartFlags,
+  options: CheckOptions,
+  environment: CliEnvironment,
+): Promise<CheckInputs> {
   const { cwd } = environment;
   const { inputs, problems } = await readInputs(flags.values, environment);
   if (problems.length > 0) return { inputs: [], problems };
   const chart = resolveChart(flags, inputs, cwd);
   if (chart.remote === undefined && flags.version !== undefined)
-    return { inputs: [], problems: [`--chart-version is for a chart in a repository, and ${flags.folder} is a local one`] };
+    return {
+      inputs: [],
+      problems: [`--chart-version is for a chart in a repository, and ${flags.folder} is a local one`],
+    };
 
   const valuesFiles = inputs.map(({ name, path: file = name }) => file);
   const entryFile = path.resolve(cwd, chart.remote?.declaredAt.file ?? findChartFile(chart.chart));
@@ -31,14 +46,17 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
   );
   await projectConfigs.refresh([path.dirname(entryFile)], undefined);
   // If `--release` is given, ignore configured releases with other names: their values do not apply.
-  const matchingReleases = projectConfigs.listConfiguredReleases(entryFile).filter(({ name }) => name === (flags.release ?? name));
+  const matchingReleases = projectConfigs
+    .listConfiguredReleases(entryFile)
+    .filter(({ name }) => name === (flags.release ?? name));
   const configuredRelease = chooseConfiguredRelease(matchingReleases, valuesFiles, options);
-  // Use a configured release's own namespace, so that its unit ID stays the same. The namespace for rendering is resolved later, where the
-  // flag takes precedence.
+  // Use a configured release's own namespace, so that its unit ID stays the same. The namespace for rendering is
+  // resolved later, where the flag takes precedence.
   const namespace = configuredRelease === undefined ? options.namespace : configuredRelease.rules.namespace;
   const name = flags.release ?? configuredRelease?.name;
   const { fileValuePaths: paths, ...releaseOptions } = flags.options;
-  const fileValues = paths.length === 0 ? [] : [{ unknown: "values from --set-file", paths, nextStep: "Pass them with --set-literal" }];
+  const fileValues =
+    paths.length === 0 ? [] : [{ unknown: "values from --set-file", paths, nextStep: "Pass them with --set-literal" }];
   const release: ReleaseRequest = {
     ...chart,
     ...releaseOptions,
@@ -50,7 +68,12 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
     ...(flags.valuesPolicy && { valuesPolicy: flags.valuesPolicy }),
   };
   const unit = createReleaseUnit(release, roots);
-  return { inputs, problems, unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit, isReleaseGuessed: name === undefined };
+  return {
+    inputs,
+    problems,
+    unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit,
+    isReleaseGuessed: name === undefined,
+  };
 }
 
 /** Resolves the `--helm` argument to a local or remote chart. The returned `name` is a guess at the release name. */
@@ -61,12 +84,17 @@ function resolveChart(
 ): Pick<Release, "chart" | "remote" | "name"> {
   const reference = parseChartReference(folder, cwd);
   const chart = path.resolve(cwd, folder);
-  if (reference === undefined) return { chart, name: path.basename(chart).replace(/(?:-v?\d+\.\d+\.\d[\w.+-]{0,99})?\.tgz$/, "") };
-  // No file declares a remote chart given by flag, so its findings are shown at the top of the last values file, where its values can be
-  // overridden.
+  if (reference === undefined)
+    return { chart, name: path.basename(chart).replace(/(?:-v?\d+\.\d+\.\d[\w.+-]{0,99})?\.tgz$/, "") };
+  // No file declares a remote chart given by flag, so its findings are shown at the top of the last values file, where
+  // its values can be overridden.
   const { name = folder, path: file = name, text = "" } = valuesInputs.at(-1) ?? {};
   const source = { kind: "chart", ...reference, ...(version !== undefined && { version }) } as const;
-  return { chart: "", name: reference.chart, remote: { source, declaredAt: { file, text, range: { start: 0, end: 0 } } } };
+  return {
+    chart: "",
+    name: reference.chart,
+    remote: { source, declaredAt: { file, text, range: { start: 0, end: 0 } } },
+  };
 }
 
 /** Picks the configured release that best matches the namespace, context and values flags. The last one wins a tie. */
@@ -84,28 +112,47 @@ function chooseConfiguredRelease(
   return releases.toSorted((a, b) => countMatches(a) - countMatches(b)).at(-1);
 }
 
-/** Returns corrected flags if the live objects contradict a guessed release name or tool. The plan must include object states. */
+/**
+ * Returns corrected flags if the live objects contradict a guessed release name or tool. The plan must include object
+ * states.
+ */
 export function correctGuessedRelease(flags: ChartFlags, { unit, objects }: Plan): ChartFlags | undefined {
   const liveObjects = objects.flatMap(({ states }) => states?.before ?? []);
-  const releaseNames = liveObjects.flatMap(({ object }) => stringAt(object, "metadata", "annotations", "meta.helm.sh/release-name") ?? []);
-  if (releaseNames.length > 0) return releaseNames.includes(unit.name) ? undefined : { ...flags, release: releaseNames[0] };
+  const releaseNames = liveObjects.flatMap(
+    ({ object }) => stringAt(object, "metadata", "annotations", "meta.helm.sh/release-name") ?? [],
+  );
+  if (releaseNames.length > 0)
+    return releaseNames.includes(unit.name) ? undefined : { ...flags, release: releaseNames[0] };
   const areAllApplied = liveObjects.every(({ managedFields }) =>
     managedFields.some(({ manager, operation }) => operation === "Apply" || manager === kubectlClientSideManager),
   );
-  return areAllApplied && 2 * liveObjects.length > objects.length && !flags.detectsTool ? { ...flags, detectsTool: true } : undefined;
+  return areAllApplied && 2 * liveObjects.length > objects.length && !flags.detectsTool
+    ? { ...flags, detectsTool: true }
+    : undefined;
 }
 
-/** Finds the chart's only release, if the guessed one is another and has no object in its namespace. The plan must include object states. */
-export async function findOtherOnlyRelease(service: OwnershipService, unit: ApplyUnit, plan: Plan): Promise<HelmRelease | undefined> {
+/**
+ * Finds the chart's only release, if the guessed one is another and has no object in its namespace. The plan must
+ * include object states.
+ */
+export async function findOtherOnlyRelease(
+  service: OwnershipService,
+  unit: ApplyUnit,
+  plan: Plan,
+): Promise<HelmRelease | undefined> {
   const liveObjects = plan.objects.flatMap(({ states }) => states?.before ?? []);
   if (liveObjects.some(({ object }) => stringAt(object, "metadata", "namespace") !== undefined)) return undefined;
   const release = await service.findOnlyRelease(unit);
   const isGuessedRelease =
-    release?.name === unit.name && plan.objects.some(({ readableRelease }) => readableRelease?.namespace === release.namespace);
+    release?.name === unit.name &&
+    plan.objects.some(({ readableRelease }) => readableRelease?.namespace === release.namespace);
   return isGuessedRelease ? undefined : release;
 }
 
-/** Returns a hint to pass `--release` if no object of a guessed release is in the cluster, since it may be installed under another name. */
+/**
+ * Returns a hint to pass `--release` if no object of a guessed release is in the cluster, since it may be installed
+ * under another name.
+ */
 export function hintIfReleaseNotInCluster(plan: Plan): readonly string[] {
   const objects = listSentObjects([plan]);
   if (objects.length === 0 || objects.some(({ live }) => live.state !== "absent")) return [];

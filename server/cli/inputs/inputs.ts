@@ -1,6 +1,6 @@
 /**
- * Reads the inputs of `-f`, `--live` and `--crds` as kubectl does: folders in name order, UTF-8 with or without a BOM. An
- * explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
+ * Reads the inputs of `-f`, `--live` and `--crds` as kubectl does: folders in name order, UTF-8 with or without a BOM.
+ * An explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
  */
 
 import { constants, openSync, readSync } from "node:fs";
@@ -40,7 +40,10 @@ const maxConcurrentReads = 16;
 export interface InputReadOptions {
   readonly cwd: string;
   readonly recursive?: boolean;
-  /** Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each `vendor` folder, which is not. */
+  /**
+   * Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each
+   * `vendor` folder, which is not.
+   */
   readonly onVendorFolder?: (name: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
 }
@@ -51,7 +54,10 @@ type ListedFile = InputLocation & { readonly text?: string | undefined };
 type ListedInput = ListedFile | { readonly problem: string };
 
 /** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
-export async function readInputs(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<InputReadResult> {
+export async function readInputs(
+  pathArguments: readonly string[],
+  readOptions: InputReadOptions,
+): Promise<InputReadResult> {
   const listedFiles: ListedInput[] = [];
   const seenPaths = new Set<string | undefined>();
   for (const name of pathArguments.flatMap((argument) => splitAtCommas(argument, readOptions.cwd))) {
@@ -69,7 +75,8 @@ export async function readInputs(pathArguments: readonly string[], readOptions: 
   const unreadFiles = listedFiles.filter((listed): listed is ListedFile => !("problem" in listed || hasText(listed)));
   const resultsByFile = new Map<ListedInput, ListedInput>();
   const read = async (listed: InputLocation) => ({ listed, result: await readInput(listed, readOptions) });
-  for await (const { listed, result } of mapConcurrently(unreadFiles, maxConcurrentReads, read)) resultsByFile.set(listed, result);
+  for await (const { listed, result } of mapConcurrently(unreadFiles, maxConcurrentReads, read))
+    resultsByFile.set(listed, result);
   for (const listed of listedFiles) {
     const result = resultsByFile.get(listed) ?? listed;
     if ("problem" in result) problems.push(result.problem);
@@ -94,7 +101,10 @@ export interface CrdReadResult {
 }
 
 /** Reads the CRDs in these files and folders. */
-export async function readCrdFiles(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<CrdReadResult> {
+export async function readCrdFiles(
+  pathArguments: readonly string[],
+  readOptions: InputReadOptions,
+): Promise<CrdReadResult> {
   const definitions: CrdWithFile[] = [];
   const problems: string[] = [];
   for (const name of pathArguments) {
@@ -113,7 +123,10 @@ export async function readCrdFiles(pathArguments: readonly string[], readOptions
   return { definitions, problems };
 }
 
-async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptions): Promise<InputFileText | { readonly problem: string }> {
+async function readInput(
+  inputLocation: InputLocation,
+  { stdin }: InputReadOptions,
+): Promise<InputFileText | { readonly problem: string }> {
   const { name, path: file, isNamed = false } = inputLocation;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
@@ -151,7 +164,10 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
   }
 }
 
-async function listInputFiles(name: string, { cwd, recursive, onVendorFolder }: InputReadOptions): Promise<readonly ListedInput[]> {
+async function listInputFiles(
+  name: string,
+  { cwd, recursive, onVendorFolder }: InputReadOptions,
+): Promise<readonly ListedInput[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
@@ -199,4 +215,5 @@ function describeReadError(error: unknown): string {
 
 export const describeUnreadable = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
 
-export const describePartlyUnreadable = (name: string, reason: string): string => `cannot read all of ${name}: ${reason}`;
+export const describePartlyUnreadable = (name: string, reason: string): string =>
+  `cannot read all of ${name}: ${reason}`;

@@ -22,7 +22,13 @@ import { printLine } from "../terminal/printable.ts";
 import { createProgressLine } from "../terminal/progress.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
-import { describePartlyUnreadable, describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
+import {
+  describePartlyUnreadable,
+  describeUnreadable,
+  type InputReadResult,
+  readCrdFiles,
+  readInputs,
+} from "./inputs.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { readCheckInputs } from "./subject.ts";
 import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
@@ -30,24 +36,33 @@ import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from
 export interface PlanRequest extends PlanOptions {
   /** Plans all objects of a unit even where only one of its manifests is named. */
   readonly whole?: boolean;
-  /** The plans are printed as a report: what the user has accepted is out of scope, and a named unit that does not render has a plan too. */
+  /**
+   * The plans are printed as a report: what the user has accepted is out of scope, and a named unit that does not
+   * render has a plan too.
+   */
   readonly isForReport?: boolean;
   /** Takes the notes on the finished run, which otherwise go to stderr at once. */
   readonly onNote?: (line: string) => void;
-  /** Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early. */
+  /**
+   * Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early.
+   */
   readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
 const largeRunFileCount = 2_000;
 const largeRunLength = 8_000_000;
 
-/** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
+/**
+ * Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be
+ * read.
+ */
 export async function planInputs(
   options: CheckOptions,
   environment: CliEnvironment,
   request: PlanRequest = {},
 ): Promise<PlanRun | undefined> {
-  // The memo is process-wide, so it needs a process that does nothing else. Downloads change the cache folder during the plan.
+  // The memo is process-wide, so it needs a process that does nothing else. Downloads change the cache folder during
+  // the plan.
   const cacheFolder = getSourceCacheFolder({ ...process.env, ...environment.variables });
   const forgetDiskReads = allowsBlocking() ? rememberDiskReads(cacheFolder) : undefined;
   return planAgainstLiveSource(options, environment, request).finally(forgetDiskReads);
@@ -78,7 +93,10 @@ async function planAgainstLiveSource(
       ? parseSavedCluster(savedClusterFile.text)
       : { problem: "save wrote it, so give it to --live by itself" };
   if ("problem" in savedCluster)
-    return void printLine(environment.stderr, `error: ${describeUnreadable(savedClusterFile.name, savedCluster.problem)}`);
+    return void printLine(
+      environment.stderr,
+      `error: ${describeUnreadable(savedClusterFile.name, savedCluster.problem)}`,
+    );
   const filterMaskedObjects = createMaskedSecretFilter(savedCluster);
   const { transformPlan = (plan) => plan } = request;
   return planWithSavedLiveFiles(
@@ -112,7 +130,9 @@ async function planWithSavedLiveFiles(
   };
   const { downloadFlags } = options.chart ?? {};
   if (downloadFlags !== undefined && options.fetch !== undefined)
-    printNote(`warning: --fetch does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`);
+    printNote(
+      `warning: --fetch does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`,
+    );
   const { unit } = subject;
   const candidateInputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
   if (fatalProblems.length > 0 || (candidateInputs.length === 0 && unit === undefined))
@@ -122,7 +142,8 @@ async function planWithSavedLiveFiles(
     unit ? [path.resolve(cwd, unit.declaredAt.file)] : candidateInputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
-  const repositoryRoots = (options.base ?? options.changedSince) === undefined ? inputRoots : await mergeSubmoduleRoots(inputRoots, cwd);
+  const repositoryRoots =
+    (options.base ?? options.changedSince) === undefined ? inputRoots : await mergeSubmoduleRoots(inputRoots, cwd);
   const base = await openBase(options, repositoryRoots, environment);
   if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
   const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
@@ -138,9 +159,13 @@ async function planWithSavedLiveFiles(
   }
   const inputProblems = subject.problems.filter((problem) => !base?.hadProblem(problem));
   printErrors(inputProblems);
-  for (const problem of subject.problems) if (base?.hadProblem(problem)) printNote(`not counted, as in the base: ${problem}`);
-  // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that schema.
-  const inputCrds = inputs.flatMap(({ text, name, path = name }) => listCrdsLazily(text, getDisplayName(path, repositoryRoots)));
+  for (const problem of subject.problems)
+    if (base?.hadProblem(problem)) printNote(`not counted, as in the base: ${problem}`);
+  // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that
+  // schema.
+  const inputCrds = inputs.flatMap(({ text, name, path = name }) =>
+    listCrdsLazily(text, getDisplayName(path, repositoryRoots)),
+  );
   const filesOptions = {
     ...(await toSavedLiveFilesOptions(options, cwd)),
     repositoryRoots,
@@ -154,7 +179,8 @@ async function planWithSavedLiveFiles(
   const getFileName = (file: string): string =>
     displayNamesByPath.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
-  const isLargeRun = inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
+  const isLargeRun =
+    inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
   if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
   const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
@@ -169,25 +195,42 @@ async function planWithSavedLiveFiles(
       base: base && { ...base, inputs: (await screenInputs(base.inputs)).inputs },
       shard: options.shard,
     });
-    if (options.changedSince !== undefined) printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
+    if (options.changedSince !== undefined)
+      printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
-    for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
+    for await (const plan of service.analyze(units, {
+      ...planOptions,
+      ...(subject.isReleaseGuessed && { states: true }),
+    })) {
       if (plan.isUnaffected) {
         unaffectedPlans.push(applyScope(plan));
         continue;
       }
-      const isRequestedUnit = plan.unit.id === unit?.id && (options.chart !== undefined || subject.needsRenderToValidate === true);
+      const isRequestedUnit =
+        plan.unit.id === unit?.id && (options.chart !== undefined || subject.needsRenderToValidate === true);
       const unreadableReason = isRequestedUnit ? explainUnrenderable(applyScope(plan)) : undefined;
       if (unreadableReason !== undefined) {
         printNote(`error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", unreadableReason)}`);
         if (!request.isForReport) return undefined;
-        return { plans: [plan], getFileName, repositoryRoots, fileCount: Math.max(1, inputs.length), isComplete: false, ...caveat };
+        return {
+          plans: [plan],
+          getFileName,
+          repositoryRoots,
+          fileCount: Math.max(1, inputs.length),
+          isComplete: false,
+          ...caveat,
+        };
       }
-      const guessedChart = isRequestedUnit && subject.isReleaseGuessed && options.base === undefined ? options.chart : undefined;
+      const guessedChart =
+        isRequestedUnit && subject.isReleaseGuessed && options.base === undefined ? options.chart : undefined;
       const onlyRelease = guessedChart && unit && (await findOtherOnlyRelease(service, unit, plan));
       if (guessedChart !== undefined && onlyRelease !== undefined) {
         printNote(`${describeOnlyRelease(onlyRelease)}; for another, pass --release NAME`);
-        const releaseOptions = { ...options, namespace: onlyRelease.namespace, chart: { ...guessedChart, release: onlyRelease.name } };
+        const releaseOptions = {
+          ...options,
+          namespace: onlyRelease.namespace,
+          chart: { ...guessedChart, release: onlyRelease.name },
+        };
         return await planWithSavedLiveFiles(savedLiveFiles, releaseOptions, environment, request);
       }
       const correctedChartFlags = guessedChart && correctGuessedRelease(guessedChart, plan);
@@ -196,9 +239,17 @@ async function planWithSavedLiveFiles(
           "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",
         );
       if (correctedChartFlags !== undefined)
-        return await planWithSavedLiveFiles(savedLiveFiles, { ...options, chart: correctedChartFlags }, environment, request);
-      if (isRequestedUnit && subject.isReleaseGuessed && options.base === undefined) hintIfReleaseNotInCluster(plan).forEach(printNote);
-      const [changePlan, oldFindings] = splitPreexisting(applyScope(request.transformPlan?.(plan, getFileName) ?? plan));
+        return await planWithSavedLiveFiles(
+          savedLiveFiles,
+          { ...options, chart: correctedChartFlags },
+          environment,
+          request,
+        );
+      if (isRequestedUnit && subject.isReleaseGuessed && options.base === undefined)
+        hintIfReleaseNotInCluster(plan).forEach(printNote);
+      const [changePlan, oldFindings] = splitPreexisting(
+        applyScope(request.transformPlan?.(plan, getFileName) ?? plan),
+      );
       plans.push(changePlan);
       if (oldFindings !== undefined) plansOfOldFindings.push(oldFindings);
     }
@@ -207,7 +258,12 @@ async function planWithSavedLiveFiles(
         (plan.isUnaffected ? unaffectedPlans : plans).push(applyScope(plan));
     if (base !== undefined && request.isForReport) {
       const { outOfScope: accepted, shard } = options;
-      const allFiles = await service.accountForFiles({ plans, isInScope: base.isInScope, accepted, isShard: shard !== undefined });
+      const allFiles = await service.accountForFiles({
+        plans,
+        isInScope: base.isInScope,
+        accepted,
+        isShard: shard !== undefined,
+      });
       const isOwn = ({ file, isCountedInPlan }: ChangedFile): boolean =>
         isCountedInPlan === true || isInShard({ id: getRepositoryRelativeName(file, repositoryRoots) }, shard);
       changedFiles = allFiles.filter(isOwn);
@@ -230,7 +286,8 @@ async function planWithSavedLiveFiles(
     ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)], changedFiles }),
     ...caveat,
   };
-  for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) (request.onNote ?? printNote)(line);
+  for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)])
+    (request.onNote ?? printNote)(line);
   return planRun;
 }
 
@@ -247,23 +304,34 @@ function hasProblems(plan: Plan): boolean {
   return countActions([plan]).notChecked > 0 || listFindings([plan]).some(isProblem);
 }
 
-/** Builds the plan options for `--verify` and `--read-release`, which print a note before each request that they send. */
-function toClusterRequestOptions({ verify, readRelease }: CheckOptions, printNote: (line: string) => void): PlanOptions {
+/**
+ * Builds the plan options for `--verify` and `--read-release`, which print a note before each request that they send.
+ */
+function toClusterRequestOptions(
+  { verify, readRelease }: CheckOptions,
+  printNote: (line: string) => void,
+): PlanOptions {
   return {
     ...(verify && {
-      onDryRun: ({ object, context, server, as }) => printNote(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
+      onDryRun: ({ object, context, server, as }) =>
+        printNote(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
     }),
     ...(readRelease && {
       readReleases: {
         onRead: (release, parts) =>
-          printNote(`reading the Secret of Helm's ${release}: only its ${parts} ${parts === "manifest" ? "is" : "are"} used`),
+          printNote(
+            `reading the Secret of Helm's ${release}: only its ${parts} ${parts === "manifest" ? "is" : "are"} used`,
+          ),
         onProblem: (problem) => printNote(`warning: ${problem}`),
       },
     }),
   };
 }
 
-/** Reports parse errors in the `--live` files, but only if some object was not found in them: otherwise the errors do not matter. */
+/**
+ * Reports parse errors in the `--live` files, but only if some object was not found in them: otherwise the errors do
+ * not matter.
+ */
 function listSavedLiveParseErrors(plans: readonly Plan[], savedLiveFiles: readonly InputFileText[]): readonly string[] {
   if (!listSentObjects(plans).some(({ live }) => live.state === "off")) return [];
   return savedLiveFiles.flatMap(({ name, text }) =>

@@ -29,7 +29,10 @@ interface ScreenedInputs {
   readonly refused: readonly RefusedInput[];
 }
 
-/** A change can replace a named folder with a link to another repository, which would then be taken for the one to compare. */
+/**
+ * A change can replace a named folder with a link to another repository, which would then be taken for the one to
+ * compare.
+ */
 export async function listLinkedRootProblems({ root }: Revision, { cwd }: CliEnvironment): Promise<readonly string[]> {
   const refusal = await findReadRefusal(root, { root: findRepositoryRoot(cwd) ?? root }).catch(() => undefined);
   return refusal?.cause === "link" ? [describeUnreadable(path.relative(cwd, root), refusal.message)] : [];
@@ -43,10 +46,13 @@ export async function screenInputs(files: readonly InputFileText[], isUserSuppli
   for (const input of files) {
     const { name, path: file, isNamed, text } = input;
     const refusal =
-      file === undefined || isKnownToBeAllowed(file) ? undefined : await findInputRefusal(file, isUserSupplied).catch(getErrorCode);
+      file === undefined || isKnownToBeAllowed(file)
+        ? undefined
+        : await findInputRefusal(file, isUserSupplied).catch(getErrorCode);
     if (file === undefined || refusal === undefined) inputs.push(input);
     else if (typeof refusal === "string") problems.push(describeUnreadable(name, refusal));
-    else if (isNamed || isUserSupplied) problems.push(describeUnreadable(name, `${refusal.message}. ${refusal.nextStep}`));
+    else if (isNamed || isUserSupplied)
+      problems.push(describeUnreadable(name, `${refusal.message}. ${refusal.nextStep}`));
     // Most ignored files, such as those in node_modules, would not have been checked anyway.
     else if (refusal.cause !== "ignored" || couldBeManifest(text)) refused.push({ ...refusal, file });
   }
@@ -54,8 +60,8 @@ export async function screenInputs(files: readonly InputFileText[], isUserSuppli
 }
 
 /**
- * Creates a plan with a gap for each refused file, unless a unit that reads the file has reported it. With a `base`, a file that is no part
- * of the change, as an ignored one never is, counts as unaffected.
+ * Creates a plan with a gap for each refused file, unless a unit that reads the file has reported it. With a `base`, a
+ * file that is no part of the change, as an ignored one never is, counts as unaffected.
  */
 export function planRefusedInputs(
   refused: readonly RefusedInput[],
@@ -70,7 +76,8 @@ export function planRefusedInputs(
   return refused.flatMap((refusal) => {
     if (reported.has(refusal.message)) return [];
     const unit = createRefusedFileUnit(refusal.file, refusal, repositoryRoots);
-    const isUnaffected = base !== undefined && !listFolderAndAncestors(refusal.file).some((target) => changedFiles.has(target));
+    const isUnaffected =
+      base !== undefined && !listFolderAndAncestors(refusal.file).some((target) => changedFiles.has(target));
     return { ...assemblePlan(unit, [{ gaps: [createUnrenderedGap(unit)] }]), ...(isUnaffected && { isUnaffected }) };
   });
 }

@@ -18,8 +18,12 @@ export async function readCheckInputs(options: CheckOptions, environment: CliEnv
   if (options.helmfile !== undefined) return readHelmfile(options.helmfile, readOptions);
   if (kustomize !== undefined) return readKustomization(kustomize, readOptions);
   const vendorFolders: string[] = [];
-  const result = await readInputs(inputs, { ...readOptions, onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`) });
-  if (vendorFolders.length > 0) printLine(environment.stderr, `note: skipped ${formatList(vendorFolders)}; to check one, name it with -f`);
+  const result = await readInputs(inputs, {
+    ...readOptions,
+    onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`),
+  });
+  if (vendorFolders.length > 0)
+    printLine(environment.stderr, `note: skipped ${formatList(vendorFolders)}; to check one, name it with -f`);
   return result;
 }
 
@@ -44,7 +48,10 @@ async function readHelmfile(name: string, readOptions: InputReadOptions): Promis
   return {
     inputs,
     problems: [
-      describeUnreadable(allInputs[0]?.name ?? name, 'it lists no releases; pipe in the output of "helmfile build --embed-values"'),
+      describeUnreadable(
+        allInputs[0]?.name ?? name,
+        'it lists no releases; pipe in the output of "helmfile build --embed-values"',
+      ),
     ],
   };
 }

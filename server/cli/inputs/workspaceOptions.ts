@@ -18,8 +18,8 @@ import { createCliSourceResolver } from "../flags/fetchFlags.ts";
 import type { CliEnvironment } from "../model.ts";
 
 /**
- * Builds session or service options from the flags. With `--live`, no cluster is contacted; without it, `filesOptions` has no globs for
- * saved live objects.
+ * Builds session or service options from the flags. With `--live`, no cluster is contacted; without it, `filesOptions`
+ * has no globs for saved live objects.
  */
 export function toWorkspaceOptions(
   options: Omit<CheckOptions, "inputs">,
@@ -31,8 +31,8 @@ export function toWorkspaceOptions(
     return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client);
   };
   const env = { ...process.env, ...environment.variables };
-  // With an explicit `--helm`, use the helm on the user's PATH wherever it is. For a chart that was only discovered, a helm binary inside
-  // the repository is never run.
+  // With an explicit `--helm`, use the helm on the user's PATH wherever it is. For a chart that was only discovered, a
+  // helm binary inside the repository is never run.
   if (options.chart !== undefined) env[toolPathEnvVariables.helm] ||= findProgramOutsideRoots("helm", [], env);
   return {
     settings: {
@@ -54,7 +54,10 @@ export function toWorkspaceOptions(
     applySetMode: options.recursive ? "found" : "applied",
     trusted: true,
     disk: filesOptions,
-    catalog: { env, sources: createCliSourceResolver(options.fetch, filesOptions.repositoryRoots ?? filesOptions.roots, env) },
+    catalog: {
+      env,
+      sources: createCliSourceResolver(options.fetch, filesOptions.repositoryRoots ?? filesOptions.roots, env),
+    },
     ...(options.live === undefined ? { cluster: loadCluster } : {}),
     now: environment.now,
     debounceMs: 0,
@@ -66,7 +69,9 @@ export function toWorkspaceOptions(
 function refuseProjectConfigContexts(cluster: Cluster): Cluster {
   const describe: Cluster["describe"] = (target) => {
     const { context = "", chosenBy } = target;
-    return chosenBy?.of === "context" ? { problem: `belongs to ${context}; add --context ${context}` } : cluster.describe(target);
+    return chosenBy?.of === "context"
+      ? { problem: `belongs to ${context}; add --context ${context}` }
+      : cluster.describe(target);
   };
   return { ...cluster, describe };
 }
@@ -80,12 +85,16 @@ export async function toSavedLiveFilesOptions(
   const livePath = path.resolve(cwd, live);
   const isFolder = (await findStats(livePath))?.isDirectory();
   if (!isFolder) return { roots: [path.dirname(livePath)], liveGlobs: [path.basename(livePath)] };
-  return { roots: [livePath], liveGlobs: manifestExtensions.map((extension) => `${recursive ? "**/" : ""}*${extension}`) };
+  return {
+    roots: [livePath],
+    liveGlobs: manifestExtensions.map((extension) => `${recursive ? "**/" : ""}*${extension}`),
+  };
 }
 
 /**
- * Finds where the upward search for `.field-ownership.yaml` stops: the repository root, so that the working directory doesn't
- * matter. Outside a repository it stops at the working directory for files below it, otherwise at the file's folder.
+ * Finds where the upward search for `.field-ownership.yaml` stops: the repository root, so that the working directory
+ * doesn't matter. Outside a repository it stops at the working directory for files below it, otherwise at the file's
+ * folder.
  */
 export function findRepositoryRoots(files: readonly (string | undefined)[], cwd: string): readonly string[] {
   const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));

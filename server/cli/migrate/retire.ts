@@ -1,4 +1,6 @@
-/** `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script. */
+/**
+ * `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script.
+ */
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { allManagers } from "../../checks/rules/public.ts";
 import {
@@ -17,7 +19,11 @@ import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 
-export async function runRetire(options: MigrateOptions, retire: RetireOptions, environment: CliEnvironment): Promise<number> {
+export async function runRetire(
+  options: MigrateOptions,
+  retire: RetireOptions,
+  environment: CliEnvironment,
+): Promise<number> {
   const objectsByIdentity = new Map<string, RetiredObject>();
   let selectedCount = 0;
   const planRun = await planInputs(options, environment, {
@@ -34,7 +40,8 @@ export async function runRetire(options: MigrateOptions, retire: RetireOptions, 
     },
   });
   if (planRun === undefined) return exitCodes.usage;
-  if (retire.object !== undefined && selectedCount === 0) return failWith(environment, `the inputs have no object ${retire.object}`);
+  if (retire.object !== undefined && selectedCount === 0)
+    return failWith(environment, `the inputs have no object ${retire.object}`);
   const objects = [...objectsByIdentity.values()];
   const patches = objects.flatMap(({ patch }) => patch ?? []);
   const place = { cwd: environment.cwd, undoName: options.undoScriptPath, scriptName: retire.scriptPath };
@@ -46,7 +53,9 @@ export async function runRetire(options: MigrateOptions, retire: RetireOptions, 
       ? `${printSafeJson(toJsonReport(objects, files))}\n`
       : printRetirements(objects, files, retire, countActions(planRun.plans).notChecked),
   );
-  const needsAttention = objects.some(({ problem, removed, conflicts }) => problem !== undefined || removed.length + conflicts.length > 0);
+  const needsAttention = objects.some(
+    ({ problem, removed, conflicts }) => problem !== undefined || removed.length + conflicts.length > 0,
+  );
   return chooseExitCode(planRun, options, needsAttention);
 }
 
@@ -65,7 +74,12 @@ function toJsonReport(retiredObjects: readonly RetiredObject[], files: Retiremen
     ...object,
     command: object.command ?? (patch && files?.linesByPatch.get(patch)),
   }));
-  return { objects, undo: files?.undo ?? null, script: files?.script ?? null, commands: objects.flatMap(({ command }) => command ?? []) };
+  return {
+    objects,
+    undo: files?.undo ?? null,
+    script: files?.script ?? null,
+    commands: objects.flatMap(({ command }) => command ?? []),
+  };
 }
 
 function printRetirements(
@@ -84,7 +98,10 @@ function printRetirements(
   return `${sections.join("\n\n").split("\n").map(sanitizeLine).join("\n")}\n`;
 }
 
-function describeSteps(objects: readonly RetiredObject[], { script, line, undoLine }: RetirementFiles): readonly string[] {
+function describeSteps(
+  objects: readonly RetiredObject[],
+  { script, line, undoLine }: RetirementFiles,
+): readonly string[] {
   if (script !== undefined) return [`To undo it before the next apply, run: ${undoLine}`, `To do it, run:\n${line}`];
   // The server's answer to a failed test names neither the object nor the reason. A script adds them by itself.
   const objectNames = objects.flatMap(({ patch }) => (patch === undefined ? [] : formatObjectKey(patch.object)));

@@ -1,6 +1,6 @@
 /**
- * Reads the live objects for `blame` and `extract`. They are selected by name, by type and labels or by manifests, or passed as
- * saved objects with managedFields.
+ * Reads the live objects for `blame` and `extract`. They are selected by name, by type and labels or by manifests, or
+ * passed as saved objects with managedFields.
  */
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -36,7 +36,12 @@ export interface LiveObjectOptions extends ClusterOptions {
 
 export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
   flags: [
-    { name: "filename", short: "f", value: "PATH", description: "manifests, or objects saved with --show-managed-fields; - for stdin" },
+    {
+      name: "filename",
+      short: "f",
+      value: "PATH",
+      description: "manifests, or objects saved with --show-managed-fields; - for stdin",
+    },
     ...selectorFlags.flags,
     ...clusterFlags.flags,
   ],
@@ -52,7 +57,10 @@ interface LiveObjectsResult {
 }
 
 /** Reads the live objects that the options select, and reports on stderr each one that could not be read. */
-export async function readLiveObjects(options: LiveObjectOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
+export async function readLiveObjects(
+  options: LiveObjectOptions,
+  environment: CliEnvironment,
+): Promise<LiveObjectsResult> {
   const { selection } = options;
   switch (selection.by) {
     case "name":
@@ -80,12 +88,22 @@ async function takeSnapshots(
   return listSnapshots(plans).map((snapshot) => ({ ...snapshot, names }));
 }
 
-async function readNamedObjects(named: NamedObjects, options: ClusterOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
+async function readNamedObjects(
+  named: NamedObjects,
+  options: ClusterOptions,
+  environment: CliEnvironment,
+): Promise<LiveObjectsResult> {
   const snapshots = await takeSnapshots(named, options, environment);
-  return "problem" in snapshots ? fail(environment, snapshots.problem) : collectLiveObjects(snapshots, options, environment);
+  return "problem" in snapshots
+    ? fail(environment, snapshots.problem)
+    : collectLiveObjects(snapshots, options, environment);
 }
 
-async function readObjectsOfTypes(query: TypeQuery, options: ClusterOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
+async function readObjectsOfTypes(
+  query: TypeQuery,
+  options: ClusterOptions,
+  environment: CliEnvironment,
+): Promise<LiveObjectsResult> {
   const { objects: listed, failures, place } = await listObjectsOfTypes(query, options, environment);
   const failureCodes = failures.map(({ problem, exitCode }) => failWith(environment, problem, exitCode));
   if (failureCodes.includes(exitCodes.usage)) return { objects: [], exitCode: exitCodes.usage };
@@ -94,7 +112,9 @@ async function readObjectsOfTypes(query: TypeQuery, options: ClusterOptions, env
   // An object that was deleted since the list is no longer selected.
   const remaining = snapshots.filter(({ live }) => live.state !== "absent");
   if (remaining.length + failures.length === 0) {
-    const selection = [query.types.join(","), ...(query.selector === undefined ? [] : [`with ${query.selector}`])].join(" ");
+    const selection = [query.types.join(","), ...(query.selector === undefined ? [] : [`with ${query.selector}`])].join(
+      " ",
+    );
     return fail(environment, `found no ${selection} in ${place}`, exitCodes.findings);
   }
   const { objects, exitCode } = collectLiveObjects(remaining, options, environment);
@@ -109,25 +129,35 @@ async function readObjectsOfFiles(
 ): Promise<LiveObjectsResult> {
   const { inputs, problems } = await readInputs(paths, environment);
   if (problems[0] !== undefined) return fail(environment, problems[0]);
-  const documents = inputs.flatMap(({ name, text }) => splitDocuments(text).map((document) => ({ name, ...parseDocument(document.text) })));
+  const documents = inputs.flatMap(({ name, text }) =>
+    splitDocuments(text).map((document) => ({ name, ...parseDocument(document.text) })),
+  );
   const brokenDocument = documents.find(({ kind }) => kind === "broken");
   if (brokenDocument !== undefined) return fail(environment, `${brokenDocument.name} does not parse`);
   const inputObjects = documents.flatMap(({ name, objects }) => objects.map(({ value }) => ({ name, value })));
   const areSavedLiveObjects =
     inputObjects.length > 0 &&
-    inputObjects.every(({ value }) => valueAt(value, "metadata", "managedFields") !== undefined && stringAt(value, "metadata", "name"));
+    inputObjects.every(
+      ({ value }) => valueAt(value, "metadata", "managedFields") !== undefined && stringAt(value, "metadata", "name"),
+    );
   const isSelected = ({ value }: { readonly value: Value }): boolean => matchesLabelSelector(selector, value) === true;
-  const failForSelector = (): LiveObjectsResult => fail(environment, `found no object with ${selector} in the files`, exitCodes.findings);
+  const failForSelector = (): LiveObjectsResult =>
+    fail(environment, `found no object with ${selector} in the files`, exitCodes.findings);
 
   if (areSavedLiveObjects) {
     const selectedObjects = inputObjects.filter(isSelected);
     return selectedObjects.length === 0 ? failForSelector() : readSavedObjects(selectedObjects, options, environment);
   }
-  const planRun = await planInputs({ ...options, ...defaultCheckOptions, inputs: paths }, environment, { snapshots: true });
+  const planRun = await planInputs({ ...options, ...defaultCheckOptions, inputs: paths }, environment, {
+    snapshots: true,
+  });
   if (planRun === undefined) return { objects: [], exitCode: exitCodes.usage };
-  if (planRun.plans.every(({ objects }) => objects.length === 0)) return fail(environment, "no Kubernetes object was found");
+  if (planRun.plans.every(({ objects }) => objects.length === 0))
+    return fail(environment, "no Kubernetes object was found");
   const snapshots = listSnapshots(planRun.plans).filter(({ object }) => isSelected(object));
-  return snapshots.length === 0 && selector !== "" ? failForSelector() : collectLiveObjects(snapshots, options, environment);
+  return snapshots.length === 0 && selector !== ""
+    ? failForSelector()
+    : collectLiveObjects(snapshots, options, environment);
 }
 
 /** The session supplies only the schemas. */
@@ -136,13 +166,19 @@ async function readSavedObjects(
   options: ClusterOptions,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
-  const snapshots = await takeSnapshots({ objects: savedObjects.map(({ value }) => value) }, { ...options, isOffline: true }, environment);
+  const snapshots = await takeSnapshots(
+    { objects: savedObjects.map(({ value }) => value) },
+    { ...options, isOffline: true },
+    environment,
+  );
   if ("problem" in snapshots) return fail(environment, snapshots.problem);
   const identify = (object: Value): string => JSON.stringify(readObjectKey(object));
   const snapshotsById = new Map(snapshots.map((snapshot) => [identify(snapshot.object.value), snapshot]));
   const objects = savedObjects.flatMap(({ name, value }) => {
     const snapshot = snapshotsById.get(identify(value));
-    return snapshot === undefined ? [] : { ...snapshot, live: toSavedAnswer(maskSecret(value, hashWithProcessKey), name, Number.NaN) };
+    return snapshot === undefined
+      ? []
+      : { ...snapshot, live: toSavedAnswer(maskSecret(value, hashWithProcessKey), name, Number.NaN) };
   });
   return { objects, exitCode: exitCodes.clean };
 }
@@ -153,7 +189,11 @@ function listSnapshots(plans: readonly Plan[]): readonly ObjectSnapshot[] {
     .flatMap(({ snapshot, object }) => (snapshot === undefined ? [] : { ...snapshot, key: object }));
 }
 
-function collectLiveObjects(snapshots: readonly ObjectSnapshot[], options: ClusterOptions, { stderr }: CliEnvironment): LiveObjectsResult {
+function collectLiveObjects(
+  snapshots: readonly ObjectSnapshot[],
+  options: ClusterOptions,
+  { stderr }: CliEnvironment,
+): LiveObjectsResult {
   const objects: LiveObjectWithSchema[] = [];
   let exitCode: number = exitCodes.clean;
   for (const snapshot of snapshots) {
@@ -163,13 +203,17 @@ function collectLiveObjects(snapshots: readonly ObjectSnapshot[], options: Clust
       continue;
     }
     printLine(stderr, `error: ${describeMissingLiveObject(live, formatObjectKey(key))}`);
-    exitCode = Math.max(exitCode, live.state === "absent" || options.live !== undefined ? exitCodes.findings : exitCodes.unreachable);
+    exitCode = Math.max(
+      exitCode,
+      live.state === "absent" || options.live !== undefined ? exitCodes.findings : exitCodes.unreachable,
+    );
   }
   return { objects, exitCode };
 }
 
 function describeMissingLiveObject(live: LiveLookupResult, name: string): string {
   if ("live" in live) return `${name} was saved without --show-managed-fields`;
-  if (live.state === "absent") return `${name} was not found in ${describeLiveSource(live.source)}. Check its name, -n and --context`;
+  if (live.state === "absent")
+    return `${name} was not found in ${describeLiveSource(live.source)}. Check its name, -n and --context`;
   return explainNoLiveObject(live, name).problem;
 }

@@ -1,4 +1,6 @@
-/** An object named as TYPE/NAME has no file, so the working directory decides which roles and aliases its managers have. */
+/**
+ * An object named as TYPE/NAME has no file, so the working directory decides which roles and aliases its managers have.
+ */
 import path from "node:path";
 import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
 import { toManagerNameSettings } from "../../../shared/ownership/owners/managers.ts";
@@ -6,7 +8,10 @@ import { createProjectConfigs, findRepositoryRoot } from "../../io/files/public.
 import type { CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 
-/** Takes only names from `.field-ownership.yaml`: its context and namespace must not redirect a request for a named object. */
+/**
+ * Takes only names from `.field-ownership.yaml`: its context and namespace must not redirect a request for a named
+ * object.
+ */
 export async function readManagerNames({ cwd, stderr }: CliEnvironment): Promise<ManagerNameSettings> {
   const roots = [findRepositoryRoot(cwd) ?? cwd];
   const configs = createProjectConfigs(

@@ -1,4 +1,7 @@
-/** Opens a session for objects known only by name, using a stub manifest that holds just their apiVersion, kind, name and namespace. */
+/**
+ * Opens a session for objects known only by name, using a stub manifest that holds just their apiVersion, kind, name
+ * and namespace.
+ */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { openObjectSession } from "../../commit/planner/public.ts";
@@ -29,15 +32,20 @@ export async function openSessionForNamedObjects(
   const filesOptions = { ...(await toSavedLiveFilesOptions(sessionFlags, environment.cwd)), definitions };
   const workspaceOptions = toWorkspaceOptions(sessionFlags, filesOptions, environment);
   const session = openObjectSession(
-    options.isOffline ? { ...workspaceOptions, settings: { ...workspaceOptions.settings, "cluster.connect": "off" } } : workspaceOptions,
+    options.isOffline
+      ? { ...workspaceOptions, settings: { ...workspaceOptions.settings, "cluster.connect": "off" } }
+      : workspaceOptions,
   );
-  const openStubDocument = (text: string): void => session.open({ uri: stubManifestUri, path: undefined, text, version: 1 });
+  const openStubDocument = (text: string): void =>
+    session.open({ uri: stubManifestUri, path: undefined, text, version: 1 });
   openStubDocument("");
   const findKind = async (type: string): Promise<ApiVersionKind | undefined> =>
     offlineObjects.findKind(type) ?? session.findKind(stubManifestUri, type);
   const stubs =
     "references" in named
-      ? withoutDuplicates(await Promise.all(named.references.map((reference) => resolveTypeNameReference(reference, findKind))))
+      ? withoutDuplicates(
+          await Promise.all(named.references.map((reference) => resolveTypeNameReference(reference, findKind))),
+        )
       : named.objects.map(toStubManifest);
   const stubProblem = stubs.find((stub): stub is Problem => "problem" in stub);
   if (stubProblem !== undefined) {
@@ -67,7 +75,8 @@ async function resolveTypeNameReference(
   findKind: (type: string) => Promise<ApiVersionKind | undefined>,
 ): Promise<object | Problem> {
   const [type = "", name = "", ...extraSegments] = reference.split("/");
-  if (type === "" || name === "" || extraSegments.length > 0) return { problem: `"${reference}" is not of the form TYPE/NAME` };
+  if (type === "" || name === "" || extraSegments.length > 0)
+    return { problem: `"${reference}" is not of the form TYPE/NAME` };
   const resolvedKind = await findKind(type);
   return resolvedKind === undefined
     ? { problem: describeUnknownType(type) }

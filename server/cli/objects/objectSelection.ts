@@ -31,7 +31,9 @@ function readSelector(parsedFlags: ParsedFlags): string | undefined {
   const { selector } = selectorFlags.read(parsedFlags);
   if (selector === undefined) return undefined;
   if (!isValidLabelSelector(selector))
-    throw new UsageError(`invalid value "${selector}" for --selector: write it as app=web,tier!=db or 'app in (web,api)'`);
+    throw new UsageError(
+      `invalid value "${selector}" for --selector: write it as app=web,tier!=db or 'app in (web,api)'`,
+    );
   const isForFiles = ["filename", "live"].some((name) => parsedFlags.list(name).length > 0);
   if (isForFiles && matchesLabelSelector(selector, null) === undefined)
     throw new UsageError("only a cluster compares labels with < and >: use =, !=, in or notin for files");

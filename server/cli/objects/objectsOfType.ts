@@ -38,7 +38,9 @@ export async function listObjectsOfTypes(
   signal: AbortSignal = new AbortController().signal,
 ): Promise<TypeListing> {
   if (options.live !== undefined) return listSavedObjects(query, options, environment);
-  const listing = await withClusterSurvey(options, environment, signal, (cluster) => listClusterObjects(query, cluster, signal));
+  const listing = await withClusterSurvey(options, environment, signal, (cluster) =>
+    listClusterObjects(query, cluster, signal),
+  );
   return "problem" in listing ? toFailedListing(listing.problem, exitCodes.unreachable) : listing;
 }
 
@@ -77,7 +79,9 @@ async function listClusterObjects(
   if (unknownType !== undefined) return toFailedListing(describeUnknownType(unknownType), exitCodes.usage);
   const kinds = [...new Set(types.flatMap((type) => findKind(type) ?? []))];
   const lists = await Promise.all(
-    kinds.map((kind) => listKind(survey, { kind, namespace: kind.namespaced ? namespace : undefined, labelSelector: selector }, signal)),
+    kinds.map((kind) =>
+      listKind(survey, { kind, namespace: kind.namespaced ? namespace : undefined, labelSelector: selector }, signal),
+    ),
   );
   return {
     objects: lists.flatMap((list) => ("problem" in list ? [] : list)),
@@ -86,7 +90,11 @@ async function listClusterObjects(
   };
 }
 
-async function listKind(survey: ClusterSurvey, query: MetadataQuery, signal: AbortSignal): Promise<readonly Value[] | ListingFailure> {
+async function listKind(
+  survey: ClusterSurvey,
+  query: MetadataQuery,
+  signal: AbortSignal,
+): Promise<readonly Value[] | ListingFailure> {
   let objects: readonly Value[] = [];
   const addPage = (page: readonly Value[]): MetadataListFailure | undefined => {
     objects = objects.concat(page);

@@ -25,8 +25,15 @@ export async function readOfflineObjects(
   const [problem] = [...savedLiveFiles.problems, ...problems];
   if (problem !== undefined) return { problem };
   const savedObjects = savedLiveFiles.inputs.flatMap(({ text }) => readDocumentsAsKubectl(text).documents);
-  const kinds: readonly NamedKind[] = [...definitions.flatMap(({ crd }) => readCrdKinds(crd)), ...savedObjects.map(readObjectKey)];
-  return { savedObjects, definitions, findKind: (type) => findBundledKindByName(type) ?? kinds.find((kind) => isNameOfKind(type, kind)) };
+  const kinds: readonly NamedKind[] = [
+    ...definitions.flatMap(({ crd }) => readCrdKinds(crd)),
+    ...savedObjects.map(readObjectKey),
+  ];
+  return {
+    savedObjects,
+    definitions,
+    findKind: (type) => findBundledKindByName(type) ?? kinds.find((kind) => isNameOfKind(type, kind)),
+  };
 }
 
 export function describeUnknownType(type: string): string {

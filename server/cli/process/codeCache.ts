@@ -1,6 +1,7 @@
 /**
- * Runs a CommonJS bundle from V8's code cache, since compiling the bundle takes longer than checking a file. The cache holds executable
- * code, so it is stored beside the bundle and never in the user's cache folder, which CI jobs often move into the checkout.
+ * Runs a CommonJS bundle from V8's code cache, since compiling the bundle takes longer than checking a file. The cache
+ * holds executable code, so it is stored beside the bundle and never in the user's cache folder, which CI jobs often
+ * move into the checkout.
  */
 import fs from "node:fs";
 import { createRequire } from "node:module";
@@ -18,14 +19,14 @@ interface CodeCache {
 }
 
 /**
- * How many initial runs update the cache. V8 compiles a function on its first call, so each run can add code. Afterwards, the cache is
- * updated once a day.
+ * How many initial runs update the cache. V8 compiles a function on its first call, so each run can add code.
+ * Afterwards, the cache is updated once a day.
  */
 export const warmUpRuns = 5;
 const maxAgeMs = 86_400_000;
 /**
- * The size of the cache file's header: the checksums of the source and of the compiled code, then the run count. V8 verifies neither, and
- * crashes on corrupt code.
+ * The size of the cache file's header: the checksums of the source and of the compiled code, then the run count. V8
+ * verifies neither, and crashes on corrupt code.
  */
 const headerBytes = 12;
 
@@ -38,11 +39,17 @@ export function runWithCodeCache(bundlePath: string): void {
   const v8VersionTag = cachedDataVersionTag();
   const cacheFile = path.join(`${bundlePath}.compiled`, `${process.arch}-${v8VersionTag.toString(16)}`);
   const cache = readCache(cacheFile, sourceChecksum);
-  const script = new Script(`(function (require, module) {${sourceBytes}\n})`, { filename: bundlePath, cachedData: cache?.cachedData });
+  const script = new Script(`(function (require, module) {${sourceBytes}\n})`, {
+    filename: bundlePath,
+    cachedData: cache?.cachedData,
+  });
   const runCount = script.cachedDataRejected ? 0 : (cache?.runCount ?? 0);
   if (runCount < warmUpRuns || Date.now() - (cache?.writtenAt ?? 0) > maxAgeMs) {
     // Cached code is valid only for the V8 flags it was saved under, so a long run, which limits its heap, saves none.
-    process.once("exit", () => cachedDataVersionTag() === v8VersionTag && writeCache(cacheFile, sourceChecksum, script, runCount + 1));
+    process.once(
+      "exit",
+      () => cachedDataVersionTag() === v8VersionTag && writeCache(cacheFile, sourceChecksum, script, runCount + 1),
+    );
   }
   script.runInThisContext()(require, { exports: {} });
 }
@@ -52,7 +59,8 @@ function readCache(file: string, sourceChecksum: number): CodeCache | undefined 
   try {
     const content = fs.readFileSync(file);
     const cachedData = content.subarray(headerBytes);
-    if (content.readUInt32BE(0) !== sourceChecksum || content.readUInt32BE(4) !== zlib.crc32(cachedData)) return undefined;
+    if (content.readUInt32BE(0) !== sourceChecksum || content.readUInt32BE(4) !== zlib.crc32(cachedData))
+      return undefined;
     return { cachedData, runCount: content.readUInt32BE(8), writtenAt: fs.statSync(file).mtimeMs };
   } catch {
     return undefined;
@@ -65,7 +73,8 @@ function writeCache(file: string, sourceChecksum: number, script: Script, runCou
     fs.accessSync(path.dirname(file), fs.constants.W_OK);
     const cachedData = script.createCachedData();
     const header = Buffer.alloc(headerBytes);
-    for (const [index, field] of [sourceChecksum, zlib.crc32(cachedData), runCount].entries()) header.writeUInt32BE(field, 4 * index);
+    for (const [index, field] of [sourceChecksum, zlib.crc32(cachedData), runCount].entries())
+      header.writeUInt32BE(field, 4 * index);
     writeAtomically(file, Buffer.concat([header, cachedData]), 0o644);
   } catch {
     // A read-only installation runs without a cache.

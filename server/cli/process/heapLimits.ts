@@ -1,4 +1,7 @@
-/** Keeps V8's heap small in a long run. A short run stays small anyway, and would only be slowed down by more collections. */
+/**
+ * Keeps V8's heap small in a long run. A short run stays small anyway, and would only be slowed down by more
+ * collections.
+ */
 import { setFlagsFromString } from "node:v8";
 
 const shortRunMs = 2_000;

@@ -1,6 +1,6 @@
 /**
- * Finds what is installed with the command line: its version and the language server. They are files beside the sources or the bundle, or
- * assets of the standalone executable that `scripts/executable.ts` builds.
+ * Finds what is installed with the command line: its version and the language server. They are files beside the sources
+ * or the bundle, or assets of the standalone executable that `scripts/executable.ts` builds.
  */
 
 import { readFileSync, realpathSync } from "node:fs";
@@ -16,7 +16,9 @@ export function readInstalledVersion(): string {
 export function startLanguageServer(): void {
   const bundleText = readExecutableAsset("server.cjs");
   if (bundleText !== undefined) {
-    compileFunction(bundleText, ["require", "module"], { filename: "server.cjs" })(createRequire(process.execPath), { exports: {} });
+    compileFunction(bundleText, ["require", "module"], { filename: "server.cjs" })(createRequire(process.execPath), {
+      exports: {},
+    });
     return;
   }
   const entryScript = findEntryScript();
@@ -34,7 +36,10 @@ function findEntryScript(): string {
   return realpathSync(process.argv[1] ?? ".");
 }
 
-/** Reads the version from the nearest package.json above a file, which works for the sources, the bundle and the npm package. */
+/**
+ * Reads the version from the nearest package.json above a file, which works for the sources, the bundle and the npm
+ * package.
+ */
 function findPackageVersion(file: string): string {
   for (const folder of listFolderAndAncestors(path.dirname(file))) {
     try {

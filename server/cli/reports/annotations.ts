@@ -35,20 +35,26 @@ export interface CiAnnotation {
   readonly isDeletion: boolean;
   /** The further objects and places that the problem concerns. */
   readonly related?: readonly Pick<CiAnnotation, "message" | "file" | "start" | "end">[];
-  /** For an annotation that is no finding: the two parts of its message, so that those with one cause can be shown once. */
+  /**
+   * For an annotation that is no finding: the two parts of its message, so that those with one cause can be shown once.
+   */
   readonly subjectName?: string | undefined;
   readonly statement?: string | undefined;
   readonly environment?: string | undefined;
 }
 
 type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message" | "subjectName" | "statement"> &
-  SourceLocation & { readonly subject: string; readonly isDeletion?: boolean; readonly related?: PlanFinding["related"] };
+  SourceLocation & {
+    readonly subject: string;
+    readonly isDeletion?: boolean;
+    readonly related?: PlanFinding["related"];
+  };
 
 export const notCheckedCode = "not-checked";
 
 /**
- * Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the first few.
- * `countsOutOfScope` adds one annotation for all that is out of scope, for formats without a summary line.
+ * Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the
+ * first few. `countsOutOfScope` adds one annotation for all that is out of scope, for formats without a summary line.
  */
 export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonly CiAnnotation[] {
   const plans = foldProblems(run.plans, "annotations");
@@ -70,11 +76,23 @@ export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonl
     countByIdentity.set(identity, occurrenceNumber);
     const fingerprint = createHash("sha256").update(`${identity}${occurrenceNumber}`).digest("hex");
     const related = (draft.related ?? []).map((note) => locate(plan, note));
-    return { ...place, code, severity, fingerprint, isDeletion, related, subjectName, statement, environment: plan.environment };
+    return {
+      ...place,
+      code,
+      severity,
+      fingerprint,
+      isDeletion,
+      related,
+      subjectName,
+      statement,
+      environment: plan.environment,
+    };
   }
 
   const annotations = plans.flatMap((plan) =>
-    [...listAnnotationDrafts(plan), ...runDrafts.filter((draft) => draft.plan === plan)].map((draft) => toAnnotation(plan, draft)),
+    [...listAnnotationDrafts(plan), ...runDrafts.filter((draft) => draft.plan === plan)].map((draft) =>
+      toAnnotation(plan, draft),
+    ),
   );
   return annotations.sort((a, b) => getSortRank(a) - getSortRank(b));
 }
@@ -83,14 +101,31 @@ export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonl
 function listRunDrafts(plans: readonly Plan[]): readonly (AnnotationDraft & { readonly plan: Plan })[] {
   const scopedPlan = plans.find((plan) => listOutOfScope(plan).length > 0);
   const statements = [
-    { plan: plans.find(isForOtherCluster), code: notCheckedCode, severity: "information", message: describeOtherClusters(plans) },
-    { plan: plans.find(({ objects }) => objects.length > 0), code: "note", severity: "warning", message: describeWrongCluster(plans) },
+    {
+      plan: plans.find(isForOtherCluster),
+      code: notCheckedCode,
+      severity: "information",
+      message: describeOtherClusters(plans),
+    },
+    {
+      plan: plans.find(({ objects }) => objects.length > 0),
+      code: "note",
+      severity: "warning",
+      message: describeWrongCluster(plans),
+    },
     { plan: scopedPlan, code: "out-of-scope", severity: "information", message: describeOutOfScope(plans) },
   ] as const;
   return statements.flatMap(({ plan, code, severity, message }) => {
     if (plan === undefined || message === undefined) return [];
     const [scoped] = code === "out-of-scope" ? listOutOfScope(plan) : [];
-    return { ...(scoped ? locateStart(scoped) : plan.unit.declaredAt), plan, code, severity, message, subject: scoped ? "" : "cluster" };
+    return {
+      ...(scoped ? locateStart(scoped) : plan.unit.declaredAt),
+      plan,
+      code,
+      severity,
+      message,
+      subject: scoped ? "" : "cluster",
+    };
   });
 }
 
@@ -135,7 +170,8 @@ function listObjectDrafts(planned: PlannedObject): readonly AnnotationDraft[] {
   );
   if (verified?.accepted === false)
     drafts.push(asError(draftStatement("dry-run", planned, name, [verified.summary, ...verified.details].join(" "))));
-  if (notChecked !== undefined && action !== "outOfScope") drafts.push(draftNotChecked({ ...notChecked, file, range }, name));
+  if (notChecked !== undefined && action !== "outOfScope")
+    drafts.push(draftNotChecked({ ...notChecked, file, range }, name));
   return drafts;
 }
 
@@ -143,7 +179,12 @@ function draftFinding({ severity, ...finding }: PlanFinding, subject: string): r
   return severity === "hint" ? [] : [{ ...finding, severity, message: composeMessageWithCommand(finding), subject }];
 }
 
-function draftStatement(code: string, { file, range }: SourceLocation, subject: string, statement: string): AnnotationDraft {
+function draftStatement(
+  code: string,
+  { file, range }: SourceLocation,
+  subject: string,
+  statement: string,
+): AnnotationDraft {
   const message = `${subject}${code === notCheckedCode ? " was not checked" : ""}: ${statement}`;
   return { code, severity: "information", message, subject, subjectName: subject, statement, file, range };
 }

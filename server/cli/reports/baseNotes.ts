@@ -12,7 +12,8 @@ export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
     preexisting.every(({ isUnaffected }) => isUnaffected) ? "unaffected apply unit" : "apply unit",
   );
   const lines = [
-    preexisting.length > 0 && `Not counted: problems that the base already had, in ${units} (${names}); -o json lists them`,
+    preexisting.length > 0 &&
+      `Not counted: problems that the base already had, in ${units} (${names}); -o json lists them`,
     caveat,
   ];
   return lines.flatMap((line) => (line ? `${sanitizeLine(line)}\n` : [])).join("");
@@ -25,6 +26,15 @@ export function listCaveatAnnotations({ plans, caveat, repositoryRoots }: PlanRu
   const file = toRepositoryPath(plans[0]?.objects[0]?.file ?? plans[0]?.unit.declaredAt.file ?? ".", repositoryRoots);
   const fingerprint = createHash("sha256").update(caveat).digest("hex");
   return [
-    { code: "note", severity: "information", message: sanitizeLine(caveat), file, start, end: start, fingerprint, isDeletion: false },
+    {
+      code: "note",
+      severity: "information",
+      message: sanitizeLine(caveat),
+      file,
+      start,
+      end: start,
+      fingerprint,
+      isDeletion: false,
+    },
   ];
 }

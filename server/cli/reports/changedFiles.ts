@@ -1,7 +1,15 @@
-/** Lists the changed files that were not checked, and the changes that no apply carries out, for each format of the report. */
+/**
+ * Lists the changed files that were not checked, and the changes that no apply carries out, for each format of the
+ * report.
+ */
 import { createHash } from "node:crypto";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { describeFileChange, describeUnappliedChange, selectListedFiles, selectUncountedFiles } from "../../unit/plan/public.ts";
+import {
+  describeFileChange,
+  describeUnappliedChange,
+  selectListedFiles,
+  selectUncountedFiles,
+} from "../../unit/plan/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, notCheckedCode, toRepositoryPath } from "./annotations.ts";
@@ -18,7 +26,8 @@ export function printChangedFiles({ changedFiles, getFileName }: PlanRun): reado
     `Not checked: ${reason}`,
     ...group.map((entry) => `  ${getFileName(entry.file)} (${describeFileChange(entry, getFileName)})`),
   ]);
-  const omission = listedFiles.length > maxTextLines ? [`and ${listedFiles.length - maxTextLines} more; -o json lists all`] : [];
+  const omission =
+    listedFiles.length > maxTextLines ? [`and ${listedFiles.length - maxTextLines} more; -o json lists all`] : [];
   return [[...lines, ...omission].map(sanitizeLine).join("\n")];
 }
 
@@ -42,7 +51,9 @@ export function listChangedFileSections({ plans, changedFiles, repositoryRoots }
 export function withoutUnappliedNotes(run: PlanRun): PlanRun {
   const plans = run.plans.map((plan) => {
     const shownNotes = new Set(plan.unapplied?.map(({ note }) => note));
-    return shownNotes.size === 0 ? plan : { ...plan, notes: (plan.notes ?? []).filter((note) => !shownNotes.has(note)) };
+    return shownNotes.size === 0
+      ? plan
+      : { ...plan, notes: (plan.notes ?? []).filter((note) => !shownNotes.has(note)) };
   });
   return { ...run, plans };
 }
@@ -54,6 +65,15 @@ export function listChangedFileAnnotations({ changedFiles, repositoryRoots }: Pl
     const file = getName(entry.file);
     const message = sanitizeLine(`${file} (${describeFileChange(entry, getName)}) was not checked: ${entry.reason}`);
     const fingerprint = createHash("sha256").update(`changed file ${file}`).digest("hex");
-    return { code: notCheckedCode, severity: "information", message, file, start, end: start, fingerprint, isDeletion: false };
+    return {
+      code: notCheckedCode,
+      severity: "information",
+      message,
+      file,
+      start,
+      end: start,
+      fingerprint,
+      isDeletion: false,
+    };
   });
 }

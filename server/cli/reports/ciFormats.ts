@@ -41,7 +41,11 @@ export function printSarif(annotations: readonly CiAnnotation[], version: string
     message: toSarifMessage(message),
     locations: [toSarifLocation(location)],
     ...(related.length > 0 && {
-      relatedLocations: related.map((note, id) => ({ id, ...toSarifLocation(note), message: toSarifMessage(note.message) })),
+      relatedLocations: related.map((note, id) => ({
+        id,
+        ...toSarifLocation(note),
+        message: toSarifMessage(note.message),
+      })),
     }),
     // GitHub code scanning reads only `primaryLocationLineHash`, in the form HASH:OCCURRENCE.
     partialFingerprints: { "fieldOwnership/v1": fingerprint, primaryLocationLineHash: `${fingerprint.slice(0, 16)}:1` },
@@ -51,7 +55,9 @@ export function printSarif(annotations: readonly CiAnnotation[], version: string
     columnKind: "utf16CodeUnits",
     results,
     ...(caveat !== undefined && {
-      invocations: [{ executionSuccessful: true, toolExecutionNotifications: [{ level: "note", message: toSarifMessage(caveat) }] }],
+      invocations: [
+        { executionSuccessful: true, toolExecutionNotifications: [{ level: "note", message: toSarifMessage(caveat) }] },
+      ],
     }),
   };
   return `${printSafeJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [sarifRun] })}\n`;

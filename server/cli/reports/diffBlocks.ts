@@ -1,6 +1,6 @@
 /**
- * Splits an object's diff into blocks of changed lines, each shown below the keys that lead to it. Without line numbers and neighbouring
- * lines, the same change to two objects gives equal blocks.
+ * Splits an object's diff into blocks of changed lines, each shown below the keys that lead to it. Without line numbers
+ * and neighbouring lines, the same change to two objects gives equal blocks.
  */
 import { createHash } from "node:crypto";
 
@@ -31,7 +31,11 @@ export function splitIntoBlocks(lines: readonly string[]): readonly DiffBlock[] 
   const toLine = (index: number, isNeighbour = false): DiffLine => ({ index, text: lines[index] ?? "", isNeighbour });
   const listNeighbours = (start: number, step: number): readonly DiffLine[] => {
     const neighbours: DiffLine[] = [];
-    for (let index = start; neighbours.length < neighbourCount && lines[index] !== undefined && !isChanged(index); index += step)
+    for (
+      let index = start;
+      neighbours.length < neighbourCount && lines[index] !== undefined && !isChanged(index);
+      index += step
+    )
       neighbours.push(toLine(index, true));
     return neighbours;
   };
@@ -43,11 +47,16 @@ export function splitIntoBlocks(lines: readonly string[]): readonly DiffBlock[] 
     const ancestors: DiffLine[] = [];
     for (let index = parents[start]; index !== undefined; index = parents[index]) ancestors.push(toLine(index));
     const needsNeighbours = ancestors.some(({ text }) => anonymousParentPattern.test(text));
-    const context = [...ancestors, ...(needsNeighbours ? [...listNeighbours(start - 1, -1), ...listNeighbours(end, 1)] : [])];
+    const context = [
+      ...ancestors,
+      ...(needsNeighbours ? [...listNeighbours(start - 1, -1), ...listNeighbours(end, 1)] : []),
+    ];
     const key = createHash("sha256")
       .update([...context.map(({ text }) => text), ...lines.slice(start, end)].join("\n"))
       .digest("base64");
-    const keptLines = Array.from({ length: Math.min(end - start, maxPrintedLines) }, (_, offset) => toLine(start + offset));
+    const keptLines = Array.from({ length: Math.min(end - start, maxPrintedLines) }, (_, offset) =>
+      toLine(start + offset),
+    );
     blocks.push({ key, lines: [...context, ...keptLines], omittedLineCount: end - start - keptLines.length });
     start = end;
   }
@@ -85,6 +94,11 @@ export function printBlocks(blocks: readonly DiffBlock[]): readonly string[] {
       ? [`${" ".repeat(Math.max(1, text.search(/\S/)))}…`, text]
       : text;
   });
-  const omittedCount = blocks.reduce((sum, block) => sum + block.omittedLineCount, Math.max(0, lines.length - maxPrintedLines));
-  return omittedCount === 0 ? texts : [...texts, `# and ${omittedCount} more lines, which "kubectl ownership diff" shows`];
+  const omittedCount = blocks.reduce(
+    (sum, block) => sum + block.omittedLineCount,
+    Math.max(0, lines.length - maxPrintedLines),
+  );
+  return omittedCount === 0
+    ? texts
+    : [...texts, `# and ${omittedCount} more lines, which "kubectl ownership diff" shows`];
 }

@@ -14,7 +14,9 @@ export function groupFindingsByCause(plans: readonly Plan[]): readonly FindingGr
   return [...groupBy(occurrences, ({ finding }) => getCauseKey(finding)).values()];
 }
 
-/** Equal for findings that say the same, whatever their object and unit. A new error is never folded into an old one. */
+/**
+ * Equal for findings that say the same, whatever their object and unit. A new error is never folded into an old one.
+ */
 function getCauseKey({ code, severity, verdict, detail, advice, command, notes = [] }: PlanFinding): string {
   return [code, severity, verdict, detail, advice, command?.line, notes.includes(oldErrorNote)].join("\n");
 }

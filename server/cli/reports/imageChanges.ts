@@ -4,17 +4,25 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { formatKindNamespaceName } from "../../io/files/public.ts";
 import type { InputChange } from "../../unit/types/public.ts";
 
-/** Lists each change as "registry/web:1.0 → 1.1". Covers pods, custom resources with an `image`, and the usual values of a chart. */
+/**
+ * Lists each change as "registry/web:1.0 → 1.1". Covers pods, custom resources with an `image`, and the usual values of
+ * a chart.
+ */
 export function listImageChanges(before: Value | undefined, after: Value | undefined, key = ""): readonly string[] {
   const [oldImage, newImage] = key === "image" || key === "imageName" ? [before, after].map(readImage) : [];
-  if (oldImage !== undefined && newImage !== undefined) return oldImage === newImage ? [] : [describeChange(oldImage, newImage)];
-  if (isMap(before) && isMap(after)) return [...after].flatMap(([name, child]) => listImageChanges(before.get(name), child, name));
+  if (oldImage !== undefined && newImage !== undefined)
+    return oldImage === newImage ? [] : [describeChange(oldImage, newImage)];
+  if (isMap(before) && isMap(after))
+    return [...after].flatMap(([name, child]) => listImageChanges(before.get(name), child, name));
   if (!isList(before) || !isList(after)) return [];
   const getId = (item: Value, index: number): string | number => stringAt(item, "name") ?? index;
   const itemsById = new Map(before.map((item, index) => [getId(item, index), item]));
   const ids = new Set(after.map(getId));
-  const findRenamed = (index: number): Value | undefined => (ids.has(getId(before[index] ?? null, index)) ? undefined : before[index]);
-  return after.flatMap((item, index) => listImageChanges(itemsById.get(getId(item, index)) ?? findRenamed(index), item));
+  const findRenamed = (index: number): Value | undefined =>
+    ids.has(getId(before[index] ?? null, index)) ? undefined : before[index];
+  return after.flatMap((item, index) =>
+    listImageChanges(itemsById.get(getId(item, index)) ?? findRenamed(index), item),
+  );
 }
 
 /** The same for an input that was not rendered. Of a chart's values, each reads "app.image.tag: 1.0 → 1.1". */
@@ -35,7 +43,8 @@ export function listImageValueChanges({ before, after }: InputChange): readonly 
 
 function indexObjects(text: string): ReadonlyMap<string, Value> {
   const objects = /^apiVersion: /m.test(text) ? readDocumentsAsKubectl(text).documents : [];
-  const isPublic = (object: Value): boolean => stringAt(object, "metadata", "name") !== undefined && stringAt(object, "kind") !== "Secret";
+  const isPublic = (object: Value): boolean =>
+    stringAt(object, "metadata", "name") !== undefined && stringAt(object, "kind") !== "Secret";
   return new Map(objects.filter(isPublic).map((object) => [formatKindNamespaceName(object), object]));
 }
 

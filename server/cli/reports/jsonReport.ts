@@ -1,6 +1,6 @@
 /**
- * The JSON report of `check`. Lines and columns are 1-based, columns in UTF-16 units; `end` is exclusive. Missing values are
- * omitted, except `as`, `verdict` and `message`, which are null when unknown.
+ * The JSON report of `check`. Lines and columns are 1-based, columns in UTF-16 units; `end` is exclusive. Missing
+ * values are omitted, except `as`, `verdict` and `message`, which are null when unknown.
  */
 
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/apply/model.ts";
@@ -81,7 +81,10 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
 }
 
 interface JsonStepMarks {
-  /** The object is a hook of a Helm release. `summary` counts it only if it loses data, is invalid or differs from the base. */
+  /**
+   * The object is a hook of a Helm release. `summary` counts it only if it loses data, is invalid or differs from the
+   * base.
+   */
   readonly hook?: true;
   /** Only a later apply takes the action. */
   readonly deferred?: true;
@@ -162,7 +165,10 @@ export function buildJsonReport(run: PlanRun): JsonReport {
     ...(!listsResolutions && { resolutionsOmitted: true }),
     objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
     leftOut: plans.flatMap((plan) =>
-      listSkippedInputs(plan).map((skippedDocument) => ({ ...toJsonLocation(run, plan, skippedDocument), reason: skippedDocument.reason })),
+      listSkippedInputs(plan).map((skippedDocument) => ({
+        ...toJsonLocation(run, plan, skippedDocument),
+        reason: skippedDocument.reason,
+      })),
     ),
     units: plans.map((plan) => toJsonUnit(run, plan)),
     summary: countRunTotals(run),
@@ -172,22 +178,37 @@ export function buildJsonReport(run: PlanRun): JsonReport {
   };
 }
 
-function toJsonChangedFile({ getFileName }: PlanRun, { isCountedInPlan: _, renamedTo, ...entry }: ChangedFile): ChangedFile {
-  return { ...entry, file: getFileName(entry.file), ...(renamedTo !== undefined && { renamedTo: getFileName(renamedTo) }) };
+function toJsonChangedFile(
+  { getFileName }: PlanRun,
+  { isCountedInPlan: _, renamedTo, ...entry }: ChangedFile,
+): ChangedFile {
+  return {
+    ...entry,
+    file: getFileName(entry.file),
+    ...(renamedTo !== undefined && { renamedTo: getFileName(renamedTo) }),
+  };
 }
 
 function toJsonProblems(run: PlanRun, plan: Plan): JsonPreexistingProblems {
   const { findings, leftOut } = buildJsonReport({ ...run, plans: [plan], preexisting: [], changedFiles: [] });
   const { id, name, notChecked } = toJsonUnit(run, plan);
   const objectGaps = plan.objects.flatMap((object) =>
-    object.action === "notChecked" && object.notChecked ? { ...toJsonLocation(run, plan, object), ...object.notChecked } : [],
+    object.action === "notChecked" && object.notChecked
+      ? { ...toJsonLocation(run, plan, object), ...object.notChecked }
+      : [],
   );
   return { id, name, findings, notChecked: [...notChecked, ...objectGaps], leftOut };
 }
 
 function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
   const { id, name, tool, source, declaredAt } = plan.unit;
-  const toJsonGap = ({ file, range, shortReason: _, unlistedGenerators: __, ...explanation }: Gap): JsonLocation & NotCheckedReason => ({
+  const toJsonGap = ({
+    file,
+    range,
+    shortReason: _,
+    unlistedGenerators: __,
+    ...explanation
+  }: Gap): JsonLocation & NotCheckedReason => ({
     ...toJsonLocation(run, plan, { file, range }),
     ...explanation,
   });
@@ -210,7 +231,11 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
       ...plannedObject.notChecked,
     })),
     ...(plan.unapplied && {
-      unapplied: plan.unapplied.map(({ object, file, change }) => ({ object: toJsonKey(object), file: run.getFileName(file), change })),
+      unapplied: plan.unapplied.map(({ object, file, change }) => ({
+        object: toJsonKey(object),
+        file: run.getFileName(file),
+        change,
+      })),
     }),
     ...(plan.notes?.length ? { notes: plan.notes } : {}),
     notChecked: plan.gaps.map(toJsonGap),
@@ -237,7 +262,10 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFindin
     dataLoss: finding.dataLoss === true,
     unit: plan.unit.id,
     file: getFileName(finding.file),
-    range: { start: toJsonPosition(plan, finding.file, finding.range.start), end: toJsonPosition(plan, finding.file, finding.range.end) },
+    range: {
+      start: toJsonPosition(plan, finding.file, finding.range.start),
+      end: toJsonPosition(plan, finding.file, finding.range.end),
+    },
     path: printPath(finding.path),
     ...(finding.fields && { fields: finding.fields.map((path) => printPath(path)) }),
     object: finding.object && toJsonKey(finding.object),
@@ -246,12 +274,24 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFindin
   };
 }
 
-function toJsonDispute({ getFileName }: PlanRun, { dispute }: PlanFinding): Pick<JsonFinding, "changedBy" | "resolutions"> {
+function toJsonDispute(
+  { getFileName }: PlanRun,
+  { dispute }: PlanFinding,
+): Pick<JsonFinding, "changedBy" | "resolutions"> {
   if (dispute === undefined) return {};
-  return { changedBy: dispute.changedBy, resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)) };
+  return {
+    changedBy: dispute.changedBy,
+    resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)),
+  };
 }
 
-export function toJsonManager({ manager, operation, apiVersion, subresource, time }: Omit<ManagedFieldsEntry, "fields">): JsonManager {
+export function toJsonManager({
+  manager,
+  operation,
+  apiVersion,
+  subresource,
+  time,
+}: Omit<ManagedFieldsEntry, "fields">): JsonManager {
   return { manager, operation, apiVersion, subresource, time };
 }
 
@@ -276,7 +316,13 @@ function toJsonObject(file: string, sentObject: SentObject): JsonObjectReport {
 
 function toJsonApplier(applier: Applier): JsonObjectReport["as"] {
   if (!applier.decided) return { manager: null, with: null, force: null, inferred: true, evidence: applier.evidence };
-  return { manager: applier.manager, with: applier.with, force: applier.force, inferred: applier.inferred, evidence: applier.evidence };
+  return {
+    manager: applier.manager,
+    with: applier.with,
+    force: applier.force,
+    inferred: applier.inferred,
+    evidence: applier.evidence,
+  };
 }
 
 export function toJsonKey({ apiVersion, kind, namespace, name }: ObjectKey): ObjectKey {

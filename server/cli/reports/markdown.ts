@@ -1,6 +1,6 @@
 /**
- * Formats a run as a pull request comment: the verdict, failures and data loss, the changes, and then what is in doubt, folded.
- * Text from files and clusters appears only as code, where it cannot become markup or a mention.
+ * Formats a run as a pull request comment: the verdict, failures and data loss, the changes, and then what is in doubt,
+ * folded. Text from files and clusters appears only as code, where it cannot become markup or a mention.
  */
 
 import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
@@ -45,7 +45,9 @@ import { listTitles, type Placed } from "./places.ts";
 import { describeFailures } from "./textReport.ts";
 import { describeWrongCluster } from "./wrongCluster.ts";
 
-/** The last line of a report that has nothing for a reviewer. `scripts/githubComment.ts` posts no new comment for it. */
+/**
+ * The last line of a report that has nothing for a reviewer. `scripts/githubComment.ts` posts no new comment for it.
+ */
 const emptyPlanMarker = "<!-- kubectl-ownership: empty plan -->";
 
 type Topic = "errors" | "dataLoss" | "broken" | "deletions" | "warnings" | "notChecked" | "notes";
@@ -63,7 +65,11 @@ interface CommentItem {
   readonly count: number;
 }
 
-export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], options: Pick<CheckOptions, "changedSince">): string {
+export function printMarkdown(
+  run: PlanRun,
+  diffs: readonly ObjectDiff[],
+  options: Pick<CheckOptions, "changedSince">,
+): string {
   const items = listItems(withoutUnappliedNotes({ ...run, plans: withoutOldGaps(run.plans) }));
   const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [] }).filter(
     ({ topic }) => topic !== "notes" && topic !== "notChecked",
@@ -88,15 +94,18 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
     },
   ]);
   const hasActions =
-    formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) + describeOpenChanges(run.plans, run.changedFiles) !==
+    formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) +
+      describeOpenChanges(run.plans, run.changedFiles) !==
     "";
   const isAtRest = run.plans.every(({ decision }) => (decision?.verdict ?? "no-sync") === "no-sync");
   const isEmpty = run.isComplete && !hasActions && isAtRest && items.every(({ topic }) => topic === "notes");
   const headline = printHeadline(run, countOf, options.changedSince !== undefined || run.preexisting !== undefined);
   const otherClusters = describeOtherClusters(run.plans);
-  const caveat = [run.caveat, describeWrongCluster(run.plans), otherClusters && `Not checked: ${otherClusters}`].flatMap((text) =>
-    text === undefined ? [] : `> ${toCodeSpan(text)}`,
-  );
+  const caveat = [
+    run.caveat,
+    describeWrongCluster(run.plans),
+    otherClusters && `Not checked: ${otherClusters}`,
+  ].flatMap((text) => (text === undefined ? [] : `> ${toCodeSpan(text)}`));
   // Below a deletion, "No sync starts" of a unit that has no part in it would read as if the deletion did not happen.
   const verdicts = groupUnitsByVerdict(hasActions ? run.plans.filter((plan) => !isIdle(plan)) : run.plans).map(
     ({ label, names }) => `**${label}:** ${listFirst(names)}`,
@@ -105,7 +114,11 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
 }
 
 function isIdle(plan: Plan): boolean {
-  return plan.decision?.verdict === "no-sync" && summarize([plan]).outcome === "unchanged" && describeOpenChanges([plan]) === "";
+  return (
+    plan.decision?.verdict === "no-sync" &&
+    summarize([plan]).outcome === "unchanged" &&
+    describeOpenChanges([plan]) === ""
+  );
 }
 
 /** Names the one flag that renders all that was not fetched, outside of the fold. */
@@ -158,7 +171,8 @@ function printHeadline(
     return `### ${failures}${losses.length > 0 ? ` and ${lossVerb} lose data` : ""}${details && `; ${details}`}`;
   }
   if (losses.length > 0) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
-  if (outcome === "unchanged" && isComplete && errorCount === 0 && openChanges === "") return `### No changes: ${details}`;
+  if (outcome === "unchanged" && isComplete && errorCount === 0 && openChanges === "")
+    return `### No changes: ${details}`;
   return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "no apply unit is affected" : "nothing was checked")}`;
 }
 
@@ -173,16 +187,27 @@ function describeRestarts(plans: readonly Plan[]): readonly string[] {
 
 function listItems(run: PlanRun): readonly CommentItem[] {
   const otherAnnotations = listAnnotations(run).filter(({ statement }) => statement !== undefined);
-  const annotationGroups = groupBy(otherAnnotations, ({ code, severity, statement }) => `${code} ${severity} ${statement}`);
+  const annotationGroups = groupBy(
+    otherAnnotations,
+    ({ code, severity, statement }) => `${code} ${severity} ${statement}`,
+  );
   const restatedLosses = findRestatedLosses(run.plans);
-  const findingGroups = groupFindingsByCause(run.plans).filter((group) => !group.every(({ finding }) => restatedLosses.has(finding)));
-  return [...findingGroups.map((group) => toFindingItem(run, group)), ...[...annotationGroups.values()].map(toAnnotationItem)];
+  const findingGroups = groupFindingsByCause(run.plans).filter(
+    (group) => !group.every(({ finding }) => restatedLosses.has(finding)),
+  );
+  return [
+    ...findingGroups.map((group) => toFindingItem(run, group)),
+    ...[...annotationGroups.values()].map(toAnnotationItem),
+  ];
 }
 
 function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): CommentItem {
   const [{ plan, finding }] = group;
   const line = plan.texts.positionAt(finding.file, finding.range.start).line + 1;
-  const subjects = group.map((occurrence) => ({ title: describeSubject(occurrence, plan), environment: occurrence.plan.environment }));
+  const subjects = group.map((occurrence) => ({
+    title: describeSubject(occurrence, plan),
+    environment: occurrence.plan.environment,
+  }));
   // A deleted file has no line, so a note at the finding's own place names it.
   const note = finding.related.find(({ file, range }) => file === finding.file && range.start === finding.range.start);
   const location = `${toRepositoryPath(finding.file, repositoryRoots)}:${line}${note ? ` (${note.message})` : ""}`;
@@ -201,7 +226,8 @@ function chooseTopic({ plan, finding }: FindingOccurrence): Topic {
   if (finding.severity === "error") return "errors";
   if (losesData(finding) || finding.dataLoss) return "dataLoss";
   if (finding.severity === "warning" && brokenCodes.has(finding.code)) return "broken";
-  if (plan.objects.some(({ action, findings }) => action === "delete" && findings.some((other) => other === finding))) return "deletions";
+  if (plan.objects.some(({ action, findings }) => action === "delete" && findings.some((other) => other === finding)))
+    return "deletions";
   // An object that is renamed or changes its namespace is reported at its successor.
   if (finding.code === removesObject.code && finding.verdict === "changes") return "deletions";
   return finding.severity === "warning" ? "warnings" : "notes";
@@ -211,7 +237,11 @@ function toAnnotationItem(group: readonly [CiAnnotation, ...CiAnnotation[]]): Co
   const [{ code, severity, statement = "", file, start }] = group;
   const topic = severity === "error" ? "errors" : code === notCheckedCode ? "notChecked" : "notes";
   const subjects = group.map(({ subjectName = file, environment }) => ({ title: subjectName, environment }));
-  return { topic, text: `- ${toCodeSpan(statement)}<br>${describePlaces(subjects, `${file}:${start.line}`)}`, count: group.length };
+  return {
+    topic,
+    text: `- ${toCodeSpan(statement)}<br>${describePlaces(subjects, `${file}:${start.line}`)}`,
+    count: group.length,
+  };
 }
 
 function describePlaces(subjects: readonly Placed[], firstLocation: string): string {

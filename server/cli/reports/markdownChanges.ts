@@ -37,9 +37,12 @@ export function listImageItems(diffs: readonly ObjectDiff[]): readonly string[] 
 
 export function listChangeItems(diffs: readonly ObjectDiff[]): readonly string[] {
   const actions = [...labelsByAction.keys()];
-  const getRank = (change: SharedChange): number => (changesOnlyHashes(change) ? actions.length : actions.indexOf(change.diffs[0].action));
+  const getRank = (change: SharedChange): number =>
+    changesOnlyHashes(change) ? actions.length : actions.indexOf(change.diffs[0].action);
   // What is special to an object comes before what all share, such as a version label.
-  const changes = groupSharedChanges(diffs).toSorted((a, b) => getRank(a) - getRank(b) || a.diffs.length - b.diffs.length);
+  const changes = groupSharedChanges(diffs).toSorted(
+    (a, b) => getRank(a) - getRank(b) || a.diffs.length - b.diffs.length,
+  );
   let remainingOpenLines = maxOpenLines;
   return changes.map((change) => {
     const lines = change.blocks.length === 0 ? [change.diffs[0].text.trimEnd()] : printBlocks(change.blocks);
@@ -52,14 +55,19 @@ export function listChangeItems(diffs: readonly ObjectDiff[]): readonly string[]
 /** Whether only the names of generated objects change, which follows from an edit that is shown elsewhere. */
 const changesOnlyHashes = memoize(({ blocks }: SharedChange): boolean => {
   const texts = blocks.flatMap(({ lines }) => lines.map(({ text }) => text)).filter((text) => !text.startsWith(" "));
-  const printSide = (sign: string): string => texts.flatMap((text) => (text.startsWith(sign) ? text.slice(1, -10) : [])).join("\n");
-  return texts.length > 0 && texts.every((text) => /-[24-9bcdfghkmt]{10}$/.test(text)) && printSide("-") === printSide("+");
+  const printSide = (sign: string): string =>
+    texts.flatMap((text) => (text.startsWith(sign) ? text.slice(1, -10) : [])).join("\n");
+  return (
+    texts.length > 0 && texts.every((text) => /-[24-9bcdfghkmt]{10}$/.test(text)) && printSide("-") === printSide("+")
+  );
 });
 
 function groupSharedChanges(diffs: readonly ObjectDiff[]): readonly SharedChange[] {
   const occurrences = diffs.flatMap((diff, index) => diff.blocks.map((block) => ({ diff, index, block })));
   const occurrencesByBlock = groupBy(occurrences, ({ diff, block }) => `${diff.action} ${diff.qualifier} ${block.key}`);
-  const blocksByObjects = groupBy([...occurrencesByBlock.values()], (group) => [...new Set(group.map(({ index }) => index))].join());
+  const blocksByObjects = groupBy([...occurrencesByBlock.values()], (group) =>
+    [...new Set(group.map(({ index }) => index))].join(),
+  );
   const changes = [...blocksByObjects.values()].map((groups): SharedChange => {
     const [{ diff: firstDiff }] = groups[0];
     return {

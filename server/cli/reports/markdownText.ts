@@ -4,11 +4,16 @@ import { sanitizeLine } from "../terminal/printable.ts";
 export interface MarkdownSection {
   readonly title: string;
   readonly items: readonly string[];
-  /** Whether the section is a fold with the title as its summary. Otherwise it has a heading, and only its later items are folded. */
+  /**
+   * Whether the section is a fold with the title as its summary. Otherwise it has a heading, and only its later items
+   * are folded.
+   */
   readonly isFolded?: boolean;
 }
 
-/** GitHub limits a comment to 65,536 characters. The difference is left for headings and the notes about omitted items. */
+/**
+ * GitHub limits a comment to 65,536 characters. The difference is left for headings and the notes about omitted items.
+ */
 const maxCommentBytes = 62_000;
 const maxSpanLength = 1_000;
 const maxVisibleItems = 10;
@@ -53,7 +58,9 @@ export function toCodeElement(text: string): string {
 
 /** The lines must be sanitized. */
 export function toCodeBlock(lines: readonly string[], language = ""): string {
-  const text = lines.map((line) => (line.length > maxSpanLength ? `${line.slice(0, maxSpanLength)}…` : line)).join("\n");
+  const text = lines
+    .map((line) => (line.length > maxSpanLength ? `${line.slice(0, maxSpanLength)}…` : line))
+    .join("\n");
   const fence = chooseCodeFence(text, 3);
   return `${fence}${language}\n${text}\n${fence}`;
 }
@@ -65,5 +72,7 @@ export function listFirst(texts: readonly string[], toCode: (text: string) => st
 
 /** Returns a code fence that is longer than any run of backticks in the text. */
 function chooseCodeFence(text: string, minLength: number): string {
-  return "`".repeat([...text.matchAll(/`+/g)].reduce((length, [backtickRun]) => Math.max(length, backtickRun.length + 1), minLength));
+  return "`".repeat(
+    [...text.matchAll(/`+/g)].reduce((length, [backtickRun]) => Math.max(length, backtickRun.length + 1), minLength),
+  );
 }

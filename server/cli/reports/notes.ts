@@ -1,4 +1,6 @@
-/** The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check. */
+/**
+ * The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check.
+ */
 
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import { describeLikelyApplier, formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -17,8 +19,14 @@ import type { LiveStatus, Plan } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
 
-/** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
-export function listStderrNotes({ plans: allPlans, getFileName, caveat }: PlanRun, savedLivePath: string | undefined): string[] {
+/**
+ * Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather
+ * than a cluster.
+ */
+export function listStderrNotes(
+  { plans: allPlans, getFileName, caveat }: PlanRun,
+  savedLivePath: string | undefined,
+): string[] {
   const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
   const otherClusters = describeOtherClusters(allPlans);
   const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
@@ -49,11 +57,18 @@ export function listStderrNotes({ plans: allPlans, getFileName, caveat }: PlanRu
 
 /** A role that may not read a kind is often intended, so the way to accept that is named once. */
 function suggestScope(objects: readonly SentObject[]): string[] {
-  const kinds = new Set(objects.flatMap(({ object, notChecked }) => (notChecked?.cause === "not-permitted" ? object.kind : [])));
-  return kinds.size === 0 ? [] : [`hint: if these may not be read by design, pass --out-of-scope ${[...kinds].join(",")}`];
+  const kinds = new Set(
+    objects.flatMap(({ object, notChecked }) => (notChecked?.cause === "not-permitted" ? object.kind : [])),
+  );
+  return kinds.size === 0
+    ? []
+    : [`hint: if these may not be read by design, pass --out-of-scope ${[...kinds].join(",")}`];
 }
 
-/** A note about one subject. Those with one label and reason are printed once, naming the first subject and counting the rest. */
+/**
+ * A note about one subject. Those with one label and reason are printed once, naming the first subject and counting the
+ * rest.
+ */
 interface StderrNote {
   readonly label: string;
   readonly subject: string;
@@ -70,20 +85,30 @@ function groupNotes(notes: readonly StderrNote[]): string[] {
   });
 }
 
-/** A client-side apply that has nothing to report is what plain kubectl does anyway, so that assumption goes without saying. */
+/**
+ * A client-side apply that has nothing to report is what plain kubectl does anyway, so that assumption goes without
+ * saying.
+ */
 function dependsOnApplier({ applier, action, findings }: SentObject): boolean {
-  const isUneventful = (action === "unchanged" || action === "update") && findings.every(({ severity }) => severity === "hint");
+  const isUneventful =
+    (action === "unchanged" || action === "update") && findings.every(({ severity }) => severity === "hint");
   return !(applier.decided && applier.with === "client-side" && isUneventful);
 }
 
 /** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
 function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
   const { evidence } = applier;
-  if (applier.decided) return applier.inferred ? [{ label: `applies ${describeApplier(applier)}`, subject, suffix: ` (${evidence})` }] : [];
-  if (applier.isExempt || !applier.ask) return [{ label: applier.isExempt ? "not applied" : "not checked", subject, reason: evidence }];
+  if (applier.decided)
+    return applier.inferred
+      ? [{ label: `applies ${describeApplier(applier)}`, subject, suffix: ` (${evidence})` }]
+      : [];
+  if (applier.isExempt || !applier.ask)
+    return [{ label: applier.isExempt ? "not applied" : "not checked", subject, reason: evidence }];
   const [likelyApplier] = applier.candidates;
   const reason = likelyApplier === undefined ? applier.evidence : describeLikelyApplier(likelyApplier);
-  return [{ label: "not checked", subject, reason: `name the tool that applies it with --field-manager=NAME (${reason})` }];
+  return [
+    { label: "not checked", subject, reason: `name the tool that applies it with --field-manager=NAME (${reason})` },
+  ];
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
@@ -94,9 +119,16 @@ function noteMissingSchema({ object, live, schemaSource, action, caveats }: Sent
   return [{ label: "lists not checked", subject: formatObjectKey(object), reason }];
 }
 
-function noteMissingLiveObject({ object, live, notChecked, findings }: SentObject, savedLivePath: string | undefined): StderrNote[] {
+function noteMissingLiveObject(
+  { object, live, notChecked, findings }: SentObject,
+  savedLivePath: string | undefined,
+): StderrNote[] {
   // The finding says the same, unless the server offers the kind in other versions.
-  if (live.state === "noSuchKind" && live.message.endsWith(object.apiVersion) && findings.some(({ code }) => code === unknownKind.code))
+  if (
+    live.state === "noSuchKind" &&
+    live.message.endsWith(object.apiVersion) &&
+    findings.some(({ code }) => code === unknownKind.code)
+  )
     return [];
   const subject = formatObjectKey(object);
   const reason = notChecked?.cause === "other-target" ? notChecked.reason : describeNotChecked(live, savedLivePath);
@@ -119,7 +151,9 @@ function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined)
   }
 }
 
-/** Says "not checked" only of what the summary counts as such. A hook or a document without an object is "not compared". */
+/**
+ * Says "not checked" only of what the summary counts as such. A hook or a document without an object is "not compared".
+ */
 function noteSkippedDocuments(plan: Plan, getFileName: PlanRun["getFileName"]): StderrNote[] {
   const uncheckedReasons = new Set(listReasonsNotChecked([plan]));
   return listSkippedInputs(plan)

@@ -31,8 +31,8 @@ export interface ObjectDiff {
 type DiffFormat = "plain" | "color" | "blocks";
 
 /**
- * Creates a plan request that passes each object's diff to `onDiff` as its plan arrives, then drops the object states, which are too large
- * to keep for a monorepo.
+ * Creates a plan request that passes each object's diff to `onDiff` as its plan arrives, then drops the object states,
+ * which are too large to keep for a monorepo.
  */
 export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectDiff) => void): PlanRequest {
   return {
@@ -40,7 +40,8 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
     // The plans of a Flux commit arrive together, so their unchanged objects must not hold states either.
     detailsFor: ({ action }) => action !== "unchanged",
     transformPlan(plan, getFileName) {
-      for (const change of plan.inputChanges ?? []) if (change.before !== change.after) onDiff(printInputDiff(plan, change, format));
+      for (const change of plan.inputChanges ?? [])
+        if (change.before !== change.after) onDiff(printInputDiff(plan, change, format));
       for (const plannedObject of format === "blocks" ? mergeRehashedObjects(plan.objects) : plan.objects) {
         const diff = printObjectDiff(plan, plannedObject, format);
         if (diff === undefined) continue;
@@ -55,7 +56,10 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
 
 function printInputDiff({ unit, environment }: Plan, change: InputChange, format: DiffFormat): ObjectDiff {
   const title = sanitizeLine(unit.source.kind === "unavailable" ? change.name : `${change.name} of ${unit.name}`);
-  const toSide = (side: "before" | "after") => ({ name: `${title} (${side})`, text: change[side].replace(/.+/g, sanitizeLine) });
+  const toSide = (side: "before" | "after") => ({
+    name: `${title} (${side})`,
+    text: change[side].replace(/.+/g, sanitizeLine),
+  });
   const { text, blocks } = compareTexts(toSide("before"), toSide("after"), format);
   return {
     action: "update",
@@ -85,16 +89,30 @@ const labelByAction: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> 
   outOfScope: "uncertain",
 };
 
-function printObjectDiff({ unit, environment }: Plan, plannedObject: PlannedObject, format: DiffFormat): ObjectDiff | undefined {
+function printObjectDiff(
+  { unit, environment }: Plan,
+  plannedObject: PlannedObject,
+  format: DiffFormat,
+): ObjectDiff | undefined {
   const { action, states, object, applier } = plannedObject;
-  if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
-  const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
+  if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete"))
+    return undefined;
+  const title = sanitizeLine(
+    unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`,
+  );
   const qualifier = isDeferred(plannedObject) ? ", later" : isUncertain(plannedObject) ? ", possibly" : "";
   const label = labelByAction[action] + qualifier;
   const place = environment === undefined ? "" : sanitizeLine(` in ${environment}`);
   const printedStates = printBeforeAndAfter(states);
   if (printedStates === undefined)
-    return { action, title, environment, qualifier, text: `# ${title}${place} (${label}) is too large to show\n`, blocks: [] };
+    return {
+      action,
+      title,
+      environment,
+      qualifier,
+      text: `# ${title}${place} (${label}) is too large to show\n`,
+      blocks: [],
+    };
   const lostOwnersByLine = findLostOwners(states, printedStates.before, applier?.decided ? applier.manager : undefined);
   const annotateLine = (line: number, text: string): string =>
     lostOwnersByLine.has(line) ? `${text}  # taken from ${lostOwnersByLine.get(line)}` : text;
@@ -105,12 +123,14 @@ function printObjectDiff({ unit, environment }: Plan, plannedObject: PlannedObje
   };
   const after = { name: `${title}${place} (${label})`, text: printedStates.after.text };
   if (before.text === after.text) return undefined;
-  const images = action === "fail" || object.kind === "Secret" ? [] : listImageChanges(states.before?.object, states.after?.object);
+  const images =
+    action === "fail" || object.kind === "Secret" ? [] : listImageChanges(states.before?.object, states.after?.object);
   return { action, title, environment, images, qualifier, ...compareTexts(before, after, format) };
 }
 
 /**
- * Finds the other field managers that own a field before the apply but not after it, keyed by the field's line in the printed live object.
+ * Finds the other field managers that own a field before the apply but not after it, keyed by the field's line in the
+ * printed live object.
  */
 function findLostOwners(
   { before, after, type }: BeforeAfterStates,
@@ -124,7 +144,9 @@ function findLostOwners(
     before.managedFields.every(({ manager, subresource }) => manager === applyingManager && subresource === "")
   )
     return lostOwnersByLine;
-  const ownersAfter = new Map(Array.from(listFieldOwners(after, type), ({ path, managers }) => [printPath(path), managers]));
+  const ownersAfter = new Map(
+    Array.from(listFieldOwners(after, type), ({ path, managers }) => [printPath(path), managers]),
+  );
   for (const { path, managers } of listFieldOwners(before, type)) {
     const remainingOwners = ownersAfter.get(printPath(path)) ?? [];
     const lostOwnerNames = managers
@@ -134,7 +156,8 @@ function findLostOwners(
           !remainingOwners.some((owner) => owner.manager === manager && owner.subresource === subresource),
       )
       .map(({ manager, subresource }) => (subresource === "" ? manager : `${manager} (${subresource})`));
-    if (lostOwnerNames.length > 0) lostOwnersByLine.set(printedBefore.findLineOfField(path), [...new Set(lostOwnerNames)].join(", "));
+    if (lostOwnerNames.length > 0)
+      lostOwnersByLine.set(printedBefore.findLineOfField(path), [...new Set(lostOwnerNames)].join(", "));
   }
   return lostOwnersByLine;
 }

@@ -1,4 +1,7 @@
-/** What the base left unchecked too, and the change does not touch. A comment has one line for all of it, since it is the same in each. */
+/**
+ * What the base left unchecked too, and the change does not touch. A comment has one line for all of it, since it is
+ * the same in each.
+ */
 
 import type { Plan } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
@@ -13,7 +16,9 @@ export function describeOldGaps({ plans, preexisting = [] }: PlanRun): readonly 
   const oldGaps = [
     ...plans.flatMap((plan) => plan.gaps.flatMap(({ cause, isPreexisting }) => (isPreexisting ? { plan, cause } : []))),
     ...preexisting.flatMap((plan) => {
-      const objectGaps = plan.objects.flatMap(({ action, notChecked }) => (action === "notChecked" && notChecked) || []);
+      const objectGaps = plan.objects.flatMap(
+        ({ action, notChecked }) => (action === "notChecked" && notChecked) || [],
+      );
       return [...plan.gaps, ...objectGaps].map(({ cause }) => ({ plan, cause }));
     }),
   ];

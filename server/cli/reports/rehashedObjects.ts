@@ -1,4 +1,7 @@
-/** kustomize names a generated object after its content, so an edit creates one and deletes another. A reviewer wants to see the edit. */
+/**
+ * kustomize names a generated object after its content, so an edit creates one and deletes another. A reviewer wants to
+ * see the edit.
+ */
 
 import { asMap, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
@@ -14,16 +17,26 @@ export function mergeRehashedObjects(objects: readonly PlannedObject[]): readonl
     const [created, deleted] = ["create", "delete"].map((action) => group.find((planned) => planned.action === action));
     const before = deleted?.states?.before;
     const states = created?.states;
-    if (group.length > 2 || !created || !before || !states?.after || created.object.name === deleted?.object.name) return group;
+    if (group.length > 2 || !created || !before || !states?.after || created.object.name === deleted?.object.name)
+      return group;
     const toState = (object: Value) => ({ object: withoutTracking(object), managedFields: [] });
-    return [{ ...created, action: "update", states: { ...states, before: toState(before.object), after: toState(states.after.object) } }];
+    return [
+      {
+        ...created,
+        action: "update",
+        states: { ...states, before: toState(before.object), after: toState(states.after.object) },
+      },
+    ];
   });
 }
 
 /** The prediction of a new object lacks the marks of its deployer. */
 function withoutTracking(object: Value): Value {
   const metadata = [...asMap(valueAt(object, "metadata") ?? null)]
-    .map(([name, value]) => [name, isMap(value) ? new Map([...value].filter(([key]) => !trackingKeyPattern.test(key))) : value] as const)
+    .map(
+      ([name, value]) =>
+        [name, isMap(value) ? new Map([...value].filter(([key]) => !trackingKeyPattern.test(key))) : value] as const,
+    )
     .filter(([, value]) => !isMap(value) || value.size > 0);
   return new Map(asMap(object)).set("metadata", new Map(metadata));
 }

@@ -11,24 +11,47 @@ import { printMarkdown } from "./markdown.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 import { printTextReport, summarizeRun } from "./textReport.ts";
 
-export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options: CheckOptions, environment: CliEnvironment): string {
+export function printReport(
+  run: PlanRun,
+  diffs: readonly ObjectDiff[],
+  options: CheckOptions,
+  environment: CliEnvironment,
+): string {
   switch (options.output) {
     case "text":
-      return printTextReport(run, shouldUseColor(options, environment), options.printsFullCommands) + printBaseNotes(run);
+      return (
+        printTextReport(run, shouldUseColor(options, environment), options.printsFullCommands) + printBaseNotes(run)
+      );
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":
       return printMarkdown(run, diffs, options);
     case "github":
-      return printGithubAnnotations([...listAnnotations(run), ...listChangedFileAnnotations(run)], summarizeRun(run)) + printBaseNotes(run);
+      return (
+        printGithubAnnotations([...listAnnotations(run), ...listChangedFileAnnotations(run)], summarizeRun(run)) +
+        printBaseNotes(run)
+      );
     case "gitlab":
-      return printGitlabCodeQuality([...listAnnotations(run, true), ...listChangedFileAnnotations(run), ...listCaveatAnnotations(run)]);
+      return printGitlabCodeQuality([
+        ...listAnnotations(run, true),
+        ...listChangedFileAnnotations(run),
+        ...listCaveatAnnotations(run),
+      ]);
     case "sarif":
-      return printSarif([...listAnnotations(run, true), ...listChangedFileAnnotations(run)], environment.version(), run.caveat);
+      return printSarif(
+        [...listAnnotations(run, true), ...listChangedFileAnnotations(run)],
+        environment.version(),
+        run.caveat,
+      );
   }
 }
 
 /** A code quality or SARIF report goes to a file, so the job's log gets the text report too. */
-export function logFindings(run: PlanRun, { output, color, printsFullCommands }: CheckOptions, { stderr }: CliEnvironment): void {
-  if (output === "gitlab" || output === "sarif") stderr(printTextReport(run, color === "always", printsFullCommands) + printBaseNotes(run));
+export function logFindings(
+  run: PlanRun,
+  { output, color, printsFullCommands }: CheckOptions,
+  { stderr }: CliEnvironment,
+): void {
+  if (output === "gitlab" || output === "sarif")
+    stderr(printTextReport(run, color === "always", printsFullCommands) + printBaseNotes(run));
 }

@@ -1,4 +1,7 @@
-/** Describes the rules of a SARIF report. `npm run generate` takes their texts from the rules' comments, as it does for docs/rules. */
+/**
+ * Describes the rules of a SARIF report. `npm run generate` takes their texts from the rules' comments, as it does for
+ * docs/rules.
+ */
 import ruleTexts from "./ruleTexts.json" with { type: "json" };
 
 interface SarifRule {
@@ -11,7 +14,8 @@ interface SarifRule {
 /** Markdown paragraphs, also for the annotations that come from no rule. */
 const textsByCode: Readonly<Record<string, string>> = {
   ...ruleTexts,
-  "not-checked": "The result of the apply cannot be known here. The message says why, and what would let it be checked.",
+  "not-checked":
+    "The result of the apply cannot be known here. The message says why, and what would let it be checked.",
   "out-of-scope": "Some results cannot be known, and `--out-of-scope` or `.field-ownership.yaml` accepts that.",
   "dry-run": "The API server refused a dry run of the apply. The message has its answer.",
   note: "The plan rests on an assumption, such as the version that a range resolved to.",

@@ -50,7 +50,8 @@ const maxLinesOnWrongCluster = 14;
 const maxPrintedCommandLength = 400;
 
 /**
- * Formats each object's findings, followed by the API server's response for it. Identical findings are printed once, and hints are omitted.
+ * Formats each object's findings, followed by the API server's response for it. Identical findings are printed once,
+ * and hints are omitted.
  */
 export function printTextReport(run: PlanRun, useColor: boolean, printsFullCommands = false): string {
   const styles = createTextStyles(useColor);
@@ -80,7 +81,13 @@ export function printTextReport(run: PlanRun, useColor: boolean, printsFullComma
     if (object === undefined) continue;
     if (serverMessage !== undefined && (findingBlocks.length > 0 || !printedServerMessages.has(serverMessage))) {
       printedServerMessages.add(serverMessage);
-      blocks.push(formatServerAnswer(object, `${tool === "kubectl" ? tool : "the API server"} will answer:`, serverMessage.split("\n")));
+      blocks.push(
+        formatServerAnswer(
+          object,
+          `${tool === "kubectl" ? tool : "the API server"} will answer:`,
+          serverMessage.split("\n"),
+        ),
+      );
     }
     if (verified !== undefined) blocks.push(formatServerAnswer(object, verified.summary, verified.details));
   }
@@ -95,7 +102,8 @@ export function printTextReport(run: PlanRun, useColor: boolean, printsFullComma
 /** Sorts failures first, then data loss, then other warnings. */
 function rankByHarm(findings: readonly PlanFinding[]): number {
   return findings.reduce(
-    (rank, { severity, dataLoss }) => Math.min(rank, severity === "error" ? 0 : dataLoss ? 1 : severity === "warning" ? 2 : 3),
+    (rank, { severity, dataLoss }) =>
+      Math.min(rank, severity === "error" ? 0 : dataLoss ? 1 : severity === "warning" ? 2 : 3),
     3,
   );
 }
@@ -130,20 +138,26 @@ function formatFindingGroup(
   const object = getSubject(finding);
   const listedCount = countedCodes.has(code) ? 0 : maxListedRepeatFindings;
   const formatRepeat = (repeat: FindingOccurrence): string => {
-    const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${describeUnit(repeat.plan)}`;
+    const unitSuffix =
+      repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${describeUnit(repeat.plan)}`;
     const repeatedObject = getSubject(repeat.finding);
-    const subject = repeatedObject === undefined ? describeUnit(repeat.plan) : formatObjectKey(repeatedObject) + unitSuffix;
+    const subject =
+      repeatedObject === undefined ? describeUnit(repeat.plan) : formatObjectKey(repeatedObject) + unitSuffix;
     return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(subject)}`;
   };
   return [
     `${prefix} ${styles.strong(sanitizeLine(composeFindingHeadline(finding)))} ${styles.faint(`[${code}]`)}`,
-    ...(object === undefined ? [] : [styles.faint(`  ${sanitizeLine(`${formatObjectKey(object)} ${printPath(finding.path)}`)}`)]),
+    ...(object === undefined
+      ? []
+      : [styles.faint(`  ${sanitizeLine(`${formatObjectKey(object)} ${printPath(finding.path)}`)}`)]),
     ...(plan.environment === undefined ? [] : [styles.faint(`  in ${sanitizeLine(plan.environment)}`)]),
     ...formatCodeFrame(plan.texts.redactedLines(file), range, {
       gutter: styles.faint,
       squiggle: (text) => styles.severity(severity, text),
     }),
-    ...[advice, commandHelp].flatMap((help) => (help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`)),
+    ...[advice, commandHelp].flatMap((help) =>
+      help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`,
+    ),
     ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
     ...repeats.slice(0, listedCount).map(formatRepeat),
     ...(repeats.length > listedCount ? [`  and for ${repeats.length - listedCount} more; -o json lists all`] : []),
@@ -167,7 +181,9 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const hookCount = countMatching(
     run.plans,
     (object) =>
-      object.hook?.isCounted === false && !isDeferred(object) && (object.action !== "unchanged" || object.hook.runsAgain === true),
+      object.hook?.isCounted === false &&
+      !isDeferred(object) &&
+      (object.action !== "unchanged" || object.hook.runsAgain === true),
   );
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),
@@ -186,27 +202,35 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   ]
     .flat()
     .join(", ");
-  const joinNonEmpty = (separator: string, ...parts: readonly string[]): string => parts.filter((part) => part !== "").join(separator);
+  const joinNonEmpty = (separator: string, ...parts: readonly string[]): string =>
+    parts.filter((part) => part !== "").join(separator);
   if (counts.fail > 0)
     return joinNonEmpty(
       ": ",
       describeFailures(run.plans, (count) => (objectCount === 1 ? "" : `${count} of ${objectCount} objects`)),
       joinNonEmpty("; ", findingsText, outcome),
     );
-  const noFindingsText = isConclusive && run.isComplete && selectUncountedFiles(run.changedFiles).length === 0 ? "no findings" : "";
+  const noFindingsText =
+    isConclusive && run.isComplete && selectUncountedFiles(run.changedFiles).length === 0 ? "no findings" : "";
   const extent = run.hasOnlyAffectedUnits ? "the affected apply units" : formatCount(files, "file");
   return `${formatCount(objectCount, "object")} in ${extent}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
 }
 
-/** Says what fails: "Apply will fail for 1 of 3 apply units and 2 of 14 objects". `formatObjects` words the number of failing objects. */
+/**
+ * Says what fails: "Apply will fail for 1 of 3 apply units and 2 of 14 objects". `formatObjects` words the number of
+ * failing objects.
+ */
 export function describeFailures(plans: readonly Plan[], formatObjects: (count: number) => string): string {
   const unitCount = plans.filter(willUnitFail).length;
   const objectCount = summarize(plans).counts.fail - unitCount;
-  const totalCount = plans.filter(({ objects, findings, gaps }) => objects.length + findings.length + gaps.length > 0).length;
+  const totalCount = plans.filter(
+    ({ objects, findings, gaps }) => objects.length + findings.length + gaps.length > 0,
+  ).length;
   if (unitCount === 1 && totalCount === 1) return "Apply will fail";
-  const subjects = [unitCount > 0 && `${unitCount} of ${totalCount} apply units`, objectCount > 0 && formatObjects(objectCount)].filter(
-    Boolean,
-  );
+  const subjects = [
+    unitCount > 0 && `${unitCount} of ${totalCount} apply units`,
+    objectCount > 0 && formatObjects(objectCount),
+  ].filter(Boolean);
   return subjects.length === 0 ? "Apply will fail" : `Apply will fail for ${subjects.join(" and ")}`;
 }
 
@@ -226,14 +250,17 @@ function formatNotCheckedReasons(plans: readonly Plan[]): string {
   const { text, count } = findMostCommonString(reasons);
   const otherReasonCount = reasons.length - count;
   const reason = plans.flatMap(({ gaps }) => gaps).find((gap) => gap.reason === text)?.shortReason ?? text;
-  return count === 0 ? "" : sanitizeLine(` (${reason}${otherReasonCount === 0 ? "" : `; ${otherReasonCount} for other reasons`})`);
+  return count === 0
+    ? ""
+    : sanitizeLine(` (${reason}${otherReasonCount === 0 ? "" : `; ${otherReasonCount} for other reasons`})`);
 }
 
 type TextStyles = ReturnType<typeof createTextStyles>;
 
 /** The text styles of the report. With colour off, each method returns its text unchanged. */
 function createTextStyles(useColor: boolean) {
-  const style = (format: StyleFormat, text: string): string => (useColor ? styleText(format, text, { validateStream: false }) : text);
+  const style = (format: StyleFormat, text: string): string =>
+    useColor ? styleText(format, text, { validateStream: false }) : text;
   return {
     strong: (text: string) => style("bold", text),
     faint: (text: string) => style("dim", text),

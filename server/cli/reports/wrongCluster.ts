@@ -1,6 +1,7 @@
 /**
- * Notices that almost nothing of the inputs exists in the cluster. That is a first install or the wrong context, and the two look alike. The
- * verdict therefore stays, but the report is cut short, since most of it would repeat that one cause.
+ * Notices that almost nothing of the inputs exists in the cluster. That is a first install or the wrong context, and
+ * the two look alike. The verdict therefore stays, but the report is cut short, since most of it would repeat that one
+ * cause.
  */
 
 import { composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
@@ -23,25 +24,27 @@ const isMissingPrerequisite = ({ code, severity }: FindingOccurrence["finding"])
   severity === "error" && (code === unknownKind.code || code === namespaceMissing.code);
 
 /** The sentence that warns of the wrong cluster; undefined if nothing suggests it. */
-export const describeWrongCluster: (plans: readonly Plan[]) => string | undefined = memoize((plans: readonly Plan[]) => {
-  const answers = listSentObjects(plans).flatMap(({ live }) =>
-    (live.state === "live" || live.state === "absent" || live.state === "noSuchKind") &&
-    live.source.from === "cluster" &&
-    !live.source.isSimulated
-      ? { exists: live.state === "live", context: live.source.context }
-      : [],
-  );
-  const existingCount = answers.filter(({ exists }) => exists).length;
-  const isLarge = answers.length >= minObjectsWithoutError;
-  const hasManyUnits = countUnits(plans) >= minUnits;
-  const isTelling = listFindings(plans).some(isMissingPrerequisite)
-    ? isLarge || (answers.length >= minObjects && countUnits(plans) > 1)
-    : isLarge && hasManyUnits;
-  if (!isTelling || existingCount > maxExistingShare * answers.length) return undefined;
-  const contexts = formatList([...new Set(answers.map(({ context }) => context))]);
-  const share = `${existingCount === 0 ? "none" : `only ${existingCount}`} of these ${answers.length} objects`;
-  return `this may be the wrong cluster: context ${contexts} has ${share}. They are checked as a first install; choose another cluster with --context`;
-});
+export const describeWrongCluster: (plans: readonly Plan[]) => string | undefined = memoize(
+  (plans: readonly Plan[]) => {
+    const answers = listSentObjects(plans).flatMap(({ live }) =>
+      (live.state === "live" || live.state === "absent" || live.state === "noSuchKind") &&
+      live.source.from === "cluster" &&
+      !live.source.isSimulated
+        ? { exists: live.state === "live", context: live.source.context }
+        : [],
+    );
+    const existingCount = answers.filter(({ exists }) => exists).length;
+    const isLarge = answers.length >= minObjectsWithoutError;
+    const hasManyUnits = countUnits(plans) >= minUnits;
+    const isTelling = listFindings(plans).some(isMissingPrerequisite)
+      ? isLarge || (answers.length >= minObjects && countUnits(plans) > 1)
+      : isLarge && hasManyUnits;
+    if (!isTelling || existingCount > maxExistingShare * answers.length) return undefined;
+    const contexts = formatList([...new Set(answers.map(({ context }) => context))]);
+    const share = `${existingCount === 0 ? "none" : `only ${existingCount}`} of these ${answers.length} objects`;
+    return `this may be the wrong cluster: context ${contexts} has ${share}. They are checked as a first install; choose another cluster with --context`;
+  },
+);
 
 function countUnits(plans: readonly Plan[]): number {
   return plans.filter(({ objects }) => objects.length > 0).length;
@@ -52,7 +55,10 @@ export function needsShortReport(plans: readonly Plan[]): boolean {
   return describeWrongCluster(plans) !== undefined && countUnits(plans) > 1;
 }
 
-/** Lists one line for all missing kinds, one for all missing namespaces, and one for each of the most severe other findings. */
+/**
+ * Lists one line for all missing kinds, one for all missing namespaces, and one for each of the most severe other
+ * findings.
+ */
 export function listShortFindings(
   plans: readonly Plan[],
   groups: readonly FindingGroup[],
@@ -60,7 +66,9 @@ export function listShortFindings(
 ): readonly string[] {
   const objects = listSentObjects(plans);
   function describeMissing(code: string, noun: string, getName: (object: SentObject) => string): readonly string[] {
-    const needing = objects.filter(({ findings }) => findings.some((finding) => finding.code === code && isMissingPrerequisite(finding)));
+    const needing = objects.filter(({ findings }) =>
+      findings.some((finding) => finding.code === code && isMissingPrerequisite(finding)),
+    );
     const names = [...groupBy(needing, getName)]
       .sort(([, a], [, b]) => b.length - a.length)
       .map(([name, { length }]) => `${name} (${length})`);
@@ -79,11 +87,15 @@ export function listShortFindings(
   const listedGroups = otherGroups
     .filter(([{ finding }]) => finding.severity === "error" || (finding.severity === "warning" && !finding.isDeferred))
     .slice(0, maxListedFindings);
-  const omittedCount = otherGroups.filter((group) => !listedGroups.includes(group)).reduce((sum, { length }) => sum + length, 0);
+  const omittedCount = otherGroups
+    .filter((group) => !listedGroups.includes(group))
+    .reduce((sum, { length }) => sum + length, 0);
   return [
     ...describeMissing(unknownKind.code, "kind", ({ object }) => object.kind),
     ...describeMissing(namespaceMissing.code, "namespace", ({ object, live }) =>
-      live.state === "absent" && live.source.from === "cluster" ? (live.source.namespace ?? "") : (object.namespace ?? ""),
+      live.state === "absent" && live.source.from === "cluster"
+        ? (live.source.namespace ?? "")
+        : (object.namespace ?? ""),
     ),
     ...listedGroups.map(([first, ...repeats]) => {
       const { finding } = first;
@@ -96,5 +108,8 @@ export function listShortFindings(
 
 export function shortenNotes(notes: readonly string[]): readonly string[] {
   if (notes.length <= maxListedNotes + 1) return notes;
-  return [...notes.slice(0, maxListedNotes), `and ${notes.length - maxListedNotes} more notes; -o json lists all that was not checked`];
+  return [
+    ...notes.slice(0, maxListedNotes),
+    `and ${notes.length - maxListedNotes} more notes; -o json lists all that was not checked`,
+  ];
 }

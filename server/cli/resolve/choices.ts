@@ -22,7 +22,9 @@ export function listDisputedFields(plans: readonly Plan[]): readonly DisputedFie
   return plans.flatMap((plan) =>
     plan.objects
       .flatMap(({ findings }) => findings)
-      .flatMap((finding) => (finding.dispute ? { id: identifyField(finding), plan, finding, dispute: finding.dispute } : [])),
+      .flatMap((finding) =>
+        finding.dispute ? { id: identifyField(finding), plan, finding, dispute: finding.dispute } : [],
+      ),
   );
 }
 
@@ -48,13 +50,22 @@ export interface FieldChoice {
 /** A path may have `=` in it, and an intent has none. */
 export function parseChoice(argument: string): FieldChoice {
   const separator = argument.lastIndexOf("=");
-  if (separator < 1) throw new UsageError(`invalid value "${argument}" for --choose: write PATH=INTENT, such as replicas=leave`);
-  return { text: argument.slice(0, separator), intent: requireChoice("the intent of --choose", argument.slice(separator + 1), intents) };
+  if (separator < 1)
+    throw new UsageError(`invalid value "${argument}" for --choose: write PATH=INTENT, such as replicas=leave`);
+  return {
+    text: argument.slice(0, separator),
+    intent: requireChoice("the intent of --choose", argument.slice(separator + 1), intents),
+  };
 }
 
-/** Whether the text is the whole path of one of the finding's fields, or its end. Items may be written as `[name="app"]` or `[app]`. */
+/**
+ * Whether the text is the whole path of one of the finding's fields, or its end. Items may be written as `[name="app"]`
+ * or `[app]`.
+ */
 export function namesField({ text }: Pick<FieldChoice, "text">, finding: NamedFinding): boolean {
-  const objectName = listObjectNames(finding.object).find((name) => text.toLowerCase().startsWith(`${name.toLowerCase()}:`));
+  const objectName = listObjectNames(finding.object).find((name) =>
+    text.toLowerCase().startsWith(`${name.toLowerCase()}:`),
+  );
   const pathText = objectName === undefined ? text : text.slice(objectName.length + 1);
   return (finding.fields ?? [finding.path]).some((path) => isPathNamed(pathText, path));
 }

@@ -1,7 +1,7 @@
 /**
  * What the chosen resolutions of a run do together, as text and as JSON.
- * Invariants: it "succeeds" only if every object was checked and nothing else fails. Force is no step while a conflict is open, since it
- * would decide that one too.
+ * Invariants: it "succeeds" only if every object was checked and nothing else fails. Force is no step while a conflict
+ * is open, since it would decide that one too.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -36,8 +36,12 @@ export interface CombinedResult {
 export function combineResult({ plans, getFileName, isComplete }: PlanRun): CombinedResult {
   const fields = listDisputedFields(plans);
   const openFields = fields.filter(({ dispute }) => dispute.chosen === undefined);
-  const recipes = plans.flatMap((plan) => (plan.recipe?.kind === "tried" ? withoutEarlyOptions(plan.recipe, plan, openFields) : []));
-  const [failure] = plans.flatMap(({ recipe, unit }) => (recipe?.kind === "failed" ? `in ${unit.name}, ${recipe.reason}` : []));
+  const recipes = plans.flatMap((plan) =>
+    plan.recipe?.kind === "tried" ? withoutEarlyOptions(plan.recipe, plan, openFields) : [],
+  );
+  const [failure] = plans.flatMap(({ recipe, unit }) =>
+    recipe?.kind === "failed" ? `in ${unit.name}, ${recipe.reason}` : [],
+  );
   const files = [
     ...groupBy(
       recipes.flatMap((recipe) => recipe.files),
@@ -45,7 +49,9 @@ export function combineResult({ plans, getFileName, isComplete }: PlanRun): Comb
     ).values(),
   ];
   const clash = files.find(([first, ...others]) => others.some(({ edits }) => !isDeepStrictEqual(edits, first.edits)));
-  const problem = failure ?? (clash && `several apply units need different edits of ${getFileName(clash[0].path)}: resolve one at a time`);
+  const problem =
+    failure ??
+    (clash && `several apply units need different edits of ${getFileName(clash[0].path)}: resolve one at a time`);
   const collect = <Item>(list: (recipe: Preview) => readonly Item[]): readonly Item[] =>
     problem === undefined ? recipes.flatMap(list) : [];
   const preview: Preview = {
@@ -56,8 +62,11 @@ export function combineResult({ plans, getFileName, isComplete }: PlanRun): Comb
     options: [...new Map(collect(({ options }) => options).map((option) => [option.text, option])).values()],
     effects: collect(({ effects }) => effects),
   };
-  const otherErrorCount = listFindings(plans).filter(({ severity, dispute }) => severity === "error" && dispute === undefined).length;
-  const isSettled = (plan: Plan): boolean => (plan.recipe?.kind === "tried" ? plan.recipe.isAccepted : summarize([plan]).counts.fail === 0);
+  const otherErrorCount = listFindings(plans).filter(
+    ({ severity, dispute }) => severity === "error" && dispute === undefined,
+  ).length;
+  const isSettled = (plan: Plan): boolean =>
+    plan.recipe?.kind === "tried" ? plan.recipe.isAccepted : summarize([plan]).counts.fail === 0;
   const isChecked = isComplete && countActions(plans).notChecked === 0;
   return {
     fields,
@@ -73,39 +82,67 @@ function withoutEarlyOptions(recipe: Preview, plan: Plan, openFields: readonly D
   return openFields.some((field) => field.plan === plan && failsApply(field)) ? { ...recipe, options: [] } : recipe;
 }
 
-/** Changes if the files or the live objects have changed in a way that bears on the choices or on what was shown of them. */
+/**
+ * Changes if the files or the live objects have changed in a way that bears on the choices or on what was shown of
+ * them.
+ */
 export function takeFingerprint({ fields, preview }: CombinedResult): string {
   return JSON.stringify([
     fields.map(({ id, dispute }) => [id, dispute.fingerprint, dispute.chosen]),
     preview.files.map(({ path, text }) => [path, text]),
-    preview.effects.map(({ object, consequences }) => [formatObjectKey(object), consequences.map(({ path }) => printPath(path))]),
+    preview.effects.map(({ object, consequences }) => [
+      formatObjectKey(object),
+      consequences.map(({ path }) => printPath(path)),
+    ]),
   ]);
 }
 
 /** The open choices, the diff, and what the apply then changes. */
-export function printCombinedResult(run: PlanRun, { fields, openFields, preview }: CombinedResult, useColor: boolean): string {
+export function printCombinedResult(
+  run: PlanRun,
+  { fields, openFields, preview }: CombinedResult,
+  useColor: boolean,
+): string {
   const findings = listFindings(run.plans).filter((finding) => finding.object !== undefined);
   const chosenLines = fields.flatMap(({ finding, dispute }) => {
     const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
-    return resolution === undefined ? [] : `  ${formatObjectKey(finding.object)}: ${dispute.subject}: ${labelIntent(resolution.intent)}`;
+    return resolution === undefined
+      ? []
+      : `  ${formatObjectKey(finding.object)}: ${dispute.subject}: ${labelIntent(resolution.intent)}`;
   });
   const diffs = preview.files.map(({ path, text, edits }) => {
     const fileFindings = findings.filter(({ file }) => file === path);
-    return printFileRewrite({ file: path, text, edits }, run.getFileName(path), fileFindings, useColor, preview.publicTexts);
+    return printFileRewrite(
+      { file: path, text, edits },
+      run.getFileName(path),
+      fileFindings,
+      useColor,
+      preview.publicTexts,
+    );
   });
   const effectLines = summarizeEffects(preview.effects).map((line) => `  ${line}`);
   const printBlock = (lines: readonly string[]): string => `${lines.map(sanitizeLine).join("\n")}\n`;
   const blocks = diffs.length > 0 ? [diffs.join("")] : [];
   if (chosenLines.length > 0) blocks.push(printBlock(["Chosen:", ...chosenLines]));
   if (effectLines.length > 0)
-    blocks.push(printBlock([`The apply then changes${openFields.length > 0 ? ", apart from open conflicts" : ""}:`, ...effectLines]));
+    blocks.push(
+      printBlock([
+        `The apply then changes${openFields.length > 0 ? ", apart from open conflicts" : ""}:`,
+        ...effectLines,
+      ]),
+    );
   for (const field of openFields) blocks.push(printBlock(describeOpenField(run, field, fields)));
   return blocks.map((block) => `${block}\n`).join("");
 }
 
-function describeOpenField({ getFileName }: PlanRun, field: DisputedField, fields: readonly DisputedField[]): readonly string[] {
+function describeOpenField(
+  { getFileName }: PlanRun,
+  field: DisputedField,
+  fields: readonly DisputedField[],
+): readonly string[] {
   const shortName = formatShortFieldPath(field.finding.path);
-  const namesOnlyThisField = (text: string): boolean => fields.every((other) => namesField({ text }, other.finding) === (other === field));
+  const namesOnlyThisField = (text: string): boolean =>
+    fields.every((other) => namesField({ text }, other.finding) === (other === field));
   const { kind, name } = field.finding.object;
   const text = [shortName, `${kind}/${name}:${shortName}`].find(namesOnlyThisField) ?? field.id;
   const flag = composeCommandLine(["--choose", `${text}=INTENT`]);
@@ -116,7 +153,11 @@ function describeOpenField({ getFileName }: PlanRun, field: DisputedField, field
   ];
 }
 
-export function buildResultJson({ getFileName }: PlanRun, result: CombinedResult, writtenFiles: readonly string[]): object {
+export function buildResultJson(
+  { getFileName }: PlanRun,
+  result: CombinedResult,
+  writtenFiles: readonly string[],
+): object {
   const { fields, openFields, preview, problem, succeeds } = result;
   return {
     fields: fields.map(({ id, plan, finding, dispute }) => ({

@@ -32,7 +32,11 @@ export async function askForChoices(
 }
 
 /** Enter takes the recommended resolution, and nothing if there is none. */
-async function askUntilValid(resolutions: readonly Resolution[], canGoBack: boolean, ask: Ask): Promise<Intent | "skip" | "back" | "quit"> {
+async function askUntilValid(
+  resolutions: readonly Resolution[],
+  canGoBack: boolean,
+  ask: Ask,
+): Promise<Intent | "skip" | "back" | "quit"> {
   const recommendedIndex = resolutions.findIndex(({ isRecommended }) => isRecommended);
   const numbers = resolutions.length === 1 ? "1" : `1-${resolutions.length}`;
   const question = `Choose ${numbers}, s to skip, ${canGoBack ? "b to go back, " : ""}q to quit${recommendedIndex < 0 ? "" : ` [${recommendedIndex + 1}]`}: `;

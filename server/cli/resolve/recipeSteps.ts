@@ -33,12 +33,18 @@ export function createCheckRequest(tries: ResolutionRequest["tries"]): Resolutio
   };
 }
 
-/** Whether every disputed field was tried. Which units are tried otherwise depends on their timing, so no report uses those. */
+/**
+ * Whether every disputed field was tried. Which units are tried otherwise depends on their timing, so no report uses
+ * those.
+ */
 export function areAllDisputesTried(plans: readonly Plan[]): boolean {
   return listFindings(plans).filter(mayBeDisputed).length <= maxTriedDisputes;
 }
 
-/** Empty unless a conflict with another manager fails an apply. `resolveCommand` is undefined if the inputs cannot be repeated. */
+/**
+ * Empty unless a conflict with another manager fails an apply. `resolveCommand` is undefined if the inputs cannot be
+ * repeated.
+ */
 export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand: string | undefined): string {
   const errors = listFindings(plans).filter(({ severity }) => severity === "error");
   const fields = listDisputedFields(plans).filter(({ finding }) => finding.severity === "error");
@@ -47,8 +53,12 @@ export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand
   if (conflictCount === 0) return "";
   const otherErrorCount = errors.length - conflictCount;
   const steps = [
-    ...(otherErrorCount > 0 ? [`Correct the ${otherErrorCount === 1 ? "other error" : `${otherErrorCount} other errors`} above`] : []),
-    ...(isTried ? listSteps(fields, getFileName) : [`Choose for ${formatCount(conflictCount, "conflict")}, or take the recommendations`]),
+    ...(otherErrorCount > 0
+      ? [`Correct the ${otherErrorCount === 1 ? "other error" : `${otherErrorCount} other errors`} above`]
+      : []),
+    ...(isTried
+      ? listSteps(fields, getFileName)
+      : [`Choose for ${formatCount(conflictCount, "conflict")}, or take the recommendations`]),
   ];
   const unitCount = new Set(fields.map(({ plan }) => plan)).size;
   const lines = [
@@ -63,7 +73,9 @@ export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand
 
 function listSteps(fields: readonly DisputedField[], getFileName: PlanRun["getFileName"]): readonly string[] {
   const recipes = [...new Set(fields.map(({ plan }) => plan.recipe))].filter((recipe) => recipe?.kind === "tried");
-  const openFields = fields.filter(({ dispute, plan }) => dispute.chosen === undefined || plan.recipe?.kind !== "tried");
+  const openFields = fields.filter(
+    ({ dispute, plan }) => dispute.chosen === undefined || plan.recipe?.kind !== "tried",
+  );
   const choices = openFields.filter(({ dispute }) => dispute.resolutions.length > 0);
   const stuckFields = openFields.filter((field) => !choices.includes(field));
   const nameFields = (selected: readonly DisputedField[]): string =>
@@ -88,10 +100,14 @@ function describeApply(recipes: readonly Preview[], choices: readonly DisputedFi
     ...new Set(previews.flatMap(({ options }) => options.map(describeOptionStep))),
   ];
   const restartsPods = (previews: readonly Preview[]): boolean =>
-    previews.some(({ effects }) => effects.some(({ consequences }) => consequences.some(({ category }) => category === "restart")));
+    previews.some(({ effects }) =>
+      effects.some(({ consequences }) => consequences.some(({ category }) => category === "restart")),
+    );
   const resolutions = choices.flatMap(({ dispute }) => dispute.resolutions);
   const optionSteps = listOptionSteps(recipes);
-  const [possibleStep] = listOptionSteps(resolutions.filter(({ options }) => options.every(({ isPermanent }) => !isPermanent)));
+  const [possibleStep] = listOptionSteps(
+    resolutions.filter(({ options }) => options.every(({ isPermanent }) => !isPermanent)),
+  );
   const apply =
     optionSteps.length > 0
       ? capitalize(optionSteps.join(", and "))
@@ -104,8 +120,30 @@ function describeApply(recipes: readonly Preview[], choices: readonly DisputedFi
 
 /** The flags whose values are safe to print again. Any other, such as `--set`, may hold a secret. */
 const repeatableFlags: readonly string[] = [
-  ...["filename", "recursive", "kustomize", "helm", "release", "values", "version", "helmfile", "namespace", "context", "kubeconfig"],
-  ...["use-file-context", "live", "crds", "field-manager", "server-side", "force-conflicts", "apply-with", "released", "read-release"],
+  ...[
+    "filename",
+    "recursive",
+    "kustomize",
+    "helm",
+    "release",
+    "values",
+    "version",
+    "helmfile",
+    "namespace",
+    "context",
+    "kubeconfig",
+  ],
+  ...[
+    "use-file-context",
+    "live",
+    "crds",
+    "field-manager",
+    "server-side",
+    "force-conflicts",
+    "apply-with",
+    "released",
+    "read-release",
+  ],
 ];
 
 /** The `resolve` command with the inputs of this command line; undefined if they cannot be repeated. */
@@ -119,7 +157,8 @@ export function composeResolveCommand(parsedFlags: ParsedFlags): string | undefi
   const allWords = [...words, ...parsedFlags.positionals];
   // The address of a chart may hold a login.
   const isRepeatable =
-    givenFlags.every(({ name }) => repeatableFlags.includes(name)) && !allWords.some((word) => word === "-" || word.includes("://"));
+    givenFlags.every(({ name }) => repeatableFlags.includes(name)) &&
+    !allWords.some((word) => word === "-" || word.includes("://"));
   return isRepeatable ? composeCommandLine(["kubectl", "ownership", "resolve", ...allWords]) : undefined;
 }
 

@@ -23,7 +23,9 @@ export interface JsonPreview {
   readonly consequences: readonly JsonConsequence[];
 }
 
-export interface JsonResolution extends JsonPreview, Pick<Resolution, "intent" | "nextApply" | "laterEdit" | "otherConflicts"> {
+export interface JsonResolution
+  extends JsonPreview,
+    Pick<Resolution, "intent" | "nextApply" | "laterEdit" | "otherConflicts"> {
   readonly title: string;
   readonly recommended: boolean;
 }
@@ -53,14 +55,32 @@ type FileNamer = (file: string) => string;
 export function toJsonResolution(resolution: Resolution, getFileName: FileNamer): JsonResolution {
   const { intent, isRecommended, nextApply, laterEdit, otherConflicts } = resolution;
   const title = composeResolutionTitle(resolution);
-  return { intent, title, recommended: isRecommended, ...toJsonPreview(resolution, getFileName), nextApply, laterEdit, otherConflicts };
+  return {
+    intent,
+    title,
+    recommended: isRecommended,
+    ...toJsonPreview(resolution, getFileName),
+    nextApply,
+    laterEdit,
+    otherConflicts,
+  };
 }
 
-export function toJsonPreview({ files, editTexts, commands, options, effects }: Preview, getFileName: FileNamer): JsonPreview {
+export function toJsonPreview(
+  { files, editTexts, commands, options, effects }: Preview,
+  getFileName: FileNamer,
+): JsonPreview {
   const description = capitalize(editTexts.join(", and "));
   return {
     steps: [
-      ...files.map((file): JsonStep => ({ kind: "edit", description, file: getFileName(file.path), edits: listSmallestEdits(file) })),
+      ...files.map(
+        (file): JsonStep => ({
+          kind: "edit",
+          description,
+          file: getFileName(file.path),
+          edits: listSmallestEdits(file),
+        }),
+      ),
       ...commands.map(
         ({ purpose, line, prerequisites = [] }): JsonStep => ({
           kind: "command",
@@ -78,7 +98,9 @@ export function toJsonPreview({ files, editTexts, commands, options, effects }: 
         }),
       ),
     ],
-    consequences: effects.flatMap(({ object, consequences }) => consequences.map((consequence) => toJsonConsequence(object, consequence))),
+    consequences: effects.flatMap(({ object, consequences }) =>
+      consequences.map((consequence) => toJsonConsequence(object, consequence)),
+    ),
   };
 }
 
@@ -87,29 +109,48 @@ function listSmallestEdits({ text, edits }: FileEdits): readonly JsonEdit[] {
   const lines = createLineIndex(text);
   const toPosition = (offset: number): Position => toOneBased(lines.positionAt(offset));
   return diffAsEdits(text, applyEdits(text, edits), diffLines)
-    .flatMap(({ range, newText }) => shiftEdits(diffAsEdits(text.slice(range.start, range.end), newText, diffWordsWithSpace), range.start))
+    .flatMap(({ range, newText }) =>
+      shiftEdits(diffAsEdits(text.slice(range.start, range.end), newText, diffWordsWithSpace), range.start),
+    )
     .map(({ range, newText }) => ({ range: { start: toPosition(range.start), end: toPosition(range.end) }, newText }));
 }
 
-function diffAsEdits(before: string, after: string, diff: (before: string, after: string) => readonly Change[]): readonly TextEdit[] {
+function diffAsEdits(
+  before: string,
+  after: string,
+  diff: (before: string, after: string) => readonly Change[],
+): readonly TextEdit[] {
   const edits: TextEdit[] = [];
   let offset = 0;
   for (const { value, added, removed } of diff(before, after)) {
     const end = added ? offset : offset + value.length;
     if (added || removed) {
       const previous = edits.at(-1)?.range.end === offset ? edits.pop() : undefined;
-      edits.push({ range: { start: previous?.range.start ?? offset, end }, newText: (previous?.newText ?? "") + (added ? value : "") });
+      edits.push({
+        range: { start: previous?.range.start ?? offset, end },
+        newText: (previous?.newText ?? "") + (added ? value : ""),
+      });
     }
     offset = end;
   }
   return edits;
 }
 
-export function toJsonConsequence(object: ObjectKey, { category, path, change, text, isUncertain }: Consequence): JsonConsequence {
+export function toJsonConsequence(
+  object: ObjectKey,
+  { category, path, change, text, isUncertain }: Consequence,
+): JsonConsequence {
   const { apiVersion, kind, namespace, name } = object;
-  const summary = { category, object: { apiVersion, kind, namespace, name }, text, ...(isUncertain && { isUncertain }) };
+  const summary = {
+    category,
+    object: { apiVersion, kind, namespace, name },
+    text,
+    ...(isUncertain && { isUncertain }),
+  };
   if (change === undefined) return summary;
-  const isHidden = (value: Value): boolean => equalPaths(path, lastAppliedPath) || holdsMaskedValue({ path, live: value });
-  const toJson = (value: Value | undefined): unknown => (value === undefined || isHidden(value) ? undefined : JSON.parse(printJson(value)));
+  const isHidden = (value: Value): boolean =>
+    equalPaths(path, lastAppliedPath) || holdsMaskedValue({ path, live: value });
+  const toJson = (value: Value | undefined): unknown =>
+    value === undefined || isHidden(value) ? undefined : JSON.parse(printJson(value));
   return { ...summary, path: printPath(path), before: toJson(change.before), after: toJson(change.after) };
 }

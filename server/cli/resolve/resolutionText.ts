@@ -7,7 +7,10 @@ import { composeResolutionTitle, describeAuthor, listRemarks } from "../../unit/
 import type { Resolution } from "../../unit/types/public.ts";
 import type { DisputedField } from "./choices.ts";
 
-/** The field, who changed it, and each resolution with what it does to that field. `label` marks a resolution, by its position. */
+/**
+ * The field, who changed it, and each resolution with what it does to that field. `label` marks a resolution, by its
+ * position.
+ */
 export function describeDisputedField(
   { finding, dispute, plan }: DisputedField,
   getFileName: (file: string) => string,

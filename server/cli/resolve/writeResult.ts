@@ -15,7 +15,8 @@ import { failsApply } from "./choices.ts";
 import type { CombinedResult } from "./combinedResult.ts";
 import { combineResult, takeFingerprint } from "./combinedResult.ts";
 
-export const changedMessage = "nothing was written: a file or a live object has changed since it was read. Run the command again";
+export const changedMessage =
+  "nothing was written: a file or a live object has changed since it was read. Run the command again";
 
 export interface WrittenResult {
   readonly files: readonly string[];
@@ -38,28 +39,39 @@ export async function writeIfUnchanged(
   { cwd }: CliEnvironment,
 ): Promise<WrittenResult | { readonly problems: readonly string[] }> {
   const freshResult = freshRun && combineResult(freshRun);
-  if (freshResult === undefined || takeFingerprint(freshResult) !== takeFingerprint(result)) return { problems: [changedMessage] };
+  if (freshResult === undefined || takeFingerprint(freshResult) !== takeFingerprint(result))
+    return { problems: [changedMessage] };
   // A patch file changes nothing by itself, so it is written first.
   const patches = await writeCommandFiles(freshResult.preview.commands, cwd);
   if ("problem" in patches) return { problems: [`no file was changed: ${patches.problem}`] };
   const { files } = result.preview;
   const problems = await writeRewrites(files.map(({ path, text, edits }) => ({ file: path, text, edits })));
   if (problems.length === 0) return { files: files.map(({ path }) => path), commands: patches.commands };
-  return { problems: [...problems.map(({ file, problem }) => `cannot write ${getFileName(file)}: ${problem}`), "no file was changed"] };
+  return {
+    problems: [
+      ...problems.map(({ file, problem }) => `cannot write ${getFileName(file)}: ${problem}`),
+      "no file was changed",
+    ],
+  };
 }
 
 export function printNextSteps(run: PlanRun, result: CombinedResult, written: WrittenResult | undefined): string {
   const { fields, openFields, preview, problem, otherErrorCount } = result;
   const steps = listRemainingSteps(result, written);
   const lines: string[] = [];
-  if (written !== undefined && written.files.length > 0) lines.push(`Changed ${formatList(written.files.map(run.getFileName), 5)}`);
+  if (written !== undefined && written.files.length > 0)
+    lines.push(`Changed ${formatList(written.files.map(run.getFileName), 5)}`);
   if (problem !== undefined) lines.push(`These choices do not work together: ${problem}`);
   else if (fields.length === 0) lines.push(`Nothing to resolve${describeCoverage(run)}`);
   else lines.push("Next:", ...steps.map((step, index) => `  ${index + 1}. ${step}`));
   if (fields.length === 0 && otherErrorCount > 0)
     lines.push(`The apply still has ${formatCount(otherErrorCount, "error")}: see kubectl ownership check`);
   if (fields.length > 0 && openFields.length === 0 && problem === undefined && otherErrorCount === 0)
-    lines.push(result.succeeds ? "The apply will then succeed" : `Whether the apply then succeeds is not known${describeCoverage(run)}`);
+    lines.push(
+      result.succeeds
+        ? "The apply will then succeed"
+        : `Whether the apply then succeeds is not known${describeCoverage(run)}`,
+    );
   const undoLines = written?.commands.flatMap(({ undoLine }) => undoLine ?? []) ?? [];
   if (undoLines.length > 0)
     lines.push(
@@ -79,7 +91,9 @@ function listRemainingSteps(
   written: WrittenResult | undefined,
 ): readonly string[] {
   const steps: string[] = [];
-  const recommendedCount = openFields.filter(({ dispute }) => dispute.resolutions.some(({ isRecommended }) => isRecommended)).length;
+  const recommendedCount = openFields.filter(({ dispute }) =>
+    dispute.resolutions.some(({ isRecommended }) => isRecommended),
+  ).length;
   if (openFields.length > 0)
     steps.push(
       `Choose for ${formatCount(openFields.length, "open field")}${recommendedCount > 0 ? `. --yes takes the recommendation for ${recommendedCount}` : ""}`,
@@ -88,13 +102,16 @@ function listRemainingSteps(
     steps.push(
       `Add --write to ${preview.files.length > 0 ? `change ${formatCount(preview.files.length, "file")}` : "write the patch files"}`,
     );
-  if (otherErrorCount > 0) steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
+  if (otherErrorCount > 0)
+    steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
   steps.push(...listStepsBeforeCommands(preview.commands));
   for (const [index, command] of preview.commands.entries()) {
     const line = written?.commands[index]?.line ?? (needsPatchFile(command) ? undefined : command.line);
     const place = command.lacksContext ? " against its cluster" : "";
     steps.push(
-      line === undefined ? `To ${command.purpose}, run the command that --write prints` : `To ${command.purpose}, run${place}: ${line}`,
+      line === undefined
+        ? `To ${command.purpose}, run the command that --write prints`
+        : `To ${command.purpose}, run${place}: ${line}`,
     );
   }
   if (openFields.some(failsApply)) return steps;

@@ -1,4 +1,7 @@
-/** The file that `save` writes: a List of live objects, with everything else that the cluster answered under the key `fieldOwnership`. */
+/**
+ * The file that `save` writes: a List of live objects, with everything else that the cluster answered under the key
+ * `fieldOwnership`.
+ */
 import { createHash } from "node:crypto";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -67,7 +70,8 @@ export function isSavedCluster(text: string): boolean {
 }
 
 export function parseSavedCluster(text: string): SavedCluster | { readonly problem: string } {
-  if (!text.startsWith(`${savedFilePrefix}1,`)) return { problem: "a newer version saved it. Update kubectl-ownership" };
+  if (!text.startsWith(`${savedFilePrefix}1,`))
+    return { problem: "a newer version saved it. Update kubectl-ownership" };
   const { value } = parseJson(text);
   const [encodedAnswers = "", items] = [stringAt(value, "fieldOwnership", "answers"), listAt(value, "items")];
   if (stringAt(value, "fieldOwnership", "sha256") !== computeChecksum(encodedAnswers, items))
@@ -88,7 +92,10 @@ function jsonReplacer(_key: string, value: unknown): unknown {
   return typeof value === "bigint" ? { $integer: String(value) } : value;
 }
 
-function jsonReviver(_key: string, value: { readonly $map?: [string, unknown][]; readonly $integer?: string } | null): unknown {
+function jsonReviver(
+  _key: string,
+  value: { readonly $map?: [string, unknown][]; readonly $integer?: string } | null,
+): unknown {
   if (value?.$map !== undefined) return new Map(value.$map);
   return value?.$integer === undefined ? value : BigInt(value.$integer);
 }

@@ -1,4 +1,7 @@
-/** Records what a cluster answers while a plan is made. Secret values are masked before they are kept, and their digests left out. */
+/**
+ * Records what a cluster answers while a plan is made. Secret values are masked before they are kept, and their digests
+ * left out.
+ */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
@@ -39,7 +42,9 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
         const maskedObject = maskWithoutDigest(object);
         saved.objects.set(
           id,
-          maskedObject === object ? { ...answerMetadata, item: saved.items.push(object) - 1 } : { ...answerMetadata, masked: maskedObject },
+          maskedObject === object
+            ? { ...answerMetadata, item: saved.items.push(object) - 1 }
+            : { ...answerMetadata, masked: maskedObject },
         );
       } else saved.objects.set(id, answer);
       return answer;
@@ -50,7 +55,9 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
       if (clusterKind === undefined || saved.kinds.has(id)) return clusterKind;
       const type =
         clusterKind.type &&
-        (clusterKind.type === findBundledKind(apiVersion, kind)?.type ? "bundled" : keepReferencedTypes(clusterKind.type));
+        (clusterKind.type === findBundledKind(apiVersion, kind)?.type
+          ? "bundled"
+          : keepReferencedTypes(clusterKind.type));
       saved.kinds.set(id, { ...clusterKind, type });
       return clusterKind;
     },
@@ -93,7 +100,11 @@ function keepReferencedTypes({ schema, type }: SchemaType): SchemaType {
     const atom = named === undefined ? inlined : referencedTypes.has(named) ? undefined : schema.types.get(named);
     if (atom === undefined) continue;
     if (named !== undefined) referencedTypes.set(named, atom);
-    pendingRefs.push(atom.list?.element, atom.map?.element, ...Array.from(atom.map?.fields.values() ?? [], (field) => field.type));
+    pendingRefs.push(
+      atom.list?.element,
+      atom.map?.element,
+      ...Array.from(atom.map?.fields.values() ?? [], (field) => field.type),
+    );
   }
   return { schema: { types: referencedTypes }, type };
 }

@@ -16,24 +16,44 @@ export function createReplayCluster(savedCluster: SavedCluster, file: string): C
     ...createUnknownCluster(context),
     describe: ({ context: requestedContext = context, namespace = savedCluster.namespace }) =>
       requestedContext === context
-        ? { context, cluster: context, server: file, namespace, namespaceFrom: "context", contexts: 1, reach, identity: file }
+        ? {
+            context,
+            cluster: context,
+            server: file,
+            namespace,
+            namespaceFrom: "context",
+            contexts: 1,
+            reach,
+            identity: file,
+          }
         : { problem: `it belongs to ${requestedContext}, and ${file} was saved from ${context}` },
     async get(target, { apiVersion, kind, namespace = target.namespace ?? savedCluster.namespace, name }) {
-      const answer = savedCluster.objects.get(toRequestId(apiVersion, kind, namespace, name)) ?? { state: "off", message: notSavedMessage };
+      const answer = savedCluster.objects.get(toRequestId(apiVersion, kind, namespace, name)) ?? {
+        state: "off",
+        message: notSavedMessage,
+      };
       return answer.state === "live"
         ? { ...answer, object: "masked" in answer ? answer.masked : (savedCluster.items[answer.item] ?? null) }
         : answer;
     },
     async kind(_target, apiVersion, kind) {
       const savedKind = savedCluster.kinds.get(toRequestId(apiVersion, kind));
-      return savedKind && { ...savedKind, type: savedKind.type === "bundled" ? findBundledKind(apiVersion, kind)?.type : savedKind.type };
+      return (
+        savedKind && {
+          ...savedKind,
+          type: savedKind.type === "bundled" ? findBundledKind(apiVersion, kind)?.type : savedKind.type,
+        }
+      );
     },
     getCapabilities: async () => savedCluster.capabilities,
     findReleaseObjects: async (_target, { namespace, name }) =>
       savedCluster.releases.get(toRequestId(namespace, name)) ?? { problem: notSavedMessage },
-    hasRelease: async (_target, { namespace, name }) => savedCluster.releaseExistence?.get(toRequestId(namespace, name)),
-    listReleaseRevisions: async (_target, { namespace, name }) => savedCluster.releaseRevisions?.get(toRequestId(namespace, name)),
-    listObjects: async (_target, resource, namespace) => findSavedList(savedCluster, resource, namespace) ?? { problem: notSavedMessage },
+    hasRelease: async (_target, { namespace, name }) =>
+      savedCluster.releaseExistence?.get(toRequestId(namespace, name)),
+    listReleaseRevisions: async (_target, { namespace, name }) =>
+      savedCluster.releaseRevisions?.get(toRequestId(namespace, name)),
+    listObjects: async (_target, resource, namespace) =>
+      findSavedList(savedCluster, resource, namespace) ?? { problem: notSavedMessage },
     readStoredRelease: async () => ({ problem: notSavedMessage }),
   };
 }
@@ -49,16 +69,21 @@ function findSavedList(
   if (savedList !== undefined || resource.isWhole) return savedList;
   if (namespace === undefined)
     return {
-      objects: items.filter((item) => stringAt(item, "apiVersion") === resource.apiVersion && stringAt(item, "kind") === resource.kind),
+      objects: items.filter(
+        (item) => stringAt(item, "apiVersion") === resource.apiVersion && stringAt(item, "kind") === resource.kind,
+      ),
     };
-  // An older file has one list, which may have failed or cover one namespace. It is known to be complete only for namespaces that it holds.
-  const objects = lists.get(toListId(resource, undefined))?.filter((object) => stringAt(object, "metadata", "namespace") === namespace);
+  // An older file has one list, which may have failed or cover one namespace. It is known to be complete only for
+  // namespaces that it holds.
+  const objects = lists
+    .get(toListId(resource, undefined))
+    ?.filter((object) => stringAt(object, "metadata", "namespace") === namespace);
   return objects?.length ? { objects } : undefined;
 }
 
 /**
- * Returns a filter that marks objects saved with masked Secret values as not checked. Masked values differ from every manifest, so any
- * finding from comparing them would be false.
+ * Returns a filter that marks objects saved with masked Secret values as not checked. Masked values differ from every
+ * manifest, so any finding from comparing them would be false.
  */
 export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan) => Plan {
   const maskedObjectNames = new Set(
@@ -66,10 +91,17 @@ export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan
       "masked" in answer ? `${stringAt(answer.masked, "kind")}/${stringAt(answer.masked, "metadata", "name")}` : [],
     ),
   );
-  const notChecked = { cause: "no-live-object" as const, reason: "Secret values are not saved", nextStep: "Check it against the cluster" };
+  const notChecked = {
+    cause: "no-live-object" as const,
+    reason: "Secret values are not saved",
+    nextStep: "Check it against the cluster",
+  };
   function filterObject(plannedObject: PlannedObject): PlannedObject {
     const { states: _, ...objectWithoutStates } = plannedObject;
-    if (plannedObject.live?.state !== "live" || !maskedObjectNames.has(`${plannedObject.object.kind}/${plannedObject.object.name}`))
+    if (
+      plannedObject.live?.state !== "live" ||
+      !maskedObjectNames.has(`${plannedObject.object.kind}/${plannedObject.object.name}`)
+    )
       return plannedObject;
     return {
       ...objectWithoutStates,
@@ -79,7 +111,9 @@ export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan
       notChecked,
       notJudged: [notChecked.reason],
       // That finding rests on the names of the keys alone.
-      findings: plannedObject.findings.filter(({ code, verdict }) => code === controlledObject.code && verdict === "reverted"),
+      findings: plannedObject.findings.filter(
+        ({ code, verdict }) => code === controlledObject.code && verdict === "reverted",
+      ),
     };
   }
   return (plan) => ({ ...plan, objects: plan.objects.map(filterObject) });

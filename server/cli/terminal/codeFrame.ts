@@ -11,7 +11,10 @@ export interface CodeFrameStyle {
 /** Longer lines are cut to this many UTF-16 units, around the squiggle. */
 const maxWidth = 120;
 
-/** Returns the lines of a code frame. A multi-line range is underlined only on its first line. A blank or hidden line gets no frame. */
+/**
+ * Returns the lines of a code frame. A multi-line range is underlined only on its first line. A blank or hidden line
+ * gets no frame.
+ */
 export function formatCodeFrame(lines: LineIndex, range: Range, style: CodeFrameStyle): string[] {
   const start = lines.positionAt(range.start);
   if (lines.lineText(start.line).trim() === "") return [];
@@ -19,20 +22,24 @@ export function formatCodeFrame(lines: LineIndex, range: Range, style: CodeFrame
   const firstLine = Math.max(start.line - 1, 0);
   const lastLine = Math.min(start.line + 1, lines.lineCount - 1);
   const numberWidth = String(lastLine + 1).length;
-  const formatGutter = (lineNumber: string, marker: string): string => style.gutter(`${marker} ${lineNumber.padStart(numberWidth)} |`);
+  const formatGutter = (lineNumber: string, marker: string): string =>
+    style.gutter(`${marker} ${lineNumber.padStart(numberWidth)} |`);
 
   const frame: string[] = [];
   for (let line = firstLine; line <= lastLine; line++) {
     const text = lines.lineText(line);
     if (line !== start.line) {
       // Skip blank context lines.
-      if (text.trim() !== "") frame.push(`${formatGutter(String(line + 1), " ")} ${sanitizeLine(sliceByCodePoints(text, 0, maxWidth))}`);
+      if (text.trim() !== "")
+        frame.push(`${formatGutter(String(line + 1), " ")} ${sanitizeLine(sliceByCodePoints(text, 0, maxWidth))}`);
       continue;
     }
     const underlineEnd = end.line === start.line ? end.column : text.length;
     const windowStart = text.length <= maxWidth ? 0 : Math.max(0, Math.min(start.column - 40, text.length - maxWidth));
     const textBefore = sanitizeLine(sliceByCodePoints(text, windowStart, start.column));
-    const underlinedText = sanitizeLine(sliceByCodePoints(text, start.column, Math.min(underlineEnd, windowStart + maxWidth)));
+    const underlinedText = sanitizeLine(
+      sliceByCodePoints(text, start.column, Math.min(underlineEnd, windowStart + maxWidth)),
+    );
     const leadingEllipsis = windowStart > 0 ? "…" : "";
     const trailingEllipsis = windowStart + maxWidth < text.length ? "…" : "";
     frame.push(
@@ -47,6 +54,7 @@ export function formatCodeFrame(lines: LineIndex, range: Range, style: CodeFrame
 
 /** `slice` that never splits a character outside the BMP in two. */
 function sliceByCodePoints(text: string, from: number, to: number): string {
-  const splitsSurrogatePair = (index: number): boolean => /^[\ud800-\udbff][\udc00-\udfff]$/.test(text.slice(index - 1, index + 1));
+  const splitsSurrogatePair = (index: number): boolean =>
+    /^[\ud800-\udbff][\udc00-\udfff]$/.test(text.slice(index - 1, index + 1));
   return text.slice(splitsSurrogatePair(from) ? from + 1 : from, splitsSurrogatePair(to) ? to - 1 : to);
 }

@@ -4,8 +4,8 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
 
 /**
- * Sanitizes untrusted text for one line of terminal output. Also defuses `##[` anywhere and a leading `::`, which CI runners interpret as
- * commands.
+ * Sanitizes untrusted text for one line of terminal output. Also defuses `##[` anywhere and a leading `::`, which CI
+ * runners interpret as commands.
  */
 export function sanitizeLine(text: string): string {
   return replaceUnsafeCharacters(text.replaceAll("\t", "  "))
@@ -13,7 +13,10 @@ export function sanitizeLine(text: string): string {
     .replace(/^(\s*):(?=:[a-z])/i, "$1\ufffd");
 }
 
-/** Prints one sanitized line. All stderr messages go through here, since file names and flags may contain control characters. */
+/**
+ * Prints one sanitized line. All stderr messages go through here, since file names and flags may contain control
+ * characters.
+ */
 export function printLine(print: (text: string) => void, text: string): void {
   print(`${sanitizeLine(text)}\n`);
 }
@@ -26,7 +29,8 @@ export function printSafeJson(value: unknown): string {
 /** How many columns of a terminal a printable text takes. */
 export function countColumns(text: string): number {
   let width = 0;
-  for (const character of text) width += zeroWidthPattern.test(character) ? 0 : doubleWidthPattern.test(character) ? 2 : 1;
+  for (const character of text)
+    width += zeroWidthPattern.test(character) ? 0 : doubleWidthPattern.test(character) ? 2 : 1;
   return width;
 }
 
@@ -34,7 +38,10 @@ const zeroWidthPattern = /^[\p{M}\p{Cf}]$/u;
 const doubleWidthPattern =
   /^[\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6]$/u;
 
-export function shouldUseColor({ color }: Pick<CheckOptions, "color">, { isStdoutTerminal, variables }: CliEnvironment): boolean {
+export function shouldUseColor(
+  { color }: Pick<CheckOptions, "color">,
+  { isStdoutTerminal, variables }: CliEnvironment,
+): boolean {
   if (color !== "auto") return color === "always";
   return isStdoutTerminal && !variables.NO_COLOR && variables.TERM !== "dumb";
 }

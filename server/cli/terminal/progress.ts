@@ -26,7 +26,8 @@ export function createProgressLine({
   return {
     start: (fileCount) => print(`Finding the apply units of ${fileCount} files`, fileCount >= 50),
     show: (done, total) => print(`Checked ${done} of ${total} apply units`, total > 1),
-    showListing: (doneKinds, totalKinds, objectCount) => print(`Listed ${doneKinds} of ${totalKinds} kinds, ${objectCount} objects`, true),
+    showListing: (doneKinds, totalKinds, objectCount) =>
+      print(`Listed ${doneKinds} of ${totalKinds} kinds, ${objectCount} objects`, true),
     clear() {
       if (isShown) stderr(eraseLineSequence);
       isShown = false;

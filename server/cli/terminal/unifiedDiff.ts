@@ -28,15 +28,24 @@ export function printUnifiedDiff(before: DiffSide, after: DiffSide, useColor: bo
 
 /** Lists every line of both sides, each after its sign: "+", "-" or a space. Empty if their texts are equal. */
 export function listDiffLines(before: DiffSide, after: DiffSide): readonly string[] {
-  return findHunks(before, after, Number.POSITIVE_INFINITY).flatMap((hunk) => printHunk(hunk, before, after).slice(1).map(sanitizeLine));
+  return findHunks(before, after, Number.POSITIVE_INFINITY).flatMap((hunk) =>
+    printHunk(hunk, before, after).slice(1).map(sanitizeLine),
+  );
 }
 
 function findHunks(before: DiffSide, after: DiffSide, context: number): readonly StructuredPatchHunk[] {
-  const patch = structuredPatch("", "", before.text, after.text, undefined, undefined, { context, timeout: diffTimeoutMs });
+  const patch = structuredPatch("", "", before.text, after.text, undefined, undefined, {
+    context,
+    timeout: diffTimeoutMs,
+  });
   return patch?.hunks ?? [createFullReplaceHunk(before.text, after.text)];
 }
 
-function printHunk({ oldStart, oldLines, newStart, newLines, lines }: StructuredPatchHunk, before: DiffSide, after: DiffSide): string[] {
+function printHunk(
+  { oldStart, oldLines, newStart, newLines, lines }: StructuredPatchHunk,
+  before: DiffSide,
+  after: DiffSide,
+): string[] {
   // In the unified diff format, an empty range uses the number of the line before it.
   const formatRange = (start: number, count: number): string => `${count === 0 ? start - 1 : start},${count}`;
   const outputLines = [`@@ -${formatRange(oldStart, oldLines)} +${formatRange(newStart, newLines)} @@`];
@@ -45,7 +54,8 @@ function printHunk({ oldStart, oldLines, newStart, newLines, lines }: Structured
   for (const line of lines) {
     const sign = line.charAt(0);
     const text = line.slice(1).replace(/\r$/, "");
-    const displayText = sign === "\\" ? text : sign === "+" ? after.show?.(newLine, text) : before.show?.(oldLine, text);
+    const displayText =
+      sign === "\\" ? text : sign === "+" ? after.show?.(newLine, text) : before.show?.(oldLine, text);
     outputLines.push(sign + (displayText ?? text));
     if (sign === " " || sign === "-") oldLine++;
     if (sign === " " || sign === "+") newLine++;
@@ -63,5 +73,11 @@ function createFullReplaceHunk(before: string, after: string): StructuredPatchHu
           .map((line) => sign + line);
   const removedLines = prefixLines("-", before);
   const addedLines = prefixLines("+", after);
-  return { oldStart: 1, oldLines: removedLines.length, newStart: 1, newLines: addedLines.length, lines: [...removedLines, ...addedLines] };
+  return {
+    oldStart: 1,
+    oldLines: removedLines.length,
+    newStart: 1,
+    newLines: addedLines.length,
+    lines: [...removedLines, ...addedLines],
+  };
 }

@@ -42,15 +42,23 @@ export interface OwnerChange {
 /** The API server changes these with every write. */
 const bookkeepingPaths = ["managedFields", "resourceVersion", "generation"].map((name) => fieldPath("metadata", name));
 
-export function attributeChanges(before: LiveObject, after: LiveObject, type: SchemaType): readonly (ValueChange | OwnerChange)[] {
+export function attributeChanges(
+  before: LiveObject,
+  after: LiveObject,
+  type: SchemaType,
+): readonly (ValueChange | OwnerChange)[] {
   const kind = stringAt(after.object, "kind");
   const entriesBefore = toStoredEntries(kind, before.managedFields);
   const entriesAfter = toStoredEntries(kind, after.managedFields);
   const ownerDiffs = diffOwnership(entriesBefore, entriesAfter);
   const timesBefore = new Map(entriesBefore.map((entry) => [serializeManagerIdentity(entry), entry.time]));
-  const hasNewTime = (entry: ManagedFieldsEntry): boolean => timesBefore.get(serializeManagerIdentity(entry)) !== entry.time;
+  const hasNewTime = (entry: ManagedFieldsEntry): boolean =>
+    timesBefore.get(serializeManagerIdentity(entry)) !== entry.time;
 
-  /** Nothing records who removes a field, but only its own apply makes an Apply entry gain some fields while it loses others. */
+  /**
+   * Nothing records who removes a field, but only its own apply makes an Apply entry gain some fields while it loses
+   * others.
+   */
   function findRemover(path: FieldPath): Manager | undefined {
     const formerOwner = findOnly(ownerDiffs.filter(({ lost }) => hasAtOrBelow(lost, path)));
     return formerOwner?.who.operation === "Apply" && !isEmpty(formerOwner.gained) ? formerOwner.who : undefined;
@@ -76,7 +84,9 @@ export function attributeChanges(before: LiveObject, after: LiveObject, type: Sc
 
 function listOwnerChanges(ownerDiffs: readonly OwnerFieldDiff[], changedFields: FieldSet): readonly OwnerChange[] {
   const listUnchanged = (fields: FieldSet): readonly FieldPath[] =>
-    [...iteratePaths(leaves(recursiveDifference(fields, changedFields)))].filter((path) => !hasAtOrBelow(changedFields, path));
+    [...iteratePaths(leaves(recursiveDifference(fields, changedFields)))].filter(
+      (path) => !hasAtOrBelow(changedFields, path),
+    );
   return ownerDiffs
     .map(
       ({ who, gained, lost }): OwnerChange => ({

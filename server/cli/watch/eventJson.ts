@@ -9,20 +9,40 @@ import { describeSecretValues, describeWatchEvent } from "./eventText.ts";
 import type { WatchEvent } from "./objectEvents.ts";
 
 export function printWatchEventJson(event: WatchEvent, object: ObjectKey, time: string): string {
-  const line = JSON.stringify({ time, type: event.type, object, ...listDetails(event), message: describeWatchEvent(event) });
+  const line = JSON.stringify({
+    time,
+    type: event.type,
+    object,
+    ...listDetails(event),
+    message: describeWatchEvent(event),
+  });
   // `JSON.stringify` cannot print a 64-bit integer, so the values are appended.
-  const values = event.type === "change" ? `${printMember("before", event.before)}${printMember("after", event.after)}` : "";
+  const values =
+    event.type === "change" ? `${printMember("before", event.before)}${printMember("after", event.after)}` : "";
   return escapeInvisibleCharacters(`${line.slice(0, -1)}${values}}`);
 }
 
 function listDetails(event: WatchEvent): object {
   switch (event.type) {
     case "change":
-      return { path: printPath(event.path), by: event.by ? toJsonManager(event.by) : null, takenFrom: event.takenFrom.map(toJsonManager) };
+      return {
+        path: printPath(event.path),
+        by: event.by ? toJsonManager(event.by) : null,
+        takenFrom: event.takenFrom.map(toJsonManager),
+      };
     case "ownership":
-      return { manager: toJsonManager(event.manager), gained: event.gained.map(printPath), lost: event.lost.map(printPath) };
+      return {
+        manager: toJsonManager(event.manager),
+        gained: event.gained.map(printPath),
+        lost: event.lost.map(printPath),
+      };
     case "fight":
-      return { path: printPath(event.path), count: event.changeCount, managers: event.between.map(toJsonManager), unknown: event.unknown };
+      return {
+        path: printPath(event.path),
+        count: event.changeCount,
+        managers: event.between.map(toJsonManager),
+        unknown: event.unknown,
+      };
     case "created":
       return { managers: event.managers.map(toJsonManager) };
     default:

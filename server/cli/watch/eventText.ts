@@ -63,7 +63,8 @@ function printValue(value: Value | undefined): string {
 
 function describeWriter({ after, by, takenFrom }: ValueChange): string {
   const formerOwners = takenFrom.length === 0 ? "" : ` from ${formatManagers(takenFrom)}`;
-  if (after === undefined) return by === undefined ? `removed${formerOwners} by unknown` : `removed by ${formatManagers([by])}`;
+  if (after === undefined)
+    return by === undefined ? `removed${formerOwners} by unknown` : `removed by ${formatManagers([by])}`;
   if (by === undefined) return `${takenFrom.length === 0 ? "set" : `taken${formerOwners}`} by unknown`;
   return takenFrom.length === 0 ? `set by ${formatManagers([by])}` : `${formatManagers([by])} took it${formerOwners}`;
 }
@@ -83,7 +84,9 @@ function describeFight({ path, changeCount, between, unknown }: Fight): string {
       return `${field} keeps being set by ${managers || "unknown"} and removed by unknown ${count}`;
     case "same-name": {
       const advice =
-        between[0]?.operation === "Apply" ? ". Applies under one name undo each other: give each writer its own field manager" : "";
+        between[0]?.operation === "Apply"
+          ? ". Applies under one name undo each other: give each writer its own field manager"
+          : "";
       return `${field} goes back and forth under the one name ${managers} ${count}; whether that is one writer or several is unknown${advice}`;
     }
     case "no-owner":

@@ -63,7 +63,8 @@ export function createFightTracker(): FightTracker {
 
   function isDue({ path, changeCount }: Fight): boolean {
     const announcedCount = announcedCountsByPath.get(printPath(path));
-    if (announcedCount !== undefined && changeCount > announcedCount && changeCount < announcedCount + reminderInterval) return false;
+    if (announcedCount !== undefined && changeCount > announcedCount && changeCount < announcedCount + reminderInterval)
+      return false;
     announcedCountsByPath.set(printPath(path), changeCount);
     return true;
   }
@@ -72,7 +73,9 @@ export function createFightTracker(): FightTracker {
     const earlierHistory = history;
     history = updateOwnershipHistory(history, before, after);
     const changedPaths = new Set(changes.map(({ path }) => printPath(path)));
-    const movedFields = history.filter((change) => !earlierHistory.includes(change) && changedPaths.has(printPath(change.path)));
+    const movedFields = history.filter(
+      (change) => !earlierHistory.includes(change) && changedPaths.has(printPath(change.path)),
+    );
     return [
       ...movedFields.flatMap((change) => findRetaking(change, earlierHistory) ?? []),
       ...changes.flatMap((change) => trackAlternation(change) ?? []),
@@ -81,8 +84,8 @@ export function createFightTracker(): FightTracker {
 }
 
 /**
- * A field that passes from one manager to the next is fought over only once its new owner has had it before. Those who lost it before that
- * owner's last turn are no party to the fight.
+ * A field that passes from one manager to the next is fought over only once its new owner has had it before. Those who
+ * lost it before that owner's last turn are no party to the fight.
  */
 function findRetaking(change: OwnershipChange, earlierHistory: readonly OwnershipChange[]): Fight | undefined {
   const owner = change.between.map(serializeManagerIdentity).at(-1) ?? "";

@@ -18,7 +18,9 @@ export function createStatusFolder(): StatusFolder {
   let hasAnnounced = false;
 
   function announce(updates: readonly WatchEvent[]): readonly FoldedStatus[] {
-    const writersById = new Map(updates.flatMap(listWriters).map((writer) => [serializeManagerIdentity(writer), writer]));
+    const writersById = new Map(
+      updates.flatMap(listWriters).map((writer) => [serializeManagerIdentity(writer), writer]),
+    );
     const newWriters = [...writersById].flatMap(([id, writer]) => (announcedWriterIds.has(id) ? [] : writer));
     if (updates.length === 0 || (hasAnnounced && newWriters.length === 0)) return [];
     hasAnnounced = true;
@@ -30,8 +32,8 @@ export function createStatusFolder(): StatusFolder {
 }
 
 /**
- * A write of the status subresource may set metadata too, such as a Deployment's revision. That is folded with it, unless it takes the
- * field from another kind of writer. A fight is never folded.
+ * A write of the status subresource may set metadata too, such as a Deployment's revision. That is folded with it,
+ * unless it takes the field from another kind of writer. A fight is never folded.
  */
 function isStatusUpdate(event: WatchEvent): boolean {
   switch (event.type) {

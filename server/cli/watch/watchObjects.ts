@@ -27,7 +27,10 @@ export async function watchObjects(
   for (const subject of objects) {
     const { source, live } = subject.live;
     if (source.from !== "cluster")
-      return failWith(environment, `--watch needs a cluster, but ${source.file} holds saved objects: name the object as TYPE/NAME`);
+      return failWith(
+        environment,
+        `--watch needs a cluster, but ${source.file} holds saved objects: name the object as TYPE/NAME`,
+      );
     const { apiVersion, kind, name = "" } = subject.object;
     const key = { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name };
     const context = options.allowsProjectConfigContext ? source.context : options.context;
@@ -35,7 +38,10 @@ export async function watchObjects(
     watchesById.set(JSON.stringify([target, key]), { target, key, subject });
   }
   if (watchesById.size > maxWatches)
-    return failWith(environment, `--watch follows at most ${maxWatches} objects, and these are ${watchesById.size}: name fewer`);
+    return failWith(
+      environment,
+      `--watch follows at most ${maxWatches} objects, and these are ${watchesById.size}: name fewer`,
+    );
 
   const cluster = await environment.cluster(options.requestTimeoutMs, options.impersonation);
   const problem = await new Promise<string>((resolve) => {
@@ -61,7 +67,11 @@ function createJsonPrinter(key: ObjectKey, { stdout }: CliEnvironment): EventPri
 }
 
 /** `labels` stand between the time and the event. */
-function createTextPrinter(labels: readonly string[], { showsStatus }: WatchOptions, { stdout }: CliEnvironment): EventPrinter {
+function createTextPrinter(
+  labels: readonly string[],
+  { showsStatus }: WatchOptions,
+  { stdout }: CliEnvironment,
+): EventPrinter {
   const foldStatus = createStatusFolder();
   return (events, time) => {
     for (const event of showsStatus ? events : foldStatus(events))
@@ -76,13 +86,17 @@ interface ObjectWatch {
   readonly onFailure: (problem: string) => void;
 }
 
-function createListener({ key, subject, printEvents, onFailure }: ObjectWatch, { stderr, now }: CliEnvironment): WatchListener {
+function createListener(
+  { key, subject, printEvents, onFailure }: ObjectWatch,
+  { stderr, now }: CliEnvironment,
+): WatchListener {
   const name = formatObjectKey(key);
   const events = createObjectEventReader(subject.kind.type);
   let state: "starting" | "watching" | "broken" = "starting";
 
   function markWatching(): void {
-    if (state !== "watching") printLine(stderr, state === "starting" ? `Watching ${name}. Press Ctrl-C to stop` : `Watching ${name} again`);
+    if (state !== "watching")
+      printLine(stderr, state === "starting" ? `Watching ${name}. Press Ctrl-C to stop` : `Watching ${name} again`);
     state = "watching";
   }
 
@@ -99,7 +113,8 @@ function createListener({ key, subject, printEvents, onFailure }: ObjectWatch, {
     history: {
       onRestart: events.markRestart,
       onInterrupted({ isPermanent, reason }) {
-        if (isPermanent) return onFailure(`cannot watch ${name}: ${reason.replace(/\bthem$/, `objects of kind ${key.kind}`)}`);
+        if (isPermanent)
+          return onFailure(`cannot watch ${name}: ${reason.replace(/\bthem$/, `objects of kind ${key.kind}`)}`);
         if (state !== "broken") printLine(stderr, `warning: the watch of ${name} broke (${reason}); reconnecting`);
         state = "broken";
       },

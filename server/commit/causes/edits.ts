@@ -1,4 +1,7 @@
-/** Lists the edits between two versions of a file. YAML is compared by value, so comments, order and formatting are no edits. */
+/**
+ * Lists the edits between two versions of a file. YAML is compared by value, so comments, order and formatting are no
+ * edits.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listScalars, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -13,11 +16,20 @@ import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } fr
 /** A value that was added, changed or removed. Its values may be secret: they are compared, and never shown. */
 export interface Edit {
   readonly file: string;
-  /** The changed line, or the one that now stands in place of what was removed. Undefined if no single line can stand for the edit. */
+  /**
+   * The changed line, or the one that now stands in place of what was removed. Undefined if no single line can stand
+   * for the edit.
+   */
   readonly range: Range | undefined;
-  /** The map keys that lead to the value, without list indexes. Empty for a whole document, and for a text that is no YAML. */
+  /**
+   * The map keys that lead to the value, without list indexes. Empty for a whole document, and for a text that is no
+   * YAML.
+   */
   readonly keys: readonly string[];
-  /** Where the value is or would be in the two versions, starting with the index of its document. Empty for a text that is no YAML. */
+  /**
+   * Where the value is or would be in the two versions, starting with the index of its document. Empty for a text that
+   * is no YAML.
+   */
   readonly formerPath: KeyPath;
   readonly path: KeyPath;
   readonly before: Value | undefined;
@@ -28,14 +40,24 @@ export interface Edit {
   readonly documentRange: Range | undefined;
 }
 
-type Scope = Pick<Edit, "file" | "keys" | "formerPath" | "path" | "document" | "documentRange"> & { readonly text: string };
+type Scope = Pick<Edit, "file" | "keys" | "formerPath" | "path" | "document" | "documentRange"> & {
+  readonly text: string;
+};
 
 /** Limits the length of a located range, because a whole file may be on one line, as minified JSON is. */
 const maxRangeLength = 200;
 
 /** A text is undefined where the file does not exist. */
 export function listEdits(file: string, formerText: string | undefined, text: string | undefined): readonly Edit[] {
-  const scope = { file, text: text ?? "", keys: [], formerPath: [], path: [], document: undefined, documentRange: undefined };
+  const scope = {
+    file,
+    text: text ?? "",
+    keys: [],
+    formerPath: [],
+    path: [],
+    document: undefined,
+    documentRange: undefined,
+  };
   const before = parseDocuments(file, formerText ?? "")?.map(({ value }) => value);
   const after = parseDocuments(file, scope.text);
   const edits =
@@ -45,13 +67,24 @@ export function listEdits(file: string, formerText: string | undefined, text: st
   return text === undefined ? edits.map((edit) => ({ ...edit, range: undefined })) : edits;
 }
 
-/** Lists the edits that turn an object's live spec into that of the document at `offset`. What the server fills in shows as removed. */
+/**
+ * Lists the edits that turn an object's live spec into that of the document at `offset`. What the server fills in shows
+ * as removed.
+ */
 export function listSpecEdits(file: string, text: string, offset: number, liveSpec: Value): readonly Edit[] {
   const document = findDocument(file, text, offset);
   const spec = fieldAt(document, "spec");
   if (document === undefined || spec === undefined) return [];
   return compareValues(
-    { file, text, keys: ["spec"], formerPath: [], path: [], document: document.value, documentRange: locateValue(document).value },
+    {
+      file,
+      text,
+      keys: ["spec"],
+      formerPath: [],
+      path: [],
+      document: document.value,
+      documentRange: locateValue(document).value,
+    },
     liveSpec,
     spec,
   );
@@ -71,14 +104,20 @@ function findDocument(file: string, text: string, offset: number): LocatedValue 
 /** Undefined if the text is no YAML. */
 export function parseDocuments(file: string, text: string): readonly LocatedValue[] | undefined {
   // A chart's template may parse by accident.
-  if (!/\.(?:ya?ml|json)$|Kustomization$/.test(file) || (/[\\/]templates[\\/]/.test(file) && text.includes("{{"))) return undefined;
+  if (!/\.(?:ya?ml|json)$|Kustomization$/.test(file) || (/[\\/]templates[\\/]/.test(file) && text.includes("{{")))
+    return undefined;
   return parseIfValid(() => parseLocatedObjects(file, text));
 }
 
 function compareValues(scope: Scope, before: Value | undefined, after: LocatedValue): readonly Edit[] {
   if (before !== undefined && equalValues(before, after.value)) return [];
-  if (isList(before) && (isList(after.value) || after.value === null)) return compareItems(scope, before, listItems(after), after);
-  if (isMap(before) ? isMap(after.value) || after.value === null : before === undefined && isMap(after.value) && after.value.size > 0) {
+  if (isList(before) && (isList(after.value) || after.value === null))
+    return compareItems(scope, before, listItems(after), after);
+  if (
+    isMap(before)
+      ? isMap(after.value) || after.value === null
+      : before === undefined && isMap(after.value) && after.value.size > 0
+  ) {
     const formerFields = isMap(before) ? before : new Map<string, Value>();
     const fields = getFields(after);
     const enter = (name: string): Scope => ({ ...descend(scope, name, name), keys: [...scope.keys, name] });
@@ -86,9 +125,14 @@ function compareValues(scope: Scope, before: Value | undefined, after: LocatedVa
     let previous: LocatedValue | undefined;
     const removals = [...formerFields].flatMap(([name, value]) => {
       previous = fields.get(name) ?? previous;
-      return fields.has(name) ? [] : { ...enter(name), range: locateRemoval(previous), before: value, after: undefined };
+      return fields.has(name)
+        ? []
+        : { ...enter(name), range: locateRemoval(previous), before: value, after: undefined };
     });
-    return [...removals, ...[...fields].flatMap(([name, field]) => compareValues(enter(name), formerFields.get(name), field))];
+    return [
+      ...removals,
+      ...[...fields].flatMap(([name, field]) => compareValues(enter(name), formerFields.get(name), field)),
+    ];
   }
   return [{ ...scope, range: locateChange(scope.text, before, after), before, after: after.value }];
 }
@@ -150,24 +194,38 @@ function descend(scope: Scope, formerKey: string | number, key: string | number)
 function locateChange(text: string, before: Value | undefined, after: LocatedValue): Range {
   const { key, value } = locateValue(after);
   const start = (key ?? value).start;
-  if (typeof before === "string" && typeof after.value === "string" && after.node.kind === "scalar" && after.node.style === "literal") {
+  if (
+    typeof before === "string" &&
+    typeof after.value === "string" &&
+    after.node.kind === "scalar" &&
+    after.node.style === "literal"
+  ) {
     const lineCount = after.value.slice(0, computeSpanningEdit(before, after.value).range.start).split("\n").length;
     const linesAbove = text.slice(value.start, value.end).split("\n").slice(0, lineCount).join("\n");
     return locateLine(text, Math.min(value.start + linesAbove.length + 1, value.end - 1));
   }
-  return { start, end: start + endOfLine(text.slice(start, Math.min(Math.max(value.end, key?.end ?? 0), start + maxRangeLength)), 0) };
+  return {
+    start,
+    end: start + endOfLine(text.slice(start, Math.min(Math.max(value.end, key?.end ?? 0), start + maxRangeLength)), 0),
+  };
 }
 
 /** Caches `locateGap`, since many removed entries may follow the same remaining entry. */
-function createGapLocator(text: string, parent: LocatedValue | undefined): (previous: LocatedValue | undefined) => Range {
+function createGapLocator(
+  text: string,
+  parent: LocatedValue | undefined,
+): (previous: LocatedValue | undefined) => Range {
   const ranges = new Map<LocatedValue | undefined, Range>();
   return (previous) => getOrCompute(ranges, previous, () => locateGap(text, previous, parent));
 }
 
-/** Locates the line that follows `previous`, the entry before a removed one. That may be the removed entry as a comment. */
+/**
+ * Locates the line that follows `previous`, the entry before a removed one. That may be the removed entry as a comment.
+ */
 function locateGap(text: string, previous: LocatedValue | undefined, parent: LocatedValue | undefined): Range {
   const isFlow = parent !== undefined && "flow" in parent.node && parent.node.flow;
-  if (parent !== undefined && (isFlow || (previous ?? parent.key) === undefined)) return locateChange(text, undefined, parent);
+  if (parent !== undefined && (isFlow || (previous ?? parent.key) === undefined))
+    return locateChange(text, undefined, parent);
   const last = previous ? locateValue(previous).value.end - 1 : parent && locateValue(parent).key?.start;
   const from = last === undefined ? 0 : endOfLine(text, Math.max(0, last));
   const next = text.slice(from).search(/\S/);
@@ -178,7 +236,9 @@ function locateGap(text: string, previous: LocatedValue | undefined, parent: Loc
 /** Locates the changed line of a text. Undefined if the change spans several lines, and so may be several edits. */
 function locateChangedText(text: string, formerText: string): Range | undefined {
   const { range, newText } = computeSpanningEdit(formerText, text);
-  return newText.includes("\n") && formerText.slice(range.start, range.end).includes("\n") ? undefined : locateLine(text, range.start);
+  return newText.includes("\n") && formerText.slice(range.start, range.end).includes("\n")
+    ? undefined
+    : locateLine(text, range.start);
 }
 
 function locateLine(text: string, offset: number): Range {

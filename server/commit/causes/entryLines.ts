@@ -28,16 +28,19 @@ export function deleteEntry(entry: Entry): string {
 }
 
 /**
- * Puts an entry back with the comments, blank lines and separators around it. Those replace what is left in the gap, which may be the
- * entry as a comment. Undefined if the gap has a new comment, which must stay.
+ * Puts an entry back with the comments, blank lines and separators around it. Those replace what is left in the gap,
+ * which may be the entry as a comment. Undefined if the gap has a new comment, which must stay.
  */
 export function restoreGap(former: Entry, gap: Gap): string | undefined {
   const { start, end } = locateLines(former);
-  const formerLines = splitLines(former.text.slice(skipFillerBefore(former.text, start), skipFillerAfter(former.text, end)));
+  const formerLines = splitLines(
+    former.text.slice(skipFillerBefore(former.text, start), skipFillerAfter(former.text, end)),
+  );
   const gapStart = locateGapStart(gap);
   const range = { start: gapStart, end: skipFillerAfter(gap.text, gapStart) };
   const knownContents = new Set(["", ...formerLines.map(readContent)]);
-  if (!splitLines(gap.text.slice(range.start, range.end)).every((line) => knownContents.has(readContent(line)))) return undefined;
+  if (!splitLines(gap.text.slice(range.start, range.end)).every((line) => knownContents.has(readContent(line))))
+    return undefined;
   return splice(gap.text, range, indent(formerLines, getShift(former, gap)));
 }
 
@@ -47,7 +50,11 @@ export function insertEntry(former: Entry, gap: Gap): string {
   const lines = indent(splitLines(former.text.slice(start, end)), getShift(former, gap));
   const separator = former.isDocument ? `---${detectNewline(former.text)}` : "";
   const offset = locateGapStart(gap);
-  return splice(gap.text, { start: offset, end: offset }, gap.previous === undefined ? lines + separator : separator + lines);
+  return splice(
+    gap.text,
+    { start: offset, end: offset },
+    gap.previous === undefined ? lines + separator : separator + lines,
+  );
 }
 
 function locateGapStart({ text, parent, previous, first }: Gap): number {
@@ -74,7 +81,8 @@ function isFiller(line: string): boolean {
 
 function skipFillerAfter(text: string, lineStart: number): number {
   let offset = lineStart;
-  while (offset < text.length && isFiller(text.slice(offset, findNextLineStart(text, offset)))) offset = findNextLineStart(text, offset);
+  while (offset < text.length && isFiller(text.slice(offset, findNextLineStart(text, offset))))
+    offset = findNextLineStart(text, offset);
   return offset;
 }
 
@@ -99,7 +107,8 @@ function splitLines(text: string): readonly string[] {
 }
 
 function indent(lines: readonly string[], shift: number): string {
-  const move = (line: string): string => (shift > 0 ? " ".repeat(shift) + line : line.slice(Math.min(-shift, line.search(/[^ ]/))));
+  const move = (line: string): string =>
+    shift > 0 ? " ".repeat(shift) + line : line.slice(Math.min(-shift, line.search(/[^ ]/)));
   return lines.map((line) => (line.trim() === "" ? line : move(line))).join("");
 }
 

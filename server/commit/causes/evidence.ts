@@ -13,7 +13,10 @@ export interface Deletion {
   readonly object: ObjectKey;
   /** The objects of its kind that the unit sends for the first time. */
   readonly newObjects: readonly ObjectKey[];
-  /** The file that defined it before the change, followed by the folders that include that file. Empty if that is unknown. */
+  /**
+   * The file that defined it before the change, followed by the folders that include that file. Empty if that is
+   * unknown.
+   */
   readonly origins: readonly string[];
   readonly repositoryRoot: string | undefined;
 }
@@ -32,21 +35,34 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
   // If the base had the object, some edit of the unit removed it, so each one is a weak candidate.
   const fallback = origins.length > 0 ? 1 : 0;
   if (movedObject !== undefined) {
-    const isMove = (before ?? object.namespace) === object.namespace && (after ?? movedObject.namespace) === movedObject.namespace;
-    return isMove && /namespace$/i.test(keys.at(-1) ?? "") ? 4 + Number(isOwnDocument) + Number(after !== undefined) : fallback;
+    const isMove =
+      (before ?? object.namespace) === object.namespace && (after ?? movedObject.namespace) === movedObject.namespace;
+    return isMove && /namespace$/i.test(keys.at(-1) ?? "")
+      ? 4 + Number(isOwnDocument) + Number(after !== undefined)
+      : fallback;
   }
-  if (isOwnDocument && dropsDocument(edit) && edit.range !== undefined) return 7 + getShare(getDocumentName(edit), object.name);
+  if (isOwnDocument && dropsDocument(edit) && edit.range !== undefined)
+    return 7 + getShare(getDocumentName(edit), object.name);
   if (origins.some((origin) => dropsPath(edit, origin, deletion.repositoryRoot))) return 6;
   if (edit.file === origins[0] && keys.length === 0 && (edit.document === undefined || isOwnDocument)) return 5;
   // Flux finds an overlay by its folder, so deleting that edits no reference. The nearest overlay weighs most.
-  const isDeletedOverlay = dropsDocument(edit) && edit.range === undefined && kustomizationNames.includes(path.basename(edit.file));
-  if (isDeletedOverlay && origins.includes(path.dirname(edit.file))) return 4 + 1 / (1 + origins.indexOf(path.dirname(edit.file)));
+  const isDeletedOverlay =
+    dropsDocument(edit) && edit.range === undefined && kustomizationNames.includes(path.basename(edit.file));
+  if (isDeletedOverlay && origins.includes(path.dirname(edit.file)))
+    return 4 + 1 / (1 + origins.indexOf(path.dirname(edit.file)));
   if (newObjects.some(({ name }) => renames(edit, object.name, name))) return 4;
   if (keys[1] === "generators" && before !== undefined) {
     const keptValues = listScalarTexts(after);
-    return 2 + listScalarTexts(before).reduce((sum, text) => sum + (keptValues.includes(text) ? 0 : getShare(text, object.name)), 0);
+    return (
+      2 +
+      listScalarTexts(before).reduce(
+        (sum, text) => sum + (keptValues.includes(text) ? 0 : getShare(text, object.name)),
+        0,
+      )
+    );
   }
-  if (before === object.namespace && /^spec\.(?:targetNamespace|destination\.namespace)$/.test(keys.join("."))) return 3;
+  if (before === object.namespace && /^spec\.(?:targetNamespace|destination\.namespace)$/.test(keys.join(".")))
+    return 3;
   const isNewPatch = isDocumentOf(edit, object) && valueAt(after, "$patch") === "delete";
   return isNewPatch || (origins.length === 0 && isSourcePath(keys) && after !== undefined) ? 2 : fallback;
 }
@@ -64,11 +80,18 @@ export function createFailureWeigher(
   return (edit) => {
     const isOwnDocument = object !== undefined && isDocumentOf(edit, object);
     // A removed object that the failure names, such as a Namespace, counts even if it belonged to another unit.
-    if (!isOwnDocument && dropsDocument(edit) && isQuoted(stringAt(edit.document, "kind")) && isQuoted(getDocumentName(edit))) return 2;
+    if (
+      !isOwnDocument &&
+      dropsDocument(edit) &&
+      isQuoted(stringAt(edit.document, "kind")) &&
+      isQuoted(getDocumentName(edit))
+    )
+      return 2;
     // If an AppProject refuses the sync, the finding's advice names the field that decides, such as `destinations`.
     if (isProjectEdit(edit) && `${detail} `.includes(`AppProject ${getDocumentName(edit)} `)) {
       const namespace = edit.keys.at(-1) === "namespace" ? edit.before : valueAt(edit.before, "namespace");
-      const wasForOtherNamespace = typeof namespace === "string" && /^[a-z0-9-]+$/.test(namespace) && !isQuoted(namespace);
+      const wasForOtherNamespace =
+        typeof namespace === "string" && /^[a-z0-9-]+$/.test(namespace) && !isQuoted(namespace);
       if (edit.keys[1] === "syncWindows") return isWord("window") ? 0.5 : 0;
       return advice.includes(` ${edit.keys[1]} `) && !wasForOtherNamespace ? 0.5 : 0;
     }
@@ -76,11 +99,16 @@ export function createFailureWeigher(
     if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
     if (isQuoted(edit.before) && isQuoted(edit.after)) return 3;
     // A finding about a field outside `metadata` is already at that field's source, so a quoted value must not move it.
-    return typeof edit.after === "string" && isQuoted(edit.after) && (fieldKeys[0] ?? "metadata") === "metadata" ? 1 : 0;
+    return typeof edit.after === "string" && isQuoted(edit.after) && (fieldKeys[0] ?? "metadata") === "metadata"
+      ? 1
+      : 0;
   };
 }
 
-/** Whether the edit is in an object's manifest, or in a patch of it. An overlay may put a prefix or suffix around the name. */
+/**
+ * Whether the edit is in an object's manifest, or in a patch of it. An overlay may put a prefix or suffix around the
+ * name.
+ */
 export function isDocumentOf(edit: Edit, { kind, name }: Pick<ObjectKey, "kind" | "name">): boolean {
   return stringAt(edit.document, "kind") === kind && getShare(getDocumentName(edit), name) > 0;
 }
@@ -96,7 +124,9 @@ export function getDocumentName({ document }: Edit): string | undefined {
 export function dropsPath({ file, keys, before }: Edit, target: string, repositoryRoot: string | undefined): boolean {
   const folder = isSourcePath(keys) ? repositoryRoot : path.dirname(file);
   return (
-    folder !== undefined && keys.length > 0 && listScalarTexts(before).some((name) => path.resolve(path.join(folder, name)) === target)
+    folder !== undefined &&
+    keys.length > 0 &&
+    listScalarTexts(before).some((name) => path.resolve(path.join(folder, name)) === target)
   );
 }
 
@@ -114,10 +144,13 @@ export function dropsDocument({ keys, before }: Edit): boolean {
 }
 
 function renames({ keys, before, after }: Edit, oldName: string, newName: string): boolean {
-  if (typeof before === "string" && typeof after === "string" && oldName.replace(before, () => after) === newName) return true;
+  if (typeof before === "string" && typeof after === "string" && oldName.replace(before, () => after) === newName)
+    return true;
   const isOnlyIn = (value: Value | undefined, name: string, otherName: string): boolean =>
     value === undefined || (typeof value === "string" && name.includes(value) && !otherName.includes(value));
-  return /name(?!space)/i.test(keys.at(-1) ?? "") && isOnlyIn(before, oldName, newName) && isOnlyIn(after, newName, oldName);
+  return (
+    /name(?!space)/i.test(keys.at(-1) ?? "") && isOnlyIn(before, oldName, newName) && isOnlyIn(after, newName, oldName)
+  );
 }
 
 /** Returns the fraction of `name` that the substring `part` covers, or 0 if `name` does not contain it. */

@@ -8,7 +8,13 @@ import { removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getObjectId, listValueSources, type ObjectId, type SourceLocation } from "../../repository/deployers/public.ts";
+import {
+  type ApplyUnit,
+  getObjectId,
+  listValueSources,
+  type ObjectId,
+  type SourceLocation,
+} from "../../repository/deployers/public.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listIncludingFolders, type Sides } from "../changes/changedInputs.ts";
 import type { FormerTexts } from "../placement/unitEvidence.ts";
@@ -60,7 +66,9 @@ export async function createCauseFinder(
   { change, edits: allEdits, texts, causesByDeletedObject }: CauseContext,
 ): Promise<CauseFinder> {
   const former =
-    change && run.objects.some(({ removal }) => removal) ? await renderFormerUnit(change, change.findFormerUnit(run.unit)) : undefined;
+    change && run.objects.some(({ removal }) => removal)
+      ? await renderFormerUnit(change, change.findFormerUnit(run.unit))
+      : undefined;
   const declarations = listUnitAndAncestors(run.unit).map(({ declaredAt }) => declaredAt);
   const inputFiles = new Set([...run.texts.files, ...(former?.files ?? []), ...declarations.map(({ file }) => file)]);
   const edits = allEdits.filter((edit) => inputFiles.has(edit.file) || dropsDocument(edit) || isProjectEdit(edit));
@@ -68,17 +76,22 @@ export async function createCauseFinder(
   const isDeleted = (file: string): boolean => !texts.has(file) && !run.texts.files.includes(file);
   const repositoryRoot = change?.revision.root;
   const objectsById = new Map(run.objects.map((planned) => [getObjectId(planned.object), planned]));
-  const newObjects = run.objects.flatMap(({ object, removal, live }) => (removal || live?.state === "live" ? [] : object));
+  const newObjects = run.objects.flatMap(({ object, removal, live }) =>
+    removal || live?.state === "live" ? [] : object,
+  );
 
   /** An edit of another object's manifest reaches this one only if that object configures the unit. */
   function canReach(edit: Edit, object: ObjectKey | undefined): boolean {
     const kind = stringAt(edit.document, "kind");
     const name = getDocumentName(edit);
     if (!inputFiles.has(edit.file)) return false;
-    if (name === undefined || stringAt(edit.document, "apiVersion")?.startsWith("kustomize.config.k8s.io/")) return true;
+    if (name === undefined || stringAt(edit.document, "apiVersion")?.startsWith("kustomize.config.k8s.io/"))
+      return true;
     const { declaration } = run.unit;
     return (
-      [object ?? [], declaration ? readObjectKey(declaration.value) : []].flat().some((key) => isDocumentOf(edit, key)) ||
+      [object ?? [], declaration ? readObjectKey(declaration.value) : []]
+        .flat()
+        .some((key) => isDocumentOf(edit, key)) ||
       declarations.some((declaredAt) => isAt(declaredAt, edit.file, edit.documentRange)) ||
       declaration?.references?.includes(`${kind} ${name}`) === true
     );
@@ -94,7 +107,9 @@ export async function createCauseFinder(
     const mayBeSecret = !isIdentity || keys.some((key) => /values|helm/.test(key));
     if (range !== undefined) return { file, range, note, removed, edit, mayBeSecret };
     if (!isDeleted(file)) return undefined;
-    const referrer = findHeaviest(allEdits, (other) => Number(other.range !== undefined && dropsPath(other, file, repositoryRoot)));
+    const referrer = findHeaviest(allEdits, (other) =>
+      Number(other.range !== undefined && dropsPath(other, file, repositoryRoot)),
+    );
     return toCause(referrer);
   }
 
@@ -117,7 +132,13 @@ export async function createCauseFinder(
     if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
       const { file, range } = run.unit.declaredAt;
       const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
-      return { file, range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range, note, edit, deletedFile: edit.file };
+      return {
+        file,
+        range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range,
+        note,
+        edit,
+        deletedFile: edit.file,
+      };
     }
     // If the object was renamed, use the location of the removal finding on the object with the new name.
     const removed = objectsById.get(getObjectId(object));
@@ -126,7 +147,10 @@ export async function createCauseFinder(
     if (edit !== undefined && isDeleted(edit.file) && removed !== undefined && successor === undefined)
       return { file: removed.file, range: removed.range, edit, deletedFile: edit.file };
     const renamed =
-      successor && run.objects.find((one) => !one.removal && one.object.kind === successor.kind && one.object.name === successor.name);
+      successor &&
+      run.objects.find(
+        (one) => !one.removal && one.object.kind === successor.kind && one.object.name === successor.name,
+      );
     return renamed?.findings.find(({ code }) => code === removesObject.code);
   }
 
@@ -135,12 +159,15 @@ export async function createCauseFinder(
     const { deployer, declaredAt } = run.unit;
     if (edits.some(({ file, documentRange }) => isAt(declaredAt, file, documentRange))) return undefined;
     const inputs = listValueSources(deployer);
-    return findHeaviest(allEdits, (edit) => (inputs.some((key) => isDocumentOf(edit, key)) ? 1 + Number(edit.before !== undefined) : 0));
+    return findHeaviest(allEdits, (edit) =>
+      inputs.some((key) => isDocumentOf(edit, key)) ? 1 + Number(edit.before !== undefined) : 0,
+    );
   }
 
   return (finding, planned) => {
     // A race between a unit's files and its inputs is reported at the unit, whose file the change may not touch.
-    const isRace = planned?.fate?.cause === "race" && isAt(finding, run.unit.declaredAt.file, run.unit.declaredAt.range);
+    const isRace =
+      planned?.fate?.cause === "race" && isAt(finding, run.unit.declaredAt.file, run.unit.declaredAt.range);
     const inputCause = isRace && !planned.removal ? toCause(findInputEdit()) : undefined;
     if (inputCause !== undefined) return inputCause;
     const isOnEdit = edits.some(({ file, range, keys, before, documentRange }) =>
@@ -167,7 +194,12 @@ function nameRemovedEntry({ keys, before }: Edit): string {
 }
 
 export function isAt(location: SourceLocation, file: string, range: Range | undefined): boolean {
-  return range !== undefined && location.file === file && location.range.start <= range.end && range.start <= location.range.end;
+  return (
+    range !== undefined &&
+    location.file === file &&
+    location.range.start <= range.end &&
+    range.start <= location.range.end
+  );
 }
 
 /**
@@ -190,6 +222,7 @@ function findDeletedObject(
 function listOrigins(sides: Sides, file: string): readonly string[] {
   const origins = new Set([file]);
   for (const origin of origins)
-    for (const folder of listIncludingFolders(sides, origin === file ? file : path.join(origin, "kustomization.yaml"))) origins.add(folder);
+    for (const folder of listIncludingFolders(sides, origin === file ? file : path.join(origin, "kustomization.yaml")))
+      origins.add(folder);
   return [...origins, ...listFolderAndAncestors(path.dirname(file))];
 }

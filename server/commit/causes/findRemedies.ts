@@ -7,7 +7,14 @@ import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { losesClaims } from "../../checks/rules/public.ts";
 import { isWithin } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
-import type { FixStep, KeepRemedy, LossRemedies, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
+import type {
+  FixStep,
+  KeepRemedy,
+  LossRemedies,
+  PlanFinding,
+  PlannedObject,
+  PredictedUnit,
+} from "../../unit/types/public.ts";
 import type { Edit } from "./edits.ts";
 import { type Cause, type ChangeSinceBase, isAt } from "./findCause.ts";
 import { renderFormerUnit } from "./formerUnit.ts";
@@ -30,14 +37,19 @@ export function createRemedyFinder(
   const undoStepsByEdit = new Map<Edit, FixStep>();
   const renderOnce = memoize((formerUnit: ApplyUnit) => renderFormerUnit(change, formerUnit));
   const indexRemovals = memoize(
-    ({ objects }: PredictedUnit) => new Map(objects.flatMap((one) => (one.removal ? [[formatObjectKey(one.object), one] as const] : []))),
+    ({ objects }: PredictedUnit) =>
+      new Map(objects.flatMap((one) => (one.removal ? [[formatObjectKey(one.object), one] as const] : []))),
   );
 
   /**
    * Finds the only edit at the finding's line. A removed entry or object has no line of its own and is shown at a
    * nearby one, so an edit on that line is not its cause.
    */
-  function findEditAt(finding: PlanFinding, planned: PlannedObject | undefined, cause: Cause | undefined): Edit | undefined {
+  function findEditAt(
+    finding: PlanFinding,
+    planned: PlannedObject | undefined,
+    cause: Cause | undefined,
+  ): Edit | undefined {
     if (cause === undefined && planned?.removal !== undefined && finding.causeValue === undefined) return undefined;
     const edits = changed.edits.filter(({ file, range, keys, before, after }) => {
       const isWritten = keys.length > 0 ? after !== undefined : before === undefined && after === undefined;
@@ -57,7 +69,10 @@ export function createRemedyFinder(
     return units.length === 1 ? units[0] : undefined;
   }
 
-  async function planProtection(run: PredictedUnit, lost: ObjectName): Promise<{ action: string; step: FixStep } | undefined> {
+  async function planProtection(
+    run: PredictedUnit,
+    lost: ObjectName,
+  ): Promise<{ action: string; step: FixStep } | undefined> {
     const removals = indexRemovals(run);
     const removed = removals.get(formatObjectKey(lost));
     const { protection, owner, successor } = removed?.removal ?? {};
@@ -67,7 +82,10 @@ export function createRemedyFinder(
     const formerUnit = target && findFormerApplier(run, target);
     const file = formerUnit && (await renderOnce(formerUnit))?.findOrigin(target.object);
     if (target === undefined || file === undefined || !isWithin(file, changed.root)) return undefined;
-    return { action: protection.action, step: createProtectionStep(protection, target.object, file, await readText(file)) };
+    return {
+      action: protection.action,
+      step: createProtectionStep(protection, target.object, file, await readText(file)),
+    };
   }
 
   async function findKeepRemedy(run: PredictedUnit, finding: PlanFinding): Promise<KeepRemedy | undefined> {
@@ -75,12 +93,17 @@ export function createRemedyFinder(
     const protections = await Promise.all((finding.lostObjects ?? []).map((lost) => planProtection(run, lost)));
     const [first] = protections;
     if (first === undefined || protections.includes(undefined)) return undefined;
-    return { title: `Undo, and first ${first.action}`, needsUndo: true, steps: protections.flatMap((one) => one?.step ?? []) };
+    return {
+      title: `Undo, and first ${first.action}`,
+      needsUndo: true,
+      steps: protections.flatMap((one) => one?.step ?? []),
+    };
   }
 
   return async (run, finding, planned, cause) => {
     const edit = cause?.edit ?? findEditAt(finding, planned, cause);
-    const undo = edit && getOrCompute(undoStepsByEdit, edit, (): FixStep => (changes) => undoEdit(edit, changed, changes));
+    const undo =
+      edit && getOrCompute(undoStepsByEdit, edit, (): FixStep => (changes) => undoEdit(edit, changed, changes));
     return { undo, keep: await findKeepRemedy(run, finding) };
   };
 }

@@ -13,8 +13,12 @@ interface FormerUnit {
 }
 
 /** Undefined if the rendering is not fully known. */
-export async function renderFormerUnit({ base, revision }: Sides, formerUnit: ApplyUnit | undefined): Promise<FormerUnit | undefined> {
-  if (formerUnit === undefined || formerUnit.source.kind === "files" || formerUnit.source.kind === "unavailable") return undefined;
+export async function renderFormerUnit(
+  { base, revision }: Sides,
+  formerUnit: ApplyUnit | undefined,
+): Promise<FormerUnit | undefined> {
+  if (formerUnit === undefined || formerUnit.source.kind === "files" || formerUnit.source.kind === "unavailable")
+    return undefined;
   const rendered = await base
     .index([formerUnit])
     .then(() => base.render(formerUnit, { trace: "objects" }))

@@ -11,8 +11,15 @@ import { type LocatedValue, locateValue } from "../../repository/render/public.t
 import type { FixStep, KeepRemedy } from "../../unit/types/public.ts";
 import { parseDocuments } from "./edits.ts";
 
-/** `text` is the present text of `file`, which defined the object before the change; undefined if it has been deleted. */
-export function createProtectionStep({ fields }: Protection, object: ObjectName, file: string, text: string | undefined): FixStep {
+/**
+ * `text` is the present text of `file`, which defined the object before the change; undefined if it has been deleted.
+ */
+export function createProtectionStep(
+  { fields }: Protection,
+  object: ObjectName,
+  file: string,
+  text: string | undefined,
+): FixStep {
   return (changes) => {
     const change = changes.get(file) ?? (text === undefined ? undefined : { text, newText: text });
     const manifest = change && findManifest(file, change.newText, object);

@@ -25,11 +25,16 @@ export function createCauseLocator(
   const getEditsSinceBase = memoize(listEditsSinceBase);
   const getRemedyFinder = memoize(async (sides: ChangeSinceBase): Promise<RemedyFinder> => {
     const { revision, formerTexts } = sides;
-    return createRemedyFinder(sides, { root: revision.root, formerTexts, texts, edits: await getEditsSinceBase(sides) }, readText);
+    return createRemedyFinder(
+      sides,
+      { root: revision.root, formerTexts, texts, edits: await getEditsSinceBase(sides) },
+      readText,
+    );
   });
 
   async function readText(file: string): Promise<string | undefined> {
-    const text = texts.get(file) ?? head.inputTexts.get(file) ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
+    const text =
+      texts.get(file) ?? head.inputTexts.get(file) ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
     if (text !== undefined) texts.set(file, text);
     return text;
   }
@@ -40,16 +45,29 @@ export function createCauseLocator(
     return edits.flat();
   }
 
-  async function listEditsSinceSync({ unit: { declaredAt, deployer }, deployment }: PredictedUnit): Promise<readonly Edit[]> {
+  async function listEditsSinceSync({
+    unit: { declaredAt, deployer },
+    deployment,
+  }: PredictedUnit): Promise<readonly Edit[]> {
     if (deployer === undefined || deployment?.liveSpec === undefined) return [];
-    const edits = listSpecEdits(declaredAt.file, (await readText(declaredAt.file)) ?? "", declaredAt.range.start, deployment.liveSpec);
+    const edits = listSpecEdits(
+      declaredAt.file,
+      (await readText(declaredAt.file)) ?? "",
+      declaredAt.range.start,
+      deployment.liveSpec,
+    );
     // Skip edits that the built deployer object lacks: the file may hold its generator, or a parent may patch it.
     const isAsBuilt = ({ keys, after }: Edit): boolean =>
       keys.includes("sources") || equalValues(valueAt(deployer.value, ...keys) ?? null, after ?? null);
-    return edits.filter((edit) => stringAt(edit.document, "kind") === stringAt(deployer.value, "kind") && isAsBuilt(edit));
+    return edits.filter(
+      (edit) => stringAt(edit.document, "kind") === stringAt(deployer.value, "kind") && isAsBuilt(edit),
+    );
   }
 
-  async function findRemedies(run: PredictedUnit, findCause: CauseFinder): Promise<ReadonlyMap<PlanFinding, LossRemedies>> {
+  async function findRemedies(
+    run: PredictedUnit,
+    findCause: CauseFinder,
+  ): Promise<ReadonlyMap<PlanFinding, LossRemedies>> {
     const remediesByFinding = new Map<PlanFinding, LossRemedies>();
     if (!offersFixes || change === undefined) return remediesByFinding;
     const findRemediesOf = await getRemedyFinder(change);
@@ -74,13 +92,20 @@ export function createCauseLocator(
     function locate<F extends PlanFinding>(predicted: F, planned?: PlannedObject): F | undefined {
       const remedies = remediesByFinding.get(predicted);
       const finding = remedies === undefined ? predicted : { ...predicted, remedies };
-      const cause = hasCause(finding) || (planned?.removal && finding.severity === "warning") ? findCause(finding, planned) : undefined;
+      const cause =
+        hasCause(finding) || (planned?.removal && finding.severity === "warning")
+          ? findCause(finding, planned)
+          : undefined;
       const blamed = cause ?? finding;
       if (hasIgnoreComment(texts.get(blamed.file) ?? "", finding.code, blamed.range)) {
         causeFiles.add(blamed.file);
         return undefined;
       }
-      if (cause === undefined || (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)) return finding;
+      if (
+        cause === undefined ||
+        (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)
+      )
+        return finding;
       const { file, range, note, mayBeSecret } = cause;
       causeFiles.add(file);
       // A renamed object's data loss is reported on the new object, which loses nothing and so is not "affected".
@@ -114,7 +139,8 @@ export function createCauseLocator(
     const newTexts = new Map<string, string>();
     for (const file of causeFiles) newTexts.set(file, (await readText(file)) ?? "");
     // If a file was saved after planning, the plan's offsets no longer fit its text, so no finding is moved.
-    if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text))) return run;
+    if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text)))
+      return run;
     return { ...run, findings, objects, gaps, texts: addSourceTexts(run.texts, newTexts, objects) };
   };
 }
@@ -122,7 +148,12 @@ export function createCauseLocator(
 /** Whether to look for the edit that causes a finding. A conflict or a collision stays at the contested value. */
 function hasCause({ code, severity, dataLoss, verdict, managers }: PlanFinding): boolean {
   const isHarm = severity === "error" || dataLoss === true || code === removesObject.code || /fail/i.test(verdict);
-  return isHarm && managers.length === 0 && code !== predecessorCollision.code && (severity === "error" || severity === "warning");
+  return (
+    isHarm &&
+    managers.length === 0 &&
+    code !== predecessorCollision.code &&
+    (severity === "error" || severity === "warning")
+  );
 }
 
 function isError({ severity }: PlanFinding): boolean {

@@ -6,7 +6,12 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isCollection, isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
-import { type KeyPath, setValueInYamlText, valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import {
+  type KeyPath,
+  setValueInYamlText,
+  valueAtKeyPath,
+  withValueAtKeyPath,
+} from "../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../shared/manifest/writeValues.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../../repository/render/public.ts";
 import { type Edit, parseDocuments } from "./edits.ts";
@@ -62,9 +67,11 @@ function openSide(file: string, text: string, path: KeyPath, newline: string): S
 function planRevert({ before, after }: Edit, former: Side, current: Side): Attempt {
   if (before === undefined) return planDeletion(former, current);
   // If a scalar list item has another index than the former one, keep it as an addition and reinsert the former.
-  const isOtherItem = typeof current.path.at(-1) === "number" && current.path.at(-1) !== former.path.at(-1) && !isCollection(before);
+  const isOtherItem =
+    typeof current.path.at(-1) === "number" && current.path.at(-1) !== former.path.at(-1) && !isCollection(before);
   if (after === undefined) return planInsertion(before, former, current);
-  if (isOtherItem) return planInsertion(before, former, { ...current, path: [...current.path.slice(0, -1), former.path.at(-1) ?? 0] });
+  if (isOtherItem)
+    return planInsertion(before, former, { ...current, path: [...current.path.slice(0, -1), former.path.at(-1) ?? 0] });
   return planReplacement(before, former, current);
 }
 
@@ -102,16 +109,25 @@ function planInsertion(value: Value, former: Side, current: Side): Attempt {
   return { expected: withParent(current, restored), candidates };
 }
 
-/** Finds the place of a removed entry: after the nearest earlier one that is still there, or else at the start of its parent. */
+/**
+ * Finds the place of a removed entry: after the nearest earlier one that is still there, or else at the start of its
+ * parent.
+ */
 function findGap(former: Side, current: Side): Gap {
   const [parent, key = 0] = [toParent(current), current.path.at(-1)];
   const findSibling = (siblingKey: string | number | undefined): Entry | undefined =>
     siblingKey === undefined ? undefined : findEntry({ ...parent, path: [...parent.path, siblingKey] });
   const formerKeys = listKeys(getValue(toParent(former)));
   const keys = new Set(listKeys(getValue(parent)));
-  const previousKey = typeof key === "number" ? key - 1 : formerKeys.slice(0, formerKeys.indexOf(key)).findLast((name) => keys.has(name));
+  const previousKey =
+    typeof key === "number" ? key - 1 : formerKeys.slice(0, formerKeys.indexOf(key)).findLast((name) => keys.has(name));
   const [firstKey] = keys;
-  return { text: current.text, parent: findEntry(parent), previous: findSibling(previousKey), first: findSibling(firstKey) };
+  return {
+    text: current.text,
+    parent: findEntry(parent),
+    previous: findSibling(previousKey),
+    first: findSibling(firstKey),
+  };
 }
 
 function restoreText(former: Side, current: Side): string | undefined {

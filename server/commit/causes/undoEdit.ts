@@ -30,14 +30,19 @@ export function undoEdit(edit: Edit, changed: ChangedTexts, changes: FileChanges
   return reverted && restoreFiles(listDeletedTargets(file, before, changed), changed, reverted);
 }
 
-function revertAll(edits: readonly Edit[], { formerTexts, texts }: ChangedTexts, changes: FileChanges): FileChanges | undefined {
+function revertAll(
+  edits: readonly Edit[],
+  { formerTexts, texts }: ChangedTexts,
+  changes: FileChanges,
+): FileChanges | undefined {
   const result = new Map(changes);
   for (const edit of edits) {
     const { file } = edit;
     const [formerText = "", text] = [formerTexts.get(file), texts.get(file)];
     const latestText = result.get(file)?.newText ?? text ?? "";
     // An earlier step may have moved the edit, or undone it.
-    const moved = latestText === text ? edit : listEdits(file, formerText, latestText).find((other) => isSameEdit(edit, other));
+    const moved =
+      latestText === text ? edit : listEdits(file, formerText, latestText).find((other) => isSameEdit(edit, other));
     if (moved === undefined) continue;
     const newText = revertEdit(moved, formerText, latestText);
     if (newText === undefined) return undefined;
@@ -47,7 +52,10 @@ function revertAll(edits: readonly Edit[], { formerTexts, texts }: ChangedTexts,
 }
 
 function isSameEdit(a: Edit, b: Edit): boolean {
-  return equalValues([[...a.formerPath], a.before ?? null, a.after ?? null], [[...b.formerPath], b.before ?? null, b.after ?? null]);
+  return equalValues(
+    [[...a.formerPath], a.before ?? null, a.after ?? null],
+    [[...b.formerPath], b.before ?? null, b.after ?? null],
+  );
 }
 
 /** Brings back deleted files, and those that they refer to. A file that was moved is moved back with its edits. */
@@ -71,9 +79,16 @@ function restoreFiles(files: readonly string[], changed: ChangedTexts, changes: 
 }
 
 /** Finds the one new file that has the text or the objects of a deleted file. */
-function findNewName(file: string, formerText: string, { formerTexts, texts }: ChangedTexts, changes: FileChanges): string | undefined {
+function findNewName(
+  file: string,
+  formerText: string,
+  { formerTexts, texts }: ChangedTexts,
+  changes: FileChanges,
+): string | undefined {
   const takenFiles = new Set([...changes.values()].map(({ renamedFrom }) => renamedFrom));
-  const newTexts = [...texts].filter(([other]) => formerTexts.has(other) && formerTexts.get(other) === undefined && !takenFiles.has(other));
+  const newTexts = [...texts].filter(
+    ([other]) => formerTexts.has(other) && formerTexts.get(other) === undefined && !takenFiles.has(other),
+  );
   const objects = listObjectNames(file, formerText);
   const [match, otherMatch] = newTexts.filter(
     ([other, text]) => text === formerText || (objects !== undefined && listObjectNames(other, text) === objects),
@@ -82,22 +97,31 @@ function findNewName(file: string, formerText: string, { formerTexts, texts }: C
 }
 
 function listObjectNames(file: string, text: string): string | undefined {
-  const names = parseDocuments(file, text)?.map(({ value }) => [stringAt(value, "kind"), stringAt(value, "metadata", "name")]);
+  const names = parseDocuments(file, text)?.map(({ value }) => [
+    stringAt(value, "kind"),
+    stringAt(value, "metadata", "name"),
+  ]);
   return names === undefined || names.length === 0 || names.flat().includes(undefined) ? undefined : names.join("\n");
 }
 
 /** Lists the edits of older files that start to refer to a new one. */
 function listNewEntries(newFile: string, { edits, formerTexts, root }: ChangedTexts): readonly Edit[] {
   return edits.filter(
-    ({ file, keys, after }) => keys.length > 0 && formerTexts.get(file) !== undefined && listTargets(file, after, root).has(newFile),
+    ({ file, keys, after }) =>
+      keys.length > 0 && formerTexts.get(file) !== undefined && listTargets(file, after, root).has(newFile),
   );
 }
 
 /** Lists the deleted files that a value of `file` names, directly or by a folder that is gone or no longer builds. */
-function listDeletedTargets(file: string, value: Value | undefined, { formerTexts, texts, root }: ChangedTexts): readonly string[] {
+function listDeletedTargets(
+  file: string,
+  value: Value | undefined,
+  { formerTexts, texts, root }: ChangedTexts,
+): readonly string[] {
   const deletedFiles = new Set([...formerTexts.keys()].filter((other) => !texts.has(other)));
   const isDeletedFolder = (folder: string): boolean =>
-    [...kustomizationNames, "Chart.yaml"].some((name) => deletedFiles.has(path.join(folder, name))) || !pathExistsSync(folder);
+    [...kustomizationNames, "Chart.yaml"].some((name) => deletedFiles.has(path.join(folder, name))) ||
+    !pathExistsSync(folder);
   return [...listTargets(file, value, root)].flatMap((target) => {
     if (deletedFiles.has(target)) return target;
     const members = [...deletedFiles].filter((other) => isWithin(other, target));

@@ -1,6 +1,6 @@
 /**
- * Says what became of each changed file. Invariant: a file that could be deployment input counts as shown or as without effect only if a
- * unit that reads it was built. Whatever else happens to it, it is listed.
+ * Says what became of each changed file. Invariant: a file that could be deployment input counts as shown or as without
+ * effect only if a unit that reads it was built. Whatever else happens to it, it is listed.
  */
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
@@ -41,11 +41,19 @@ interface FileWithText {
 }
 
 const maxFileBytes = 8 * 1024 * 1024;
-const unread: Verdict = { status: "unread", cause: "undeployed", reason: "nothing in this repository is known to deploy it" };
+const unread: Verdict = {
+  status: "unread",
+  cause: "undeployed",
+  reason: "nothing in this repository is known to deploy it",
+};
 /** If several units read a file, the status that is earliest in this list wins. Each plan still has its own gaps. */
 const statusOrder: readonly ChangedFile["status"][] = ["shown", "notChecked", "outOfScope", "noEffect", "unread"];
 
-export async function accountForFiles(sides: Sides, changes: UnitChanges, request: FileAccountRequest): Promise<readonly ChangedFile[]> {
+export async function accountForFiles(
+  sides: Sides,
+  changes: UnitChanges,
+  request: FileAccountRequest,
+): Promise<readonly ChangedFile[]> {
   const { head, base, revision } = sides;
   const { plans, isInScope, accepted = [] } = request;
   const plansById = new Map(plans.map((plan) => [plan.unit.id, plan]));
@@ -55,13 +63,17 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
   );
   const findReaders = createFileReaderFinder(sides, changes, plans);
 
-  const findParts = memoize(async (plan: Plan) => findUncheckedParts(sides, plan, await changes.records.findVersions(plan.unit)));
+  const findParts = memoize(async (plan: Plan) =>
+    findUncheckedParts(sides, plan, await changes.records.findVersions(plan.unit)),
+  );
 
   async function judgeByUnit(unit: ApplyUnit, file: string, listObjectChanges: () => ObjectChanges): Promise<Verdict> {
     if (head.selections.get(unit.id)?.isUnused) return unread;
     const { id, source } = unit;
     if (!changes.affectedIds.has(id))
-      return source.kind === "unavailable" ? { status: "notChecked", cause: source.cause, reason: source.reason } : { status: "noEffect" };
+      return source.kind === "unavailable"
+        ? { status: "notChecked", cause: source.cause, reason: source.reason }
+        : { status: "noEffect" };
     const plan = plansById.get(id);
     if (plan !== undefined) return judgeByPlan(sides, plan, file, listObjectChanges, findParts);
     // Another shard has the plan.
@@ -92,14 +104,17 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     const name = getRepositoryRelativeName(file, [revision.root]);
     const fileReaders = findReaders(file);
     const { readers, removedUnit, undeclaredUnits, absentUnit } = fileReaders;
-    const hasInputName = hasDeploymentInputName(name) && !["savedLive", "rules"].includes(head.files.getRole(file).kind);
+    const hasInputName =
+      hasDeploymentInputName(name) && !["savedLive", "rules"].includes(head.files.getRole(file).kind);
     const mayBeInput = hasInputName && isInScope(file);
     if (readers.length === 0 && removedUnit === undefined && !mayBeInput) return undefined;
     const [before, after] = await Promise.all([readSide(base, toMountPath(revision, file)), readSide(head, file)]);
     let objectChanges: ObjectChanges | undefined;
-    const listObjectChanges = (): ObjectChanges => (objectChanges ??= compareWrittenObjects(file, before?.text, after?.text));
+    const listObjectChanges = (): ObjectChanges =>
+      (objectChanges ??= compareWrittenObjects(file, before?.text, after?.text));
     function judgeWithoutUnit(): Verdict | undefined {
-      if (!mayBeInput || ![before, after].some((side) => side && couldBeDeploymentInput(name, side.text))) return undefined;
+      if (!mayBeInput || ![before, after].some((side) => side && couldBeDeploymentInput(name, side.text)))
+        return undefined;
       return absentUnit === undefined ? unread : describeAbsentUnit(absentUnit);
     }
     const verdict = (await judgeByUnits(file, fileReaders, listObjectChanges)) ?? judgeWithoutUnit();
@@ -110,11 +125,20 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     const text = (after ?? before)?.text;
     if (verdict.status === "shown" || verdict.status === "noEffect") return { entry, text };
     const { deploymentInput, outOfScope = [] } = head.files.getRules(file) ?? {};
-    const isExcluded = deploymentInput === false || (readers.length === 0 && !hasInputName && !removedUnit?.isDeclaredHere);
+    const isExcluded =
+      deploymentInput === false || (readers.length === 0 && !hasInputName && !removedUnit?.isDeclaredHere);
     if (isExcluded && !verdict.isCountedInPlan) return undefined;
     const isAccepted = [...accepted, ...outOfScope].some((cause) => cause === verdict.cause);
     const cascade = await findPossibleCascade(base, undeclaredUnits);
-    return { entry: { ...entry, ...listObjectChanges(), ...(cascade && { cascade }), ...(isAccepted && { status: "outOfScope" }) }, text };
+    return {
+      entry: {
+        ...entry,
+        ...listObjectChanges(),
+        ...(cascade && { cascade }),
+        ...(isAccepted && { status: "outOfScope" }),
+      },
+      text,
+    };
   }
 
   const entries: FileWithText[] = [];
@@ -131,13 +155,17 @@ const outlinePlan = memoize((plan: Plan) => {
   const isShown = ({ action, hook }: PlannedObject): boolean =>
     !["unchanged", "notChecked", "outOfScope"].includes(action) && hook?.isCounted !== false;
   const listReasons = (wantedAction: PlanAction) =>
-    objects.flatMap(({ action, notChecked, file }) => (action === wantedAction && notChecked ? { ...notChecked, file } : []));
+    objects.flatMap(({ action, notChecked, file }) =>
+      action === wantedAction && notChecked ? { ...notChecked, file } : [],
+    );
   const reasons = [...gaps, ...listReasons("notChecked")];
   const acceptedReasons = [...outOfScope.filter(({ isPreexisting }) => !isPreexisting), ...listReasons("outOfScope")];
   return {
     fails: willUnitFail(plan) || leftOut.some(({ broken }) => broken),
     shownKeys: [...objects.filter(isShown), ...unapplied].map(({ object }) => object),
-    unreadChange: objects.find(({ notChecked, differsFromBase }) => differsFromBase && notChecked?.cause === "undeployed")?.notChecked,
+    unreadChange: objects.find(
+      ({ notChecked, differsFromBase }) => differsFromBase && notChecked?.cause === "undeployed",
+    )?.notChecked,
     firstReason: reasons[0],
     reasonsByFile: groupBy(reasons, ({ file }) => file),
     firstAcceptedReason: acceptedReasons.find(({ cause }) => cause !== "undeployed"),
@@ -152,14 +180,18 @@ async function judgeByPlan(
   listObjectChanges: () => ObjectChanges,
   findParts: (plan: Plan) => Promise<UncheckedParts>,
 ): Promise<Verdict> {
-  const { fails, shownKeys, unreadChange, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } = outlinePlan(plan);
+  const { fails, shownKeys, unreadChange, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } =
+    outlinePlan(plan);
   if (fails) return { status: "shown" };
   // An object that nothing is known to deploy differs from the base. Any input of its build may be the cause.
   if (unreadChange !== undefined && shownKeys.length === 0 && plan.unit.source.kind !== "files")
     return { status: "notChecked", cause: unreadChange.cause, reason: unreadChange.reason };
   const undeployed = acceptedReasonsByFile.get(file)?.find(({ cause }) => cause === "undeployed");
   if (undeployed !== undefined) return { ...unread, reason: undeployed.reason };
-  const judgeByGap = (reason: NotCheckedReason | undefined, acceptedReason: NotCheckedReason | undefined): Verdict | undefined =>
+  const judgeByGap = (
+    reason: NotCheckedReason | undefined,
+    acceptedReason: NotCheckedReason | undefined,
+  ): Verdict | undefined =>
     reason ? toGapVerdict(reason) : acceptedReason && { ...toGapVerdict(acceptedReason), status: "outOfScope" };
   const ownVerdict = judgeByGap(reasonsByFile.get(file)?.[0], acceptedReasonsByFile.get(file)?.[0]);
   const verdict = ownVerdict ?? judgeByGap(firstReason, firstAcceptedReason);
@@ -167,13 +199,15 @@ async function judgeByPlan(
 
   // In a plan with a gap, the shown changes may all come from other files, so look for this file's own objects. Names
   // match by substring, because a build can add a prefix or suffix.
-  const isAmongShown = ({ kind, name }: ObjectKey): boolean => shownKeys.some((key) => key.kind === kind && key.name.includes(name));
+  const isAmongShown = ({ kind, name }: ObjectKey): boolean =>
+    shownKeys.some((key) => key.kind === kind && key.name.includes(name));
   const changedKeys = Object.values(listObjectChanges()).flat();
   if (changedKeys.length > 0 && changedKeys.every(isAmongShown)) return { status: "shown" };
   const name = getRepositoryRelativeName(file, [revision.root]);
   const inputChange = plan.inputChanges?.find((change) => change.name === name);
   // A gap of the whole unit is placed in its Chart.yaml or kustomization, and is not about that file.
-  const isAboutFile = ownVerdict !== undefined && !["chart", "kustomization", "rules"].includes(head.files.getRole(file).kind);
+  const isAboutFile =
+    ownVerdict !== undefined && !["chart", "kustomization", "rules"].includes(head.files.getRole(file).kind);
   if (isAboutFile) return verdict;
   if (inputChange?.before !== inputChange?.after) return toPartVerdict((await findParts(plan)).unrendered) ?? verdict;
   // An accepted gap is in every plan of its unit. It is this file's verdict only if the file's edit may affect the part
@@ -202,11 +236,19 @@ function describeRemovedUnit({ name, source }: ApplyUnit, fileName: string): Ver
   if (source.kind === "unavailable" && source.cause === "unknown-applier" && name === fileName)
     return { status: "notChecked", cause: source.cause, reason: source.reason };
   const subject = source.kind === "files" ? "its objects" : `the objects of ${name}`;
-  return { status: "notChecked", cause: "unknown-applier", reason: `whether ${subject} are deleted depends on what applied them` };
+  return {
+    status: "notChecked",
+    cause: "unknown-applier",
+    reason: `whether ${subject} are deleted depends on what applied them`,
+  };
 }
 
 function describeAbsentUnit({ name }: ApplyUnit): Verdict {
-  return { status: "notChecked", cause: "other-target", reason: `it belongs to ${name}, which this run does not build from it` };
+  return {
+    status: "notChecked",
+    cause: "other-target",
+    reason: `it belongs to ${name}, which this run does not build from it`,
+  };
 }
 
 async function readSide({ inputTexts }: UnitTree, file: string): Promise<FileSide> {
@@ -221,7 +263,8 @@ async function readSide({ inputTexts }: UnitTree, file: string): Promise<FileSid
 function compareWrittenObjects(file: string, textBefore = "", textAfter = ""): ObjectChanges {
   const read = (text: string) => (couldBeManifest(text) ? readWrittenObjects(text, file) : []);
   const [gains, loses, edits]: [ObjectKey[], ObjectKey[], ObjectKey[]] = [[], [], []];
-  if ([textBefore, textAfter].some((text) => isLfsPointer(text) || isLockedByGitCrypt(text))) return { gains, loses, edits };
+  if ([textBefore, textAfter].some((text) => isLfsPointer(text) || isLockedByGitCrypt(text)))
+    return { gains, loses, edits };
   for (const [, { before, after }] of listDifferences(read(textBefore), read(textAfter))) {
     const version = after[0] ?? before[0];
     if (version !== undefined) (before.length === 0 ? gains : after.length === 0 ? loses : edits).push(version.key);
@@ -237,6 +280,8 @@ function markRenamedFiles(entries: readonly FileWithText[]): readonly ChangedFil
   );
   return entries.map(({ entry, text }) => {
     const [twin, otherTwin] = (entry.change === "deleted" && text ? addedByText.get(text) : undefined) ?? [];
-    return twin === undefined || otherTwin !== undefined ? entry : { ...entry, change: "renamed", renamedTo: twin.entry.file };
+    return twin === undefined || otherTwin !== undefined
+      ? entry
+      : { ...entry, change: "renamed", renamedTo: twin.entry.file };
   });
 }

@@ -34,7 +34,13 @@
 import path from "node:path";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { formatKindNamespaceName, isWithin, projectConfigName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import {
+  formatKindNamespaceName,
+  isWithin,
+  projectConfigName,
+  toMountPath,
+  toWorkingTreePath,
+} from "../../io/files/public.ts";
 import { createDeclaredUnit, listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getSettingsObjectKeys, getToolProfile } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
@@ -62,7 +68,10 @@ import { findUnusedValues } from "./unusedValues.ts";
 
 export interface UnitChanges {
   readonly affectedIds: ReadonlySet<string>;
-  /** The units of the base that their parent no longer applies. Their files may still be there, and look like an unaffected unit. */
+  /**
+   * The units of the base that their parent no longer applies. Their files may still be there, and look like an
+   * unaffected unit.
+   */
   readonly droppedIds: ReadonlySet<string>;
   /** Returns the unit of the base that a unit of the head continues; undefined if the change adds it. */
   findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
@@ -121,9 +130,13 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const changedInputs = documentation.size === 0 ? changed : createFileClosure(sides, loadTexts);
   await changedInputs.add(revision.changedFiles.filter((file) => !documentation.has(file)));
 
-  const configFolders = revision.changedFiles.flatMap((file) => (path.basename(file) === projectConfigName ? path.dirname(file) : []));
+  const configFolders = revision.changedFiles.flatMap((file) =>
+    path.basename(file) === projectConfigName ? path.dirname(file) : [],
+  );
   const isReconfigured = (unit: ApplyUnit): boolean =>
-    configFolders.some((folder) => [unit.declaredAt.file, ...listUnitPaths(unit, revision.root)].some((file) => isWithin(file, folder)));
+    configFolders.some((folder) =>
+      [unit.declaredAt.file, ...listUnitPaths(unit, revision.root)].some((file) => isWithin(file, folder)),
+    );
   const pairsById = new Map<string, UnitPair>();
   const parentIdsById = new Map<string, string>();
   const droppedIds = new Set<string>();
@@ -150,7 +163,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
    */
   const hasReachedOuterParent = ({ parent }: ApplyUnit): boolean =>
     listUnitAndAncestors(parent).some(
-      (ancestor) => (ancestor === parent || !ancestor.isBootstrap) && !head.selections.has(ancestor.id) && reach.includes(ancestor),
+      (ancestor) =>
+        (ancestor === parent || !ancestor.isBootstrap) && !head.selections.has(ancestor.id) && reach.includes(ancestor),
     );
   const needsComparison = ({ unit, former }: UnitPair): boolean =>
     former === undefined ||
@@ -171,14 +185,21 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
    * Whether a Secret that the unit refers to changed. Helm values in a Secret are never read, so no rendering shows it.
    */
   const hasChangedSecret = ({ declaration }: ApplyUnit): boolean =>
-    declaration?.references?.some((reference) => reference.startsWith("Secret ") && reach.hasChanged(reference)) === true;
+    declaration?.references?.some((reference) => reference.startsWith("Secret ") && reach.hasChanged(reference)) ===
+    true;
 
   function pairChildren(after: BuiltUnit, before: BuiltUnit | undefined): readonly UnitPair[] {
-    const formerChildren = new Map(before?.children.flatMap((child) => [child.id, getIdentity(child)].map((key) => [key, child] as const)));
+    const formerChildren = new Map(
+      before?.children.flatMap((child) => [child.id, getIdentity(child)].map((key) => [key, child] as const)),
+    );
     return after.children.map((unit) => {
       // A deployer object that moves to another file gets another ID.
       const formerChild = formerChildren.get(unit.id) ?? formerChildren.get(getIdentity(unit));
-      const isNewChild = formerChild === undefined && before !== undefined && after.rendered !== undefined && before.rendered !== undefined;
+      const isNewChild =
+        formerChild === undefined &&
+        before !== undefined &&
+        after.rendered !== undefined &&
+        before.rendered !== undefined;
       const pair = { unit, former: formerChild ?? findFormerUnit(unit), isAsBuilt: true, isNewChild };
       pairsById.set(unit.id, pair);
       parentIdsById.set(unit.id, after.selection.unit.id);
@@ -187,7 +208,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   }
 
   async function compare({ unit, former, isAsBuilt }: UnitPair): Promise<Comparison> {
-    const buildFormer = (): Promise<BuiltUnit> | undefined => former && buildUnit(base, getOrAddSelection(base, former));
+    const buildFormer = (): Promise<BuiltUnit> | undefined =>
+      former && buildUnit(base, getOrAddSelection(base, former));
     const isKnownToDiffer =
       isReconfigured(unit) || (former === undefined ? !standsForFiles(unit) : isAsBuilt && isRedeclared(former, unit));
     const [after, builtFormer] = await Promise.all([
@@ -197,7 +219,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
       (built?.rendered?.rendering.objects ?? []).map(getStableValue).filter(isReferenceable);
     // If the unit is known to differ, build its base only to compare its children and the objects that others refer to.
-    const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
+    const before =
+      builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
     const children = pairChildren(after, before);
     const keptIds = new Set(children.map((child) => child.former?.id));
     const droppedChildren = before?.children.filter(({ id }) => !keptIds.has(id)) ?? [];
@@ -210,25 +233,37 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
 
     async function differs(formerUnit: ApplyUnit): Promise<boolean> {
       if (droppedChildren.length > 0) return true;
-      if (was === undefined || is === undefined) return was !== is || hasChangedInput(sides, changedInputs, unit, formerUnit);
+      if (was === undefined || is === undefined)
+        return was !== is || hasChangedInput(sides, changedInputs, unit, formerUnit);
       if (!isAsBuilt && isRedeclared(was.unit, is.unit)) return true;
       if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
       if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
       if ((await findUnusedValues(is, was)).length > 0) return true;
       // Equal renderings are not enough if both the files and a referenced object changed: the controller may get the
       // new files while the referenced object is still the old one.
-      if (!isPartlyKnown(is.rendering)) return references.length > 0 && hasChangedInput(sides, changedInputs, is.unit, was.unit);
+      if (!isPartlyKnown(is.rendering))
+        return references.length > 0 && hasChangedInput(sides, changedInputs, is.unit, was.unit);
       return (
-        references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changedInputs, is.unit, was.unit))
+        references.length > 0 ||
+        hasChangedSecret(is.unit) ||
+        (!is.isPinned && hasChangedInput(sides, changedInputs, is.unit, was.unit))
       );
     }
     const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
     if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
     const unprovenChanges = await inputSets.listUnprovenChanges(after, before);
-    const isAffected = isKnownToDiffer || unreadableInput !== undefined || unprovenChanges.length > 0 || (await differs(former ?? unit));
+    const isAffected =
+      isKnownToDiffer || unreadableInput !== undefined || unprovenChanges.length > 0 || (await differs(former ?? unit));
     records.add({ after, before, former, isAffected, unprovenChanges });
     const failsToBuild = is?.rendering.refusal?.failure !== undefined;
-    return { isAffected, failsToBuild, children, changedObjects, changedVariables, unresolvedInputs: findUnresolvedInputs(was, is) };
+    return {
+      isAffected,
+      failsToBuild,
+      children,
+      changedObjects,
+      changedVariables,
+      unresolvedInputs: findUnresolvedInputs(was, is),
+    };
   }
 
   const comparisonsById = new Map<string, Promise<Comparison>>();
@@ -242,7 +277,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     );
     const reference = unresolvedInputs && findChangedInput(unresolvedInputs, reach.listVersions);
     if (reference !== undefined) unresolvedChangesById.set(pair.unit.id, reference);
-    if (isAffected || reference !== undefined || (hasChangedProject(pair.unit) && !comparison.failsToBuild)) affectedIds.add(pair.unit.id);
+    if (isAffected || reference !== undefined || (hasChangedProject(pair.unit) && !comparison.failsToBuild))
+      affectedIds.add(pair.unit.id);
     for (const { unit, isNewChild } of children)
       if (isNewChild || usesVariable(unit.declaration?.value ?? null, changedVariables)) affectedIds.add(unit.id);
     changedObjects.push(...comparison.changedObjects);
@@ -257,7 +293,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     isAsBuilt: unit.parent === undefined,
   }));
   const uses = createUnitUses(sides, changed, findFormerUnit);
-  // A build can change an object that no changed file holds. The units that refer to it are then visited in another round.
+  // A build can change an object that no changed file holds. The units that refer to it are then visited in another
+  // round.
   do {
     // Parents go first, so that their children are compared as built.
     const reachedRoots = roots.filter(
@@ -268,9 +305,15 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       indexLevel,
       visit,
     );
-    await traverseUnits(reachedRoots.map((pair) => pairsById.get(pair.unit.id) ?? pair).filter(needsComparison), indexLevel, visit);
+    await traverseUnits(
+      reachedRoots.map((pair) => pairsById.get(pair.unit.id) ?? pair).filter(needsComparison),
+      indexLevel,
+      visit,
+    );
   } while (await reach.addChangedObjects(changedObjects.splice(0)));
-  const successorsById = new Map([...head.selections.values()].map(({ unit }) => [(findFormerUnit(unit) ?? unit).id, unit]));
+  const successorsById = new Map(
+    [...head.selections.values()].map(({ unit }) => [(findFormerUnit(unit) ?? unit).id, unit]),
+  );
   return {
     affectedIds,
     droppedIds,
@@ -292,7 +335,10 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   };
 }
 
-/** Adds the units that are still declared, in a file or in the cluster, but that no input selects any more because the change deletes their last file. */
+/**
+ * Adds the units that are still declared, in a file or in the cluster, but that no input selects any more because the
+ * change deletes their last file.
+ */
 async function addUnitsWithoutInputs({ head, base, revision }: Sides): Promise<void> {
   const changedFiles = new Set(revision.changedFiles.map((file) => toMountPath(revision, file)));
   for (const { unit, inputs } of base.selections.values()) {
@@ -302,13 +348,19 @@ async function addUnitsWithoutInputs({ head, base, revision }: Sides): Promise<v
     if (headUnit !== undefined) getOrAddSelection(head, headUnit);
     else if (declaration?.isLive && ![...head.selections.values()].some((other) => other.unit.name === unit.name)) {
       const { value, objectKey: key, range, file } = declaration;
-      for (const headDeclaration of await head.files.index.readDeclarations({ value, key, range }, toWorkingTreePath(revision, file)))
+      for (const headDeclaration of await head.files.index.readDeclarations(
+        { value, key, range },
+        toWorkingTreePath(revision, file),
+      ))
         getOrAddSelection(head, createDeclaredUnit({ ...headDeclaration, isLive: true }, [revision.root]));
     }
   }
 }
 
-/** A unit of plain manifests is named after its files, and gets another ID when one is added or a kustomization is put beside them. */
+/**
+ * A unit of plain manifests is named after its files, and gets another ID when one is added or a kustomization is put
+ * beside them.
+ */
 function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: ApplyUnit) => ApplyUnit | undefined {
   const listPaths = ({ tool, source }: ApplyUnit): readonly string[] => {
     if (!getToolProfile({ tool }).isAssumed) return [];
@@ -316,7 +368,9 @@ function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: Apply
     return source.kind === "kustomization" ? [source.folder] : [];
   };
   const removedUnits = [...base.selections.values()].flatMap(({ unit }) => (head.selections.has(unit.id) ? [] : unit));
-  const unitsByPath = new Map(removedUnits.flatMap((unit) => listPaths(unit).map((file) => [toWorkingTreePath(revision, file), unit])));
+  const unitsByPath = new Map(
+    removedUnits.flatMap((unit) => listPaths(unit).map((file) => [toWorkingTreePath(revision, file), unit])),
+  );
   return (unit) => listPaths(unit).flatMap((file) => unitsByPath.get(file) ?? [])[0];
 }
 

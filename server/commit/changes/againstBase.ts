@@ -6,7 +6,12 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
-import { type ApplyUnit, describeController, getRepositoryRelativeName, indexObjectKeys } from "../../repository/deployers/public.ts";
+import {
+  type ApplyUnit,
+  describeController,
+  getRepositoryRelativeName,
+  indexObjectKeys,
+} from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
 import {
   findOldErrors,
@@ -56,7 +61,11 @@ export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" 
  * `findClusterView` is set if the cluster is simulated from the base. A real cluster may differ from the base, so with
  * one, no gap or finding is marked as preexisting.
  */
-export function createBaseComparison(sides: Sides, changes: UnitChanges, findClusterView: FindClusterView | undefined): BaseComparison {
+export function createBaseComparison(
+  sides: Sides,
+  changes: UnitChanges,
+  findClusterView: FindClusterView | undefined,
+): BaseComparison {
   const { head, base, revision } = sides;
   const { affectedIds, findFormerUnit, records, uses } = changes;
   const changedFiles = new Set(revision.changedFiles);
@@ -70,7 +79,8 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     const rendered = await head.render(unit, { trace: "objects" });
     const drafts = rendered.rendering.probeValues ? await findUnusedValues(rendered, await renderFormer(unit)) : [];
     return drafts.flatMap(
-      (draft) => createUnitFinding(draft, head.getRuleConfig(draft.file), rendered.rendering.files.get(draft.file)) ?? [],
+      (draft) =>
+        createUnitFinding(draft, head.getRuleConfig(draft.file), rendered.rendering.files.get(draft.file)) ?? [],
     );
   }
 
@@ -79,8 +89,11 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     if (unresolvedChange !== undefined) return withUnresolvedChange(prediction, unresolvedChange);
     // The chart may read a changed file that its build does not show, so its unknown values may have changed too.
     if (unit.source.kind === "chart" && records.hasUnprovenChanges(unit)) return prediction;
-    const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
-    const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
+    const plan =
+      prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
+    const hasUnknowns =
+      plan.gaps.some(({ cause }) => cause === "encrypted") ||
+      plan.objects.some(({ action }) => action === "notChecked");
     const own = hasUnknowns ? findClusterView?.(unit).own : undefined;
     // `own.note` is set if the base did not build, and the simulated cluster has an earlier commit instead.
     if (own?.outcome !== "built" || own.note !== undefined) return plan;
@@ -89,7 +102,10 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     return before === undefined ? plan : settleUnchangedUnknowns(plan, revision, { before, after });
   }
 
-  /** Lists the objects that differ in any affected unit. It may build units of the base, so it waits until a plan needs it. */
+  /**
+   * Lists the objects that differ in any affected unit. It may build units of the base, so it waits until a plan needs
+   * it.
+   */
   async function listAllDifferences(): Promise<readonly ObjectDifference[]> {
     const units = [...affectedIds].flatMap((id) => head.selections.get(id)?.unit ?? []);
     return flatMapUnits(units, async (unit) => [...((await records.findVersions(unit))?.differences.values() ?? [])]);
@@ -98,26 +114,43 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     const differences = await listAllDifferences();
     const versions = differences.flatMap(({ before, after }) => [...after, ...before]);
     return {
-      gainedKeys: indexObjectKeys(differences.flatMap(({ before, after }) => (before.length === 0 ? after.map(({ key }) => key) : []))),
+      gainedKeys: indexObjectKeys(
+        differences.flatMap(({ before, after }) => (before.length === 0 ? after.map(({ key }) => key) : [])),
+      ),
       crd: versions.find(({ key }) => key.kind === "CustomResourceDefinition")?.key,
     };
   });
 
-  async function findOtherCause(unit: ApplyUnit, { hasChangedReferences }: ObjectVersions): Promise<string | undefined> {
+  async function findOtherCause(
+    unit: ApplyUnit,
+    { hasChangedReferences }: ObjectVersions,
+  ): Promise<string | undefined> {
     const setting = changes.findChangedSetting(unit);
     if (setting === "configuration") return `${projectConfigName} changes`;
-    if (setting === "declaration") return `${unit.deployer ? describeController(unit.deployer) : `release ${unit.name}`} changes`;
+    if (setting === "declaration")
+      return `${unit.deployer ? describeController(unit.deployer) : `release ${unit.name}`} changes`;
     if (hasChangedReferences) return `an object that ${unit.name} refers to changes`;
     const { crd } = await summarizeChange(changes);
     return crd && `${formatObjectKey(crd)} changes`;
   }
 
   /** Whether the simulated cluster has the base's version of the unit. A `note` means that it has an earlier commit. */
-  const standsForBase = (unit: ApplyUnit): boolean => findClusterView !== undefined && findClusterView(unit).own?.note === undefined;
+  const standsForBase = (unit: ApplyUnit): boolean =>
+    findClusterView !== undefined && findClusterView(unit).own?.note === undefined;
 
-  async function holdAgainstRenderings(plan: Plan, hasStates: boolean, planBase: BackstopContext["planBase"]): Promise<Plan> {
+  async function holdAgainstRenderings(
+    plan: Plan,
+    hasStates: boolean,
+    planBase: BackstopContext["planBase"],
+  ): Promise<Plan> {
     const selection = head.selections.get(plan.unit.id);
-    if (selection === undefined || willUnitFail(plan) || isForOtherCluster(plan) || plan.leftOut.some(({ broken }) => broken)) return plan;
+    if (
+      selection === undefined ||
+      willUnitFail(plan) ||
+      isForOtherCluster(plan) ||
+      plan.leftOut.some(({ broken }) => broken)
+    )
+      return plan;
     const versions = await records.findVersions(selection.unit);
     if (versions === undefined) return plan;
     const checked = await applyBackstop(plan, versions, {
@@ -159,8 +192,13 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     const marked = { ...plan, duplicateOf: original.id };
     const isInOneFile = original.declaredAt.file === plan.unit.declaredAt.file;
     if (isInOneFile || plan.objects.every(({ action }) => action === "unchanged")) return marked;
-    const [own, other] = [plan.unit, original].map(({ declaredAt }) => getRepositoryRelativeName(declaredAt.file, [revision.root]));
-    return withNote(marked, `${own} declares ${plan.unit.name} as ${other} does, so their common changes are counted once`);
+    const [own, other] = [plan.unit, original].map(({ declaredAt }) =>
+      getRepositoryRelativeName(declaredAt.file, [revision.root]),
+    );
+    return withNote(
+      marked,
+      `${own} declares ${plan.unit.name} as ${other} does, so their common changes are counted once`,
+    );
   }
 
   /**
@@ -182,7 +220,9 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     const selection = getOrAddSelection(base, former);
     const planner = findClusterView === undefined ? base : withSimulatedCluster(base, selection, findClusterView(unit));
     const { plan } = await planSelectedUnit(planner, selection, {});
-    return toPlan(runUnit(findClusterView === undefined ? plan : settleObjectFailures(plan, await describeDoubt(unit, base))));
+    return toPlan(
+      runUnit(findClusterView === undefined ? plan : settleObjectFailures(plan, await describeDoubt(unit, base))),
+    );
   }
 
   return {
@@ -196,11 +236,16 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
       const versions = findClusterView && prediction.objects.length > 0 ? await records.findVersions(unit) : undefined;
       const certain =
-        findClusterView === undefined ? prediction : settleObjectFailures(settleFinishedJobs(prediction), await describeDoubt(unit, head));
+        findClusterView === undefined
+          ? prediction
+          : settleObjectFailures(settleFinishedJobs(prediction), await describeDoubt(unit, head));
       const settled = await settleUnknowns(unit, certain);
       const plan = versions === undefined ? settled : await checkApiVersions(settled, versions, head);
       if (plan.unit.source.kind !== "chart" || plan.objects.length === 0) return plan;
-      return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };
+      return {
+        ...plan,
+        findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))],
+      };
     },
     async completePlan(ownPlan, hasStates) {
       const planBase = memoize(({ unit }: Plan) => planFormerUnit(unit));

@@ -14,7 +14,11 @@ import type { UnitTree } from "../selection/unitTree.ts";
 import type { ObjectVersion, ObjectVersions } from "./objectVersions.ts";
 import { withRenderedDiff } from "./renderedDiff.ts";
 
-export async function checkApiVersions(plan: PredictedUnit, { differences }: ObjectVersions, head: UnitTree): Promise<PredictedUnit> {
+export async function checkApiVersions(
+  plan: PredictedUnit,
+  { differences }: ObjectVersions,
+  head: UnitTree,
+): Promise<PredictedUnit> {
   const objects: PlannedObject[] = [];
   for (const planned of plan.objects) {
     const difference = planned.removal === undefined ? differences.get(getObjectId(planned.object)) : undefined;
@@ -45,18 +49,31 @@ async function checkApiVersion(
     const detail = `Kubernetes ${bundledKubernetesVersion} has no kind ${kind} at ${apiVersion}`;
     const advice = `Use ${servedVersion}`;
     const notChecked = { cause: "no-schema", reason: detail, nextStep: advice } as const;
-    const unchecked: PlannedObject = { ...unpredicted, action: "notChecked", verdict: "undecided", notChecked, notJudged: [detail] };
+    const unchecked: PlannedObject = {
+      ...unpredicted,
+      action: "notChecked",
+      verdict: "undecided",
+      notChecked,
+      notJudged: [detail],
+    };
     return planned.action === "fail"
       ? planned
       : withFinding(unchecked, report({ severity: "warning", verdict: "possiblyFails", detail, advice }));
   }
   if (before === undefined) return planned;
-  const findKind = async (version: string) => files.findKindInExplicitCrds(version, kind) ?? (await files.findCustomKind(version, kind));
-  const [formerKind, currentKind] = isBuiltInKind(after.key) ? [] : [await findKind(before.key.apiVersion), await findKind(apiVersion)];
+  const findKind = async (version: string) =>
+    files.findKindInExplicitCrds(version, kind) ?? (await files.findCustomKind(version, kind));
+  const [formerKind, currentKind] = isBuiltInKind(after.key)
+    ? []
+    : [await findKind(before.key.apiVersion), await findKind(apiVersion)];
   if (formerKind === undefined || formerKind.isExample || (currentKind !== undefined && !currentKind.isUnserved))
     return withFormerVersion(planned, before.key.apiVersion);
   const detail = `the CRD of ${kind} in this repository does not serve ${apiVersion}`;
-  const finding = report({ verdict: "fails", detail, advice: `Add that version to the CRD, or keep ${before.key.apiVersion}` });
+  const finding = report({
+    verdict: "fails",
+    detail,
+    advice: `Add that version to the CRD, or keep ${before.key.apiVersion}`,
+  });
   return finding === undefined ? planned : withFinding(unpredicted, finding);
 }
 

@@ -19,7 +19,10 @@ import { type RemovalContext, reportRemovedObjects } from "./removedObjects.ts";
 import { isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";
 
 export interface BackstopContext extends RemovalContext {
-  /** Whether the plan is against a cluster, or its saved objects. If neither this nor `isSimulated` is set, it is against an earlier commit. */
+  /**
+   * Whether the plan is against a cluster, or its saved objects. If neither this nor `isSimulated` is set, it is
+   * against an earlier commit.
+   */
   readonly isRealCluster: boolean;
   /** Whether the base lacks the unit. */
   readonly isNewUnit: boolean;
@@ -31,34 +34,55 @@ export interface BackstopContext extends RemovalContext {
 
 export async function applyBackstop(plan: Plan, versions: ObjectVersions, context: BackstopContext): Promise<Plan> {
   const { isSimulated, sides } = context;
-  const withoutRedefinitions = isSimulated ? settleRedefinedObjects(plan, versions, sides.revision.root, context) : plan;
-  const withDifferences = await reportRemovedObjects(showDifferingObjects(withoutRedefinitions, versions, context), versions, context);
+  const withoutRedefinitions = isSimulated
+    ? settleRedefinedObjects(plan, versions, sides.revision.root, context)
+    : plan;
+  const withDifferences = await reportRemovedObjects(
+    showDifferingObjects(withoutRedefinitions, versions, context),
+    versions,
+    context,
+  );
   // A real cluster may have drifted from the base, so there an object can change although its renderings are equal.
-  return isSimulated ? settleEqualObjects(withDifferences, versions, context) : explainUnchangedObjects(withDifferences, versions, context);
+  return isSimulated
+    ? settleEqualObjects(withDifferences, versions, context)
+    : explainUnchangedObjects(withDifferences, versions, context);
 }
 
 /**
- * Names the objects that differ from the base, and that the apply leaves as the cluster has them. If the base's version would change such an
- * object, the cluster has the edit already. Otherwise the edit has no effect there.
+ * Names the objects that differ from the base, and that the apply leaves as the cluster has them. If the base's version
+ * would change such an object, the cluster has the edit already. Otherwise the edit has no effect there.
  */
-async function explainUnchangedObjects(plan: Plan, { differences }: ObjectVersions, context: BackstopContext): Promise<Plan> {
+async function explainUnchangedObjects(
+  plan: Plan,
+  { differences }: ObjectVersions,
+  context: BackstopContext,
+): Promise<Plan> {
   const namedIds = new Set(plan.unapplied?.map(({ object }) => getObjectId(object)));
-  const getDifference = ({ object }: PlannedObject): ObjectDifference | undefined => differences.get(getObjectId(object));
-  const silentObjects = [...groupBy(plan.objects.filter(isComparedWithLive), ({ object }) => getObjectId(object))].flatMap(
-    ([id, entries]) => {
-      const before = getDifference(entries[0])?.before.at(-1);
-      const after = getDifference(entries[0])?.after.at(-1);
-      const differs = after !== undefined && (before === undefined || !isStoredAlike(before, after));
-      return differs && !namedIds.has(id) && entries.every(({ action }) => action === "unchanged") ? entries[0] : [];
-    },
-  );
+  const getDifference = ({ object }: PlannedObject): ObjectDifference | undefined =>
+    differences.get(getObjectId(object));
+  const silentObjects = [
+    ...groupBy(plan.objects.filter(isComparedWithLive), ({ object }) => getObjectId(object)),
+  ].flatMap(([id, entries]) => {
+    const before = getDifference(entries[0])?.before.at(-1);
+    const after = getDifference(entries[0])?.after.at(-1);
+    const differs = after !== undefined && (before === undefined || !isStoredAlike(before, after));
+    return differs && !namedIds.has(id) && entries.every(({ action }) => action === "unchanged") ? entries[0] : [];
+  });
   if (silentObjects.length === 0) return plan;
   const hasEdit = silentObjects.some((planned) => getDifference(planned)?.before.length !== 0);
   const basePlan = hasEdit ? await context.planBase() : undefined;
-  const idleIds = new Set(basePlan?.objects.flatMap(({ object, action }) => (action === "unchanged" ? getObjectId(object) : [])));
-  const isIdle = (planned: PlannedObject): boolean => idleIds.has(getObjectId(planned.object)) || isKnownToBeLeftAlone(planned);
+  const idleIds = new Set(
+    basePlan?.objects.flatMap(({ object, action }) => (action === "unchanged" ? getObjectId(object) : [])),
+  );
+  const isIdle = (planned: PlannedObject): boolean =>
+    idleIds.has(getObjectId(planned.object)) || isKnownToBeLeftAlone(planned);
   const unapplied = silentObjects.filter(isIdle).map(({ object, file }): UnappliedChange => {
-    return { object, file, change: "edited", note: `${formatObjectKey(object)} is edited, and the apply does not change it` };
+    return {
+      object,
+      file,
+      change: "edited",
+      note: `${formatObjectKey(object)} is edited, and the apply does not change it`,
+    };
   });
   const names = silentObjects.flatMap((planned) => (isIdle(planned) ? [] : formatObjectKey(planned.object)));
   const place = context.isRealCluster ? "the cluster" : "the last commit that built";
@@ -94,11 +118,18 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
       void replacements.set(planned, withRenderedDiff({ ...planned, ...changes }, before, after, context));
     if (planned.action === "notChecked" && planned.states?.after === undefined) show({});
     if (!context.isSimulated) return;
-    if (before === undefined || entries.some(({ action }) => action !== "unchanged") || isStoredAlike(before, after)) return;
+    if (before === undefined || entries.some(({ action }) => action !== "unchanged") || isStoredAlike(before, after))
+      return;
     if (isKnownToBeLeftAlone(planned)) unapplied.push({ object: planned.object, file: planned.file, change: "edited" });
     else if (before.key.apiVersion !== after.key.apiVersion && planned.schemaSource !== "deduced")
       show({ action: "update", verdict: "changes" });
-    else show({ action: "notChecked", verdict: "undecided", notChecked: unpredictedEdit, notJudged: [unpredictedEdit.reason] });
+    else
+      show({
+        action: "notChecked",
+        verdict: "undecided",
+        notChecked: unpredictedEdit,
+        notJudged: [unpredictedEdit.reason],
+      });
   }
 
   function showMissingObject(before: ObjectVersion | undefined, after: ObjectVersion): void {
@@ -112,7 +143,13 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
         : `${formatObjectKey(object)} changed in the chart's crds folder, which this ${run} does not apply`;
       unapplied.push({ object, file, change: "edited", note });
     } else if (!filesWithGaps.has(file)) {
-      const planned: PlannedObject = { object, action: "notChecked", notChecked: unpredictedEdit, findings: [], ...locateFileStart(file) };
+      const planned: PlannedObject = {
+        object,
+        action: "notChecked",
+        notChecked: unpredictedEdit,
+        findings: [],
+        ...locateFileStart(file),
+      };
       missingObjects.push(withRenderedDiff(planned, before, after, context));
     }
   }
@@ -124,7 +161,10 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
     if (after.extra === "idleHook" && entries.length > 0) continue;
     if (entries.some(isSentAnew)) {
       for (const [index, planned] of entries.entries())
-        replacements.set(planned, showHook(plan, planned, difference.after[index] ?? after, difference.before, context));
+        replacements.set(
+          planned,
+          showHook(plan, planned, difference.after[index] ?? after, difference.before, context),
+        );
     } else if (entries.length > 0) showSentObject(entries, difference);
     else if (context.isWhole) showMissingObject(difference.before.at(-1), after);
   }
@@ -132,9 +172,13 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
     planned.action === "notChecked" && differences.get(getObjectId(planned.object))?.after.length
       ? { ...planned, differsFromBase: true }
       : planned;
-  const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects].map(markIfUnchecked);
+  const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects].map(
+    markIfUnchecked,
+  );
   const shown = unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };
-  return context.isSimulated && objects.some(({ notChecked }) => notChecked === unpredictedEdit) ? withoutNoSyncVerdict(shown) : shown;
+  return context.isSimulated && objects.some(({ notChecked }) => notChecked === unpredictedEdit)
+    ? withoutNoSyncVerdict(shown)
+    : shown;
 }
 
 /**
@@ -153,7 +197,9 @@ function isSentAnew({ hook, unnamed, action }: PlannedObject): boolean {
 }
 
 function isKnownToBeLeftAlone({ findings, applier }: PlannedObject): boolean {
-  return findings.some(({ code }) => code === ignoredEdit.code) || (applier?.decided === false && applier.isExempt === true);
+  return (
+    findings.some(({ code }) => code === ignoredEdit.code) || (applier?.decided === false && applier.isExempt === true)
+  );
 }
 
 /** Counts a new or edited hook, and gives it the diff against the base. */
@@ -165,9 +211,12 @@ function showHook(
   context: BackstopContext,
 ): PlannedObject {
   const getPrefix = ({ value }: ObjectVersion): string | undefined => stringAt(value, "metadata", "generateName");
-  const before = candidates.findLast((candidate) => candidate.extra === undefined && getPrefix(candidate) === getPrefix(after));
+  const before = candidates.findLast(
+    (candidate) => candidate.extra === undefined && getPrefix(candidate) === getPrefix(after),
+  );
   if (before !== undefined && isStoredAlike(before, after)) return context.isSimulated ? settleHook(planned) : planned;
-  if (planned.hook?.isCounted || planned.action === "notChecked") return withRenderedDiff(planned, before, after, context);
+  if (planned.hook?.isCounted || planned.action === "notChecked")
+    return withRenderedDiff(planned, before, after, context);
   const waits = startsNothing(decision) && planned.fate?.when !== "later";
   const counted: PlannedObject = {
     ...planned,
@@ -205,13 +254,20 @@ async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context:
     if (equality === undefined) continue;
     // An object with a generated name is really created by every apply, which is no effect of this change.
     if (isSentAnew(planned)) replacements.set(planned, settleHook(planned));
-    else if (equality !== "certain" || handover !== undefined || !["create", "update", "replace"].includes(action)) continue;
-    else if ((await context.findOtherCause()) !== undefined) causedNames.push(...(findings.length === 0 ? [formatObjectKey(object)] : []));
+    else if (equality !== "certain" || handover !== undefined || !["create", "update", "replace"].includes(action))
+      continue;
+    else if ((await context.findOtherCause()) !== undefined)
+      causedNames.push(...(findings.length === 0 ? [formatObjectKey(object)] : []));
     else {
       baseActions ??= new Set((await context.planBase())?.objects.map(describeAction));
       if (baseActions.has(describeAction(planned))) replacements.set(planned, toUnchanged(planned));
       else if (findings.length === 0)
-        replacements.set(planned, { ...planned, action: "notChecked", verdict: "undecided", notChecked: unexplainedChange });
+        replacements.set(planned, {
+          ...planned,
+          action: "notChecked",
+          verdict: "undecided",
+          notChecked: unexplainedChange,
+        });
     }
   }
   const settled = { ...plan, objects: plan.objects.map((planned) => replacements.get(planned) ?? planned) };

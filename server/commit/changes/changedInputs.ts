@@ -1,4 +1,7 @@
-/** Follows changed files through the repository's indexes, in base and head, to the folders that they are part of. Nothing is rendered. */
+/**
+ * Follows changed files through the repository's indexes, in base and head, to the folders that they are part of.
+ * Nothing is rendered.
+ */
 import path from "node:path";
 import { listScalars } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
@@ -61,7 +64,10 @@ export function createTextLoader({ head, revision: { root } }: Omit<Sides, "base
 /** Lists the folders of the kustomizations that include a file, in base or head. */
 export function listIncludingFolders({ head, base, revision }: Sides, file: string): readonly string[] {
   const baseFolders = base.files.index.listIncludingFolders(toMountPath(revision, file));
-  return [...head.files.index.listIncludingFolders(file), ...baseFolders.map((folder) => toWorkingTreePath(revision, folder))];
+  return [
+    ...head.files.index.listIncludingFolders(file),
+    ...baseFolders.map((folder) => toWorkingTreePath(revision, folder)),
+  ];
 }
 
 /** `listDependents` names further files that belong to the closure if a path in it, or a folder around one, does. */
@@ -97,7 +103,8 @@ export function createFileClosure(
         if (files.has(file)) continue;
         files.add(file);
         hasFolder ||= !/\.ya?ml$/.test(file) && (await Promise.all(inBothSides(file).map(isFolder))).includes(true);
-        for (const folder of listIncludingFolders(sides, file)) pendingFiles.push(path.join(folder, "kustomization.yaml"));
+        for (const folder of listIncludingFolders(sides, file))
+          pendingFiles.push(path.join(folder, "kustomization.yaml"));
         for (const target of listFolderAndAncestors(file)) {
           if (coveredPaths.has(target) || !isWithin(target, revision.root)) break;
           coveredPaths.add(target);
@@ -108,7 +115,10 @@ export function createFileClosure(
   };
 }
 
-/** Git reports a change only under the file's real path, so the links to it are needed. A link that is new is itself a change. */
+/**
+ * Git reports a change only under the file's real path, so the links to it are needed. A link that is new is itself a
+ * change.
+ */
 async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
   const linksByTarget = new Map<string, string[]>();
   for (const link of revision.links)
@@ -152,7 +162,8 @@ export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, ro
   if (declaration !== undefined) return listDeclaredPaths(declaration);
   if (source.kind === "kustomization") return [source.folder];
   if (source.kind === "files") return source.files;
-  if (source.kind === "chart") return [source.release.chart, ...source.release.values.filter((values) => typeof values === "string")];
+  if (source.kind === "chart")
+    return [source.release.chart, ...source.release.values.filter((values) => typeof values === "string")];
   return [path.basename(declaredAt.file) === "Chart.yaml" ? path.dirname(declaredAt.file) : declaredAt.file];
 }
 
@@ -162,7 +173,10 @@ export function findFixedPart(pattern: string): string {
   return variablePart === undefined ? prefix : prefix.slice(0, prefix.lastIndexOf("/") + 1);
 }
 
-/** Whether a path from which a unit is built has changed. In a folder with a kustomization, only what that includes counts. */
+/**
+ * Whether a path from which a unit is built has changed. In a folder with a kustomization, only what that includes
+ * counts.
+ */
 async function isPathChanged(changed: FileClosure, target: string): Promise<boolean> {
   if (listFolderAndAncestors(target).some((ancestor) => changed.files.has(ancestor))) return true;
   if (!changed.covers(target)) return false;
@@ -170,8 +184,16 @@ async function isPathChanged(changed: FileClosure, target: string): Promise<bool
   return isIncluded || changed.hasFolder() || !(await hasKustomization(target));
 }
 
-/** Whether a file that a unit reads has changed, as far as that shows without rendering it. `former` is the unit in the base. */
-export async function hasChangedInput(sides: Sides, changed: FileClosure, unit: ApplyUnit, former: ApplyUnit): Promise<boolean> {
+/**
+ * Whether a file that a unit reads has changed, as far as that shows without rendering it. `former` is the unit in the
+ * base.
+ */
+export async function hasChangedInput(
+  sides: Sides,
+  changed: FileClosure,
+  unit: ApplyUnit,
+  former: ApplyUnit,
+): Promise<boolean> {
   const { revision } = sides;
   const { source, declaration } = unit;
   const formerPaths = listUnitPaths(former, revision.folder).map((target) => toWorkingTreePath(revision, target));
@@ -182,9 +204,14 @@ export async function hasChangedInput(sides: Sides, changed: FileClosure, unit: 
   }
   if (declaration?.isManifest !== false) return false;
   // A release of a helmfile also depends on the settings around it, and on the files that those and its own entry name.
-  const [settingsBefore, settings = ""] = getInputTexts(sides, declaration.file).map((text) => text?.replace(releasesPattern, ""));
+  const [settingsBefore, settings = ""] = getInputTexts(sides, declaration.file).map((text) =>
+    text?.replace(releasesPattern, ""),
+  );
   const names = [...settings.split(/[^\w./-]+/), ...listScalars(declaration.value).map(String)];
-  return (settingsBefore ?? "") !== settings || names.some((name) => changed.files.has(path.resolve(declaration.file, "..", name)));
+  return (
+    (settingsBefore ?? "") !== settings ||
+    names.some((name) => changed.files.has(path.resolve(declaration.file, "..", name)))
+  );
 }
 
 const releasesPattern = /^releases:.*(?:\n[ \t#-].*|\n(?=\n))*/gm;

@@ -15,7 +15,8 @@ export function haveOtherOutput(before: RenderedUnit, after: RenderedUnit, revis
   const objectsAfter = after.rendering.objects.map(getStableValue);
   if (objectsBefore.length !== objectsAfter.length) return true;
   if (objectsBefore.every((value, index) => equalValues(value, objectsAfter[index] ?? null))) return false;
-  const printSorted = (objects: readonly Value[]): string => JSON.stringify(objects.map((value) => printJson(value)).sort());
+  const printSorted = (objects: readonly Value[]): string =>
+    JSON.stringify(objects.map((value) => printJson(value)).sort());
   return printSorted(objectsBefore) !== printSorted(objectsAfter);
 }
 
@@ -29,16 +30,29 @@ export function getStableValue({ value, unknownInputs = [] }: RenderedObject): V
 
 /** Describes all of a rendering but its objects, without anything that depends on where the revision is. */
 function describeOutcome({ release, rendering, referencedObjects }: RenderedUnit, root: string): string {
-  const { refusal, leftOut = [], errors = [], crds, chart, hasKnownSource, oversizedRelease, hookOutlines = [] } = rendering;
+  const {
+    refusal,
+    leftOut = [],
+    errors = [],
+    crds,
+    chart,
+    hasKnownSource,
+    oversizedRelease,
+    hookOutlines = [],
+  } = rendering;
   const messages = [refusal ?? [], leftOut, errors].flat().map(({ message }) => message.replaceAll(root, ""));
-  const missingObjects = [...(referencedObjects ?? [])].flatMap(([key, object]) => (object === undefined ? key : [])).sort();
+  const missingObjects = [...(referencedObjects ?? [])]
+    .flatMap(([key, object]) => (object === undefined ? key : []))
+    .sort();
   const releaseFacts = [release?.name, release?.namespace, release?.upgradeFlags, oversizedRelease?.isCertain];
   return JSON.stringify([messages, missingObjects, crds, chart, hasKnownSource, releaseFacts, printJson(hookOutlines)]);
 }
 
 /** Whether the real tool may render something that this rendering does not show. */
 export function isPartlyKnown({ refusal, leftOut = [], objects }: Rendering): boolean {
-  return refusal !== undefined || leftOut.length > 0 || objects.some(({ unknownInputs = [] }) => unknownInputs.length > 0);
+  return (
+    refusal !== undefined || leftOut.length > 0 || objects.some(({ unknownInputs = [] }) => unknownInputs.length > 0)
+  );
 }
 
 /** Pairs the objects that the unit's deployer looked up, such as its source or its variables, where they differ. */
@@ -52,7 +66,10 @@ export function listChangedReferences(before: RenderedUnit, after: RenderedUnit)
   });
 }
 
-/** Lists the keys whose values differ in ConfigMaps and Secrets. A rendering keeps `${KEY}` where the value is secret or uncertain. */
+/**
+ * Lists the keys whose values differ in ConfigMaps and Secrets. A rendering keeps `${KEY}` where the value is secret or
+ * uncertain.
+ */
 export function listChangedVariables(references: readonly (readonly [Value, Value])[]): readonly string[] {
   return references.flatMap((objects) =>
     ["data", "stringData"].flatMap((field) => {
@@ -76,15 +93,16 @@ export function listUsedVariables(value: Value): readonly string[] {
 const directivePattern = /field-ownership-ignore:|field-manager:|apply-with:|apply-partial:/;
 
 /**
- * Whether a comment changed in the unit's files, which no rendering shows. In a file that the unit shares with its siblings or only takes
- * values from, only comments that are addressed to this tool count.
+ * Whether a comment changed in the unit's files, which no rendering shows. In a file that the unit shares with its
+ * siblings or only takes values from, only comments that are addressed to this tool count.
  */
 export function haveOtherComments(before: RenderedUnit, after: RenderedUnit, revision: Revision): boolean {
   const { unit, rendering } = after;
   return [...rendering.files].some(([file, text]) => {
     const formerText = before.rendering.files.get(toMountPath(revision, file));
     if (formerText === undefined || formerText === text || !isRenderedFrom(after, file)) return false;
-    const isShared = rendering.outside?.has(file) === true || (unit.declaration !== undefined && file === unit.declaredAt.file);
+    const isShared =
+      rendering.outside?.has(file) === true || (unit.declaration !== undefined && file === unit.declaredAt.file);
     const listComments = (content: string): string =>
       (content.match(/(?<!\S)#.*/g) ?? []).filter((comment) => !isShared || directivePattern.test(comment)).join("\n");
     return listComments(formerText) !== listComments(text);

@@ -1,4 +1,7 @@
-/** Lists what one revision of a unit deploys, as far as its files tell: the rendered objects, and the written ones that the build lacks. */
+/**
+ * Lists what one revision of a unit deploys, as far as its files tell: the rendered objects, and the written ones that
+ * the build lacks.
+ */
 
 import { mergeValues, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
@@ -25,7 +28,10 @@ export interface Deployment {
   /** Hooks are left out, since no inventory has them. */
   readonly objects: readonly DeployedObject[];
   readonly children: readonly ApplyUnit[];
-  /** `partial`: the build lacks a part. `unbuilt`: it gave nothing. `fails`: the deployer cannot build it either, so there are no objects. */
+  /**
+   * `partial`: the build lacks a part. `unbuilt`: it gave nothing. `fails`: the deployer cannot build it either, so
+   * there are no objects.
+   */
   readonly outcome: "complete" | "partial" | "unbuilt" | "fails";
 }
 
@@ -35,7 +41,9 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
   if (rendering?.refusal?.failure !== undefined) return { unit, release, objects: [], children: [], outcome: "fails" };
   const isUnbuilt = rendered === undefined || rendering?.refusal !== undefined;
   const outcome = isUnbuilt ? "unbuilt" : listMissingObjects(rendered).length > 0 ? "partial" : "complete";
-  const renderedObjects = (rendering?.objects ?? []).map(({ value, sources }) => toVersion(value, sources.get("")?.file));
+  const renderedObjects = (rendering?.objects ?? []).map(({ value, sources }) =>
+    toVersion(value, sources.get("")?.file),
+  );
   // A unit that is pinned to a tag or commit does not deploy the files of this tree, so they are not read.
   const lacksObjects = (isUnbuilt || (rendering?.leftOut ?? []).length > 0) && !rendered?.isPinned;
   const leftOut = lacksObjects ? selectLeftOut(await listWrittenObjects(tree, unit, isUnbuilt), renderedObjects) : [];
@@ -52,7 +60,9 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
   return {
     unit,
     release,
-    objects: objects.filter(({ value }) => !isHook(value)).map((object) => withDefaultNamespace(object, defaultNamespace)),
+    objects: objects
+      .filter(({ value }) => !isHook(value))
+      .map((object) => withDefaultNamespace(object, defaultNamespace)),
     children: uniqueById([...children, ...leftOutChildren]),
     outcome,
   };
@@ -62,7 +72,10 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
  * Selects the written objects that the build lacks. A patch can rename an object, so a file counts as rendered if the
  * build has as many objects of each kind from it.
  */
-function selectLeftOut(written: readonly WrittenObject[], rendered: readonly ObjectVersion[]): readonly WrittenObject[] {
+function selectLeftOut(
+  written: readonly WrittenObject[],
+  rendered: readonly ObjectVersion[],
+): readonly WrittenObject[] {
   const getOrigin = ({ key, file }: ObjectVersion): string => `${key.kind} ${file}`;
   const renderedByOrigin = groupBy(rendered, getOrigin);
   return [...groupBy(written, getOrigin)].flatMap(([origin, objects]) => {
@@ -84,6 +97,9 @@ function findDefaultNamespace({ source, deployer }: ApplyUnit): string | undefin
 
 function withDefaultNamespace(object: DeployedObject, namespace: string | undefined): DeployedObject {
   if (namespace === undefined || object.key.namespace !== undefined) return object;
-  const { key, value } = toVersion(mergeValues(object.value, new Map([["metadata", new Map([["namespace", namespace]])]])), object.file);
+  const { key, value } = toVersion(
+    mergeValues(object.value, new Map([["metadata", new Map([["namespace", namespace]])]])),
+    object.file,
+  );
   return key.namespace === undefined ? object : { ...object, key, value };
 }

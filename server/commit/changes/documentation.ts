@@ -1,4 +1,7 @@
-/** Tells which changed files are only documentation, so that they do not count as inputs of a unit that cannot be rendered. */
+/**
+ * Tells which changed files are only documentation, so that they do not count as inputs of a unit that cannot be
+ * rendered.
+ */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import {
@@ -33,9 +36,12 @@ export async function findChangedDocumentation(sides: Sides): Promise<ReadonlySe
 
   const documentation = new Set<string>();
   for (const file of changedFiles) {
-    if (!hasDocumentationName(getRepositoryRelativeName(file, [root])) || listIncludingFolders(sides, file).length > 0) continue;
+    if (!hasDocumentationName(getRepositoryRelativeName(file, [root])) || listIncludingFolders(sides, file).length > 0)
+      continue;
     const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => isWithin(folder, root));
-    const verdicts = folders.map((folder) => getOrCompute(verdictsByFolder, folder, () => isChartThatReadsFiles(folder)));
+    const verdicts = folders.map((folder) =>
+      getOrCompute(verdictsByFolder, folder, () => isChartThatReadsFiles(folder)),
+    );
     if (!(await Promise.all(verdicts)).includes(true)) documentation.add(file);
   }
   return documentation;

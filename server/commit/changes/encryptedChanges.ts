@@ -1,4 +1,7 @@
-/** Which keys a change touches in the files that SOPS has encrypted. SOPS leaves the keys readable, and keeps a value's ciphertext while the value stays. */
+/**
+ * Which keys a change touches in the files that SOPS has encrypted. SOPS leaves the keys readable, and keeps a value's
+ * ciphertext while the value stays.
+ */
 
 import { basename } from "node:path";
 import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -14,8 +17,10 @@ const maxValues = 2_000;
 /** No value is shown, since one that SOPS has left readable may be a secret all the same. */
 export async function listEncryptedChanges(revision: Revision, { gaps, texts }: Plan): Promise<readonly InputChange[]> {
   const encryptedFiles = new Set(gaps.flatMap(({ cause, file }) => (cause === "encrypted" ? file : [])));
-  // A generator's encrypted env file leaves no gap: its object is rendered with the ciphertext, and under another name after each edit.
-  const mayBeEncrypted = (file: string): boolean => encryptedFiles.has(file) || (isEnvFile(file) && texts.files.includes(file));
+  // A generator's encrypted env file leaves no gap: its object is rendered with the ciphertext, and under another name
+  // after each edit.
+  const mayBeEncrypted = (file: string): boolean =>
+    encryptedFiles.has(file) || (isEnvFile(file) && texts.files.includes(file));
   const changes: InputChange[] = [];
   for (const file of revision.changedFiles.filter(mayBeEncrypted).slice(0, maxFiles)) {
     const [before, after] = await Promise.all([
@@ -26,7 +31,11 @@ export async function listEncryptedChanges(revision: Revision, { gaps, texts }: 
     if (after.size === 0) continue;
     const describe = (value: Value): string => (String(value).startsWith("ENC[") ? "(encrypted)" : "(hidden)");
     const describeNew = (value: Value, key: string): string =>
-      !before.has(key) || before.get(key) === value ? describe(value) : describe(value) === "(hidden)" ? "(hidden, changed)" : "(changed)";
+      !before.has(key) || before.get(key) === value
+        ? describe(value)
+        : describe(value) === "(hidden)"
+          ? "(hidden, changed)"
+          : "(changed)";
     const name = getRepositoryRelativeName(file, [revision.root]);
     changes.push({ name, before: printKeys(before, describe), after: printKeys(after, describeNew) });
   }
@@ -43,7 +52,10 @@ function printKeys(values: ReadonlyMap<string, Value>, describe: (value: Value, 
     .join("");
 }
 
-/** Reads the scalars of a file's encrypted documents by their dotted paths, without SOPS's own metadata. A missing file has none. */
+/**
+ * Reads the scalars of a file's encrypted documents by their dotted paths, without SOPS's own metadata. A missing file
+ * has none.
+ */
 async function readEncryptedValues(file: string, root: string): Promise<ReadonlyMap<string, Value>> {
   const text = (await readTextWithin(file, root).catch(() => undefined)) ?? "";
   if (isEnvFile(file) && /^sops_mac=/m.test(text)) return new Map([...readVariables(text)].slice(0, maxValues));
@@ -57,6 +69,7 @@ async function readEncryptedValues(file: string, root: string): Promise<Readonly
     else values.set(path, value);
   }
   for (const [index, document] of documents.entries())
-    for (const [key, value] of isMap(document) ? document : []) if (key !== "sops") visit(value, index === 0 ? key : `[${index}].${key}`);
+    for (const [key, value] of isMap(document) ? document : [])
+      if (key !== "sops") visit(value, index === 0 ? key : `[${index}].${key}`);
   return values;
 }

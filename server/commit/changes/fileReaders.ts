@@ -4,7 +4,12 @@ import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fie
 import { groupBy, groupByEachKey } from "../../../shared/util/collections.ts";
 import { listFolderAndAncestors, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { uniqueById } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getRepositoryRelativeName, getToolProfile, parseSlashMatchingGlob } from "../../repository/deployers/public.ts";
+import {
+  type ApplyUnit,
+  getRepositoryRelativeName,
+  getToolProfile,
+  parseSlashMatchingGlob,
+} from "../../repository/deployers/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { isManifest } from "./buildRecords.ts";
@@ -13,8 +18,13 @@ import { listUnitPaths, type Sides } from "./changedInputs.ts";
 export interface FileReaders {
   /** The units of the head that were compared with the base. */
   readonly readers: readonly ApplyUnit[];
-  /** A unit that read or was declared in the file, and that the change removes. `isShown`: another unit's plan tells what that does. */
-  readonly removedUnit: { readonly unit: ApplyUnit; readonly isShown: boolean; readonly isDeclaredHere: boolean } | undefined;
+  /**
+   * A unit that read or was declared in the file, and that the change removes. `isShown`: another unit's plan tells
+   * what that does.
+   */
+  readonly removedUnit:
+    | { readonly unit: ApplyUnit; readonly isShown: boolean; readonly isDeclaredHere: boolean }
+    | undefined;
   /** The units that the file no longer declares, and whose removal no plan shows. */
   readonly undeclaredUnits: readonly ApplyUnit[];
   /**
@@ -23,7 +33,11 @@ export interface FileReaders {
   readonly absentUnit: ApplyUnit | undefined;
 }
 
-export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans: readonly Plan[]): (file: string) => FileReaders {
+export function createFileReaderFinder(
+  sides: Sides,
+  changes: UnitChanges,
+  plans: readonly Plan[],
+): (file: string) => FileReaders {
   const { head, base, revision } = sides;
   const { records, affectedIds, droppedIds, findSuccessor } = changes;
   const headUnits = [...head.selections.values()].map(({ unit }) => unit);
@@ -34,14 +48,20 @@ export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans
       : [unit.declaredAt.file],
   );
   const plannedRemovals = new Set(
-    plans.flatMap(({ objects }) => objects.flatMap(({ object, removal }) => (removal ? `${object.kind} ${object.name}` : []))),
+    plans.flatMap(({ objects }) =>
+      objects.flatMap(({ object, removal }) => (removal ? `${object.kind} ${object.name}` : [])),
+    ),
   );
   const affectedUnits = headUnits.filter(({ id }) => affectedIds.has(id));
-  const newNames = new Set(affectedUnits.flatMap((unit) => (changes.findFormerUnit(unit) ? [] : `${unit.tool} ${unit.name}`)));
+  const newNames = new Set(
+    affectedUnits.flatMap((unit) => (changes.findFormerUnit(unit) ? [] : `${unit.tool} ${unit.name}`)),
+  );
   const unrenderedUnitsByPath = groupByEachKey(affectedUnits, (unit) =>
     unit.source.kind === "unavailable" ? listUnitPaths(unit, revision.root) : [],
   );
-  const generatedUnits = [...groupBy([...headUnits, ...baseSelections.map(({ unit }) => unit)], (unit) => unit.deployer?.generatedBy)];
+  const generatedUnits = [
+    ...groupBy([...headUnits, ...baseSelections.map(({ unit }) => unit)], (unit) => unit.deployer?.generatedBy),
+  ];
   const generatorReaders = generatedUnits.flatMap(([generator, units]) => {
     const globs = listGeneratorFilePatterns(generator).flatMap((pattern) => parseSlashMatchingGlob(pattern) ?? []);
     return globs.length === 0 ? [] : { globs, units };
@@ -54,8 +74,12 @@ export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans
   function isRemoved(unit: ApplyUnit): boolean {
     const successor = findSuccessor(unit);
     if (successor !== undefined) return changes.isMoved(successor);
-    if (unit.declaration !== undefined) return !head.catalog.findDeployedUnitsNamed(unit.name).some(({ id }) => id === unit.id);
-    return unit.source.kind !== "kustomization" || !head.files.index.existsIn(toWorkingTreePath(revision, unit.source.folder));
+    if (unit.declaration !== undefined)
+      return !head.catalog.findDeployedUnitsNamed(unit.name).some(({ id }) => id === unit.id);
+    return (
+      unit.source.kind !== "kustomization" ||
+      !head.files.index.existsIn(toWorkingTreePath(revision, unit.source.folder))
+    );
   }
 
   /**
@@ -66,22 +90,30 @@ export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans
     const { id, tool, name, declaration, deployer, parent } = unit;
     if (declaration?.isManifest !== true || seenIds.has(id)) return false;
     seenIds.add(id);
-    if (plannedRemovals.has(`${stringAt(declaration.value, "kind")} ${name}`) || newNames.has(`${tool} ${name}`)) return true;
+    if (plannedRemovals.has(`${stringAt(declaration.value, "kind")} ${name}`) || newNames.has(`${tool} ${name}`))
+      return true;
     if (deployer?.generatedBy !== undefined && droppedIds.has(id)) return true;
     return (parent ? [parent] : base.catalog.findUnitsUsing(declaration.file)).some((applier) => {
       const successor = findSuccessor(applier);
-      return getToolProfile(applier).keepsInventory && (successor ? affectedIds.has(successor.id) : isRemovalShown(applier, seenIds));
+      return (
+        getToolProfile(applier).keepsInventory &&
+        (successor ? affectedIds.has(successor.id) : isRemovalShown(applier, seenIds))
+      );
     });
   }
 
   return (file) => {
     const paths = records.listPaths(file);
     const name = getRepositoryRelativeName(file, [revision.root]);
-    const generated = generatorReaders.flatMap(({ globs, units }) => (globs.some((glob) => glob.test(name)) ? units : []));
+    const generated = generatorReaders.flatMap(({ globs, units }) =>
+      globs.some((glob) => glob.test(name)) ? units : [],
+    );
     const headUsers = paths.flatMap((one) => head.catalog.findUnitsUsing(one));
     const baseFile = toMountPath(revision, file);
     const baseUsers = [
-      ...paths.flatMap((one) => base.catalog.findUnitsUsing(toMountPath(revision, one))).filter(({ id }) => base.selections.has(id)),
+      ...paths
+        .flatMap((one) => base.catalog.findUnitsUsing(toMountPath(revision, one)))
+        .filter(({ id }) => base.selections.has(id)),
       ...(baseUnitsByFile.get(baseFile) ?? []).flatMap(({ unit }) =>
         unit.source.kind !== "files" || isManifest(base, baseFile) ? unit : [],
       ),

@@ -1,4 +1,7 @@
-/** What no rendering can show of a change: the inputs of a unit, chart or base that was not rendered, and encrypted keys. */
+/**
+ * What no rendering can show of a change: the inputs of a unit, chart or base that was not rendered, and encrypted
+ * keys.
+ */
 
 import { basename, join } from "node:path";
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -30,14 +33,24 @@ const maxTextLength = 256 * 1024;
 const yamlNamePattern = /\.ya?ml$/;
 const jsonnetNamePattern = /\.(?:jsonnet|libsonnet)$/;
 /** The inputs that are not YAML, by their names. The first match counts. */
-const textFormats: readonly { readonly namePattern: RegExp; outline(before: string, after: string): Outline | undefined }[] = [
+const textFormats: readonly {
+  readonly namePattern: RegExp;
+  outline(before: string, after: string): Outline | undefined;
+}[] = [
   { namePattern: jsonnetNamePattern, outline: outlineJsonnet },
   { namePattern: /\.tpl$/, outline: outlineDefinitions },
   { namePattern: envNamePattern, outline: outlineVariables },
 ];
 
-export async function listInputChanges(sides: Sides, records: BuildRecords, plan: Plan): Promise<readonly InputChange[]> {
-  return [...(await listUnrenderedChanges(sides, records, plan)), ...(await listEncryptedChanges(sides.revision, plan))];
+export async function listInputChanges(
+  sides: Sides,
+  records: BuildRecords,
+  plan: Plan,
+): Promise<readonly InputChange[]> {
+  return [
+    ...(await listUnrenderedChanges(sides, records, plan)),
+    ...(await listEncryptedChanges(sides.revision, plan)),
+  ];
 }
 
 async function listUnrenderedChanges(sides: Sides, records: BuildRecords, plan: Plan): Promise<readonly InputChange[]> {
@@ -49,14 +62,19 @@ async function listUnrenderedChanges(sides: Sides, records: BuildRecords, plan: 
   if (!lacksPart && !gaps.some(({ cause }) => cause === "unsupported")) return [];
   const mayBeUnrendered = (file: string): boolean =>
     lacksPart ? yamlNamePattern.test(file) || findTextFormat(file) !== undefined : jsonnetNamePattern.test(file);
-  const generatorPaths = unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
+  const generatorPaths =
+    unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
   const isInput = (file: string): boolean =>
     gaps.some((gap) => gap.file === file) ||
     (jsonnetNamePattern.test(file) && records.listReaders(file).some(({ id }) => id === unit.id)) ||
-    [...head.catalog.findUnitsUsing(file), ...base.catalog.findUnitsUsing(toMountPath(revision, file))].some(({ id }) => id === unit.id) ||
+    [...head.catalog.findUnitsUsing(file), ...base.catalog.findUnitsUsing(toMountPath(revision, file))].some(
+      ({ id }) => id === unit.id,
+    ) ||
     generatorPaths.some((target) => isWithin(file, target));
   const changes: InputChange[] = [];
-  for (const file of revision.changedFiles.filter((file) => mayBeUnrendered(file) && isInput(file)).slice(0, maxFiles)) {
+  for (const file of revision.changedFiles
+    .filter((file) => mayBeUnrendered(file) && isInput(file))
+    .slice(0, maxFiles)) {
     const outline = await outlineInput(sides, plan, file, isUnrendered);
     if (outline !== undefined) changes.push({ name: getRepositoryRelativeName(file, [revision.root]), ...outline });
   }
@@ -67,7 +85,12 @@ async function listUnrenderedChanges(sides: Sides, records: BuildRecords, plan: 
  * Undefined if the file cannot be read, or if a plan shows its change. `isUnrendered` is true if the whole unit was not
  * rendered, and false if only a part of it is missing.
  */
-async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered: boolean): Promise<Outline | undefined> {
+async function outlineInput(
+  sides: Sides,
+  plan: Plan,
+  file: string,
+  isUnrendered: boolean,
+): Promise<Outline | undefined> {
   const { head, base, revision } = sides;
   const formerFile = toMountPath(revision, file);
   const [textBefore = "", textAfter = ""] = await Promise.all([
@@ -77,7 +100,8 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
   const role = (textAfter === "" ? base.files.getRole(formerFile) : head.files.getRole(file)).kind;
   // Jsonnet that a kustomization reads is a generator's data, and may be a Secret's value as a whole.
   if (role === "overlayInput" && jsonnetNamePattern.test(file)) return undefined;
-  if (!yamlNamePattern.test(file)) return role === "template" && !isUnrendered ? undefined : outlineText(file, textBefore, textAfter);
+  if (!yamlNamePattern.test(file))
+    return role === "template" && !isUnrendered ? undefined : outlineText(file, textBefore, textAfter);
   if (role === "template") return isUnrendered ? outlineTemplate(textBefore, textAfter) : undefined;
   const before = parseDocuments(file, textBefore);
   const after = parseDocuments(file, textAfter);
@@ -90,7 +114,8 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
     return outlineValues(before, after, role === "overlayInput");
 
   // The objects that a chart reads, such as its HelmRelease, are in the plan of the unit that applies them.
-  if (plan.unit.source.kind === "chart" || file === plan.unit.declaredAt.file || documents.some(isEncrypted)) return undefined;
+  if (plan.unit.source.kind === "chart" || file === plan.unit.declaredAt.file || documents.some(isEncrypted))
+    return undefined;
   const isManifest = role === "manifest" || isListedAsResource(sides, file);
   const writtenAfter = readWrittenObjects(textAfter, file);
   // Match by substring, since a build can add a prefix or suffix, unless a longer name in the file matches too.
@@ -98,7 +123,9 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
     object.kind === kind &&
     object.name.includes(name) &&
     (source === file || removal !== undefined || !isManifest) &&
-    !writtenAfter.some(({ key }) => key.kind === kind && key.name.length > name.length && object.name.includes(key.name));
+    !writtenAfter.some(
+      ({ key }) => key.kind === kind && key.name.length > name.length && object.name.includes(key.name),
+    );
   const differences = listDifferences(readWrittenObjects(textBefore, file), writtenAfter).flatMap(([, difference]) => {
     const { key } = difference.after[0] ?? difference.before[0] ?? {};
     const isPredicted = plan.objects.some(
@@ -123,7 +150,8 @@ function findTextFormat(file: string): (typeof textFormats)[number] | undefined 
  * that an edit has no effect, and the result is then undefined.
  */
 function outlineText(file: string, before: string, after: string): Outline | undefined {
-  const outline = Math.max(before.length, after.length) > maxTextLength ? undefined : findTextFormat(file)?.outline(before, after);
+  const outline =
+    Math.max(before.length, after.length) > maxTextLength ? undefined : findTextFormat(file)?.outline(before, after);
   return outline?.before === outline?.after ? undefined : outline;
 }
 

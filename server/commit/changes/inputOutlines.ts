@@ -26,8 +26,13 @@ const pathListKeys = ["resources", "bases", "components"];
 const publicPathPattern = /^[\w.:/-]{1,300}(?:\?ref=[\w./-]{1,100})?$/;
 
 /** Prints the scalars of both sides as lines of "key: value". */
-export function outlineValues(documentsBefore: readonly Value[], documentsAfter: readonly Value[], isStructural: boolean): Outline {
-  const hasPublicKey = (key: string): boolean => publicKeyPattern.test(key) || (isStructural && structuralKeyPattern.test(key));
+export function outlineValues(
+  documentsBefore: readonly Value[],
+  documentsAfter: readonly Value[],
+  isStructural: boolean,
+): Outline {
+  const hasPublicKey = (key: string): boolean =>
+    publicKeyPattern.test(key) || (isStructural && structuralKeyPattern.test(key));
   return outlineScalars(listScalars(documentsBefore), listScalars(documentsAfter), hasPublicKey);
 }
 
@@ -41,7 +46,10 @@ export function outlineDefinitions(before: string, after: string): Outline {
   return outlineScalars(readDefinitions(before), readDefinitions(after), () => false);
 }
 
-/** Prints the fields of Jsonnet like values. A function can put any field into a Secret, so a file that mentions one shows only keys. */
+/**
+ * Prints the fields of Jsonnet like values. A function can put any field into a Secret, so a file that mentions one
+ * shows only keys.
+ */
 export function outlineJsonnet(textBefore: string, textAfter: string): Outline | undefined {
   const before = readJsonnetFields(textBefore);
   const after = readJsonnetFields(textAfter);
@@ -56,7 +64,9 @@ function outlineScalars(before: Scalars, after: Scalars, hasPublicKey: (key: str
     Array.from(scalars.keys(), (writtenKey) => {
       const key = before.has(writtenKey) && after.has(writtenKey) ? (order.next().value ?? writtenKey) : writtenKey;
       const value = scalars.get(key);
-      const isPublic = typeof value === "boolean" || (hasPublicKey(key) && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
+      const isPublic =
+        typeof value === "boolean" ||
+        (hasPublicKey(key) && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
       const isChanged = scalars === after && before.has(key) && before.get(key) !== value;
       return `${key}: ${isPublic ? value : isChanged ? "(hidden, changed)" : "(hidden)"}\n`;
     }).join("");
@@ -64,7 +74,11 @@ function outlineScalars(before: Scalars, after: Scalars, hasPublicKey: (key: str
 }
 
 /** `isRelevant` selects the entries of `resources` and similar lists. They are printed without their indexes. */
-export function outlineKustomization(before: Value | undefined, after: Value | undefined, isRelevant: (entry: string) => boolean): Outline {
+export function outlineKustomization(
+  before: Value | undefined,
+  after: Value | undefined,
+  isRelevant: (entry: string) => boolean,
+): Outline {
   const listEntries = (kustomization: Value | undefined, key: string): readonly string[] =>
     listAt(kustomization, key).map(String).filter(isRelevant);
   const printEntries = (kustomization: Value | undefined): string =>
@@ -85,7 +99,9 @@ export function outlineKustomization(before: Value | undefined, after: Value | u
 /** Prints objects as they are written. Their Secret values are masked already. */
 export function outlineObjects(differences: readonly ObjectDifference[]): Outline {
   const printed = differences.flatMap((difference) => {
-    const [before, after] = [difference.before, difference.after].map((side) => side.map(({ value }) => ({ object: value })).at(-1));
+    const [before, after] = [difference.before, difference.after].map((side) =>
+      side.map(({ value }) => ({ object: value })).at(-1),
+    );
     return printBeforeAndAfter({ before, after, type: deducedType }) ?? [];
   });
   const join = (side: keyof Outline): string => printed.flatMap((sides) => sides[side].text || []).join("---\n");
@@ -97,7 +113,10 @@ export function outlineTemplate(before: string, after: string): Outline {
   function isPublic(text: string): boolean {
     if (text.length > maxTemplateLength) return false;
     const kindLines = text.match(/^kind:.*/gm) ?? [];
-    return text === "" || (kindLines.length > 0 && kindLines.every((line) => /^kind: \w+\r?$/.test(line)) && redactSecrets(text) === text);
+    return (
+      text === "" ||
+      (kindLines.length > 0 && kindLines.every((line) => /^kind: \w+\r?$/.test(line)) && redactSecrets(text) === text)
+    );
   }
   if (isPublic(before) && isPublic(after)) return { before, after };
   return { before: before && "(hidden)\n", after: after && (before === "" ? "(hidden)\n" : "(hidden, changed)\n") };

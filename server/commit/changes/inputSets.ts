@@ -29,7 +29,11 @@ export function hasCompleteInputs({ selection, rendered }: BuiltUnit): boolean {
   return rendered.release === undefined || !isPartlyKnown(rendered.rendering);
 }
 
-export async function openInputSets(sides: Sides, loadTexts: LoadTexts, documentation: ReadonlySet<string>): Promise<InputSets> {
+export async function openInputSets(
+  sides: Sides,
+  loadTexts: LoadTexts,
+  documentation: ReadonlySet<string>,
+): Promise<InputSets> {
   const search = createReachSearch(sides.head, sides.revision, documentation);
   const readers = await search.listReaders();
   const fileReaders = readers.filter((reader) => reader.kind === "file");
@@ -43,7 +47,8 @@ export async function openInputSets(sides: Sides, loadTexts: LoadTexts, document
 
   return {
     readerFiles: [...fileReaders, ...declarations].map(({ file }) => file),
-    isDeclarationReached: ({ declaration }) => declaration !== undefined && declarationKeys.has(getDeclarationKey(declaration)),
+    isDeclarationReached: ({ declaration }) =>
+      declaration !== undefined && declarationKeys.has(getDeclarationKey(declaration)),
     async listUnprovenChanges(after, before) {
       const { selection, rendered } = after;
       if (selection.isUnused || rendered?.isPinned) return [];
@@ -51,7 +56,9 @@ export async function openInputSets(sides: Sides, loadTexts: LoadTexts, document
       // A build may have read a file and still lack its objects, as for an encrypted one.
       if (isComplete && rendered?.rendering.leftOut === undefined) return [];
       const unit = rendered?.unit ?? selection.unit;
-      const changes = new Set(unit.declaration === undefined || isComplete ? [] : await search.listChanges(unit.declaration));
+      const changes = new Set(
+        unit.declaration === undefined || isComplete ? [] : await search.listChanges(unit.declaration),
+      );
       for (const reader of fileReaders) {
         const files = reader.changesInReach.filter((file) => !isComplete || rendered?.rendering.files.has(file));
         if (files.length > 0 && (await hasChangedInput(sides, await getClosure(reader), unit, unit)))

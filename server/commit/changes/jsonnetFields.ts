@@ -14,14 +14,17 @@ interface Scope {
 const maxPathLength = 300;
 const maxDepth = 100;
 const topLevelKey = "(top level)";
-/** Matches a comment, a text block, a string, a word, a field's colon or any other character. What is not closed runs to the end. */
+/**
+ * Matches a comment, a text block, a string, a word, a field's colon or any other character. What is not closed runs to
+ * the end.
+ */
 const tokenPattern =
   /(?:\/\/|#).*|\/\*[\s\S]*?(?:\*\/|$)|\|\|\|[\s\S]*?(?:\n[ \t]*\|\|\||$)|@"[^"]*"?|@'[^']*'?|"(?:\\[\s\S]|[^"\\])*"?|'(?:\\[\s\S]|[^'\\])*'?|[\w.]+|\+?:{1,3}|\S/g;
 const namePattern = /^["']?([\w./-]{1,100})["']?$/;
 
 /**
- * Maps dotted paths to the code that is written there. A lone string or number stands for itself, and other code is in parentheses.
- * Undefined if the file is nested too deeply.
+ * Maps dotted paths to the code that is written there. A lone string or number stands for itself, and other code is in
+ * parentheses. Undefined if the file is nested too deeply.
  */
 export function readJsonnetFields(text: string): ReadonlyMap<string, string> | undefined {
   const tokens = (text.match(tokenPattern) ?? []).filter((token) => !/^(?:\/\/|\/\*|#)/.test(token));

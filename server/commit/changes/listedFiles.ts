@@ -1,6 +1,6 @@
 /**
- * A manifest that no unit lists is grouped with its neighbours, as a unit of plain manifests. When a change lists or unlists it, that group
- * would seem to lose or gain its objects, although only the listing unit does.
+ * A manifest that no unit lists is grouped with its neighbours, as a unit of plain manifests. When a change lists or
+ * unlists it, that group would seem to lose or gain its objects, although only the listing unit does.
  */
 import path from "node:path";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
@@ -19,7 +19,9 @@ function dropFiles(tree: UnitTree, other: UnitTree, toOtherPath: (file: string) 
   function isListedOnOtherSide({ path: file, isNamed }: InputFileText): boolean {
     if (file === undefined || isNamed || tree.files.getRules(file)?.manager !== undefined) return false;
     const otherFile = toOtherPath(file);
-    const isListed = other.catalog.findUnitsUsing(otherFile).some((unit) => !isFolderItself(unit, path.dirname(otherFile)));
+    const isListed = other.catalog
+      .findUnitsUsing(otherFile)
+      .some((unit) => !isFolderItself(unit, path.dirname(otherFile)));
     return isListed && other.inputTexts.has(otherFile) && tree.catalog.findUnitsUsing(file).length === 0;
   }
   for (const [id, selection] of tree.selections) {

@@ -36,7 +36,8 @@ export function matchMovedUnits(
   const removedByText = groupByEachKey(removedSelections, (selection) =>
     listOwnTexts(selection, (file) => head.inputTexts.has(toWorkingTreePath(revision, file))),
   );
-  const indexByFolderName = (selections: readonly UnitSelection[]) => groupByEachKey(selections, ({ unit }) => unit.name.split("/"));
+  const indexByFolderName = (selections: readonly UnitSelection[]) =>
+    groupByEachKey(selections, ({ unit }) => unit.name.split("/"));
   const newByFolderName = indexByFolderName(newSelections);
   const removedByFolderName = indexByFolderName(removedSelections);
   const listNamesakes = ({ unit }: UnitSelection): readonly UnitSelection[] =>
@@ -54,7 +55,9 @@ export function matchMovedUnits(
     return former === undefined || other !== undefined ? [] : { id: selection.unit.id, former: former.unit };
   });
   const matchesByFormer = groupByEachKey(matches, ({ former }) => [former]);
-  return new Map(matches.flatMap(({ id, former }) => (matchesByFormer.get(former)?.length === 1 ? [[id, former] as const] : [])));
+  return new Map(
+    matches.flatMap(({ id, former }) => (matchesByFormer.get(former)?.length === 1 ? [[id, former] as const] : [])),
+  );
 }
 
 /** Finds the base's release with the same context, namespace and name, which survives a move of its chart. */

@@ -1,4 +1,6 @@
-/** Finds the units of the base whose deployer object is, in the cluster, the same object as that of a unit of the head. */
+/**
+ * Finds the units of the base whose deployer object is, in the cluster, the same object as that of a unit of the head.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -31,7 +33,8 @@ export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
     [...base.selections.values()].flatMap(({ unit }) => (unit.deployer === undefined ? [] : unit)),
     getClusterIdentity,
   );
-  const listAll = (unit: ApplyUnit): readonly ApplyUnit[] => (unit.deployer && unitsByIdentity.get(getClusterIdentity(unit))) ?? [];
+  const listAll = (unit: ApplyUnit): readonly ApplyUnit[] =>
+    (unit.deployer && unitsByIdentity.get(getClusterIdentity(unit))) ?? [];
   const sharesRoot = (unit: ApplyUnit, former: ApplyUnit): boolean =>
     findBaseRoots(former).some((root) => findHeadRoots(unit).includes(toWorkingTreePath(revision, root)));
 
@@ -50,9 +53,12 @@ export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
   }
 
   function findMoved(unit: ApplyUnit): ApplyUnit | undefined {
-    const removed = listAll(unit).filter((candidate) => !head.selections.has(candidate.id) && isOutermost(base, candidate));
+    const removed = listAll(unit).filter(
+      (candidate) => !head.selections.has(candidate.id) && isOutermost(base, candidate),
+    );
     const inSameFolder = removed.filter((candidate) => sharesRoot(unit, candidate));
-    const [former, other] = inSameFolder.length > 0 ? inSameFolder : removed.filter((candidate) => mayHaveMoved(unit, candidate));
+    const [former, other] =
+      inSameFolder.length > 0 ? inSameFolder : removed.filter((candidate) => mayHaveMoved(unit, candidate));
     return former !== undefined && other === undefined && isOutermost(head, unit) ? former : undefined;
   }
 
@@ -76,7 +82,10 @@ export function getClusterIdentity(unit: ApplyUnit): string {
  * are paired only when their parent is compared.
  */
 function isOutermost({ catalog }: UnitTree, { id, parent, declaredAt }: ApplyUnit): boolean {
-  return parent === undefined && catalog.findUnitsUsing(declaredAt.file).every((user) => user.deployer === undefined || user.id === id);
+  return (
+    parent === undefined &&
+    catalog.findUnitsUsing(declaredAt.file).every((user) => user.deployer === undefined || user.id === id)
+  );
 }
 
 /** The fields of a deployer object's spec that say when and how it applies, and not what. */

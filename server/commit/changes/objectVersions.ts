@@ -1,4 +1,7 @@
-/** Pairs a unit's objects in base and head. Only renderings and texts are read, so the result does not depend on any prediction. */
+/**
+ * Pairs a unit's objects in base and head. Only renderings and texts are read, so the result does not depend on any
+ * prediction.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -28,7 +31,10 @@ export interface ObjectVersion {
   readonly value: Value;
   /** The path in the working tree of the file in which the object begins. */
   readonly file: string | undefined;
-  /** Set for what a chart has besides the objects of an upgrade: a CRD in `crds/`, or the outline of another operation's hook. */
+  /**
+   * Set for what a chart has besides the objects of an upgrade: a CRD in `crds/`, or the outline of another operation's
+   * hook.
+   */
   readonly extra?: "crd" | "idleHook";
 }
 
@@ -40,7 +46,10 @@ export interface ObjectDifference {
 
 export interface ObjectVersions {
   readonly differences: ReadonlyMap<ObjectId, ObjectDifference>;
-  /** `rendered`: both sides render the same, but the real apply fills in values. Undefined if the object differs or was not compared. */
+  /**
+   * `rendered`: both sides render the same, but the real apply fills in values. Undefined if the object differs or was
+   * not compared.
+   */
   findEquality(key: ObjectKey, file: string): "certain" | "rendered" | undefined;
   /** Set if the head's rendering may lack objects of these kinds, or of any. */
   readonly missingKinds: readonly string[] | "any";
@@ -55,12 +64,19 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
   if (!hasObjectList(after) || (before !== undefined && !hasObjectList(before))) return undefined;
   const was = before?.rendered;
   const is = after.rendered;
-  const sameFiles = before === undefined || was !== undefined || is !== undefined ? new Set<string>() : listSameFiles(sides, before, after);
+  const sameFiles =
+    before === undefined || was !== undefined || is !== undefined
+      ? new Set<string>()
+      : listSameFiles(sides, before, after);
   const hasSameCrds = String(was?.rendering.crds) === String(is?.rendering.crds);
 
   function listVersions(tree: UnitTree, { selection, rendered }: BuiltUnit): readonly ObjectVersion[] {
     if (rendered !== undefined)
-      return [...listRenderedObjects(sides, rendered), ...listIdleHooks(rendered), ...(hasSameCrds ? [] : listChartCrds(rendered))];
+      return [
+        ...listRenderedObjects(sides, rendered),
+        ...listIdleHooks(rendered),
+        ...(hasSameCrds ? [] : listChartCrds(rendered)),
+      ];
     return selection.inputs.flatMap(({ name, path = name, text }) => {
       const file = toWorkingTreePath(sides.revision, path);
       return sameFiles.has(file) || tree.files.getRole(path).kind !== "manifest" ? [] : readWrittenObjects(text, file);
@@ -74,7 +90,9 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
   const equalities = new Map<ObjectId, "certain" | "rendered">();
   for (const [index, { key, value }] of versionsAfter.entries())
     if (!usesVariable(value, changedVariables))
-      getOrCompute(equalities, getObjectId(key), () => (is?.rendering.objects[index]?.unknownInputs?.length ? "rendered" : "certain"));
+      getOrCompute(equalities, getObjectId(key), () =>
+        is?.rendering.objects[index]?.unknownInputs?.length ? "rendered" : "certain",
+      );
   const leftOut = is?.rendering.leftOut ?? [];
   return {
     differences,
@@ -124,7 +142,9 @@ export function readWrittenObjects(text: string, file: string): readonly ObjectV
     const isSecret = /^["']?kind["']?[ \t]*:[ \t]*["']?secrets?\b/im.test(documentText);
     return readDocumentsAsKubectl(documentText)
       .documents.map((value) => toVersion(value, file, isSecret))
-      .filter(({ key: { apiVersion, kind } }) => apiVersion !== "" && kind !== "" && !isLocalToolConfig(apiVersion, kind));
+      .filter(
+        ({ key: { apiVersion, kind } }) => apiVersion !== "" && kind !== "" && !isLocalToolConfig(apiVersion, kind),
+      );
   });
 }
 
@@ -135,8 +155,12 @@ function hasObjectList({ selection, rendered }: BuiltUnit): boolean {
 
 /** Lists the plain manifests that need not be parsed, because both sides have the same text. */
 function listSameFiles({ revision }: Sides, before: BuiltUnit, after: BuiltUnit): ReadonlySet<string> {
-  const formerTexts = new Map(before.selection.inputs.map(({ name, path = name, text }) => [toWorkingTreePath(revision, path), text]));
-  return new Set(after.selection.inputs.flatMap(({ name, path = name, text }) => (formerTexts.get(path) === text ? path : [])));
+  const formerTexts = new Map(
+    before.selection.inputs.map(({ name, path = name, text }) => [toWorkingTreePath(revision, path), text]),
+  );
+  return new Set(
+    after.selection.inputs.flatMap(({ name, path = name, text }) => (formerTexts.get(path) === text ? path : [])),
+  );
 }
 
 function listRenderedObjects({ revision }: Sides, { rendering }: RenderedUnit): readonly ObjectVersion[] {

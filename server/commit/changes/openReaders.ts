@@ -44,7 +44,10 @@ const wordSeparator = /[^\w./@+-]+/;
 /** A reader that names more files than this reaches the whole repository. */
 const maxFollowedFiles = 5_000;
 
-/** `documentation` has the changed files that no kustomization includes and no chart reads, so that only a program could. */
+/**
+ * `documentation` has the changed files that no kustomization includes and no chart reads, so that only a program
+ * could.
+ */
 export function createReachSearch(head: UnitTree, revision: Revision, documentation: ReadonlySet<string>): ReachSearch {
   const { root } = revision;
   const { index } = head.files;
@@ -52,7 +55,11 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
   const changedFiles = revision.changedFiles.filter((file) => head.files.getRules(file)?.deploymentInput !== false);
   const textsByFile = new Map<string, Promise<string>>();
   const readText = (file: string): Promise<string> =>
-    getOrCompute(textsByFile, file, async () => head.inputTexts.get(file) ?? (await readTextWithin(file, root).catch(() => "")) ?? "");
+    getOrCompute(
+      textsByFile,
+      file,
+      async () => head.inputTexts.get(file) ?? (await readTextWithin(file, root).catch(() => "")) ?? "",
+    );
 
   const groupChanges = memoize(async (_: Revision) => {
     const listPaths = await createPathLister(revision);
@@ -65,13 +72,17 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
 
   const groupFilesByBasename = memoize(async (_: Revision) => {
     const names = await (await index.getRepository(path.join(root, ".git"))).listAllFiles();
-    return groupBy([...new Set([...names.map((name) => path.join(root, name)), ...changedFiles])], (file) => path.basename(file));
+    return groupBy([...new Set([...names.map((name) => path.join(root, name)), ...changedFiles])], (file) =>
+      path.basename(file),
+    );
   });
 
   /** The search path of libraries is not known, so an import stands for every file whose path ends with it. */
   const importsByFile = new Map<string, Promise<readonly string[]>>();
   async function listImports(file: string): Promise<readonly string[]> {
-    const names = [...(await readText(file)).matchAll(jsonnetImportPattern)].map(([, name = ""]) => path.posix.normalize(name));
+    const names = [...(await readText(file)).matchAll(jsonnetImportPattern)].map(([, name = ""]) =>
+      path.posix.normalize(name),
+    );
     if (names.length === 0) return [];
     const filesByBasename = await groupFilesByBasename(revision);
     return names.flatMap((name) => {
@@ -84,7 +95,10 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
   }
 
   /** Collects the paths that files name, and those that the named files name in turn. */
-  async function follow(files: readonly string[], listNamed: (file: string) => Promise<readonly string[]>): Promise<ReadonlySet<string>> {
+  async function follow(
+    files: readonly string[],
+    listNamed: (file: string) => Promise<readonly string[]>,
+  ): Promise<ReadonlySet<string>> {
     const targets = new Set(files.filter((file) => isWithin(file, root)));
     for (const target of targets) {
       if (target === root || targets.size > maxFollowedFiles) return new Set([root]);
@@ -106,7 +120,8 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
   async function listReachOfProgram(folder: string, settings: readonly string[]): Promise<readonly string[]> {
     async function listNamed(target: string): Promise<readonly string[]> {
       if (hasDocumentationName(getName(target))) return [];
-      if (/\.(?:jsonnet|libsonnet)$/.test(target)) return getOrCompute(importsByFile, target, () => listImports(target));
+      if (/\.(?:jsonnet|libsonnet)$/.test(target))
+        return getOrCompute(importsByFile, target, () => listImports(target));
       if (!head.inputTexts.has(target) && (await findStats(target))?.isDirectory()) return listFolderFiles(target);
       return listOuterPaths(await readText(target), [folder, path.dirname(target)]);
     }
@@ -115,10 +130,14 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
 
   async function listReachOfFile(file: string): Promise<Iterable<string>> {
     const folder = path.dirname(file);
-    if (file.endsWith(".jsonnet")) return follow([file], (one) => getOrCompute(importsByFile, one, () => listImports(one)));
+    if (file.endsWith(".jsonnet"))
+      return follow([file], (one) => getOrCompute(importsByFile, one, () => listImports(one)));
     if (file.endsWith(".gotmpl")) return listReachOfProgram(folder, [file]);
     if (!kustomizationNames.includes(path.basename(file))) return listNamedPaths(await readText(file), folder);
-    return [...(await listReachOfProgram(folder, index.listPluginConfigs(folder))), ...listOuterPaths(await readText(file), [folder])];
+    return [
+      ...(await listReachOfProgram(folder, index.listPluginConfigs(folder))),
+      ...listOuterPaths(await readText(file), [folder]),
+    ];
   }
 
   /** Lists the paths in a deployer's settings, which may be relative to `folder` or to the repository root. */
@@ -136,8 +155,12 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
     const programReach: string[] = [];
     for (const { readMode, folder } of sources)
       if (readMode === "opaque" && folder !== undefined)
-        programReach.push(...(await listReachOfPlugin(folder)), ...listNamedPaths(printJson(declaration.value), folder));
-    if (renderBlocker !== undefined && !isManifest) programReach.push(...(await listReachOfProgram(path.dirname(file), [file])));
+        programReach.push(
+          ...(await listReachOfPlugin(folder)),
+          ...listNamedPaths(printJson(declaration.value), folder),
+        );
+    if (renderBlocker !== undefined && !isManifest)
+      programReach.push(...(await listReachOfProgram(path.dirname(file), [file])));
     const templatedPaths = listDeclaredPaths(declaration)
       .filter((target) => target.includes("{", root.length))
       .map(getName);
@@ -146,7 +169,8 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
     const changes = new Set(await listChangesBelow(programReach));
     for (const changed of await listChangesBelow(fixedParts)) {
       const isUnrelated = workflowPattern.test(getName(changed)) || documentation.has(changed);
-      if (!isUnrelated || fixedParts.includes(changed) || (await changesFolders(head, revision, changed))) changes.add(changed);
+      if (!isUnrelated || fixedParts.includes(changed) || (await changesFolders(head, revision, changed)))
+        changes.add(changed);
     }
     return [...changes];
   });
@@ -159,8 +183,11 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
         if ((await listChanges(declaration)).length > 0) readers.push({ kind: "declaration", declaration });
       for (const file of [...index.listOpenKustomizations(), ...index.listFilesReadingOthers()]) {
         const isKustomization = kustomizationNames.includes(path.basename(file));
-        const isListed = (changed: string): boolean => isKustomization && index.listIncludingFolders(changed).includes(path.dirname(file));
-        const changesInReach = (await listChangesBelow(await listReachOfFile(file))).filter((changed) => !isListed(changed));
+        const isListed = (changed: string): boolean =>
+          isKustomization && index.listIncludingFolders(changed).includes(path.dirname(file));
+        const changesInReach = (await listChangesBelow(await listReachOfFile(file))).filter(
+          (changed) => !isListed(changed),
+        );
         if (changesInReach.length > 0) readers.push({ kind: "file", file, changesInReach });
       }
       return readers;
@@ -177,10 +204,14 @@ function listOuterPaths(text: string, folders: readonly string[]): readonly stri
 }
 
 const listFolders = memoize(
-  (names: readonly string[]): ReadonlySet<string> => new Set(names.flatMap((name) => listFolderAndAncestors(path.dirname(name)))),
+  (names: readonly string[]): ReadonlySet<string> =>
+    new Set(names.flatMap((name) => listFolderAndAncestors(path.dirname(name)))),
 );
 
-/** Whether adding or deleting the file also adds or deletes its folder. Git has no empty folders, whatever the working tree keeps. */
+/**
+ * Whether adding or deleting the file also adds or deletes its folder. Git has no empty folders, whatever the working
+ * tree keeps.
+ */
 export async function changesFolders({ files }: UnitTree, revision: Revision, file: string): Promise<boolean> {
   const { root } = revision;
   if (await pathExists(file)) return !(await pathExists(toMountPath(revision, path.dirname(file))));

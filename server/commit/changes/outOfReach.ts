@@ -1,7 +1,7 @@
 /**
- * Recognizes a change of only documents, CI workflows and other tools' hidden files that no unit can read. Finding a repository's units can
- * take dozens of runs of Helm on each side, so this is decided from the head's indexes and texts alone. In doubt, the revisions are
- * compared as usual.
+ * Recognizes a change of only documents, CI workflows and other tools' hidden files that no unit can read. Finding a
+ * repository's units can take dozens of runs of Helm on each side, so this is decided from the head's indexes and texts
+ * alone. In doubt, the revisions are compared as usual.
  */
 
 import path from "node:path";
@@ -36,11 +36,18 @@ const pluginPattern = /\bplugin["']?:[ \t]{0,99}[{&*#\r\n]/;
 const maxChangedFiles = 1_000;
 const maxWorkflowBytes = 1024 * 1024;
 
-export async function isOutOfReach(head: UnitTree, revision: Revision, inputs: readonly InputFileText[]): Promise<boolean> {
+export async function isOutOfReach(
+  head: UnitTree,
+  revision: Revision,
+  inputs: readonly InputFileText[],
+): Promise<boolean> {
   const { root, changedFiles, links } = revision;
   const getName = (file: string): string => getRepositoryRelativeName(file, [root]);
   const isUnrelated = (name: string): boolean =>
-    documentPattern.test(name) || hasDocumentationName(name) || workflowPattern.test(name) || isHiddenFileOfOtherTool(name);
+    documentPattern.test(name) ||
+    hasDocumentationName(name) ||
+    workflowPattern.test(name) ||
+    isHiddenFileOfOtherTool(name);
   // A link can give a file another name and place. Piped input differs from the base whatever Git says.
   if (
     changedFiles.length === 0 ||
@@ -70,17 +77,21 @@ export async function isOutOfReach(head: UnitTree, revision: Revision, inputs: r
   const otherNames = changedFiles.map(getName).filter((name) => !workflowPattern.test(name));
   const unbuiltFiles = new Set(index.listFilesNeedingRendering());
   for (const [file, text] of await createTextLoader({ head, revision })()) {
-    const namesFiles = [...kustomizationNames, projectConfigName].includes(path.basename(file)) || fileReferencePattern.test(text);
+    const namesFiles =
+      [...kustomizationNames, projectConfigName].includes(path.basename(file)) || fileReferencePattern.test(text);
     if (namesFiles && names.some((name) => text.includes(name))) return false;
     // The reach of a plugin in a template, a patch or a chart's values is known only after a build.
     if (pluginPattern.test(text) && (unbuiltFiles.has(file) || index.findDeclaredIn(file).length === 0)) return false;
-    if (otherNames.some((name) => unitDiscoveries.some((discovery) => discovery.mayComeAcross?.(text, name)))) return false;
+    if (otherNames.some((name) => unitDiscoveries.some((discovery) => discovery.mayComeAcross?.(text, name))))
+      return false;
   }
   return changedFiles.every((file) => index.listIncludingFolders(file).length === 0);
 }
 
 function isHiddenFileOfOtherTool(name: string): boolean {
-  return hiddenFilePattern.test(name) && !name.endsWith(projectConfigName) && !hasHiddenInputName(path.posix.basename(name));
+  return (
+    hiddenFilePattern.test(name) && !name.endsWith(projectConfigName) && !hasHiddenInputName(path.posix.basename(name))
+  );
 }
 
 /**
@@ -91,7 +102,8 @@ async function isReadByItsPlace(file: string, revision: Revision): Promise<boole
   for (const side of [file, toMountPath(revision, file)]) {
     const stats = await findStats(side);
     if (stats?.isFile() === false) return true;
-    const text = stats && /\.ya?ml$/.test(file) ? await readTextFile(side, maxWorkflowBytes).catch(() => undefined) : "";
+    const text =
+      stats && /\.ya?ml$/.test(file) ? await readTextFile(side, maxWorkflowBytes).catch(() => undefined) : "";
     if (text === undefined || couldBeManifest(text) || isLockedByGitCrypt(text)) return true;
   }
   const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => isWithin(folder, revision.root));

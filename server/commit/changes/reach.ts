@@ -1,6 +1,6 @@
 /**
- * Decides which units a change can reach, so that no other is built. Invariant: it errs only towards "reached", which costs time and
- * nothing else, since the reached units are then compared.
+ * Decides which units a change can reach, so that no other is built. Invariant: it errs only towards "reached", which
+ * costs time and nothing else, since the reached units are then compared.
  */
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -8,10 +8,23 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { isWithin, listFolderAndAncestors, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import {
+  isWithin,
+  listFolderAndAncestors,
+  readTextFile,
+  toMountPath,
+  toWorkingTreePath,
+} from "../../io/files/public.ts";
 import { haveOtherSettings, listProvidingFiles } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, isGenerator, listValueSources, unitDiscoveries } from "../../repository/deployers/public.ts";
-import { createFileClosure, type FileClosure, type LoadTexts, listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
+import {
+  createFileClosure,
+  type FileClosure,
+  type LoadTexts,
+  listIncludingFolders,
+  listUnitPaths,
+  type Sides,
+} from "./changedInputs.ts";
 import type { InputSets } from "./inputSets.ts";
 
 export interface Reach {
@@ -39,18 +52,24 @@ export function isReferenceable(object: Value): boolean {
 
 /** Lists the objects that only one of two lists has. */
 export function listDifferingObjects(before: readonly Value[], after: readonly Value[]): readonly Value[] {
-  const index = (objects: readonly Value[]): Map<string, Value> => new Map(objects.map((object) => [printJson(object), object]));
+  const index = (objects: readonly Value[]): Map<string, Value> =>
+    new Map(objects.map((object) => [printJson(object), object]));
   const was = index(before);
   const is = index(after);
   return [...was, ...is].flatMap(([text, object]) => (was.has(text) && is.has(text) ? [] : [object]));
 }
 
-export async function findReach(sides: Sides, changed: FileClosure, loadTexts: LoadTexts, inputSets: InputSets): Promise<Reach> {
+export async function findReach(
+  sides: Sides,
+  changed: FileClosure,
+  loadTexts: LoadTexts,
+  inputSets: InputSets,
+): Promise<Reach> {
   const { head, base, revision } = sides;
   const hasDeployers = [head, base].some(({ files }) => files.index.listUnrenderedObjects().length > 0);
   const listDeclaringFiles = (target: string): readonly string[] =>
-    [...head.files.index.findNaming(target), ...base.files.index.findNaming(toMountPath(revision, target))].map(({ file }) =>
-      toWorkingTreePath(revision, file),
+    [...head.files.index.findNaming(target), ...base.files.index.findNaming(toMountPath(revision, target))].map(
+      ({ file }) => toWorkingTreePath(revision, file),
     );
   // A reached unit is found through its parent, so the file that declares it counts as reached too.
   const reached = createFileClosure(sides, loadTexts, listDeclaringFiles);
@@ -63,16 +82,20 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     text
       .split(wordSeparator)
       .some(
-        (word, index, words) => fileNames.has(word) || (objectNames.has(word) && /^(?:name|value|project)$/.test(words[index - 1] ?? "")),
+        (word, index, words) =>
+          fileNames.has(word) || (objectNames.has(word) && /^(?:name|value|project)$/.test(words[index - 1] ?? "")),
       );
 
   async function addMentioningFiles(): Promise<void> {
     // A HelmChart passes a change of its repository on to the releases that refer to it.
     for (const { value } of head.files.index.listUnrenderedObjects())
-      if (isReferenceable(value) && mentionsChange(printJson(value))) objectNames.add(stringAt(value, "metadata", "name") ?? "");
+      if (isReferenceable(value) && mentionsChange(printJson(value)))
+        objectNames.add(stringAt(value, "metadata", "name") ?? "");
     const names = [...objectNames, ...fileNames];
     const mayMention = (text: string): boolean => names.length > 50 || names.some((name) => text.includes(name));
-    await reached.add([...(await loadTexts())].flatMap(([file, text]) => (mayMention(text) && mentionsChange(text) ? file : [])));
+    await reached.add(
+      [...(await loadTexts())].flatMap(([file, text]) => (mayMention(text) && mentionsChange(text) ? file : [])),
+    );
   }
 
   function addObjectNames(objects: readonly Value[]): boolean {
@@ -98,18 +121,26 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     );
     const objects = listDifferingObjects(objectsBefore, objectsAfter);
     addObjectNames(objects);
-    reachesEverything ||= haveOtherSettings(before, after) || objects.some((object) => stringAt(object, "kind") === "ArtifactGenerator");
+    reachesEverything ||=
+      haveOtherSettings(before, after) || objects.some((object) => stringAt(object, "kind") === "ArtifactGenerator");
   }
   await reached.add([...changed.files, ...inputSets.readerFiles]);
   // A unit outside of the inputs is not compared, so what it builds counts as changed if its files do.
   const isBuiltFromChange = (file: string): boolean =>
     !head.inputTexts.has(file) &&
     listIncludingFolders(sides, file).some((folder) => changed.files.has(path.join(folder, "kustomization.yaml")));
-  for (const { kind, name } of head.files.index.listDeclarations().flatMap(({ deployer }) => listValueSources(deployer)))
+  for (const { kind, name } of head.files.index
+    .listDeclarations()
+    .flatMap(({ deployer }) => listValueSources(deployer)))
     if (listProvidingFiles(head.files.index, kind, name).some(isBuiltFromChange)) objectNames.add(name);
   for (const file of revision.changedFiles) {
     const includingFolders = listIncludingFolders(sides, file);
-    if ([file, ...includingFolders].flatMap(listFolderAndAncestors).some((target) => listDeclaringFiles(target).length > 0)) continue;
+    if (
+      [file, ...includingFolders]
+        .flatMap(listFolderAndAncestors)
+        .some((target) => listDeclaringFiles(target).length > 0)
+    )
+      continue;
     // A parent's patch can add a reference to any file, such as a values file.
     if (includingFolders.length === 0) fileNames.add(getLastWord(file));
     const isApplicable =
@@ -117,17 +148,23 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
       (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(head.inputTexts.get(file) ?? (await readText(file))));
     if (!hasDeployers || !isApplicable) continue;
     // A patch can point a deployer at a folder that no object names as written.
-    for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)]) fileNames.add(getLastWord(folder));
+    for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)])
+      fileNames.add(getLastWord(folder));
     // A changed manifest outside the run's inputs has no unit of its own as a fallback, so compare every unit.
     reachesEverything ||= !head.inputTexts.has(file) && !base.inputTexts.has(toMountPath(revision, file));
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
   // What templates and generators declare is known only from their output, so that is always compared.
-  const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (isGenerator(value) ? file : []));
+  const generatorFiles = head.files.index
+    .listUnrenderedObjects()
+    .flatMap(({ value, file }) => (isGenerator(value) ? file : []));
   await reached.add([...head.files.index.listFilesNeedingRendering(), ...generatorFiles]);
 
-  const isSettingsFile = (name: string): boolean => unitDiscoveries.some((discovery) => discovery.isSettingsFile?.(name));
-  const settingFolders = revision.changedFiles.flatMap((file) => (isSettingsFile(path.basename(file)) ? path.dirname(file) : []));
+  const isSettingsFile = (name: string): boolean =>
+    unitDiscoveries.some((discovery) => discovery.isSettingsFile?.(name));
+  const settingFolders = revision.changedFiles.flatMap((file) =>
+    isSettingsFile(path.basename(file)) ? path.dirname(file) : [],
+  );
   return {
     includes(unit) {
       const { declaration, declaredAt } = unit;
@@ -140,7 +177,9 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
         paths.some(reached.covers) ||
         inputSets.isDeclarationReached(unit) ||
         settingFolders.some((folder) => [declaringFile, ...paths].some((unitPath) => isWithin(unitPath, folder))) ||
-        (declaration !== undefined && objectNames.size + fileNames.size > 0 && mentionsChange(printDeclaration(declaration)))
+        (declaration !== undefined &&
+          objectNames.size + fileNames.size > 0 &&
+          mentionsChange(printDeclaration(declaration)))
       );
     },
     async addChangedObjects(objects) {

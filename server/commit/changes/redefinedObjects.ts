@@ -1,6 +1,6 @@
 /**
- * The backstop for an object that several documents define. The simulated cluster has only the last definition, so each earlier one would
- * look like an update, and its edit would be compared with another file.
+ * The backstop for an object that several documents define. The simulated cluster has only the last definition, so each
+ * earlier one would look like an update, and its edit would be compared with another file.
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -16,9 +16,16 @@ import { type DiffRequest, isStoredAlike, toUnchanged, withRenderedDiff } from "
 /** Further definitions keep their predictions. */
 const maxDefinitions = 100;
 
-export function settleRedefinedObjects(plan: Plan, { differences }: ObjectVersions, root: string, request: DiffRequest): Plan {
+export function settleRedefinedObjects(
+  plan: Plan,
+  { differences }: ObjectVersions,
+  root: string,
+  request: DiffRequest,
+): Plan {
   const namedObjects = plan.objects.filter(({ removal, unnamed }) => removal === undefined && unnamed === undefined);
-  const groups = [...groupBy(namedObjects, ({ object }) => getObjectId(object))].filter(([, entries]) => entries.length > 1);
+  const groups = [...groupBy(namedObjects, ({ object }) => getObjectId(object))].filter(
+    ([, entries]) => entries.length > 1,
+  );
   if (groups.length === 0) return plan;
   const replacements = new Map(
     groups.flatMap(([id, entries]) =>
@@ -35,7 +42,10 @@ export function settleRedefinedObjects(plan: Plan, { differences }: ObjectVersio
       ? []
       : `${formatList(names)} define ${formatObjectKey(entries[0].object)}. If they are applied together, the last one wins`;
   });
-  return notes.reduce(withNote, { ...plan, objects: plan.objects.map((planned) => replacements.get(planned) ?? planned) });
+  return notes.reduce(withNote, {
+    ...plan,
+    objects: plan.objects.map((planned) => replacements.get(planned) ?? planned),
+  });
 }
 
 /** `position` counts the definitions above this one in its file. */
@@ -50,5 +60,7 @@ function compareWithOwnFormer(
     (side) => side?.filter(({ file }) => file === planned.file)[position],
   );
   if (after === undefined || (before !== undefined && isStoredAlike(before, after))) return toUnchanged(planned);
-  return before === undefined ? planned : withRenderedDiff({ ...planned, action: "update", verdict: "changes" }, before, after, request);
+  return before === undefined
+    ? planned
+    : withRenderedDiff({ ...planned, action: "update", verdict: "changes" }, before, after, request);
 }

@@ -79,13 +79,26 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
     if (cascade === undefined) return [];
     isIncomplete ||= outcome !== "complete";
     const ownerName = formatObjectKey(controller.key);
-    const origin = { owner: controller.key, unit: ownerName, cause: `it goes with ${ownerName}`, notPrunedReason: undefined };
+    const origin = {
+      owner: controller.key,
+      unit: ownerName,
+      cause: `it goes with ${ownerName}`,
+      notPrunedReason: undefined,
+    };
     const objects = deployment.objects.flatMap(({ key, value, file, origin: objectOrigin }) => {
       const live = withTracking(value, listTrackingMetadata({ ...unit, deployer }, release, key));
       if (cascade.deletesObject(live) === false) return [];
       const place = { deployedBy: unit, isRemote: removed.isRemote, isLeftOut: objectOrigin !== "rendered" };
       const dataFate = judge(value, [unit.declaredAt.file, file]);
-      return { ...cascade.policy, ...origin, ...place, key, live, dataFate, cascades: children.some((child) => isDeletedWith(child, key)) };
+      return {
+        ...cascade.policy,
+        ...origin,
+        ...place,
+        key,
+        live,
+        dataFate,
+        cascades: children.some((child) => isDeletedWith(child, key)),
+      };
     });
     objectsByUnitId.set(unit.id, objects);
     return children
@@ -116,25 +129,44 @@ export function isDeletedWith({ deployer }: ApplyUnit, key: ObjectKey): boolean 
     return kind === key.kind && name === key.name && namespace === key.namespace;
   }
   const { value, generatedBy } = deployer ?? {};
-  return (value !== undefined && hasKey(value)) || (generatedBy !== undefined && hasKey(generatedBy) && hasCascadingDeletion(generatedBy));
+  return (
+    (value !== undefined && hasKey(value)) ||
+    (generatedBy !== undefined && hasKey(generatedBy) && hasCascadingDeletion(generatedBy))
+  );
 }
 
 /** Lists what would be deleted if someone deleted these units' deployer objects. Undefined if that is nothing. */
-export async function findPossibleCascade(base: UnitTree, removedUnits: readonly ApplyUnit[]): Promise<ChangedFile["cascade"]> {
-  const units = removedUnits.filter(({ deployer }) => deployer && (!deployer.generatedBy || hasCascadingDeletion(deployer.generatedBy)));
-  const { generatedKeys, isIncomplete, ...cascade } = await followCascade(base, units, (object, paths) => judgeData(base, object, paths));
+export async function findPossibleCascade(
+  base: UnitTree,
+  removedUnits: readonly ApplyUnit[],
+): Promise<ChangedFile["cascade"]> {
+  const units = removedUnits.filter(
+    ({ deployer }) => deployer && (!deployer.generatedBy || hasCascadingDeletion(deployer.generatedBy)),
+  );
+  const { generatedKeys, isIncomplete, ...cascade } = await followCascade(base, units, (object, paths) =>
+    judgeData(base, object, paths),
+  );
   // A unit may apply its own deployer object, which must not be listed as part of its own cascade.
   const distinctObjects = new Map(cascade.objects.map((object) => [getObjectId(object.key), object]));
   const objects = [...distinctObjects.values()].filter(({ key }) => !units.some((unit) => isDeletedWith(unit, key)));
   if (objects.length + generatedKeys.length === 0 && !isIncomplete) return undefined;
-  const listKeys = (losesData: boolean) => objects.flatMap((object) => (deletionLosesData(object) === losesData ? object.key : []));
-  return { withData: listKeys(true), others: [...listKeys(false), ...generatedKeys], ...(isIncomplete && { isIncomplete }) };
+  const listKeys = (losesData: boolean) =>
+    objects.flatMap((object) => (deletionLosesData(object) === losesData ? object.key : []));
+  return {
+    withData: listKeys(true),
+    others: [...listKeys(false), ...generatedKeys],
+    ...(isIncomplete && { isIncomplete }),
+  };
 }
 
-/** Lists the units whose deployer object the change takes out of its file, and that were applied by hand, so that no plan has their deletion. */
+/**
+ * Lists the units whose deployer object the change takes out of its file, and that were applied by hand, so that no
+ * plan has their deletion.
+ */
 export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitChanges): readonly ApplyUnit[] {
   const changedFiles = new Set(revision.changedFiles);
-  const toName = (file: string): string => getRepositoryRelativeName(toWorkingTreePath(revision, file), [revision.root]);
+  const toName = (file: string): string =>
+    getRepositoryRelativeName(toWorkingTreePath(revision, file), [revision.root]);
 
   function isRemoved(unit: ApplyUnit): boolean {
     const file = toWorkingTreePath(revision, unit.declaredAt.file);
@@ -160,12 +192,16 @@ export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitC
     if (appliers.some(isSelf)) return true;
     // A deployer object that lies in another unit's folder without being listed there is disabled, not applied by hand.
     const isBelow = (other: ApplyUnit): boolean =>
-      other.id !== unit.id && listUnitPaths(other, revision.folder).some((folder) => folder !== revision.folder && isWithin(file, folder));
-    const isSwitchedOff = base.files.index.findDisablingKustomization(file) !== undefined || base.catalog.listDeployedUnits().some(isBelow);
+      other.id !== unit.id &&
+      listUnitPaths(other, revision.folder).some((folder) => folder !== revision.folder && isWithin(file, folder));
+    const isSwitchedOff =
+      base.files.index.findDisablingKustomization(file) !== undefined || base.catalog.listDeployedUnits().some(isBelow);
     return !isSwitchedOff && !looksSetAside(toName(file));
   }
 
-  return [...base.selections.values()].map(({ unit }) => unit).filter((unit) => isRemoved(unit) && wasAppliedByHand(unit));
+  return [...base.selections.values()]
+    .map(({ unit }) => unit)
+    .filter((unit) => isRemoved(unit) && wasAppliedByHand(unit));
 }
 
 function isRemote({ deployer }: ApplyUnit): boolean {

@@ -1,4 +1,7 @@
-/** The backstop for objects that only the base renders: each is deleted, possibly deleted, named as left behind, or a gap. */
+/**
+ * The backstop for objects that only the base renders: each is deleted, possibly deleted, named as left behind, or a
+ * gap.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
@@ -42,12 +45,20 @@ export interface RemovalContext extends DiffRequest {
   isMoved(key: ObjectKey): Promise<boolean>;
 }
 
-export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions, context: RemovalContext): Promise<Plan> {
+export async function reportRemovedObjects(
+  plan: Plan,
+  versions: ObjectVersions,
+  context: RemovalContext,
+): Promise<Plan> {
   const { unit } = plan;
   const removed = context.isWhole ? listRemovedObjects(plan, versions) : [];
   if (removed.length === 0) return plan;
   const indexRemovals = (isKept: boolean) =>
-    indexObjectKeys(plan.objects.flatMap(({ object, removal, action }) => (removal && isKept === (action === "unchanged") ? object : [])));
+    indexObjectKeys(
+      plan.objects.flatMap(({ object, removal, action }) =>
+        removal && isKept === (action === "unchanged") ? object : [],
+      ),
+    );
   const deletedKeys = indexRemovals(false);
   const keptKeys = indexRemovals(true);
   const objects = [...plan.objects];
@@ -70,8 +81,15 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
     const change = toUnappliedRemoval(plan, version);
     if (keptKeys.has(key)) unapplied.push(change);
     else if (!getToolProfile(unit).keepsInventory) leftByKubectl.push(version);
-    else if (isChartCrd || isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined))
-      unapplied.push({ ...change, note: `${unit.name} no longer has ${isChartCrd ? "" : "the hook "}${formatObjectKey(key)}` });
+    else if (
+      isChartCrd ||
+      isSyncHook(unit, value) ||
+      (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined)
+    )
+      unapplied.push({
+        ...change,
+        note: `${unit.name} no longer has ${isChartCrd ? "" : "the hook "}${formatObjectKey(key)}`,
+      });
     else if (await context.isMoved(key)) continue;
     // The inventory of a real cluster shows nothing to prune here. The cluster may never have had the object.
     else if (!context.isSimulated && !mayBeLeftOut) undeletedNames.push(formatObjectKey(key));
@@ -79,12 +97,16 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
       const deletion = context.isSimulated && mayBeLeftOut ? planDeletionBesideGap(plan, version, context) : undefined;
       if (deletion === "kept") unapplied.push(change);
       else if (deletion !== undefined) objects.push(deletion);
-      else if (!nameContainsPlaceholder(key.name) || plan.gaps.length === 0) gaps.push(describeUnpredictedRemoval(plan, key));
+      else if (!nameContainsPlaceholder(key.name) || plan.gaps.length === 0)
+        gaps.push(describeUnpredictedRemoval(plan, key));
     }
   }
   unapplied.push(...noteLeftByKubectl(plan, leftByKubectl, context.sides));
   const note = `${unit.name} no longer has ${formatList(undeletedNames)}, for which no deletion is predicted`;
-  return withNote({ ...plan, objects, gaps, ...(unapplied.length > 0 && { unapplied }) }, undeletedNames.length === 0 ? undefined : note);
+  return withNote(
+    { ...plan, objects, gaps, ...(unapplied.length > 0 && { unapplied }) },
+    undeletedNames.length === 0 ? undefined : note,
+  );
 }
 
 /**
@@ -94,9 +116,13 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
 function listRemovedObjects({ objects }: Plan, { differences }: ObjectVersions): readonly ObjectVersion[] {
   const sentObjects = objects.filter(({ removal }) => removal === undefined);
   const sentIds = new Set(sentObjects.map(({ object }) => getObjectId(object)));
-  const existingKeys = indexObjectKeys(sentObjects.flatMap(({ object, action }) => (action === "create" ? [] : object)));
+  const existingKeys = indexObjectKeys(
+    sentObjects.flatMap(({ object, action }) => (action === "create" ? [] : object)),
+  );
   const getUnhashedId = (key: ObjectKey): string => `${key.namespace} ${getIdentityWithoutHash(key)}`;
-  const unhashedIds = new Set([...differences.values()].flatMap(({ after }) => after.map(({ key }) => getUnhashedId(key))));
+  const unhashedIds = new Set(
+    [...differences.values()].flatMap(({ after }) => after.map(({ key }) => getUnhashedId(key))),
+  );
   return [...differences].flatMap(([id, { before, after }]) => {
     const version = before.at(-1);
     if (version === undefined || after.length > 0 || sentIds.has(id)) return [];
@@ -114,7 +140,8 @@ function createStillWrittenTest({ head }: Sides): (version: ObjectVersion) => bo
     const text = head.catalog.findUnitsUsing(file).length === 0 ? undefined : head.inputTexts.get(file);
     return new Set(readWrittenObjects(text ?? "", file).map(({ key }) => `${key.kind} ${key.name}`));
   }
-  return ({ key, file }) => file !== undefined && getOrCompute(namesByFile, file, () => listNames(file)).has(`${key.kind} ${key.name}`);
+  return ({ key, file }) =>
+    file !== undefined && getOrCompute(namesByFile, file, () => listNames(file)).has(`${key.kind} ${key.name}`);
 }
 
 function toUnappliedRemoval({ unit }: Plan, { key, file = unit.declaredAt.file }: ObjectVersion): UnappliedChange {
@@ -127,13 +154,21 @@ export const unrenderedPartCondition = "It stays only if the part that was not r
  * Plans a deletion as only possible, because an unrendered part, such as a remote base, could define the object too.
  * Undefined if the deployer is not known.
  */
-function planDeletionBesideGap({ unit }: Plan, version: ObjectVersion, context: RemovalContext): PlannedObject | "kept" | undefined {
+function planDeletionBesideGap(
+  { unit }: Plan,
+  version: ObjectVersion,
+  context: RemovalContext,
+): PlannedObject | "kept" | undefined {
   const [pruned] = resolvePrunedObjects({ controller: unit.deployer }, [version.value]);
   if (pruned === undefined) return undefined;
   if (pruned.notPrunedReason !== undefined) return "kept";
   const dataFate = judgeData(context.sides.head, version.value, [unit.declaredAt.file, version.file]);
   const deletion = { ...pruned, dataFate, key: version.key, race: unrenderedPartCondition };
-  const planned = planPossibleDeletion(deletion, unit.declaredAt, context.sides.head.getRuleConfig(unit.declaredAt.file));
+  const planned = planPossibleDeletion(
+    deletion,
+    unit.declaredAt,
+    context.sides.head.getRuleConfig(unit.declaredAt.file),
+  );
   return withRenderedDiff(planned, version, undefined, context);
 }
 
@@ -185,8 +220,15 @@ function describeUnpredictedRemoval({ unit }: Plan, key: ObjectKey): Gap {
   };
 }
 
-/** kubectl prunes nothing. A unit of plain manifests has no name of its own, so the note names the file that had the objects. */
-function noteLeftByKubectl(plan: Plan, versions: readonly ObjectVersion[], { revision }: Sides): readonly UnappliedChange[] {
+/**
+ * kubectl prunes nothing. A unit of plain manifests has no name of its own, so the note names the file that had the
+ * objects.
+ */
+function noteLeftByKubectl(
+  plan: Plan,
+  versions: readonly ObjectVersion[],
+  { revision }: Sides,
+): readonly UnappliedChange[] {
   const { source, name } = plan.unit;
   const getSubject = ({ file }: ObjectVersion): string =>
     source.kind === "files" && file !== undefined ? getRepositoryRelativeName(file, [revision.root]) : name;

@@ -23,7 +23,8 @@ export function withRenderedDiff(
   { hasStates }: DiffRequest,
 ): PlannedObject {
   if (!hasStates) return planned;
-  const toState = (version: ObjectVersion | undefined): ObjectState | undefined => version && { object: version.value, managedFields: [] };
+  const toState = (version: ObjectVersion | undefined): ObjectState | undefined =>
+    version && { object: version.value, managedFields: [] };
   const { type = deducedType, names = { aliases: {}, us: [] }, locate = () => undefined } = planned.states ?? {};
   const sides = { before: toState(before), after: toState(after), areRenderings: true } as const;
   return { ...planned, states: { ...sides, type, names, isUnknown: () => false, locate } };
@@ -41,5 +42,9 @@ export function isStoredAlike(before: ObjectVersion, after: ObjectVersion): bool
 function normalize({ key, value }: ObjectVersion): Value {
   const kind = findBundledKind(key.apiVersion, key.kind);
   if (kind === undefined) return value;
-  return normalizeAsServerStores(convertMaskedStringData(withEntry(asMap(value), "status", undefined)), null, kind.type);
+  return normalizeAsServerStores(
+    convertMaskedStringData(withEntry(asMap(value), "status", undefined)),
+    null,
+    kind.type,
+  );
 }

@@ -1,4 +1,6 @@
-/** Finds the declarations of one revision that describe the same deployer object, of which a cluster can have only one. */
+/**
+ * Finds the declarations of one revision that describe the same deployer object, of which a cluster can have only one.
+ */
 import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { areOtherEnvironments, createRootFinder, looksSetAside } from "../placement/environments.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
@@ -14,8 +16,14 @@ export interface Declaration {
   readonly roots: readonly string[];
 }
 
-/** Returns a function that lists a unit's own declaration, and then its rivals: they have its name, its cluster and its sources. */
-export function createRivalLister(tree: UnitTree, root: string): (unit: ApplyUnit) => readonly [Declaration, ...Declaration[]] {
+/**
+ * Returns a function that lists a unit's own declaration, and then its rivals: they have its name, its cluster and its
+ * sources.
+ */
+export function createRivalLister(
+  tree: UnitTree,
+  root: string,
+): (unit: ApplyUnit) => readonly [Declaration, ...Declaration[]] {
   const findRoots = createRootFinder(tree);
   const toName = (file: string): string => getRepositoryRelativeName(file, [root]);
   const identify = (unit: ApplyUnit): string => JSON.stringify([getClusterIdentity(unit), listUnitPaths(unit, root)]);
@@ -43,7 +51,9 @@ export function createRivalLister(tree: UnitTree, root: string): (unit: ApplyUni
  */
 function shareCluster(own: Declaration, other: Declaration): boolean {
   if (areOtherEnvironments(own.roots.join(), other.roots.join())) return false;
-  return own.roots.some((root) => other.roots.includes(root)) || own.isSetAside !== other.isSetAside || other.isDeployed;
+  return (
+    own.roots.some((root) => other.roots.includes(root)) || own.isSetAside !== other.isSetAside || other.isDeployed
+  );
 }
 
 /** The higher the rank, the more likely the cluster has this declaration. */

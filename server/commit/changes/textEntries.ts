@@ -1,4 +1,7 @@
-/** Splits env files and a chart's helper files into named entries, so that a diff can name what changed without showing it. */
+/**
+ * Splits env files and a chart's helper files into named entries, so that a diff can name what changed without showing
+ * it.
+ */
 
 export const envNamePattern: RegExp = /\.env$|^\.env\.[\w-]+$/;
 /** Stands for the lines that have no name, or none that is safe to show. */
@@ -21,7 +24,8 @@ export function readVariables(text: string): ReadonlyMap<string, string> {
       const value = line.slice(assignment.length).trimStart();
       append(entries, name, value);
       const quote = /^["'`]/.exec(value)?.[0];
-      if (quote !== undefined && !value.slice(1).replaceAll(`\\${quote}`, "").includes(quote)) unclosed = { name, quote };
+      if (quote !== undefined && !value.slice(1).replaceAll(`\\${quote}`, "").includes(quote))
+        unclosed = { name, quote };
     }
   }
   return entries;

@@ -22,7 +22,14 @@ import {
   resolvePrunedObjects,
   type SourceLocation,
 } from "../../repository/deployers/public.ts";
-import { assemblePlan, createSourceTexts, getStoredKey, isForOtherCluster, listFindings, willUnitFail } from "../../unit/plan/public.ts";
+import {
+  assemblePlan,
+  createSourceTexts,
+  getStoredKey,
+  isForOtherCluster,
+  listFindings,
+  willUnitFail,
+} from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { areOtherEnvironments, createRootFinder, getDestinationId } from "../placement/environments.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
@@ -30,7 +37,13 @@ import type { UnitChanges } from "./affectedUnits.ts";
 import type { Sides } from "./changedInputs.ts";
 import { type DeployedObject, type Deployment, findDeployment } from "./deployedObjects.ts";
 import { type CascadedObject, followCascade, isDeletedWith, listRemovedRoots } from "./removedDeployers.ts";
-import { isUnreadableText, judgeData, type PossibleDeletion, planPossibleDeletion, unrenderedPartCondition } from "./removedObjects.ts";
+import {
+  isUnreadableText,
+  judgeData,
+  type PossibleDeletion,
+  planPossibleDeletion,
+  unrenderedPartCondition,
+} from "./removedObjects.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 
 export interface DataAccount {
@@ -45,7 +58,9 @@ interface Departure extends PossibleDeletion {
   readonly object: DeployedObject;
 }
 
-/** The gaps that a read of the cluster causes. They have their own exit code, and the editor fills them from the base. */
+/**
+ * The gaps that a read of the cluster causes. They have their own exit code, and the editor fills them from the base.
+ */
 const readGapCauses: readonly GapCause[] = ["not-permitted", "unreachable", "unlisted-kinds", "no-schema", "stale"];
 
 /**
@@ -68,7 +83,9 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     );
   }
 
-  /** Indexes the objects that each affected unit gains. It builds them again, so it waits until an object is missing. */
+  /**
+   * Indexes the objects that each affected unit gains. It builds them again, so it waits until an object is missing.
+   */
   const indexGains = memoize((_: UnitChanges) => {
     const units = [...changes.affectedIds].flatMap((id) => head.selections.get(id)?.unit ?? []).filter(isInUse);
     return flatMapUnits(units, async (unit) => {
@@ -94,13 +111,20 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   }
 
   async function isTakenOver(key: ObjectKey, former: ApplyUnit): Promise<boolean> {
-    return (await indexGains(changes)).some(({ unit, ids }) => ids.has(getObjectId(key)) && isInSameCluster(former, unit));
+    return (await indexGains(changes)).some(
+      ({ unit, ids }) => ids.has(getObjectId(key)) && isInSameCluster(former, unit),
+    );
   }
 
   async function mayLoseObjects({ unit, gaps }: PredictedUnit): Promise<boolean> {
     if (!isSimulated && gaps.every(({ cause }) => readGapCauses.includes(cause))) return false;
     const versions = await changes.records.findVersions(unit);
-    if (versions === undefined || versions.missingCauses.length > 0 || changes.findChangedSetting(unit) === "declaration") return true;
+    if (
+      versions === undefined ||
+      versions.missingCauses.length > 0 ||
+      changes.findChangedSetting(unit) === "declaration"
+    )
+      return true;
     return [...versions.differences.values()].some(({ after }) => after.length === 0);
   }
 
@@ -112,7 +136,10 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     const formerIds = listIds(before);
     const newObjects = after.objects.filter(({ key }) => !formerIds.has(getObjectId(key)));
     const { source, deployer } = after.unit;
-    const config = { controller: deployer, release: after.release ?? (source.kind === "chart" ? source.release : undefined) };
+    const config = {
+      controller: deployer,
+      release: after.release ?? (source.kind === "chart" ? source.release : undefined),
+    };
     return before.objects
       .filter((object) => !isStillDeployed(object))
       .flatMap((object) => {
@@ -133,7 +160,11 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   function listUngeneratedUnits({ declaredAt }: ApplyUnit): readonly ApplyUnit[] {
     return [...changes.droppedIds]
       .flatMap((id) => base.selections.get(id)?.unit ?? [])
-      .filter((unit) => unit.deployer?.generatedBy !== undefined && toWorkingTreePath(revision, unit.declaredAt.file) === declaredAt.file);
+      .filter(
+        (unit) =>
+          unit.deployer?.generatedBy !== undefined &&
+          toWorkingTreePath(revision, unit.declaredAt.file) === declaredAt.file,
+      );
   }
 
   async function followDeletion(key: ObjectKey, children: readonly ApplyUnit[]): Promise<readonly CascadedObject[]> {
@@ -150,14 +181,23 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   }
 
   function planDeletion(deletion: PossibleDeletion, { file, range }: SourceLocation): PlannedObject {
-    return planPossibleDeletion(deletion, { file, range }, deletionLosesData(deletion) ? head.getRuleConfig(file) : undefined);
+    return planPossibleDeletion(
+      deletion,
+      { file, range },
+      deletionLosesData(deletion) ? head.getRuleConfig(file) : undefined,
+    );
   }
 
-  async function complete(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit> {
+  async function complete(
+    run: PredictedUnit,
+    runs: readonly PredictedUnit[],
+    request: DiffRequest,
+  ): Promise<PredictedUnit> {
     const { unit } = run;
     const selection = head.selections.get(unit.id);
     const isBroken = willUnitFail(run) || run.leftOut.some(({ broken }) => broken);
-    if (isBroken || isForOtherCluster(run) || (selection !== undefined && !(selection.isWhole && isInUse(unit)))) return run;
+    if (isBroken || isForOtherCluster(run) || (selection !== undefined && !(selection.isWhole && isInUse(unit))))
+      return run;
     const former = selection && changes.affectedIds.has(unit.id) ? changes.findFormerUnit(unit) : undefined;
     const owners = run.objects.filter(isCascadingDeletion);
     const mayLose = former !== undefined && getToolProfile(former).keepsInventory && (await mayLoseObjects(run));
@@ -177,7 +217,9 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
       const { key, object, race } = departure;
       if (isPlanned(key) || (before !== undefined && (await isTakenOver(key, before.unit)))) continue;
       // Deleting a deployer object deletes its objects at once, even those that another unit is about to take over.
-      const losses = (await followDeletion(key, children)).filter((cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key));
+      const losses = (await followDeletion(key, children)).filter(
+        (cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key),
+      );
       if (losses.length === 0 && !deletionLosesData(departure)) continue;
       const planned = planPossibleDeletion(departure, unit.declaredAt, head.getRuleConfig(unit.declaredAt.file));
       add(object.origin === "rendered" ? withRenderedDiff(planned, object, undefined, request) : planned);
@@ -185,7 +227,8 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     }
     for (const owner of owners)
       for (const cascaded of await followDeletion(owner.object, children)) {
-        if (cascaded.isRemote) add(planDeletion({ ...cascaded, race: "It is in another cluster, which was not read" }, owner));
+        if (cascaded.isRemote)
+          add(planDeletion({ ...cascaded, race: "It is in another cluster, which was not read" }, owner));
         else if (
           isSimulated &&
           deletionLosesData(cascaded) &&
@@ -207,7 +250,13 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     const objects = (await listLossesOf(root)).map((loss) => planDeletion({ ...loss, race }, location));
     if (objects.length === 0) return [];
     const source = { kind: "files", files: [location.file] } as const;
-    const unit: ApplyUnit = { id: `removed:${root.id}`, name: root.name, tool: root.tool, source, declaredAt: location };
+    const unit: ApplyUnit = {
+      id: `removed:${root.id}`,
+      name: root.name,
+      tool: root.tool,
+      source,
+      declaredAt: location,
+    };
     const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), objects);
     return [{ ...assemblePlan(unit, []), objects, texts }];
   }
@@ -218,8 +267,15 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
 const emptyClaimsFate: DataFate = { kind: "atRisk", reason: "the one that replaces it starts on empty claims" };
 
 /** Whether an object whose volume claims outlive it gets another name or namespace, and so starts with new claims. */
-function leavesClaimsBehind({ key, value }: DeployedObject, fate: DataFate, newObjects: readonly DeployedObject[]): boolean {
-  const keepsClaims = fate.kind === "retained" ? fate.isInVolumes : fate.kind === "none" && findAbandonedClaims(value, null) !== undefined;
+function leavesClaimsBehind(
+  { key, value }: DeployedObject,
+  fate: DataFate,
+  newObjects: readonly DeployedObject[],
+): boolean {
+  const keepsClaims =
+    fate.kind === "retained"
+      ? fate.isInVolumes
+      : fate.kind === "none" && findAbandonedClaims(value, null) !== undefined;
   const isSuccessor = ({ kind, name, namespace }: ObjectKey): boolean =>
     kind === key.kind && (name === key.name || namespace === key.namespace);
   return keepsClaims && newObjects.some((other) => isSuccessor(other.key));
@@ -244,10 +300,15 @@ function isCascadingDeletion({ action, removal, handover, fate }: PlannedObject)
   return isDeleted && removal?.cascades === true && removal.owner === undefined;
 }
 
-function createStillDeployedTest({ head, revision }: Sides, before: Deployment, after: Deployment): (object: DeployedObject) => boolean {
+function createStillDeployedTest(
+  { head, revision }: Sides,
+  before: Deployment,
+  after: Deployment,
+): (object: DeployedObject) => boolean {
   const ids = listIds(after);
   const getTemplateId = (kind: string, file = ""): string => `${kind} ${toWorkingTreePath(revision, file)}`;
-  const indexTemplates = (objects: readonly DeployedObject[]) => new Set(objects.map(({ key, file }) => getTemplateId(key.kind, file)));
+  const indexTemplates = (objects: readonly DeployedObject[]) =>
+    new Set(objects.map(({ key, file }) => getTemplateId(key.kind, file)));
   const templateIds = indexTemplates(after.objects);
   const unrenderedTemplateIds = indexTemplates(after.objects.filter(({ origin }) => origin === "template"));
   const identifyRelease = ({ unit: { source } }: Deployment): string =>
@@ -270,14 +331,23 @@ function createStillDeployedTest({ head, revision }: Sides, before: Deployment, 
 /** Returns a test whether the plans of a commit say what becomes of an object of this run. */
 function createPlannedTest(run: Plan, runs: readonly Plan[]): (key: ObjectKey) => boolean {
   // What a generator deletes is in a plan of its own.
-  const ownRuns = [run, ...runs.filter(({ unit }) => unit.id.endsWith(`@${run.unit.id}`) && unit.deployer === undefined)];
+  const ownRuns = [
+    run,
+    ...runs.filter(({ unit }) => unit.id.endsWith(`@${run.unit.id}`) && unit.deployer === undefined),
+  ];
   const isTold = ({ removal, live }: PlannedObject): boolean => removal !== undefined || live?.state === "live";
   const arrivals = runs.flatMap(({ objects }) => objects.filter(({ handover }) => handover?.role === "arrives"));
-  const keys = indexObjectKeys([...ownRuns.flatMap(({ objects }) => objects.filter(isTold)), ...arrivals].map(getStoredKey));
+  const keys = indexObjectKeys(
+    [...ownRuns.flatMap(({ objects }) => objects.filter(isTold)), ...arrivals].map(getStoredKey),
+  );
   const lostNames = new Set(listFindings(ownRuns).flatMap(({ lostObjects = [] }) => lostObjects.map(formatName)));
   return (key) => keys.has(key) || lostNames.has(formatName(key));
 }
 
-function formatName({ kind, namespace, name }: Pick<ObjectKey, "kind" | "name"> & { readonly namespace?: string | undefined }): string {
+function formatName({
+  kind,
+  namespace,
+  name,
+}: Pick<ObjectKey, "kind" | "name"> & { readonly namespace?: string | undefined }): string {
   return `${kind} ${namespace} ${name}`;
 }

@@ -22,11 +22,17 @@ export interface UncheckedParts {
 }
 
 /** `versions` is undefined if a side has no rendering at all. */
-export function findUncheckedParts({ head, revision }: Sides, plan: Plan, versions: ObjectVersions | undefined): UncheckedParts {
+export function findUncheckedParts(
+  { head, revision }: Sides,
+  plan: Plan,
+  versions: ObjectVersions | undefined,
+): UncheckedParts {
   const { objects, gaps, outOfScope, unapplied = [] } = plan;
   const allGaps = [
     ...gaps.map((gap) => ({ ...gap, isAccepted: false })),
-    ...outOfScope.flatMap((gap) => (gap.isPreexisting || gap.cause === "undeployed" ? [] : { ...gap, isAccepted: true })),
+    ...outOfScope.flatMap((gap) =>
+      gap.isPreexisting || gap.cause === "undeployed" ? [] : { ...gap, isAccepted: true },
+    ),
   ];
   const objectGaps = objects.flatMap(({ object, action, notChecked }) =>
     notChecked === undefined ? [] : { ...notChecked, object, isAccepted: action === "outOfScope" },
@@ -37,16 +43,18 @@ export function findUncheckedParts({ head, revision }: Sides, plan: Plan, versio
   const objectGapsByIdentity = groupBy(objectGaps, ({ object }) => getIdentityWithoutHash(object));
   const gapsByFile = groupBy(allGaps, ({ file }) => file);
   const plannedIdentities = new Set([...objects, ...unapplied].map(({ object }) => getIdentityWithoutHash(object)));
-  const unpredicted = [...versions.differences.values()].flatMap(({ before, after }): UncheckedPart | readonly UncheckedPart[] => {
-    const version = after.at(-1) ?? before.at(-1);
-    if (version === undefined) return [];
-    const { key, file = "" } = version;
-    // The object's own manifest changed, so the report lists the gap under that file.
-    if (changedFiles.has(file) && hasWrittenObjects(head, file)) return [];
-    const identity = getIdentityWithoutHash(key);
-    if (plannedIdentities.has(identity)) return objectGapsByIdentity.get(identity)?.[0] ?? [];
-    return gapsByFile.get(file)?.[0] ?? allGaps[0] ?? [];
-  });
+  const unpredicted = [...versions.differences.values()].flatMap(
+    ({ before, after }): UncheckedPart | readonly UncheckedPart[] => {
+      const version = after.at(-1) ?? before.at(-1);
+      if (version === undefined) return [];
+      const { key, file = "" } = version;
+      // The object's own manifest changed, so the report lists the gap under that file.
+      if (changedFiles.has(file) && hasWrittenObjects(head, file)) return [];
+      const identity = getIdentityWithoutHash(key);
+      if (plannedIdentities.has(identity)) return objectGapsByIdentity.get(identity)?.[0] ?? [];
+      return gapsByFile.get(file)?.[0] ?? allGaps[0] ?? [];
+    },
+  );
   return {
     unrendered: allGaps.find(({ cause }) => versions.missingCauses.includes(cause)),
     unpredicted: unpredicted.find(({ isAccepted }) => !isAccepted) ?? unpredicted[0],

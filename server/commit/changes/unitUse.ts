@@ -1,4 +1,7 @@
-/** Answers whether anything applies a unit of the head. Only the indexes are read, and only for the units that are asked about. */
+/**
+ * Answers whether anything applies a unit of the head. Only the indexes are read, and only for the units that are asked
+ * about.
+ */
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { getUnitEntryFile } from "../../repository/catalog/public.ts";
@@ -6,7 +9,13 @@ import { type ApplyUnit, getToolProfile } from "../../repository/deployers/publi
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { FileClosure, Sides } from "./changedInputs.ts";
 import { deploySame, getClusterIdentity } from "./namesakes.ts";
-import { createRivalLister, type Declaration, isAppliedByDeployer, listAppliers, rankDeclaration } from "./rivalDeclarations.ts";
+import {
+  createRivalLister,
+  type Declaration,
+  isAppliedByDeployer,
+  listAppliers,
+  rankDeclaration,
+} from "./rivalDeclarations.ts";
 
 export type UnitUse =
   /** A deployer applies it, the user has named it, or its repository has no deployer. */
@@ -32,10 +41,16 @@ export interface UnitUses {
 /** Whether a file lies below the folder of a deployer, which does not read it. */
 export function isLeftOutOfSource({ files }: UnitTree, file: string): boolean {
   const role = files.getRole(file);
-  return role.kind === "manifest" && role.undeployed?.isInSource === true && files.getRules(file)?.manager === undefined;
+  return (
+    role.kind === "manifest" && role.undeployed?.isInSource === true && files.getRules(file)?.manager === undefined
+  );
 }
 
-export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUnit: (unit: ApplyUnit) => ApplyUnit | undefined): UnitUses {
+export function createUnitUses(
+  sides: Sides,
+  changed: FileClosure,
+  findFormerUnit: (unit: ApplyUnit) => ApplyUnit | undefined,
+): UnitUses {
   const { head, base, revision } = sides;
   const usesById = new Map<string, UnitUse>();
   const listHeadRivals = createRivalLister(head, revision.root);
@@ -54,7 +69,11 @@ export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUni
     if (isAbandonedKustomization(unit)) return "abandoned";
     if (head.catalog.listDeployedUnits().length === 0) return "applied";
     const { inputs = [], isRequested } = head.selections.get(unit.id) ?? {};
-    if (isRequested || inputs.length === 0 || inputs.some(({ path, isNamed, isInNamedFolder }) => !path || isNamed || isInNamedFolder))
+    if (
+      isRequested ||
+      inputs.length === 0 ||
+      inputs.some(({ path, isNamed, isInNamedFolder }) => !path || isNamed || isInNamedFolder)
+    )
       return "applied";
     return inputs.some(({ path = "" }) => declaresUnitInUse(path)) ? "byHand" : "unread";
   }
@@ -68,10 +87,13 @@ export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUni
 
   /** A kustomization that has lost its deployer, or its last overlay, looks like a new one for kubectl. */
   function isAbandonedKustomization(unit: ApplyUnit): boolean {
-    if (!getToolProfile(unit).isAssumed || unit.source.kind !== "kustomization" || findFormerUnit(unit) !== undefined) return false;
+    if (!getToolProfile(unit).isAssumed || unit.source.kind !== "kustomization" || findFormerUnit(unit) !== undefined)
+      return false;
     const entryFile = getUnitEntryFile(unit);
     const formerUsers = base.catalog.findUnitsUsing(toMountPath(revision, entryFile));
-    return formerUsers.some(({ id, deployer }) => deployer !== undefined || (id !== unit.id && !changed.files.has(entryFile)));
+    return formerUsers.some(
+      ({ id, deployer }) => deployer !== undefined || (id !== unit.id && !changed.files.has(entryFile)),
+    );
   }
 
   function judgeDeployer(unit: ApplyUnit): UnitUse {
@@ -82,9 +104,12 @@ export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUni
       const parentUse = unit.parent?.deployer && getUse(unit.parent);
       return parentUse === "superseded" || (parentUse === "unread" && former === undefined) ? parentUse : "applied";
     }
-    if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file))) return "unread";
+    if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file)))
+      return "unread";
     // The change may have moved the declaration that is in use away from its copy, so the rivals of the base count too.
-    return isOutranked(listHeadRivals(unit)) || (former !== undefined && isOutranked(listBaseRivals(former))) ? "superseded" : "byHand";
+    return isOutranked(listHeadRivals(unit)) || (former !== undefined && isOutranked(listBaseRivals(former)))
+      ? "superseded"
+      : "byHand";
   }
 
   /** A deployer object that is no longer listed looks like one that is applied by hand. */
@@ -92,7 +117,8 @@ export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUni
     const appliers = listAppliers(head, unit);
     const isAbandoned = (applier: ApplyUnit): boolean =>
       applier.deployer === undefined ? isAbandonedKustomization(applier) : getUse(applier) === "abandoned";
-    if (appliers.length > 0) return appliers.every((applier) => head.selections.has(applier.id) && isAbandoned(applier));
+    if (appliers.length > 0)
+      return appliers.every((applier) => head.selections.has(applier.id) && isAbandoned(applier));
     const formerFile = toMountPath(revision, unit.declaredAt.file);
     return (
       base.files.index.findDisablingKustomization(formerFile) !== undefined ||
@@ -102,7 +128,9 @@ export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUni
 
   /** Whether the change moves the deployer object, as it is, out of the reach of the deployer that applied it. */
   function hasLeftDeployer(unit: ApplyUnit): boolean {
-    const remainingFiles = new Set(head.catalog.findDeployedUnitsNamed(unit.name).map(({ declaredAt }) => declaredAt.file));
+    const remainingFiles = new Set(
+      head.catalog.findDeployedUnitsNamed(unit.name).map(({ declaredAt }) => declaredAt.file),
+    );
     const isSelfApplying = (former: ApplyUnit): boolean =>
       listAppliers(base, former).some(({ id, isBootstrap }) => isBootstrap || id === former.id);
     return base.catalog
@@ -144,7 +172,9 @@ export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUni
             other.declaredAt.file === declaredAt.file &&
             getClusterIdentity(other) === getClusterIdentity(unit),
         );
-    const [first] = listHeadRivals(unit).toSorted((a, b) => rankDeclaration(b) - rankDeclaration(a) || (a.unit.id < b.unit.id ? -1 : 1));
+    const [first] = listHeadRivals(unit).toSorted(
+      (a, b) => rankDeclaration(b) - rankDeclaration(a) || (a.unit.id < b.unit.id ? -1 : 1),
+    );
     return first?.unit === unit ? undefined : first?.unit;
   }
 

@@ -1,4 +1,7 @@
-/** Finds the changes of a ConfigMap or Secret that a unit takes values from, where neither of its builds could look that object up. */
+/**
+ * Finds the changes of a ConfigMap or Secret that a unit takes values from, where neither of its builds could look that
+ * object up.
+ */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { Gap, PredictedUnit } from "../../unit/types/public.ts";
@@ -11,18 +14,28 @@ export interface UnresolvedInputs {
   readonly variables: ReadonlySet<string> | "any";
 }
 
-export function findUnresolvedInputs(before: RenderedUnit | undefined, after: RenderedUnit | undefined): UnresolvedInputs | undefined {
+export function findUnresolvedInputs(
+  before: RenderedUnit | undefined,
+  after: RenderedUnit | undefined,
+): UnresolvedInputs | undefined {
   if (before === undefined || after === undefined || after.isPinned) return undefined;
   const references = [...(after.referencedObjects ?? [])].flatMap(([reference, object]) =>
-    /^(?:ConfigMap|Secret) /.test(reference) && (object ?? before.referencedObjects?.get(reference)) === undefined ? reference : [],
+    /^(?:ConfigMap|Secret) /.test(reference) && (object ?? before.referencedObjects?.get(reference)) === undefined
+      ? reference
+      : [],
   );
   if (references.length === 0) return undefined;
   const variables =
-    after.unit.source.kind === "chart" ? "any" : new Set(after.rendering.objects.flatMap(({ value }) => listUsedVariables(value)));
+    after.unit.source.kind === "chart"
+      ? "any"
+      : new Set(after.rendering.objects.flatMap(({ value }) => listUsedVariables(value)));
   return { references, variables };
 }
 
-/** Returns the first reference whose change may matter. `listVersions` gives the changed objects of that name, from base and head. */
+/**
+ * Returns the first reference whose change may matter. `listVersions` gives the changed objects of that name, from base
+ * and head.
+ */
 export function findChangedInput(
   { references, variables }: UnresolvedInputs,
   listVersions: (reference: string) => readonly Value[],

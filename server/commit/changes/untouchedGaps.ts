@@ -13,18 +13,26 @@ export function markUntouchedGaps(plan: PredictedUnit, sides: Sides, former: App
   function isUntouched(gap: Gap): boolean {
     if (changedFiles.has(gap.file)) return false;
     // A missing input also leaves the unit's deletions unknown, which is reported where the unit is declared.
-    return isConfined && (isAboutMissingInput(gap) || (gap.cause === "unknown-input" && gap.file === unit.declaredAt.file));
+    return (
+      isConfined && (isAboutMissingInput(gap) || (gap.cause === "unknown-input" && gap.file === unit.declaredAt.file))
+    );
   }
   return { ...plan, gaps: gaps.map((gap) => (isUntouched(gap) ? { ...gap, isPreexisting: true } : gap)) };
 }
 
 /**
- * A kustomization, a patch, a template or a values file can change what a missing base or chart renders. So the change must be confined
- * to other files, each of which holds objects that were rendered and compared, and it must remove no object.
+ * A kustomization, a patch, a template or a values file can change what a missing base or chart renders. So the change
+ * must be confined to other files, each of which holds objects that were rendered and compared, and it must remove no
+ * object.
  */
-function isConfinedToManifests({ unit, objects, texts }: PredictedUnit, { head, revision }: Sides, former: AppliedUnit): boolean {
+function isConfinedToManifests(
+  { unit, objects, texts }: PredictedUnit,
+  { head, revision }: Sides,
+  former: AppliedUnit,
+): boolean {
   const inputFiles = new Set([...texts.files, unit.declaredAt.file]);
-  const isInput = (file: string): boolean => inputFiles.has(file) || head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id);
+  const isInput = (file: string): boolean =>
+    inputFiles.has(file) || head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id);
   const changedInputs = revision.changedFiles.filter(isInput);
   const updatedFiles = new Set(objects.flatMap(({ action, file }) => (action === "update" ? file : [])));
   const isComparedManifest = (file: string): boolean =>

@@ -1,9 +1,18 @@
 /**
- * Reads which objects a unit's own files hold, without a build. It stands in where a build lacks a part or gives nothing. Only identities are
- * followed: namespaces, prefixes, suffixes, written variables and patches that delete. Other patches and replacements are not applied.
+ * Reads which objects a unit's own files hold, without a build. It stands in where a build lacks a part or gives
+ * nothing. Only identities are followed: namespaces, prefixes, suffixes, written variables and patches that delete.
+ * Other patches and replacements are not applied.
  */
 import path from "node:path";
-import { asMap, listAt, mergeValues, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  listAt,
+  mergeValues,
+  stringAt,
+  stringsAt,
+  type Value,
+  valueAt,
+} from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { isWithin, kustomizationNames, listFolderAndAncestors, readTextWithin } from "../../io/files/public.ts";
@@ -29,7 +38,11 @@ const maxObjects = 20_000;
  * With `isUnbuilt`, this also reads a chart's templates and the manifests in a folder without a kustomization.
  * Otherwise the build has those, or has left them out on purpose.
  */
-export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbuilt: boolean): Promise<readonly WrittenObject[]> {
+export async function listWrittenObjects(
+  tree: UnitTree,
+  unit: ApplyUnit,
+  isUnbuilt: boolean,
+): Promise<readonly WrittenObject[]> {
   const [root] = tree.files.getWorkspaceScope().repositoryRoots;
   let remainingReads = maxReads;
   let remainingObjects = maxObjects;
@@ -73,7 +86,9 @@ export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbu
     }
     for (const target of resolve("components")) objects = await readFolder(target, objects);
     const deletions = await listDeletions(folder, layer);
-    return objects.filter((object) => !deletions.some((target) => isTarget(object, target))).map((object) => rename(object, layer));
+    return objects
+      .filter((object) => !deletions.some((target) => isTarget(object, target)))
+      .map((object) => rename(object, layer));
   }
 
   /** Lists the targets of a layer's `$patch: delete`. */
@@ -84,7 +99,10 @@ export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbu
       const text = source.includes("$patch") ? source : await readText(path.join(folder, source));
       for (const patch of text?.includes("$patch") ? parseDocuments(text) : [])
         if (stringAt(patch, "$patch") === "delete")
-          targets.push(valueAt(entry, "target") ?? new Map(asMap(valueAt(patch, "metadata"))).set("kind", valueAt(patch, "kind") ?? null));
+          targets.push(
+            valueAt(entry, "target") ??
+              new Map(asMap(valueAt(patch, "metadata"))).set("kind", valueAt(patch, "kind") ?? null),
+          );
     }
     return targets;
   }
@@ -94,23 +112,36 @@ export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbu
    */
   async function scanFolder(folder: string, readMode: string): Promise<readonly WrittenObject[]> {
     const isRecursive = readMode === "tree" || readMode === "nested";
-    const files = [...tree.inputTexts.keys()].filter((file) => (isRecursive ? isWithin(file, folder) : path.dirname(file) === folder));
+    const files = [...tree.inputTexts.keys()].filter((file) =>
+      isRecursive ? isWithin(file, folder) : path.dirname(file) === folder,
+    );
     const builtFolders = new Set(
-      readMode === "nested" ? files.flatMap((file) => (kustomizationNames.includes(path.basename(file)) ? path.dirname(file) : [])) : [],
+      readMode === "nested"
+        ? files.flatMap((file) => (kustomizationNames.includes(path.basename(file)) ? path.dirname(file) : []))
+        : [],
     );
     const entries = new Set(
       files.flatMap((file) => {
-        const builtFolder = listFolderAndAncestors(path.dirname(file)).findLast((ancestor) => builtFolders.has(ancestor));
+        const builtFolder = listFolderAndAncestors(path.dirname(file)).findLast((ancestor) =>
+          builtFolders.has(ancestor),
+        );
         return builtFolder ?? (isUnbuilt && hasWrittenObjects(tree, file) ? file : []);
       }),
     );
-    return readLayer(folder, new Map([["resources", [...entries].map((entry) => path.relative(folder, entry))]]), [], [folder]);
+    return readLayer(
+      folder,
+      new Map([["resources", [...entries].map((entry) => path.relative(folder, entry))]]),
+      [],
+      [folder],
+    );
   }
 
   function readTemplates(chart: string): readonly WrittenObject[] {
     const folder = path.join(chart, "templates");
     return [...tree.inputTexts].flatMap(([file, text]) =>
-      isWithin(file, folder) ? readObjects(withoutActions(text), file).map((object) => ({ ...object, isTemplate: true as const })) : [],
+      isWithin(file, folder)
+        ? readObjects(withoutActions(text), file).map((object) => ({ ...object, isTemplate: true as const }))
+        : [],
     );
   }
 
@@ -125,7 +156,9 @@ export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbu
       continue;
     }
     const kustomization = await readKustomization(folder);
-    const own = await (kustomization === undefined ? scanFolder(folder, readMode) : readLayer(folder, kustomization, [], [folder]));
+    const own = await (kustomization === undefined
+      ? scanFolder(folder, readMode)
+      : readLayer(folder, kustomization, [], [folder]));
     const edited = await readLayer(folder, readDeployerLayer(spec), own, [folder]);
     objects.push(edited.map((object) => substituteVariables(object, valueAt(spec, "postBuild", "substitute"))));
   }
@@ -144,7 +177,9 @@ function readDeployerLayer(spec: Value | undefined): Value {
   return layer.set("namespace", stringAt(layer, "targetNamespace") ?? stringAt(layer, "namespace") ?? null);
 }
 
-/** A target that selects by labels or by a pattern is taken to select nothing, so its objects still count as deployed. */
+/**
+ * A target that selects by labels or by a pattern is taken to select nothing, so its objects still count as deployed.
+ */
 function isTarget({ key, writtenName }: WrittenObject, target: Value): boolean {
   if (["labelSelector", "annotationSelector"].some((field) => valueAt(target, field) !== undefined)) return false;
   const name = stringAt(target, "name") ?? key.name;
@@ -156,12 +191,19 @@ function rename(object: WrittenObject, layer: Value): WrittenObject {
   const namespace = stringAt(layer, "namespace") || undefined;
   if (kind === "CustomResourceDefinition") return object;
   if (kind === "Namespace") return withIdentity(object, namespace ?? name, undefined);
-  return withIdentity(object, `${stringAt(layer, "namePrefix") ?? ""}${name}${stringAt(layer, "nameSuffix") ?? ""}`, namespace);
+  return withIdentity(
+    object,
+    `${stringAt(layer, "namePrefix") ?? ""}${name}${stringAt(layer, "nameSuffix") ?? ""}`,
+    namespace,
+  );
 }
 
 function substituteVariables(object: WrittenObject, variables: Value | undefined): WrittenObject {
   const substitute = (text: string): string =>
-    text.replace(/\$\{(\w{1,100})(?::[-=][^${}]{0,100})?\}/g, (written, name: string) => stringAt(variables, name) ?? written);
+    text.replace(
+      /\$\{(\w{1,100})(?::[-=][^${}]{0,100})?\}/g,
+      (written, name: string) => stringAt(variables, name) ?? written,
+    );
   const { name, namespace } = object.key;
   return withIdentity(object, substitute(name), namespace && substitute(namespace));
 }

@@ -7,13 +7,18 @@ import { capitalize } from "../../../shared/util/text.ts";
 import { adviseOnManualEdit, composeRetireCommand, hasPlatformOptOut } from "../../checks/rules/public.ts";
 import type { FailedCommand } from "./failedCommand.ts";
 
-export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: FailedCommand, objectKind: string | undefined): string {
+export function adviseOnConflict(
+  owner: ManagerIdentity,
+  { options, isHelm }: FailedCommand,
+  objectKind: string | undefined,
+): string {
   // A chart's crds/ are no part of its release, so there is nothing to retire or migrate.
   if (options.skipCrds !== undefined && objectKind === "CustomResourceDefinition")
     return `To keep the cluster's CRDs, install with ${options.skipCrds}. To use the chart's, apply them first: kubectl ownership check gives the command, unless it would lose data`;
   const { role, kind, revertsChanges } = classifyManager({ names: { aliases: {}, us: [] } }, owner);
   const force = options.forceConflicts ?? "a forced apply";
-  if (kind === "autoscaler") return `If an autoscaler still scales this object, remove the field from the manifest. Otherwise use ${force}`;
+  if (kind === "autoscaler")
+    return `If an autoscaler still scales this object, remove the field from the manifest. Otherwise use ${force}`;
   if (role === "controller" && revertsChanges === "yes")
     return "Leave the field to that controller: remove it from the manifest, unless it is a list with items of yours. After a forced apply it would be written again";
   if (role === "controller" || hasPlatformOptOut(owner.manager))
@@ -31,10 +36,15 @@ export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: Fa
 /** The kinds whose deletion may destroy data, as errors name them. */
 const dataKindPattern = /^(?:persistentvolume(?:claim)?|namespace|customresourcedefinition|secret|statefulset)s?$/i;
 
-/** Advises on a hook whose object exists already. Only an install or upgrade takes its hooks from the chart, and not from the stored release. */
+/**
+ * Advises on a hook whose object exists already. Only an install or upgrade takes its hooks from the chart, and not
+ * from the stored release.
+ */
 export function adviseOnExistingHook({ options, hookEvent = "" }: FailedCommand, kind = ""): string {
   const mayHoldData = dataKindPattern.test(kind);
-  const chartCure = mayHoldData ? "give the hook another name" : "add before-hook-creation to the hook's helm.sh/hook-delete-policy";
+  const chartCure = mayHoldData
+    ? "give the hook another name"
+    : "add before-hook-creation to the hook's helm.sh/hook-delete-policy";
   const cures = [
     mayHoldData ? [] : "delete the live object if nothing else needs it",
     /install|upgrade/.test(hookEvent) ? chartCure : [],

@@ -13,11 +13,16 @@ const clusterFailures: readonly KnownApplyError[] = [
       /no matches for kind(?<!current release manifest.{0,400}) "(?<kind>\w{1,63})" in (?:version|group) "(?<version>[\w./-]{1,300})"/g,
     ...missingKind,
   },
-  { pattern: /API could not find (?:version "\w{1,63}" of )?(?<version>[\w.-]{1,253})\/(?<kind>\w{1,63}) for requested/g, ...missingKind },
+  {
+    pattern:
+      /API could not find (?:version "\w{1,63}" of )?(?<version>[\w.-]{1,253})\/(?<kind>\w{1,63}) for requested/g,
+    ...missingKind,
+  },
   {
     pattern: /namespaces "(?<namespace>[\w-]{1,63})" not found/g,
     reason: "The namespace {namespace} does not exist",
-    advice: "Create it first, or correct its name. Helm creates it with --create-namespace, and Argo CD with CreateNamespace=true",
+    advice:
+      "Create it first, or correct its name. Helm creates it with --create-namespace, and Argo CD with CreateNamespace=true",
     ruleCodes: ["namespace-missing"],
   },
   {
@@ -29,7 +34,8 @@ const clusterFailures: readonly KnownApplyError[] = [
   {
     pattern: /failed calling webhook "(?<webhook>[\w.-]{1,253})"/g,
     reason: "The API server could not call the admission webhook {webhook}",
-    advice: "The manifest is not at fault. Check that the webhook's pods are ready and that its certificate is valid, then apply again",
+    advice:
+      "The manifest is not at fault. Check that the webhook's pods are ready and that its certificate is valid, then apply again",
   },
   {
     pattern:
@@ -52,7 +58,8 @@ const toolFailures: readonly KnownApplyError[] = [
     ruleCodes: ["namespace-required"],
   },
   {
-    pattern: /the namespace from the provided object "(?<namespace>[\w-]{1,63})" does not match the namespace "(?<flag>[\w-]{1,63})"/g,
+    pattern:
+      /the namespace from the provided object "(?<namespace>[\w-]{1,63})" does not match the namespace "(?<flag>[\w-]{1,63})"/g,
     reason: "The manifest says namespace {namespace}, and -n says {flag}",
     advice: "Drop the flag, or make the two agree",
     ruleCodes: ["namespace-mismatch"],
@@ -101,19 +108,23 @@ const toolFailures: readonly KnownApplyError[] = [
     ruleCodes: ["release-blocked"],
   },
   {
-    pattern: /(?:substitute from '|could not resolve (?=Secret|ConfigMap))[^:]{1,600}: \w{1,10} "(?<source>[\w.-]{1,253})" not found/g,
+    pattern:
+      /(?:substitute from '|could not resolve (?=Secret|ConfigMap))[^:]{1,600}: \w{1,10} "(?<source>[\w.-]{1,253})" not found/g,
     reason: "Flux reads variables or values from {source}, which is not in the cluster",
-    advice: "Create that ConfigMap or Secret in the namespace of the Flux object, correct the name, or set optional: true",
+    advice:
+      "Create that ConfigMap or Secret in the namespace of the Flux object, correct the name, or set optional: true",
     ruleCodes: ["build-fails"],
   },
   {
     pattern: /mapping key "[^"]{1,300}" already defined at line/g,
     reason: "A key is written twice in one map",
-    advice: "Remove one of the two. The error counts lines in the built object, so run kubectl ownership check to get the file's line",
+    advice:
+      "Remove one of the two. The error counts lines in the built object, so run kubectl ownership check to get the file's line",
     ruleCodes: ["build-fails", "yaml-duplicate-key"],
   },
   {
-    pattern: /(?:(?:execution|parse) error at \(|template: (?!.{1,900}unable to get apiresource))(?<template>[\w./-]{1,400}:\d{1,6})[:)]/g,
+    pattern:
+      /(?:(?:execution|parse) error at \(|template: (?!.{1,900}unable to get apiresource))(?<template>[\w./-]{1,400}:\d{1,6})[:)]/g,
     reason: "The chart does not render: it stops at {template}",
     advice: "Set the value that the error asks for, or correct the template",
     ruleCodes: ["build-fails"],
@@ -172,7 +183,8 @@ const toolFailures: readonly KnownApplyError[] = [
     ruleCodes: ["refused-flag"],
   },
   {
-    pattern: /create: failed to create: Request entity too large|chart file "[^"]{1,400}" is larger than the maximum file size/g,
+    pattern:
+      /create: failed to create: Request entity too large|chart file "[^"]{1,400}" is larger than the maximum file size/g,
     reason: "The chart or its release is too large for Helm",
     advice: "List the files that no template needs, and .git, in .helmignore",
     ruleCodes: ["release-too-large"],

@@ -1,5 +1,6 @@
 /**
- * Explains the apply errors in a tool's output: the conflicting field manager, what to do, and the source lines that each error refers to.
+ * Explains the apply errors in a tool's output: the conflicting field manager, what to do, and the source lines that
+ * each error refers to.
  */
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
@@ -9,7 +10,13 @@ import { existingHook } from "../../checks/rules/public.ts";
 import type { Plan, PlanOptions } from "../../unit/types/public.ts";
 import { adviseOnConflict, adviseOnExistingHook } from "./conflictAdvice.ts";
 import { acceptsOptionsIn } from "./failedCommand.ts";
-import { chooseSources, type ErrorSourceMatch, findSuspects, matchesPartialIdentity, type Suspect } from "./matchSources.ts";
+import {
+  chooseSources,
+  type ErrorSourceMatch,
+  findSuspects,
+  matchesPartialIdentity,
+  type Suspect,
+} from "./matchSources.ts";
 import { type ApplyError, parseApplyFailures } from "./parseErrors.ts";
 
 export const noErrorRecognizedMessage =
@@ -33,7 +40,8 @@ export function createErrorExplainer(text: string): ErrorExplainer | undefined {
       states: true,
       snapshots: true,
       locations: true,
-      detailsFor: ({ object }) => failures.some(({ errors }) => errors.every((error) => matchesPartialIdentity(error.object, object))),
+      detailsFor: ({ object }) =>
+        failures.some(({ errors }) => errors.every((error) => matchesPartialIdentity(error.object, object))),
     },
     addPlan(plan) {
       for (const failure of failures) failure.suspects.push(...findSuspects(failure, plan));
@@ -51,8 +59,10 @@ export function createErrorExplainer(text: string): ErrorExplainer | undefined {
 function explainError(error: ApplyError, matches: readonly ErrorSourceMatch[]): ExplainedError {
   const { object, path, cause, command } = error;
   const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
-  const subject = "isSentence" in cause ? "" : [objectName, path ?? ""].filter((part) => part !== "").join(": ") || "An object";
-  // The advice of a single matching finding was checked against the live object. It is meant for the file's deployer, which may be another.
+  const subject =
+    "isSentence" in cause ? "" : [objectName, path ?? ""].filter((part) => part !== "").join(": ") || "An object";
+  // The advice of a single matching finding was checked against the live object. It is meant for the file's deployer,
+  // which may be another.
   const findingAdvice = matches.length === 1 ? matches[0]?.advice : undefined;
   const isFindingUsable = findingAdvice !== undefined && acceptsOptionsIn(findingAdvice, command);
   return {

@@ -28,7 +28,9 @@ const helmOptions: CommandOptions = {
 };
 const crdInstallOptions: CommandOptions = { ...helmOptions, skipCrds: "--skip-crds" };
 const kubectlOptions: CommandOptions = { forceConflicts: "--force-conflicts", serverSide: "--server-side" };
-const unknownToolOptions: CommandOptions = { forceConflicts: "your tool's force option (in kubectl, --force-conflicts)" };
+const unknownToolOptions: CommandOptions = {
+  forceConflicts: "your tool's force option (in kubectl, --force-conflicts)",
+};
 
 type OptionsByPattern = readonly (readonly [RegExp, CommandOptions])[];
 
@@ -39,11 +41,18 @@ const helmPattern =
 const helmWrappers: OptionsByPattern = [
   [
     /Helm (?:install|upgrade|rollback|uninstall|test) (?:failed )?for release|"controller": ?"helmrelease"/,
-    { takeOwnership: "disableTakeOwnership: false in the HelmRelease", skipHooks: "disableHooks: true in the HelmRelease" },
+    {
+      takeOwnership: "disableTakeOwnership: false in the HelmRelease",
+      skipHooks: "disableHooks: true in the HelmRelease",
+    },
   ],
   [
     /\bhelm_release\b/,
-    { takeOwnership: "take_ownership = true", skipHooks: "disable_webhooks = true", upgradeOrInstall: "upgrade_install = true" },
+    {
+      takeOwnership: "take_ownership = true",
+      skipHooks: "disable_webhooks = true",
+      upgradeOrInstall: "upgrade_install = true",
+    },
   ],
   [/kubernetes:helm\.sh\/v\d:Release/, { skipHooks: "disableWebhooks: true" }],
   [
@@ -87,7 +96,8 @@ const lookaheadLength = 400;
 export function createCommandIdentifier(text: string): (offset: number) => FailedCommand {
   const findOptions = (tools: OptionsByPattern, part: string): CommandOptions | undefined =>
     tools.find(([pattern]) => pattern.test(part))?.[1];
-  const optionsOfHelm = findOptions(helmWrappers, text) ?? (text.includes("failed to install CRD ") ? crdInstallOptions : helmOptions);
+  const optionsOfHelm =
+    findOptions(helmWrappers, text) ?? (text.includes("failed to install CRD ") ? crdInstallOptions : helmOptions);
   const defaultOptions = (helmPattern.test(text) ? optionsOfHelm : findOptions(otherTools, text)) ?? unknownToolOptions;
   return (offset) => {
     const before = text.slice(Math.max(0, offset - lookbehindLength), offset);

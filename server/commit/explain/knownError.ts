@@ -2,7 +2,10 @@ import type { CommandOptions } from "./failedCommand.ts";
 
 /** An error text, other than a field conflict, that the Explain Apply Error command recognizes. */
 export interface KnownApplyError {
-  /** Its groups `kind`, `namespace`, `name` and `path` say what the error is about. No group may capture a value, which could be secret. */
+  /**
+   * Its groups `kind`, `namespace`, `name` and `path` say what the error is about. No group may capture a value, which
+   * could be secret.
+   */
   readonly pattern: RegExp;
   /** Where the field path appears: right before the match, or at the start of a "PATH: Invalid value: …" error. */
   readonly fieldPathFormat?: "schema" | "validation";

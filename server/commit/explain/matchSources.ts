@@ -1,4 +1,6 @@
-/** Finds the source lines that an error is about: by the object's name if the error has one, and by manager and path. */
+/**
+ * Finds the source lines that an error is about: by the object's name if the error has one, and by manager and path.
+ */
 import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath, printPathElement } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
@@ -18,7 +20,10 @@ import type { ApplyError, ApplyFailure, PartialObjectIdentity } from "./parseErr
 
 export interface ErrorSourceMatch {
   readonly source: ApplyErrorSourceLocation;
-  /** How strongly the source matches the error: 4 by a finding on the field, 3 by one near it, 2 by the field's owner, otherwise 1. */
+  /**
+   * How strongly the source matches the error: 4 by a finding on the field, 3 by one near it, 2 by the field's owner,
+   * otherwise 1.
+   */
   readonly matchStrength: number;
   readonly advice: string | undefined;
 }
@@ -31,7 +36,8 @@ export interface Suspect {
 }
 
 export function matchesPartialIdentity({ kind, namespace, name }: PartialObjectIdentity, key: ObjectKey): boolean {
-  if ((name ?? key.name) !== key.name || (namespace !== undefined && (key.namespace ?? namespace) !== namespace)) return false;
+  if ((name ?? key.name) !== key.name || (namespace !== undefined && (key.namespace ?? namespace) !== namespace))
+    return false;
   return kind === undefined || isNameOfKind(kind, key) || findBundledKindByName(kind)?.kind === key.kind;
 }
 
@@ -43,13 +49,21 @@ export function findSuspects({ errors }: ApplyFailure, plan: Plan): readonly Sus
       const matches = errors.map((error) => findErrorSourceInObject(error, plan, plannedObject));
       const strength = matches.reduce((sum, match) => sum + (match?.matchStrength ?? 0), 0);
       // An object that has further conflicts would have failed with a longer error.
-      const hasSameConflictCount = plannedObject.serverMessage?.startsWith(`Apply failed with ${errors.length} conflict`) === true;
-      return matches.some((match) => match !== undefined) ? [{ matches, rank: 2 * strength + Number(hasSameConflictCount) }] : [];
+      const hasSameConflictCount =
+        plannedObject.serverMessage?.startsWith(`Apply failed with ${errors.length} conflict`) === true;
+      return matches.some((match) => match !== undefined)
+        ? [{ matches, rank: 2 * strength + Number(hasSameConflictCount) }]
+        : [];
     });
 }
 
-/** Returns the sources of each error of the failure, all taken from the objects that match the failure as a whole best. */
-export function chooseSources({ errors, count }: ApplyFailure, suspects: readonly Suspect[]): readonly (readonly ErrorSourceMatch[])[] {
+/**
+ * Returns the sources of each error of the failure, all taken from the objects that match the failure as a whole best.
+ */
+export function chooseSources(
+  { errors, count }: ApplyFailure,
+  suspects: readonly Suspect[],
+): readonly (readonly ErrorSourceMatch[])[] {
   const bestRank = suspects.reduce((best, { rank }) => Math.max(best, rank), 0);
   const bestSuspects = suspects.filter(({ rank }) => rank === bestRank);
   return errors.map(({ object, cause }, index) => {
@@ -65,7 +79,11 @@ export function chooseSources({ errors, count }: ApplyFailure, suspects: readonl
   });
 }
 
-function findErrorSourceInObject(error: ApplyError, plan: Plan, plannedObject: PlannedObject): ErrorSourceMatch | undefined {
+function findErrorSourceInObject(
+  error: ApplyError,
+  plan: Plan,
+  plannedObject: PlannedObject,
+): ErrorSourceMatch | undefined {
   const { object, path: text, cause } = error;
   const { snapshot, states, findings } = plannedObject;
   const parsePath = (printedPath: string): FieldPath | undefined =>
@@ -80,25 +98,39 @@ function findErrorSourceInObject(error: ApplyError, plan: Plan, plannedObject: P
   const exactFinding = findingsOfCause.find(
     (candidate) => text === undefined || printPath(candidate.path) === (path ? printPath(path) : text),
   );
-  // The server may name a neighbour or the parent of the field that a rule reports: `rollingUpdate` for `type: Recreate`.
+  // The server may name a neighbour or the parent of the field that a rule reports: `rollingUpdate` for
+  // `type: Recreate`.
   const enclosingPath = manager === undefined && text !== undefined ? findEnclosingPath(text, parsePath) : undefined;
   const finding =
     exactFinding ??
     (enclosingPath && findingsOfCause.find((candidate) => isAtOrBelow(candidate.path, enclosingPath))) ??
     findingsOfCause.find(({ code }) => manager === undefined && code === unreadableOwners.code);
-  const isOwnedByManager = path && states?.before?.managedFields.some((entry) => entry.manager === manager && has(entry.fields, path));
+  const isOwnedByManager =
+    path && states?.before?.managedFields.some((entry) => entry.manager === manager && has(entry.fields, path));
   const isCertain = exactFinding !== undefined || object.name !== undefined;
-  // With no object name or matching finding, skip an object that lacks the field, or in which the error's field manager does not own it.
-  if (!isCertain && finding === undefined && (path === undefined || (manager !== undefined && isOwnedByManager === false)))
+  // With no object name or matching finding, skip an object that lacks the field, or in which the error's field manager
+  // does not own it.
+  if (
+    !isCertain &&
+    finding === undefined &&
+    (path === undefined || (manager !== undefined && isOwnedByManager === false))
+  )
     return undefined;
   const location = finding ?? (path && states?.locate(path)) ?? plannedObject;
-  const source = { ...toFileLocation(plan, location), object: toSanitizedLine(formatObjectKey(plannedObject.object)), isCertain };
+  const source = {
+    ...toFileLocation(plan, location),
+    object: toSanitizedLine(formatObjectKey(plannedObject.object)),
+    isCertain,
+  };
   const matchStrength = exactFinding ? 4 : finding ? 3 : isOwnedByManager ? 2 : 1;
   return { source, matchStrength, advice: finding && composeAdviceWithCommand(finding, describeCommandOrPreview) };
 }
 
 /** Returns the longest prefix of a printed path that exists in the object. */
-function findEnclosingPath(printedPath: string, parsePath: (text: string) => FieldPath | undefined): FieldPath | undefined {
+function findEnclosingPath(
+  printedPath: string,
+  parsePath: (text: string) => FieldPath | undefined,
+): FieldPath | undefined {
   const ends = [...printedPath.matchAll(/[.[]|$/g)].map(({ index }) => index).reverse();
   for (const end of ends) {
     const path = parsePath(printedPath.slice(0, end));
@@ -107,14 +139,22 @@ function findEnclosingPath(printedPath: string, parsePath: (text: string) => Fie
   return undefined;
 }
 
-/** Parses a printed field path by walking the object, because keys may contain dots. Also accepts the list indexes of validation errors. */
+/**
+ * Parses a printed field path by walking the object, because keys may contain dots. Also accepts the list indexes of
+ * validation errors.
+ */
 function parsePrintedFieldPath(printedPath: string, value: Value, type: SchemaType | undefined): FieldPath | undefined {
   if (printedPath === "") return [];
   for (const [index, child] of listValueChildren(value, type).entries()) {
-    const spellings = [printPathElement(child.element), `[${child.element.kind === "field" ? child.element.name : index}]`];
+    const spellings = [
+      printPathElement(child.element),
+      `[${child.element.kind === "field" ? child.element.name : index}]`,
+    ];
     const matchedSpelling = spellings.find((spelling) => printedPath.startsWith(spelling));
     const remainingPath =
-      matchedSpelling === undefined ? undefined : parsePrintedFieldPath(printedPath.slice(matchedSpelling.length), child.value, child.type);
+      matchedSpelling === undefined
+        ? undefined
+        : parsePrintedFieldPath(printedPath.slice(matchedSpelling.length), child.value, child.type);
     if (remainingPath !== undefined) return [child.element, ...remainingPath];
   }
   return undefined;

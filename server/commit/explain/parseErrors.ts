@@ -34,7 +34,11 @@ const maxErrors = 200;
 /** How many characters before an error are searched for the name of its object. */
 const objectNameLookbehindLength = 800;
 
-export const knownApplyErrors: readonly KnownApplyError[] = [...relatedObjectErrors, ...objectRefusals, ...deploymentFailures];
+export const knownApplyErrors: readonly KnownApplyError[] = [
+  ...relatedObjectErrors,
+  ...objectRefusals,
+  ...deploymentFailures,
+];
 
 export function parseApplyFailures(output: string): readonly ApplyFailure[] {
   const text = stripPatchInputs(stripLogFormatting(output.slice(-maxOutputLength)));
@@ -61,7 +65,10 @@ function stripLogFormatting(output: string): string {
     .replace(/[\s\u2502\u2577\u2575]+/g, " ");
 }
 
-/** Removes the three whole objects that kubectl prints between an object's name and the reason why it could not compute its patch. */
+/**
+ * Removes the three whole objects that kubectl prints between an object's name and the reason why it could not compute
+ * its patch.
+ */
 function stripPatchInputs(text: string): string {
   const [start = "", ...parts] = text.split("creating patch with: original:");
   return start + parts.map((part) => part.slice(Math.max(0, part.indexOf("} for: ")))).join("");
@@ -86,7 +93,12 @@ function parseConflictErrors(text: string, identifyCommand: CommandIdentifier): 
     nextOffset += block.length + conflictPrefix.length;
     const conflicts = [...block.matchAll(headingPattern)].flatMap(
       ({ 0: headingText, 1: manager = "", 2: subresource = "", 3: apiVersion = "", index: start }) => {
-        const cause: ManagerIdentity = { manager, subresource, apiVersion, operation: apiVersion === "" ? "Apply" : "Update" };
+        const cause: ManagerIdentity = {
+          manager,
+          subresource,
+          apiVersion,
+          operation: apiVersion === "" ? "Apply" : "Update",
+        };
         const errors: ApplyError[] = [];
         fieldPattern.lastIndex = start + headingText.length;
         for (let match = fieldPattern.exec(block); match !== null; match = fieldPattern.exec(block))
@@ -112,7 +124,8 @@ function parseNonConflictErrors(text: string, identifyCommand: CommandIdentifier
     const { groups = {} } = match;
     const path = groups.path ?? findErrorFieldPath(cause, precedingText, match[0].length);
     return {
-      object: cause.isSentence || groups.name !== undefined ? toPartialIdentity(groups) : findLastNamedObject(precedingText),
+      object:
+        cause.isSentence || groups.name !== undefined ? toPartialIdentity(groups) : findLastNamedObject(precedingText),
       path: path?.replace(/^\.?/, "."),
       cause: { ...cause, reason: cause.reason.replace(/\{(\w+)\}/g, (_, group: string) => groups[group] ?? "") },
       command: identifyCommand(end),
@@ -124,10 +137,16 @@ function parseNonConflictErrors(text: string, identifyCommand: CommandIdentifier
   return errors.filter((error, index) => error.path === undefined || keys.indexOf(getErrorKey(error)) === index);
 }
 
-function findErrorFieldPath({ fieldPathFormat }: KnownApplyError, text: string, reasonLength: number): string | undefined {
+function findErrorFieldPath(
+  { fieldPathFormat }: KnownApplyError,
+  text: string,
+  reasonLength: number,
+): string | undefined {
   if (fieldPathFormat === undefined) return undefined;
   const errorTypeMatches = [
-    ...text.matchAll(/: (?:Invalid value|Forbidden|Required value|Unsupported value|Duplicate value|Too long|Too many|Not found)/g),
+    ...text.matchAll(
+      /: (?:Invalid value|Forbidden|Required value|Unsupported value|Duplicate value|Too long|Too many|Not found)/g,
+    ),
   ];
   const end = fieldPathFormat === "schema" ? text.length - reasonLength : errorTypeMatches.at(-1)?.index;
   return end === undefined
@@ -153,12 +172,19 @@ const objectMentionPatterns: readonly RegExp[] = [
 
 /** Returns the last object that the text mentions. Its namespace may come from an earlier mention of the same name. */
 function findLastNamedObject(text: string): PartialObjectIdentity {
-  const mentions = objectMentionPatterns.flatMap((pattern) => [...text.matchAll(pattern)]).sort((a, b) => a.index - b.index);
+  const mentions = objectMentionPatterns
+    .flatMap((pattern) => [...text.matchAll(pattern)])
+    .sort((a, b) => a.index - b.index);
   const lastMention = mentions.at(-1)?.groups;
-  const mentionedNamespace = mentions.findLast(({ groups }) => groups?.name === lastMention?.name && groups?.namespace)?.groups?.namespace;
+  const mentionedNamespace = mentions.findLast(({ groups }) => groups?.name === lastMention?.name && groups?.namespace)
+    ?.groups?.namespace;
   return toPartialIdentity({ ...lastMention, namespace: mentionedNamespace });
 }
 
-function toPartialIdentity({ kind, namespace, name }: Readonly<Record<string, string | undefined>>): PartialObjectIdentity {
+function toPartialIdentity({
+  kind,
+  namespace,
+  name,
+}: Readonly<Record<string, string | undefined>>): PartialObjectIdentity {
   return { ...(kind && { kind }), ...(namespace && { namespace }), ...(name && { name }) };
 }

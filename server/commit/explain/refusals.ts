@@ -19,13 +19,15 @@ const missingMergeKey = {
 
 const blockingEntry = {
   fieldPathFormat: "schema",
-  advice: "The manifest is right. Run kubectl ownership check on it for the manager's name and a patch that updates that entry's version",
+  advice:
+    "The manifest is right. Run kubectl ownership check on it for the manager's name and a patch that updates that entry's version",
   ruleCodes: ["unreadable-owners"],
 } as const;
 
 const decodingErrors: readonly KnownApplyError[] = [
   {
-    pattern: /: field not declared in schema(?<=failed to convert \w{1,10} object at version (?<version>[\w./-]{1,300}): .{1,500})/g,
+    pattern:
+      /: field not declared in schema(?<=failed to convert \w{1,10} object at version (?<version>[\w./-]{1,300}): .{1,500})/g,
     reason: "does not exist in {version}, at which a managedFields entry of the live object is recorded",
     ...blockingEntry,
   },
@@ -38,7 +40,10 @@ const decodingErrors: readonly KnownApplyError[] = [
   { pattern: /: field not declared in schema/g, fieldPathFormat: "schema", ...unknownField },
   { pattern: /unknown field "(?<path>[^"\s]{1,400})"/g, ...unknownField },
   { pattern: /: expected (?:string|numeric|boolean|list|map)/g, fieldPathFormat: "schema", ...wrongType },
-  { pattern: /cannot unmarshal [^:]{1,60}? into Go struct field \w{0,80}(?<path>\.[\w.]{1,400}) of type/g, ...wrongType },
+  {
+    pattern: /cannot unmarshal [^:]{1,60}? into Go struct field \w{0,80}(?<path>\.[\w.]{1,400}) of type/g,
+    ...wrongType,
+  },
   { pattern: /in body must be of type/g, fieldPathFormat: "validation", ...wrongType },
   {
     pattern: /unrecognized type: \w|cannot convert \w{1,20} to \w|cannot restore (?:slice|map|struct) from/g,
@@ -76,9 +81,11 @@ const decodingErrors: readonly KnownApplyError[] = [
 
 const metadataErrors: readonly KnownApplyError[] = [
   {
-    pattern: /(?<kind>persistentvolumeclaims) "(?<name>[\w.-]{1,253})" is forbidden: only dynamically provisioned pvc can be resized/g,
+    pattern:
+      /(?<kind>persistentvolumeclaims) "(?<name>[\w.-]{1,253})" is forbidden: only dynamically provisioned pvc can be resized/g,
     reason: "cannot grow: its StorageClass does not allow expansion, or it has none",
-    advice: "Keep the live size, or first set allowVolumeExpansion: true in the class if its driver supports that. Force does not help",
+    advice:
+      "Keep the live size, or first set allowVolumeExpansion: true in the class if its driver supports that. Force does not help",
     ruleCodes: ["claim-cannot-grow"],
   },
   {
@@ -88,7 +95,8 @@ const metadataErrors: readonly KnownApplyError[] = [
     ruleCodes: ["stale-resource-version"],
   },
   {
-    pattern: /metadata\.managedFields must be nil|uid mismatch: |resourceVersion should not be set on objects to be created/g,
+    pattern:
+      /metadata\.managedFields must be nil|uid mismatch: |resourceVersion should not be set on objects to be created/g,
     reason: "was sent with metadata that only the server sets",
     advice: "Remove managedFields, uid and resourceVersion from the manifest",
     ruleCodes: ["server-set-field", "stale-resource-version"],
@@ -115,7 +123,8 @@ const metadataErrors: readonly KnownApplyError[] = [
   {
     pattern: /(?:: |")[iI]nvalid JSON [dD]ocument/g,
     reason: "has a last-applied annotation in the cluster that is not valid JSON",
-    advice: "Remove the annotation kubectl.kubernetes.io/last-applied-configuration from the live object, then apply again",
+    advice:
+      "Remove the annotation kubectl.kubernetes.io/last-applied-configuration from the live object, then apply again",
     ruleCodes: ["unreadable-last-applied"],
   },
   {
@@ -155,7 +164,12 @@ const validationErrors: readonly KnownApplyError[] = [
       "The other field may be left over in the live object. If a former deployer holds it, retire that with kubectl ownership migrate --retire. Otherwise change both there in one kubectl edit",
     ruleCodes: ["excluded-field", "invalid-field"],
   },
-  { pattern: /field can not be less than/g, reason: "cannot shrink", advice: "Use at least the live size", ruleCodes: ["invalid-field"] },
+  {
+    pattern: /field can not be less than/g,
+    reason: "cannot shrink",
+    advice: "Use at least the live size",
+    ruleCodes: ["invalid-field"],
+  },
   {
     pattern: /must be specified for an update/g,
     reason: "is missing from the update",
@@ -165,7 +179,8 @@ const validationErrors: readonly KnownApplyError[] = [
   {
     pattern: /missing from spec\.versions|must appear in spec\.versions/g,
     reason: "names a version that the CRD no longer has",
-    advice: "Keep that version in spec.versions until its objects are migrated and it is removed from status.storedVersions",
+    advice:
+      "Keep that version in spec.versions until its objects are migrated and it is removed from status.storedVersions",
     ruleCodes: ["crd-ownership-change"],
   },
   {
@@ -184,14 +199,21 @@ const validationErrors: readonly KnownApplyError[] = [
   {
     pattern: /: Duplicate value:/g,
     reason: "is the same as in another item of its list",
-    advice: "Rename or remove one. The other item may be left over in the live object: if so, remove it with kubectl edit",
+    advice:
+      "Rename or remove one. The other item may be left over in the live object: if so, remove it with kubectl edit",
     ruleCodes: ["invalid-field", "duplicate-item"],
   },
-  { pattern: /: Required value/g, reason: "is required", advice: "Add it to the manifest", ruleCodes: ["invalid-field"] },
+  {
+    pattern: /: Required value/g,
+    reason: "is required",
+    advice: "Add it to the manifest",
+    ruleCodes: ["invalid-field"],
+  },
   {
     pattern: /(?<!patch|""): (?:Invalid value|Forbidden|Unsupported value|Too long|Too many|Not found):/g,
     reason: "failed the server's validation",
-    advice: "Correct it as the error says. If the manifest lacks this field, it is left over in the live object. Force does not help",
+    advice:
+      "Correct it as the error says. If the manifest lacks this field, it is left over in the live object. Force does not help",
     ruleCodes: ["invalid-field", "excluded-field", "immutable-field"],
   },
 ];
@@ -203,7 +225,8 @@ const podRefusals: readonly KnownApplyError[] = [
   {
     pattern: /violates? PodSecurity "(?<level>baseline|restricted):/g,
     reason: "The pod violates the Pod Security level {level}. Where that is enforced, it does not start",
-    advice: "Change the fields that the error lists, or use a namespace whose pod-security.kubernetes.io/enforce label allows them",
+    advice:
+      "Change the fields that the error lists, or use a namespace whose pod-security.kubernetes.io/enforce label allows them",
     ruleCodes: ["pod-security"],
   },
   {
@@ -213,7 +236,8 @@ const podRefusals: readonly KnownApplyError[] = [
     ruleCodes: ["pod-resources"],
   },
   {
-    pattern: /is forbidden: \[?(?:m(?:in|ax)imum [\w./-]{1,317} usage|[\w./-]{1,317} max limit to request ratio) per (?:Container|Pod)/g,
+    pattern:
+      /is forbidden: \[?(?:m(?:in|ax)imum [\w./-]{1,317} usage|[\w./-]{1,317} max limit to request ratio) per (?:Container|Pod)/g,
     reason: "A LimitRange of the namespace refuses the pod's resources",
     advice: adviceOnResources,
     ruleCodes: ["pod-resources"],

@@ -2,13 +2,23 @@
 import type { KnownApplyError } from "./knownError.ts";
 
 const collision = {
-  advice: "If this object replaces that one, delete that first: Helm and Flux create before they delete. Force does not help",
+  advice:
+    "If this object replaces that one, delete that first: Helm and Flux create before they delete. Force does not help",
   ruleCodes: ["predecessor-collision"],
 };
-const missingTarget = { isSentence: true, advice: "Add it, or correct the reference", ruleCodes: ["broken-reference"] } as const;
+const missingTarget = {
+  isSentence: true,
+  advice: "Add it, or correct the reference",
+  ruleCodes: ["broken-reference"],
+} as const;
 
 export const relatedObjectErrors: readonly KnownApplyError[] = [
-  { pattern: /provided port is already allocated/g, fieldPathFormat: "validation", reason: "is taken by another Service", ...collision },
+  {
+    pattern: /provided port is already allocated/g,
+    fieldPathFormat: "validation",
+    reason: "is taken by another Service",
+    ...collision,
+  },
   {
     pattern: /is already defined in ingress (?<holder>[\w./-]{0,316}\w)/g,
     isSentence: true,
@@ -52,10 +62,12 @@ export const relatedObjectErrors: readonly KnownApplyError[] = [
     ...missingTarget,
   },
   {
-    pattern: /(?:failed (?:pre|post)-\w{7}|(?:pre|post)-\w{7} hooks failed): .{0,300}?(?:timed out waiting|deadline exceeded)/g,
+    pattern:
+      /(?:failed (?:pre|post)-\w{7}|(?:pre|post)-\w{7} hooks failed): .{0,300}?(?:timed out waiting|deadline exceeded)/g,
     isSentence: true,
     reason: "Helm gave up waiting for a hook",
-    advice: "Look at the events of its pod. A hook cannot use a ConfigMap, Secret or ServiceAccount that the release creates after it",
+    advice:
+      "Look at the events of its pod. A hook cannot use a ConfigMap, Secret or ServiceAccount that the release creates after it",
     ruleCodes: ["broken-reference"],
   },
 ];

@@ -40,7 +40,10 @@ export function toChartSource({ chart, values, flags }: RenderedHelmRelease, fol
   const chartPath = toRelativePath(chart);
   // Without `./`, Helm may interpret the path as a repository chart.
   return {
-    chart: [chartPath.startsWith(".") ? chartPath : `./${chartPath}`, ...valuesFiles.map((file) => `--values=${toRelativePath(file)}`)],
+    chart: [
+      chartPath.startsWith(".") ? chartPath : `./${chartPath}`,
+      ...valuesFiles.map((file) => `--values=${toRelativePath(file)}`),
+    ],
     omitsArguments,
   };
 }
@@ -54,14 +57,21 @@ export function composeMigrationCommands(
   const automaticMigration = findMigrationAdvice(manager)?.automaticMigrationNote;
   if (automaticMigration !== undefined) return [`# ${automaticMigration}`];
   const chart = "chart" in source ? source : undefined;
-  if (manager === helmManager) return [...new Set(snapshots.flatMap((snapshot) => composeHelmUpgrade(snapshot, force, chart)))];
+  if (manager === helmManager)
+    return [...new Set(snapshots.flatMap((snapshot) => composeHelmUpgrade(snapshot, force, chart)))];
   const target = findCommonKubectlTarget(snapshots);
-  const command = target && composeApplyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
+  const command =
+    target && composeApplyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
   if (command === undefined) return [];
-  return [...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']), command];
+  return [
+    ...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']),
+    command,
+  ];
 }
 
-/** Builds the `helm upgrade` command. Without `source` the chart and its values are unknown, so it has a placeholder. */
+/**
+ * Builds the `helm upgrade` command. Without `source` the chart and its values are unknown, so it has a placeholder.
+ */
 function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSource | undefined): readonly string[] {
   if (live.state !== "live" || live.source.from !== "cluster") return [];
   const release = readReleaseAnnotations(live.live.object);
@@ -74,10 +84,14 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
   return [...(source.omitsArguments ? ["# Add your other usual values"] : []), command];
 }
 
-/** Returns one sentence per deployment tool, describing the extra steps needed to return it to client-side apply after the undo script. */
+/**
+ * Returns one sentence per deployment tool, describing the extra steps needed to return it to client-side apply after
+ * the undo script.
+ */
 export function describeRollbackSteps(objects: readonly { readonly as?: string }[]): readonly string[] {
   const managers = objects.flatMap(({ as }) => (as === undefined || as === kubectlManager ? [] : as));
-  const defaultStep = 'Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.';
+  const defaultStep =
+    'Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.';
   return [...new Set(managers.map((manager) => findMigrationAdvice(manager)?.rollbackStep ?? defaultStep))];
 }
 
@@ -92,10 +106,17 @@ export function buildUndoPatch(snapshot: Snapshot): PatchFile | undefined {
 
 /** Writes a plan's undo script, or reuses an identical one. Returns its name or an error. */
 export function writeUndoScript(
-  { objects, undo: patches }: { readonly objects: readonly { readonly as?: string }[]; readonly undo: readonly PatchFile[] },
+  {
+    objects,
+    undo: patches,
+  }: { readonly objects: readonly { readonly as?: string }[]; readonly undo: readonly PatchFile[] },
   { cwd, name }: { readonly cwd: string; readonly name: string | undefined },
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
-  const script = { comments: [...undoScriptHeading, ...describeRollbackSteps(objects)], patches, failureText: "was not restored" };
+  const script = {
+    comments: [...undoScriptHeading, ...describeRollbackSteps(objects)],
+    patches,
+    failureText: "was not restored",
+  };
   return writeScript(script, { cwd, name, defaultName: "undo-migration", flag: "--undo" });
 }
 

@@ -8,7 +8,11 @@ export interface WriteProblem {
 }
 
 /** Counts as "written" if the file already has this text. Returns "taken" if it exists with a different text. */
-export async function writeNewFile(folder: string, name: string, text: string): Promise<"written" | "taken" | WriteProblem> {
+export async function writeNewFile(
+  folder: string,
+  name: string,
+  text: string,
+): Promise<"written" | "taken" | WriteProblem> {
   const file = path.resolve(folder, name);
   try {
     await writeFile(file, text, { flag: "wx" });

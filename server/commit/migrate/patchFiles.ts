@@ -61,7 +61,10 @@ export interface PastableCommand {
   readonly undoLine: string | undefined;
 }
 
-/** Writes the patches of these commands and their undos below `folder`. Returns the lines for all commands, in their order. `shownFolder` is the path of that folder from where they are run. */
+/**
+ * Writes the patches of these commands and their undos below `folder`. Returns the lines for all commands, in their
+ * order. `shownFolder` is the path of that folder from where they are run.
+ */
 export async function writeCommandFiles(
   commands: readonly AdvisedCommand[],
   folder: string,

@@ -1,6 +1,6 @@
 /**
- * Plans the migration of many objects to server-side apply: its effects, its commands, and the commands that restore field
- * ownership. Nothing is run.
+ * Plans the migration of many objects to server-side apply: its effects, its commands, and the commands that restore
+ * field ownership. Nothing is run.
  */
 
 import path from "node:path";
@@ -21,17 +21,27 @@ import { buildFails, findMigrationHarm, isSecretData, separateSecretInstruction 
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { listSentObjects, type SentObject } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
-import { buildUndoPatch, composeMigrationCommands, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
+import {
+  buildUndoPatch,
+  composeMigrationCommands,
+  describeRollbackSteps,
+  type MigrationSource,
+  toChartSource,
+} from "./commands.ts";
 import type { PatchFile } from "./patchFiles.ts";
 import { composeScriptLine } from "./scripts.ts";
 
-/** The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands. */
+/**
+ * The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands.
+ */
 export interface MigrationPlan {
   /** The objects that were applied client-side. */
   readonly objects: readonly MigratedObject[];
   /** The number of objects whose live state could not be read. */
   readonly unread: number;
-  /** One sentence for each input whose objects are not all known, such as an overlay with a base that was not fetched. */
+  /**
+   * One sentence for each input whose objects are not all known, such as an overlay with a base that was not fetched.
+   */
   readonly gaps: readonly string[];
   /** `absent` and `live` count the objects that are missing from the cluster and those that exist in it. */
   readonly absent: number;
@@ -73,13 +83,14 @@ export interface MigrationOptions {
 }
 
 /**
- * Plans the migration of a unit whose `plan` includes snapshots. A kustomization or Helm release migrates in one apply; plain files migrate
- * one by one.
+ * Plans the migration of a unit whose `plan` includes snapshots. A kustomization or Helm release migrates in one apply;
+ * plain files migrate one by one.
  */
 export function planMigration(plan: Plan, { folder, isForced, getFileName }: MigrationOptions): MigrationPlan {
   const { unit, release } = plan;
   const objects = listSentObjects([plan]);
-  const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] => sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
+  const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] =>
+    sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
   const sourceFolder = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
   const isRendered = unit.deployer === undefined || objects.some(({ snapshot }) => snapshot?.rendered !== undefined);
   const buildFailures = plan.findings.flatMap(({ code, severity, file, detail }) =>
@@ -92,12 +103,16 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
     const source: MigrationSource = release ? toChartSource(release, folder) : ["-k", name];
     // A chart renders as a whole or not at all, so a gap in it cannot mean that objects are missing.
     const hasUnknownObjects = release === undefined && gaps.length > 0;
-    applyMigrations.push(planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }));
+    applyMigrations.push(
+      planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }),
+    );
   } else {
     for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file))) {
       const source: MigrationSource = ["-f", name === "<stdin>" ? "-" : name];
       const hasUnknownObjects = gaps.some(({ file }) => getFileName(file) === name);
-      applyMigrations.push(planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects }));
+      applyMigrations.push(
+        planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects }),
+      );
     }
   }
   return {
@@ -120,7 +135,9 @@ function planSingleApplyMigration(
   // The same command also applies the objects that don't migrate, so forcing must not take any of their fields.
   const areOthersConflictFree =
     !hasUnknownObjects &&
-    snapshots.every((snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot));
+    snapshots.every(
+      (snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot),
+    );
   const undoPatches = predictions.flatMap(({ snapshot }) => buildUndoPatch(snapshot) ?? []);
   const migratedObjects = predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration));
   // Offer no commands unless every object has an undo command, and none is harmed: one command applies them all.
@@ -129,7 +146,8 @@ function planSingleApplyMigration(
       ? []
       : [...groupBy(migrations, ({ applier }) => applier.manager)].flatMap(([manager, managerMigrations]) => {
           const force =
-            managerMigrations.some(({ applier }) => applier.force) || (areOthersConflictFree && hasOnlySelfConflicts(managerMigrations));
+            managerMigrations.some(({ applier }) => applier.force) ||
+            (areOthersConflictFree && hasOnlySelfConflicts(managerMigrations));
           return composeMigrationCommands(source, snapshots, { manager, force });
         });
   return {
@@ -144,8 +162,8 @@ function planSingleApplyMigration(
 }
 
 /**
- * Whether there are conflicts, and all are with the managedFields entries being migrated, so that forcing takes nothing from other field
- * managers.
+ * Whether there are conflicts, and all are with the managedFields entries being migrated, so that forcing takes nothing
+ * from other field managers.
  */
 function hasOnlySelfConflicts(migrations: readonly ServerSideMigration[]): boolean {
   const conflictingMigrations = migrations.filter(({ conflicts }) => conflicts.length > 0);
@@ -173,7 +191,11 @@ function forceMigration(migration: ServerSideMigration | MigrationProblem): Serv
   return "problem" in migration ? migration : { ...migration, applier: { ...migration.applier, force: true } };
 }
 
-function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSideMigration | MigrationProblem): MigratedObject {
+function toMigratedObject(
+  file: string,
+  snapshot: Snapshot,
+  migration: ServerSideMigration | MigrationProblem,
+): MigratedObject {
   const { apiVersion, kind, namespace, name = "" } = snapshot.object;
   const object = { apiVersion, kind, namespace, name };
   if ("problem" in migration) {
@@ -186,7 +208,9 @@ function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSid
   const { applier, conflicts, migratedEntries, removedFields, changedPaths } = migration;
   const harm = findMigrationHarm(snapshot, applier, migration.after.object);
   const removesSecretData = removedFields.some(({ path }) => isSecretData(snapshot, path));
-  const harmCure = removesSecretData ? `${separateSecretInstruction}, or delete the key yourself` : "write the live value into the file";
+  const harmCure = removesSecretData
+    ? `${separateSecretInstruction}, or delete the key yourself`
+    : "write the live value into the file";
   return {
     file,
     object,
@@ -196,7 +220,10 @@ function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSid
       ...(harm === undefined ? [] : [`no command is given, because it would ${harm}: first ${harmCure}`]),
     ],
     ...(harm !== undefined && { harm }),
-    conflicts: applier.force === true || conflictsOnlyWithMigratedEntries(migration) ? [] : conflicts.map(({ path }) => printPath(path)),
+    conflicts:
+      applier.force === true || conflictsOnlyWithMigratedEntries(migration)
+        ? []
+        : conflicts.map(({ path }) => printPath(path)),
     takenOver: migratedEntries.map(({ manager }) => manager),
     removed: removedFields.map(({ path }) => printPath(path)),
     changed: changedPaths.map(printPath),

@@ -42,7 +42,10 @@ export async function writeRetirementFiles(
   const [onlyUndoFile] = undoFiles;
   if (onlyFile !== undefined && onlyUndoFile !== undefined && secondFile === undefined && scriptName === undefined) {
     const folder = path.dirname(undo.name);
-    const lines = { line: composePatchFileLine(onlyFile, folder), undoLine: composePatchFileLine(onlyUndoFile, folder) };
+    const lines = {
+      line: composePatchFileLine(onlyFile, folder),
+      undoLine: composePatchFileLine(onlyUndoFile, folder),
+    };
     const problem = await writePatchFiles(files, path.resolve(cwd, folder));
     return problem ?? { undo: undo.name, script: undefined, ...lines, linesByPatch: composeLines(folder) };
   }
@@ -57,7 +60,8 @@ export async function writeRetirementFiles(
 
 const scriptTexts = {
   comments: ["Retires former deployers. Each patch first tests that its object is still as it was in the preview."],
-  failureText: "was not patched. If the server rejected the request, the object has changed: preview again with migrate --retire",
+  failureText:
+    "was not patched. If the server rejected the request, the object has changed: preview again with migrate --retire",
 };
 
 const undoTexts = {

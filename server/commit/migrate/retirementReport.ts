@@ -36,7 +36,10 @@ function describeVerdict(objects: readonly RetiredObject[]): string {
 function summarize(objects: readonly RetiredObject[]): readonly (readonly string[])[] {
   const summarizeStage = (stage: "immediate" | "ofNextApply"): readonly string[] =>
     summarizeConsequences(
-      objects.map(({ object, preview }) => ({ objectName: formatObjectKey(object), consequences: preview?.[stage] ?? [] })),
+      objects.map(({ object, preview }) => ({
+        objectName: formatObjectKey(object),
+        consequences: preview?.[stage] ?? [],
+      })),
     );
   return [
     groupSentences(objects, ({ preview }) => preview?.firstSteps ?? []),
@@ -47,12 +50,16 @@ function summarize(objects: readonly RetiredObject[]): readonly (readonly string
 }
 
 /** Each distinct sentence once, with the objects that it is about. */
-function groupSentences(objects: readonly RetiredObject[], listSentences: (object: RetiredObject) => readonly string[]): readonly string[] {
+function groupSentences(
+  objects: readonly RetiredObject[],
+  listSentences: (object: RetiredObject) => readonly string[],
+): readonly string[] {
   const entries = objects.flatMap((retired) =>
     listSentences(retired).map((sentence) => ({ sentence, name: formatObjectKey(retired.object) })),
   );
   return [...groupBy(entries, ({ sentence }) => sentence)].map(([sentence, group]) => {
-    const names = group.length === objects.length ? `all ${group.length} objects` : formatList(group.map(({ name }) => name));
+    const names =
+      group.length === objects.length ? `all ${group.length} objects` : formatList(group.map(({ name }) => name));
     return toSanitizedLine(`${sentence} (${names})`);
   });
 }

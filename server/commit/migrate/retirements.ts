@@ -1,4 +1,7 @@
-/** Plans the retirement of former deployers for many objects: what it does to each, its commands, and those that undo it. Nothing is run. */
+/**
+ * Plans the retirement of former deployers for many objects: what it does to each, its commands, and those that undo
+ * it. Nothing is run.
+ */
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { PatchCommand } from "../../../shared/ownership/model/finding.ts";
@@ -30,7 +33,10 @@ export interface RetiredObject {
   readonly managers: readonly string[];
   /** The preview, as sentences. */
   readonly summary: readonly string[];
-  /** The fields that pass to the current deployer, those that are then deleted or reset, and those that stay with the old manager. */
+  /**
+   * The fields that pass to the current deployer, those that are then deleted or reset, and those that stay with the
+   * old manager.
+   */
   readonly passed: readonly string[];
   readonly removed: readonly string[];
   readonly withheld: readonly string[];
@@ -54,12 +60,18 @@ interface RetirementConsequence extends Pick<Consequence, "category" | "text"> {
 }
 
 /** Undefined if the object has no entry of that manager which can be retired. */
-export function planObjectRetirement(file: string, givenSnapshot: Snapshot, managerName: string): RetiredObject | undefined {
+export function planObjectRetirement(
+  file: string,
+  givenSnapshot: Snapshot,
+  managerName: string,
+): RetiredObject | undefined {
   const snapshot = withDeployerRole(givenSnapshot, managerName);
   const { applier, live } = snapshot;
   if (live.state !== "live") return undefined;
   const { apiVersion, kind, namespace, name = "" } = snapshot.object;
-  const namedEntries = live.live.managedFields.filter((entry) => entry.subresource === "" && isNamed(entry, managerName));
+  const namedEntries = live.live.managedFields.filter(
+    (entry) => entry.subresource === "" && isNamed(entry, managerName),
+  );
   const withoutCommand = (entries: readonly ManagedFieldsEntry[], problem: string): RetiredObject => ({
     file,
     object: { apiVersion, kind, namespace, name },
@@ -72,7 +84,8 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
     conflicts: [],
     problem: toSanitizedLine(problem),
   });
-  if (live.live.problems.length > 0) return withoutCommand([], `its managedFields cannot be read (${live.live.problems[0]})`);
+  if (live.live.problems.length > 0)
+    return withoutCommand([], `its managedFields cannot be read (${live.live.problems[0]})`);
   if (!applier.decided)
     return namedEntries.length === 0 || applier.isExempt
       ? undefined
@@ -80,9 +93,14 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
   const entries = namedEntries.filter((entry) => isRetirable(snapshot, entry));
   if (entries.length === 0) {
     const isTakenForApplier =
-      managerName !== allManagers && applier.inferred && namedEntries.some(({ manager }) => manager === applier.manager);
+      managerName !== allManagers &&
+      applier.inferred &&
+      namedEntries.some(({ manager }) => manager === applier.manager);
     return isTakenForApplier
-      ? withoutCommand(namedEntries, `"${applier.manager}" still seems to apply it. Name the new deployer with --field-manager`)
+      ? withoutCommand(
+          namedEntries,
+          `"${applier.manager}" still seems to apply it. Name the new deployer with --field-manager`,
+        )
       : undefined;
   }
   const retirement = planRetirement(snapshot, entries);
@@ -97,7 +115,10 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
     passed: (step?.passedPaths ?? []).map((path) => printPath(path)),
     removed: (step?.removed ?? []).map(({ path }) => printPath(path)),
     withheld: withheld.map(({ path }) => printPath(path)),
-    consequences: [...preview.immediate.map(toConsequenceOf("command")), ...preview.ofNextApply.map(toConsequenceOf("apply"))],
+    consequences: [
+      ...preview.immediate.map(toConsequenceOf("command")),
+      ...preview.ofNextApply.map(toConsequenceOf("apply")),
+    ],
     conflicts: (step?.conflictPaths ?? []).map((path) => printPath(path)),
     preview,
   };
@@ -123,7 +144,9 @@ function withDeployerRole(snapshot: Snapshot, managerName: string): Snapshot {
   if (managerName === allManagers || live.state !== "live") return snapshot;
   const namedEntries = live.live.managedFields.filter(
     (entry) =>
-      isNamed(entry, managerName) && ["deployer", "unknown"].includes(getManagerRole(snapshot, entry)) && !isAnonymous(snapshot, entry),
+      isNamed(entry, managerName) &&
+      ["deployer", "unknown"].includes(getManagerRole(snapshot, entry)) &&
+      !isAnonymous(snapshot, entry),
   );
   const roles = Object.fromEntries(namedEntries.map(({ manager }) => [manager, "deployer" as const]));
   return { ...snapshot, names: { ...names, roles: { ...names.roles, ...roles } } };

@@ -61,7 +61,9 @@ export async function writeScript(
 ): Promise<{ readonly name: string } | WriteProblem> {
   const text = printScript(script, chooseShell(name));
   const names =
-    name === undefined ? Array.from({ length: 99 }, (_, index) => `${defaultName}${index === 0 ? "" : `-${index + 1}`}.sh`) : [name];
+    name === undefined
+      ? Array.from({ length: 99 }, (_, index) => `${defaultName}${index === 0 ? "" : `-${index + 1}`}.sh`)
+      : [name];
   for (const candidate of names) {
     const outcome = await writeNewFile(cwd, candidate, text);
     if (outcome === "taken") continue;

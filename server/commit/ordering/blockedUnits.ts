@@ -9,8 +9,9 @@ import type { CommitContext } from "./model.ts";
 import { describeUnit, getControllerId, getRevisionSource, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 /**
- * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. The units of
- * `liveSpecUnitIds` were planned with their spec in the cluster, so they do not wait for their parent.
+ * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has
+ * one. The units of `liveSpecUnitIds` were planned with their spec in the cluster, so they do not wait for their
+ * parent.
  */
 export function findBlockedUnits(
   plans: readonly Plan[],
@@ -37,7 +38,8 @@ export function findBlockedUnits(
    */
   const losesPrerequisite = (plan: Plan): boolean =>
     containerDeletions.some(
-      ({ origin, deleted }) => order.isAfterPruning(plan, origin) && isDeleted(deleted.object, plan) && findStrandedObject(plan, deleted),
+      ({ origin, deleted }) =>
+        order.isAfterPruning(plan, origin) && isDeleted(deleted.object, plan) && findStrandedObject(plan, deleted),
     );
 
   function describeUnreadiness(dependency: Plan, dependent: Plan): string | undefined {
@@ -47,7 +49,8 @@ export function findBlockedUnits(
     }
     if (unreadyPlans.has(dependency) || dependency.decision?.action === "blocked") return "is blocked";
     const isStarted = !decisions.has(dependency) && !startsNothing(dependency.decision);
-    const fails = willUnitFail(dependency) || dependency.objects.some(isCertainFailure) || losesPrerequisite(dependency);
+    const fails =
+      willUnitFail(dependency) || dependency.objects.some(isCertainFailure) || losesPrerequisite(dependency);
     return isStarted && fails ? "will fail" : undefined;
   }
 
@@ -67,9 +70,11 @@ export function findBlockedUnits(
     }
     const missing = missingDependencies.get(plan.unit.id);
     const unsatisfiable = { cause: "missing-dependency", nextStep: "Correct dependsOn" } as const;
-    if (missing !== undefined) return { ...block(`it depends on ${formatObjectKey(missing)}, which does not exist`), ...unsatisfiable };
+    if (missing !== undefined)
+      return { ...block(`it depends on ${formatObjectKey(missing)}, which does not exist`), ...unsatisfiable };
     const deleted = getUnitOrdering(plan.unit)?.dependencies.find((key) => countsDeletions && isDeleted(key, plan));
-    if (deleted) return { ...block(`it depends on ${formatObjectKey(deleted)}, which this change removes`), ...unsatisfiable };
+    if (deleted)
+      return { ...block(`it depends on ${formatObjectKey(deleted)}, which this change removes`), ...unsatisfiable };
     if (order.isAfterPruning(plan, plan)) return { ...block("its dependencies form a cycle"), ...unsatisfiable };
     for (const dependency of order.listDependencies(plan)) {
       const problem = describeUnreadiness(dependency, plan);
@@ -99,7 +104,8 @@ export async function findMissingDependencies(
   const missingByUnitId = new Map<string, ObjectKey>();
   for (const plan of plans) {
     for (const key of getUnitOrdering(plan.unit)?.dependencies ?? [])
-      if (!plannedIds.has(getObjectId(key)) && (await isMissing(plan.unit.declaredAt.file, key))) missingByUnitId.set(plan.unit.id, key);
+      if (!plannedIds.has(getObjectId(key)) && (await isMissing(plan.unit.declaredAt.file, key)))
+        missingByUnitId.set(plan.unit.id, key);
   }
   return missingByUnitId;
 }

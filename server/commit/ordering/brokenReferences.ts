@@ -10,7 +10,13 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type ApplyUnit, describeController } from "../../repository/deployers/public.ts";
 import { getReferentId, isDeferred, isUncertain, satisfies, withFinding } from "../../unit/plan/public.ts";
 import type { PredictedUnit } from "../../unit/types/public.ts";
-import { type BrokenReference, findNearestTarget, type Linked, toWrittenName, wordBrokenReferences } from "./referenceFindings.ts";
+import {
+  type BrokenReference,
+  findNearestTarget,
+  type Linked,
+  toWrittenName,
+  wordBrokenReferences,
+} from "./referenceFindings.ts";
 
 export interface ReferenceContext {
   /** Whether the repository deploys both units to one cluster. */
@@ -53,7 +59,8 @@ export async function reportBrokenReferences(
     missing,
     linked.flatMap(listLosses).map(({ offer }) => offer),
   );
-  const broken = others.runs.length === 0 ? suspects : findBrokenReferences([...linked, ...listLinked(others.runs)], context);
+  const broken =
+    others.runs.length === 0 ? suspects : findBrokenReferences([...linked, ...listLinked(others.runs)], context);
   const gaps = [...runs, ...otherRuns, ...others.runs].flatMap((run) => run.gaps);
   const encryptedFiles = new Set(gaps.flatMap(({ cause, file }) => (cause === "encrypted" ? file : [])));
   const mayExist = (target: Target): boolean =>
@@ -61,7 +68,10 @@ export async function reportBrokenReferences(
   const findings = wordBrokenReferences(broken.filter(({ reference, loss }) => loss || !mayExist(reference)));
   return runs.map((run) =>
     run.objects.some(({ object }) => findings.has(object))
-      ? { ...run, objects: run.objects.map((planned) => (findings.get(planned.object) ?? []).reduce(withFinding, planned)) }
+      ? {
+          ...run,
+          objects: run.objects.map((planned) => (findings.get(planned.object) ?? []).reduce(withFinding, planned)),
+        }
       : run,
   );
 }
@@ -77,14 +87,25 @@ function listLinked(runs: readonly PredictedUnit[]): readonly Linked[] {
 
 function listLosses(owner: Linked): readonly NonNullable<BrokenReference["loss"]>[] {
   const { planned, links } = owner;
-  const isCertain = ["delete", "update", "replace"].includes(planned.action) && !isDeferred(planned) && !isUncertain(planned);
+  const isCertain =
+    ["delete", "update", "replace"].includes(planned.action) && !isDeferred(planned) && !isUncertain(planned);
   if (!isCertain || planned.hook !== undefined || planned.handover?.role === "leaves") return [];
   return links.formerOffers.flatMap((offer) => (offer.isKept ? [] : { ...owner, offer }));
 }
 
-/** Whether the plan has all of the unit's objects of a kind. A render problem or an encrypted document may hide some. */
+/**
+ * Whether the plan has all of the unit's objects of a kind. A render problem or an encrypted document may hide some.
+ */
 function listsAll({ objects, gaps, leftOut }: PredictedUnit, kind: string): boolean {
-  const hidingCauses = ["not-fetched", "unsupported", "too-large", "tool-missing", "render-failed", "invalid-input", "encrypted"];
+  const hidingCauses = [
+    "not-fetched",
+    "unsupported",
+    "too-large",
+    "tool-missing",
+    "render-failed",
+    "invalid-input",
+    "encrypted",
+  ];
   const hasUnknownName = objects.some(({ unnamed, action }) => unnamed !== undefined && action === "notChecked");
   return (
     objects.length > 0 &&
@@ -99,7 +120,9 @@ function listsAll({ objects, gaps, leftOut }: PredictedUnit, kind: string): bool
  * and put it in the same namespace. Flux, Argo CD and Cluster* kinds can create it in any namespace.
  */
 function mayBeNamedAfter({ name, namespace }: Target, object: ObjectKey): boolean {
-  const isInReach = (object.namespace ?? namespace) === namespace || /^(?:Cluster.+|Helm.+|Application.*|Kustomization)$/.test(object.kind);
+  const isInReach =
+    (object.namespace ?? namespace) === namespace ||
+    /^(?:Cluster.+|Helm.+|Application.*|Kustomization)$/.test(object.kind);
   return isOperated(object) && isInReach && name.includes(object.name);
 }
 
@@ -113,34 +136,44 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
   const renderedRuns = [...new Set(linked.map(({ run }) => run))].filter((run) => listsAll(run, "Service"));
   const renderedDeclarations = new Set(renderedRuns.map(({ unit }) => describeController(unit.deployer)));
   const requesters = linked.filter(
-    ({ links, planned: { object } }) => links.requestedNames.length > 0 && !renderedDeclarations.has(`${object.kind} ${object.name}`),
+    ({ links, planned: { object } }) =>
+      links.requestedNames.length > 0 && !renderedDeclarations.has(`${object.kind} ${object.name}`),
   );
   const sharesCluster = ({ run: a }: Linked, { run: b }: Linked): boolean =>
-    a === b || (a.links?.context === b.links?.context && (a.links?.context !== undefined || context.sharesCluster(a.unit, b.unit)));
+    a === b ||
+    (a.links?.context === b.links?.context &&
+      (a.links?.context !== undefined || context.sharesCluster(a.unit, b.unit)));
 
   /** Whether an operator, a Job or a chart that is not rendered here may make the target in this commit. */
   function mayBeMade(user: Linked, reference: BrokenReference["reference"]): boolean {
     if (!listsAll(user.run, reference.kind)) return true;
     if (reference.user === "flux" && !reference.isBuildInput) return false;
     return requesters.some(({ planned: { object }, links }) => {
-      const isUser = object === user.planned.object || links.references.some((one) => one.isBuildInput && one.name === reference.name);
+      const isUser =
+        object === user.planned.object ||
+        links.references.some((one) => one.isBuildInput && one.name === reference.name);
       // An object that is the target itself, such as the source of a replicated Secret, cannot supply its own missing
       // key.
       const isTarget = links.offers.some((offer) => getReferentId(offer) === getReferentId(reference));
-      return !isUser && !isTarget && (links.requestedNames.includes(reference.name) || mayBeNamedAfter(reference, object));
+      return (
+        !isUser && !isTarget && (links.requestedNames.includes(reference.name) || mayBeNamedAfter(reference, object))
+      );
     });
   }
 
   function resolve(user: Linked, reference: BrokenReference["reference"]): BrokenReference | undefined {
     const id = getReferentId(reference);
     const allOffers = (offersById.get(id) ?? []).filter(({ offer }) => offer.nonCreatingPolicy === undefined);
-    const filler = offersById.get(id)?.find((other) => other.offer.nonCreatingPolicy !== undefined && sharesCluster(user, other));
+    const filler = offersById
+      .get(id)
+      ?.find((other) => other.offer.nonCreatingPolicy !== undefined && sharesCluster(user, other));
     const ownOffers = allOffers.filter(({ run }) => run === user.run);
     const nearOffers = ownOffers.length > 0 ? ownOffers : allOffers.filter((other) => sharesCluster(user, other));
     if (nearOffers.some(({ offer }) => satisfies(offer, reference))) return undefined;
     // If a kustomize generator is removed, references to it lose their hash suffix and look new. Match without the
     // hash.
-    const formerOffers = lossesById.get(id) ?? lossesByWrittenId.get(id)?.filter(({ run }) => reference.isNew && run === user.run);
+    const formerOffers =
+      lossesById.get(id) ?? lossesByWrittenId.get(id)?.filter(({ run }) => reference.isNew && run === user.run);
     const loss = formerOffers?.find((other) => sharesCluster(user, other) && satisfies(other.offer, reference));
     const liveOffer = reference.live === "absent" || loss ? undefined : reference.live;
     const offer: Offer | undefined = nearOffers[0]?.offer ?? liveOffer;
@@ -159,7 +192,9 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
 
   return linked.flatMap((user) => {
     const isApplied =
-      !isDeferred(user.planned) && user.planned.action !== "fail" && (!user.planned.hook || user.planned.action !== "unchanged");
+      !isDeferred(user.planned) &&
+      user.planned.action !== "fail" &&
+      (!user.planned.hook || user.planned.action !== "unchanged");
     return isApplied ? user.links.references.flatMap((reference) => resolve(user, reference) ?? []) : [];
   });
 }

@@ -14,8 +14,8 @@
  * once per prediction.
  *
  * References are resolved last, for all units (`brokenReferences.ts`). Each prediction keeps what its objects need and
- * offer as `links`, by the table in `shared/ownership/refusals/references.ts`. What the order within one unit breaks is part of
- * that unit's prediction (`unit/plan/relateObjects.ts`).
+ * offer as `links`, by the table in `shared/ownership/refusals/references.ts`. What the order within one unit breaks is
+ * part of that unit's prediction (`unit/plan/relateObjects.ts`).
  */
 
 import { isForOtherCluster, runUnit } from "../../unit/plan/public.ts";
@@ -56,7 +56,8 @@ export function createCommit(concurrency: number): Commit {
       const isOrdered = getUnitOrdering(unit.prediction.unit) !== undefined && !isForOtherCluster(unit.prediction);
       if (isOrdered) orderedUnits.push(unit);
       // Order a generator's deletions too, since a generated unit with a new name may take over the deleted objects.
-      for (const prediction of deletions) orderedUnits.push({ prediction, prerequisites: [], predictAgain: async () => prediction });
+      for (const prediction of deletions)
+        orderedUnits.push({ prediction, prerequisites: [], predictAgain: async () => prediction });
       if (isOrdered) return undefined;
       return hasOpenReferences(run) ? void openRuns.push(run) : settle(run);
     },

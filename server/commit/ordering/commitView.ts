@@ -1,4 +1,7 @@
-/** Builds each unit's `CommitView`, which is all that its prediction learns of the other units, and predicts the unit with it. */
+/**
+ * Builds each unit's `CommitView`, which is all that its prediction learns of the other units, and predicts the unit
+ * with it.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -6,7 +9,12 @@ import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { projectRefuses } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";
-import { findDeployer, getObjectId, getSettingsObjectKeys, listValueSources } from "../../repository/deployers/public.ts";
+import {
+  findDeployer,
+  getObjectId,
+  getSettingsObjectKeys,
+  listValueSources,
+} from "../../repository/deployers/public.ts";
 import { isDeferred, runUnit } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listDeletedInputs } from "./deletedPrerequisites.ts";
@@ -15,7 +23,10 @@ import { listAdoptedObjects } from "./movedObjects.ts";
 import { collectEarlierResults, listNeeds, reportLatePrerequisites } from "./prerequisites.ts";
 import { createUnitOrder, type UnitOrder } from "./unitOrder.ts";
 
-/** Returns a function that predicts one of `units` against what the others do. It renders the unit again only if its view is not empty. */
+/**
+ * Returns a function that predicts one of `units` against what the others do. It renders the unit again only if its
+ * view is not empty.
+ */
 export function createCommitPredictor(
   units: readonly CommitUnit[],
   unorderedRuns: readonly Plan[],
@@ -24,13 +35,16 @@ export function createCommitPredictor(
   const ownRuns: readonly Plan[] = units.map(({ prediction }) => runUnit(prediction));
   const order = createUnitOrder(ownRuns);
   const allRuns = [...unorderedRuns, ...ownRuns];
-  const provided = ownRuns.flatMap((provider, index) => units[index]?.prerequisites.map((one) => ({ ...one, provider })) ?? []);
+  const provided = ownRuns.flatMap(
+    (provider, index) => units[index]?.prerequisites.map((one) => ({ ...one, provider })) ?? [],
+  );
   return async ({ prediction, predictAgain }, index) => {
     const run = ownRuns[index] ?? prediction;
     const { deployer: controller, declaredAt } = run.unit;
     const needs = listNeeds(run, provided, order);
     const compareWithLastSync = findDeployer({ controller })?.compareWithLastSync;
-    const { gap, ...lastSync } = controller && compareWithLastSync ? await compareWithLastSync(controller, await getHistory(run)) : {};
+    const { gap, ...lastSync } =
+      controller && compareWithLastSync ? await compareWithLastSync(controller, await getHistory(run)) : {};
     const adoptedObjects = listAdoptedObjects(run, order);
     const deletedInputs = listDeletedInputs(run, order);
     const view: CommitView = {
@@ -55,20 +69,33 @@ export function createCommitPredictor(
 function isPointedAtOtherFolder(plan: Plan, order: UnitOrder): boolean {
   const hasOtherTarget = ({ gaps }: Plan): boolean => gaps.some(({ cause }) => cause === "other-target");
   const declaration = hasOtherTarget(plan) ? order.findDeclaration(plan) : undefined;
-  return declaration?.object.action === "update" && !hasOtherTarget(declaration.parent) && plan.unit.deployer?.sameName.size === 1;
+  return (
+    declaration?.object.action === "update" &&
+    !hasOtherTarget(declaration.parent) &&
+    plan.unit.deployer?.sameName.size === 1
+  );
 }
 
 /**
- * Finds a unit's controller object, project and ConfigMaps as the cluster will hold them. They differ from the written ones if an overlay
- * patches them, or if their apply drops a null, keeps what somebody set in the cluster, or does not happen.
+ * Finds a unit's controller object, project and ConfigMaps as the cluster will hold them. They differ from the written
+ * ones if an overlay patches them, or if their apply drops a null, keeps what somebody set in the cluster, or does not
+ * happen.
  */
-function findStoredInputs({ unit: { deployer, declaredAt, parent }, findings }: Plan, runs: readonly Plan[]): CommitView {
+function findStoredInputs(
+  { unit: { deployer, declaredAt, parent }, findings }: Plan,
+  runs: readonly Plan[],
+): CommitView {
   if (deployer === undefined) return {};
   const writtenSpec = valueAt(deployer.value, "spec") ?? null;
   const listNamed = (name: string): readonly StoredObject[] => indexStoredObjects(runs).get(name) ?? [];
   /** Finds an object by kind and name, since the written one may lack its namespace. Undefined if several match. */
-  function findOnly({ kind, name }: Pick<ObjectKey, "kind" | "name">, isCandidate = (_: StoredObject) => true): StoredObject | undefined {
-    const candidates = listNamed(name).filter((one) => one.object.kind === kind && one.spec !== undefined && isCandidate(one));
+  function findOnly(
+    { kind, name }: Pick<ObjectKey, "kind" | "name">,
+    isCandidate = (_: StoredObject) => true,
+  ): StoredObject | undefined {
+    const candidates = listNamed(name).filter(
+      (one) => one.object.kind === kind && one.spec !== undefined && isCandidate(one),
+    );
     return candidates.length === 1 ? candidates[0] : undefined;
   }
   const ownSpec = findOnly(
@@ -78,7 +105,8 @@ function findStoredInputs({ unit: { deployer, declaredAt, parent }, findings }: 
   const spec = ownSpec !== undefined && !isSameSpec(ownSpec, writtenSpec) ? ownSpec : undefined;
   const projectKey = getSettingsObjectKeys(deployer).project;
   const project = projectKey && findOnly(projectKey);
-  const needsProject = project !== undefined && (project.isChanged || findings.some(({ code }) => code === projectRefuses.code));
+  const needsProject =
+    project !== undefined && (project.isChanged || findings.some(({ code }) => code === projectRefuses.code));
   const storedData = new Map<string, Value>();
   for (const key of listValueSources(deployer)) {
     const data = listNamed(key.name).findLast(({ object }) => getObjectId(object) === getObjectId(key))?.storedData;

@@ -14,7 +14,8 @@ interface Deletion {
 
 /** Lists the deleted Namespaces and CRDs. Their objects are deleted with them, and cannot be created again. */
 export function listContainerDeletions(runs: readonly Plan[]): readonly Deletion[] {
-  const isContainer = ({ object: { kind } }: PlannedObject): boolean => kind === "Namespace" || kind === "CustomResourceDefinition";
+  const isContainer = ({ object: { kind } }: PlannedObject): boolean =>
+    kind === "Namespace" || kind === "CustomResourceDefinition";
   const isRecreated = ({ object: { kind, name } }: PlannedObject): boolean =>
     kind === "Namespace" && runs.some(({ unit }) => getUnitOrdering(unit)?.createdNamespace === name);
   return runs.flatMap((origin) =>
@@ -27,7 +28,8 @@ export function listContainerDeletions(runs: readonly Plan[]): readonly Deletion
 /** Finds the first object that the unit can no longer apply after the deletion. */
 export function findStrandedObject({ decision, objects }: Plan, deleted: PlannedObject): PlannedObject | undefined {
   // A release is not applied again until it changes, and neither is a suspended unit.
-  if (decision?.cause === "suspended" || (decision?.action === "nothing" && decision.verdict === undefined)) return undefined;
+  if (decision?.cause === "suspended" || (decision?.action === "nothing" && decision.verdict === undefined))
+    return undefined;
   return objects.find((object) => object.action !== "fail" && object.hook === undefined && needs(object, deleted));
 }
 
@@ -55,7 +57,10 @@ export function reportDeletedPrerequisites(
         advice: `Keep the ${isNamespace ? "Namespace" : "CRD"}, or remove its objects too`,
       } as const;
       const rule = isNamespace ? namespaceMissing : unknownKind;
-      objects[objects.indexOf(user)] = withFinding(user, createObjectFinding(user, rule, statement, getSettings(user.file)));
+      objects[objects.indexOf(user)] = withFinding(
+        user,
+        createObjectFinding(user, rule, statement, getSettings(user.file)),
+      );
     }
     return { ...run, objects };
   });
@@ -63,7 +68,9 @@ export function reportDeletedPrerequisites(
 
 /** Lists the sources of a unit's values or variables that the commit deletes. */
 export function listDeletedInputs(run: Plan, order: UnitOrder): readonly string[] {
-  return listValueSources(run.unit.deployer).flatMap((key) => (findDeletingUnit(key, run, order) ? `${key.kind} ${key.name}` : []));
+  return listValueSources(run.unit.deployer).flatMap((key) =>
+    findDeletingUnit(key, run, order) ? `${key.kind} ${key.name}` : [],
+  );
 }
 
 /** Finds the unit that deletes an object from the cluster of `run`, if no unit applies it instead. */
@@ -78,5 +85,7 @@ function isGoneForGood(planned: PlannedObject): boolean {
 
 function needs(user: PlannedObject, { object: deleted, removal }: PlannedObject): boolean {
   if (user.live === undefined || !("source" in user.live)) return false;
-  return deleted.kind === "Namespace" ? getStoredKey(user).namespace === deleted.name : removal?.definedKind === getGroupKind(user.object);
+  return deleted.kind === "Namespace"
+    ? getStoredKey(user).namespace === deleted.name
+    : removal?.definedKind === getGroupKind(user.object);
 }

@@ -6,7 +6,10 @@ export function withoutAnsweredGaps(plans: readonly PredictedUnit[]): readonly P
   const isListed = ({ name, managedCount }: { readonly name: string; readonly managedCount: number }): boolean =>
     plans.some(({ unit, gaps, objects }) => {
       if (unit.name !== name || unit.deployer !== undefined || gaps.length > 0) return false;
-      return objects.filter(({ removal }) => removal !== undefined && removal.owner === undefined).length >= Math.max(managedCount, 1);
+      return (
+        objects.filter(({ removal }) => removal !== undefined && removal.owner === undefined).length >=
+        Math.max(managedCount, 1)
+      );
     });
   return plans.map((plan) => {
     const gaps = plan.gaps.filter(({ unlistedGenerators }) => !unlistedGenerators?.every(isListed));

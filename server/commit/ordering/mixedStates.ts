@@ -22,7 +22,14 @@ import { isDeferred, runUnit, withFinding } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { isSameSpec } from "./commitView.ts";
 import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
-import { createUnitOrder, describeUnit, getObjectIdInPlan, getRevisionSource, isRelease, type UnitOrder } from "./unitOrder.ts";
+import {
+  createUnitOrder,
+  describeUnit,
+  getObjectIdInPlan,
+  getRevisionSource,
+  isRelease,
+  type UnitOrder,
+} from "./unitOrder.ts";
 
 interface CommitRuns extends CommitContext {
   readonly runs: readonly PredictedUnit[];
@@ -58,7 +65,10 @@ export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitR
   const filesFirstLosses = listFurtherLosses(filesFirst, run, commit);
 
   const isSpecFirstSafe = specFirst !== undefined && specFirstLosses.size === 0;
-  const { advice, oldSpec, oldFiles } = describeRace(unit, filesFirstLosses.size === 0 ? "files" : isSpecFirstSafe ? "spec" : "neither");
+  const { advice, oldSpec, oldFiles } = describeRace(
+    unit,
+    filesFirstLosses.size === 0 ? "files" : isSpecFirstSafe ? "spec" : "neither",
+  );
   if (filesFirstLosses.size > 0 && mayGetFilesFirst && !waitsForParent(filesFirst, run, commit)) {
     const otherLosses = new Map([...specFirstLosses].filter(([id]) => !filesFirstLosses.has(id)));
     return addLosses(addLosses(run, filesFirstLosses, oldSpec, advice, commit), otherLosses, oldFiles, advice, commit);
@@ -73,18 +83,22 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
   const { deployer: controller, source: files } = run.unit;
   const spec = valueAt(controller?.value, "spec");
   const liveSpec = run.deployment?.liveSpec;
-  if (controller === undefined || spec === undefined || liveSpec === undefined || run.decision?.cause === "waiting") return undefined;
+  if (controller === undefined || spec === undefined || liveSpec === undefined || run.decision?.cause === "waiting")
+    return undefined;
   const findUpdater = (key: ObjectKey): Plan | undefined =>
-    order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))?.unit;
+    order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))
+      ?.unit;
   const { parent, object } = order.findDeclaration(run) ?? {};
   const inputs = findInputHandling(controller);
-  const values = inputs?.listValueSources(liveSpec, controller.namespace).filter(({ kind }) => kind === "ConfigMap") ?? [];
+  const values =
+    inputs?.listValueSources(liveSpec, controller.namespace).filter(({ kind }) => kind === "ConfigMap") ?? [];
   const keepsSpec = object?.action === "unchanged" || isSameSpec(spec, liveSpec);
   if (keepsSpec && !values.some(findUpdater)) return undefined;
   const source = inputs?.findArtifactSource(controller);
   const sourceUpdater = source && findUpdater(source);
   // An Application may have the values of a remote chart in another source.
-  const isInRepository = files.kind !== "chart" || files.release.remote === undefined || valueAt(liveSpec, "sources") !== undefined;
+  const isInRepository =
+    files.kind !== "chart" || files.release.remote === undefined || valueAt(liveSpec, "sources") !== undefined;
   if (!isInRepository && !sourceUpdater) return undefined;
   return { run, controller, liveSpec, keepsSpec, values, source, parent, sourceUpdater, isInRepository };
 }
@@ -95,23 +109,38 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
  */
 function mayGetSpecFirst({ run, controller, liveSpec, source, parent, sourceUpdater }: ChangedUnit): boolean {
   if (source === undefined || run.decision?.cause === "suspended") return false;
-  if (sourceUpdater !== undefined || findInputHandling(controller)?.mayKeepPackagedChart(controller, liveSpec)) return true;
-  const parentSource = parent?.unit.deployer && findInputHandling(parent.unit.deployer)?.findArtifactSource(parent.unit.deployer);
+  if (sourceUpdater !== undefined || findInputHandling(controller)?.mayKeepPackagedChart(controller, liveSpec))
+    return true;
+  const parentSource =
+    parent?.unit.deployer && findInputHandling(parent.unit.deployer)?.findArtifactSource(parent.unit.deployer);
   return parentSource !== undefined && getObjectId(parentSource) !== getObjectId(source);
 }
 
 async function runWithOldSpec({ run, liveSpec, values }: ChangedUnit, commit: CommitRuns): Promise<Plan> {
   const liveInputs = await commit.fetchLiveObjects(run.unit, values);
-  return runUnit(await commit.predictAgain(run, { isProbe: true, spec: liveSpec, ...(liveInputs.length > 0 && { liveInputs }) }));
+  return runUnit(
+    await commit.predictAgain(run, { isProbe: true, spec: liveSpec, ...(liveInputs.length > 0 && { liveInputs }) }),
+  );
 }
 
 /** Runs the unit with its new spec and its old files. Undefined if the old files are not available. */
-async function runWithOldFiles({ run, controller, source, sourceUpdater }: ChangedUnit, commit: CommitRuns): Promise<Plan | undefined> {
+async function runWithOldFiles(
+  { run, controller, source, sourceUpdater }: ChangedUnit,
+  commit: CommitRuns,
+): Promise<Plan | undefined> {
   const liveSources = await commit.fetchLiveObjects(run.unit, source ? [source] : []);
-  const sourceCommit = await commit.findFormerCommit(run, findInputHandling(controller)?.readArtifactCommit(liveSources[0]));
+  const sourceCommit = await commit.findFormerCommit(
+    run,
+    findInputHandling(controller)?.readArtifactCommit(liveSources[0]),
+  );
   const liveInputs = sourceUpdater ? liveSources : [];
   if (sourceCommit === undefined && liveInputs.length === 0) return undefined;
-  const prediction = await commit.predictAgain(run, { ...run.unit.deployer?.commit, isProbe: true, sourceCommit, liveInputs });
+  const prediction = await commit.predictAgain(run, {
+    ...run.unit.deployer?.commit,
+    isProbe: true,
+    sourceCommit,
+    liveInputs,
+  });
   return prediction.objects.length === 0 && prediction.gaps.length > 0 ? undefined : runUnit(prediction);
 }
 
@@ -130,7 +159,10 @@ function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRu
   return new Map(losses.map((loss) => [getObjectIdInPlan(mix, loss), loss]));
 }
 
-/** Says how each mix comes about, and how to split the commit. `safeFirst` is the part that can be pushed before the other. */
+/**
+ * Says how each mix comes about, and how to split the commit. `safeFirst` is the part that can be pushed before the
+ * other.
+ */
 function describeRace(
   { run, controller, liveSpec, keepsSpec }: ChangedUnit,
   safeFirst: "files" | "spec" | "neither",
@@ -161,7 +193,13 @@ function describeRace(
   };
 }
 
-function addLosses(run: PredictedUnit, losses: Losses, reason: string, advice: string, { getSettings }: CommitRuns): PredictedUnit {
+function addLosses(
+  run: PredictedUnit,
+  losses: Losses,
+  reason: string,
+  advice: string,
+  { getSettings }: CommitRuns,
+): PredictedUnit {
   if (losses.size === 0) return run;
   const { declaredAt, name: unitName } = run.unit;
   function markLost(planned: PlannedObject, { object }: PlannedObject): PlannedObject {
@@ -172,7 +210,11 @@ function addLosses(run: PredictedUnit, losses: Losses, reason: string, advice: s
     );
     const warned = withFinding(planned, finding && { ...finding, object });
     if (planned.action === "fail" || planned.action === "notChecked") return warned;
-    return { ...warned, action: planned.removal === undefined ? "replace" : "delete", fate: { when: "maybe", cause: "race" } };
+    return {
+      ...warned,
+      action: planned.removal === undefined ? "replace" : "delete",
+      fate: { when: "maybe", cause: "race" },
+    };
   }
   const unplanned = new Map(losses);
   const objects = run.objects.map((planned) => {
@@ -192,7 +234,9 @@ function addLosses(run: PredictedUnit, losses: Losses, reason: string, advice: s
 }
 
 function noteUnknownFiles(run: PredictedUnit): PredictedUnit {
-  const hasClaim = run.objects.some(({ object, live }) => object.kind === "PersistentVolumeClaim" && live?.state === "live");
+  const hasClaim = run.objects.some(
+    ({ object, live }) => object.kind === "PersistentVolumeClaim" && live?.state === "live",
+  );
   if (!hasClaim || run.decision?.reusesChart || startsNothing(run.decision)) return run;
   const note = `${describeUnit(run)} can get its new spec before its new ${isRelease(run) ? "chart" : "files"}. That was not checked, since the deployed revision is not at hand. Run git fetch, or use --fetch`;
   return withNote(run, note);
@@ -202,9 +246,13 @@ function isDestroyedNow(object: PlannedObject): boolean {
   return (object.action === "delete" || object.action === "replace") && !isDeferred(object);
 }
 
-/** The objects that a run destroys together with their data. A deletion is reported at the object that takes its place, if there is one. */
+/**
+ * The objects that a run destroys together with their data. A deletion is reported at the object that takes its place,
+ * if there is one.
+ */
 function listLosses({ objects }: Plan): readonly PlannedObject[] {
-  const losesData = (object: PlannedObject | undefined): boolean => object?.findings.some(({ dataLoss }) => dataLoss) === true;
+  const losesData = (object: PlannedObject | undefined): boolean =>
+    object?.findings.some(({ dataLoss }) => dataLoss) === true;
   const findSuccessor = ({ removal }: PlannedObject): PlannedObject | undefined =>
     objects.find(({ object: { kind, name } }) => kind === removal?.successor?.kind && name === removal.successor.name);
   return objects.filter((object) => isDestroyedNow(object) && (losesData(object) || losesData(findSuccessor(object))));
@@ -215,6 +263,8 @@ function waitsForParent(oldRun: Plan, run: Plan, { runs, order }: CommitRuns): b
   const parent = order.findDeclaration(run)?.parent;
   if (parent === undefined) return false;
   const oldOrder = createUnitOrder(runs.map((other) => (other === run ? oldRun : other)));
-  const binding = oldOrder.listDependencies(oldRun).filter((other) => getRevisionSource(other) === getRevisionSource(oldRun));
+  const binding = oldOrder
+    .listDependencies(oldRun)
+    .filter((other) => getRevisionSource(other) === getRevisionSource(oldRun));
   return binding.some((other) => other === parent || oldOrder.isCertainlyAfter(other, parent));
 }

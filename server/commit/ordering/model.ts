@@ -29,7 +29,10 @@ export interface CommitContext {
 export type PredictAgain = (unit: PredictedUnit, view: CommitView) => Promise<PredictedUnit>;
 
 /** Predicts a unit with the spec that its object has in the cluster; undefined if that is not known. */
-export type PredictWithLiveSpec = (unit: PredictedUnit, options?: Pick<CommitView, "isProbe">) => Promise<PredictedUnit | undefined>;
+export type PredictWithLiveSpec = (
+  unit: PredictedUnit,
+  options?: Pick<CommitView, "isProbe">,
+) => Promise<PredictedUnit | undefined>;
 
 export function withNote<P extends Plan>(plan: P, note: string | undefined): P {
   return note === undefined ? plan : { ...plan, notes: [...(plan.notes ?? []), note] };

@@ -17,7 +17,9 @@ interface Move {
 
 /** The entries of the other units that apply a live object which `origin` no longer has. */
 function listArrivals(key: ObjectKey, origin: Plan, order: UnitOrder): ReturnType<UnitOrder["listEntries"]> {
-  return order.listEntries(getObjectId(key), origin).filter(({ unit, planned }) => unit !== origin && planned.live?.state === "live");
+  return order
+    .listEntries(getObjectId(key), origin)
+    .filter(({ unit, planned }) => unit !== origin && planned.live?.state === "live");
 }
 
 /**
@@ -28,7 +30,9 @@ export function listAdoptedObjects(origin: Plan, order: UnitOrder): readonly Obj
   if (origin.decision?.verdict === undefined) return [];
   const isAdopted = (key: ObjectKey): boolean =>
     listArrivals(key, origin, order).some(({ planned }) => planned.fate?.cause === "sync" && planned.action !== "fail");
-  return origin.objects.flatMap(({ object, removal, action }) => (removal && action !== "delete" && isAdopted(object) ? object : []));
+  return origin.objects.flatMap(({ object, removal, action }) =>
+    removal && action !== "delete" && isAdopted(object) ? object : [],
+  );
 }
 
 export function resolveMovedObjects(plans: readonly PredictedUnit[], order: UnitOrder): readonly PredictedUnit[] {
@@ -47,7 +51,10 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
       const id = getObjectId(removed.object);
       const [arrival] = listArrivals(removed.object, origin, order);
       if (movesById.has(id) || arrival === undefined) return movesById.get(id);
-      const move = { outcome: decideOutcome(order, origin, removed, arrival.unit, arrival.planned), destination: arrival.unit };
+      const move = {
+        outcome: decideOutcome(order, origin, removed, arrival.unit, arrival.planned),
+        destination: arrival.unit,
+      };
       replacements.set(arrival.planned, planArrival(arrival.planned, move));
       movesById.set(id, move);
       return move;
@@ -57,7 +64,8 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
       if (move !== undefined) replacements.set(removed, planDeparture(removed, move));
     }
   }
-  const isRacedArrival = (object: PlannedObject): boolean => !object.removal && replacements.get(object)?.fate?.when === "maybe";
+  const isRacedArrival = (object: PlannedObject): boolean =>
+    !object.removal && replacements.get(object)?.fate?.when === "maybe";
   return plans.map((plan) => ({
     ...(plan.objects.some(isRacedArrival) ? doubtSettling(plan) : plan),
     objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
@@ -77,7 +85,8 @@ function doubtSettling(plan: PredictedUnit): PredictedUnit {
  * deployer that applies it meanwhile times out waiting for it to become ready.
  */
 function findTerminationGap(plan: Plan, arrival: PlannedObject | undefined): Gap | undefined {
-  if (arrival?.action !== "replace" || !["Namespace", "CustomResourceDefinition"].includes(arrival.object.kind)) return undefined;
+  if (arrival?.action !== "replace" || !["Namespace", "CustomResourceDefinition"].includes(arrival.object.kind))
+    return undefined;
   const { object, file, range } = arrival;
   return {
     cause: "unknown-input",
@@ -96,10 +105,13 @@ function decideOutcome(
   arrival: PlannedObject,
 ): Move["outcome"] {
   if (action !== "delete") return "kept";
-  if (startsNothing(destination.decision) || willUnitFail(destination) || destination.objects.some(isCertainFailure)) return "deleted";
+  if (startsNothing(destination.decision) || willUnitFail(destination) || destination.objects.some(isCertainFailure))
+    return "deleted";
   // A unit cannot take over an object that it fails to apply.
   if (order.isAfterPruning(destination, origin) || arrival.failsOnlyWhileLive) return "recreated";
-  const isSpared = removal?.sparedBy !== undefined && removal.sparedBy === findDeployer({ controller: destination.unit.deployer })?.kind;
+  const isSpared =
+    removal?.sparedBy !== undefined &&
+    removal.sparedBy === findDeployer({ controller: destination.unit.deployer })?.kind;
   if (!isSpared) return order.isAfter(destination, origin) ? "recreated" : "deleted";
   return order.isCertainlyAfter(origin, destination) ? "kept" : "raced";
 }
@@ -118,5 +130,9 @@ function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
   if (outcome === "deleted" || (object.action !== "update" && object.action !== "unchanged")) return arrival;
   const isRaced = outcome === "raced" && !isDeferred(object);
   // Even an object that is kept changes, since its tracking labels do.
-  return { ...arrival, action: outcome === "kept" ? "update" : "replace", ...(isRaced && { fate: { when: "maybe", cause: "race" } }) };
+  return {
+    ...arrival,
+    action: outcome === "kept" ? "update" : "replace",
+    ...(isRaced && { fate: { when: "maybe", cause: "race" } }),
+  };
 }

@@ -1,6 +1,7 @@
 /**
- * Flux packages a chart from Git only when its version changes. An upgrade for other values therefore uses the old templates, while the
- * prediction shows those of the working tree. Whether the two differ is found by predicting the release with its spec in the cluster.
+ * Flux packages a chart from Git only when its version changes. An upgrade for other values therefore uses the old
+ * templates, while the prediction shows those of the working tree. Whether the two differ is found by predicting the
+ * release with its spec in the cluster.
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -12,7 +13,10 @@ import { markUnknown, runUnit } from "../../unit/plan/public.ts";
 import type { PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import type { PredictWithLiveSpec } from "./model.ts";
 
-/** Adds a warning if the unit's upgrade leaves out edits of its chart, and withdraws the predictions of the edited objects. */
+/**
+ * Adds a warning if the unit's upgrade leaves out edits of its chart, and withdraws the predictions of the edited
+ * objects.
+ */
 export async function markUnpackagedEdits(
   unit: PredictedUnit,
   predictWithLiveSpec: PredictWithLiveSpec,

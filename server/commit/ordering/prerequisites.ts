@@ -31,7 +31,10 @@ export interface Prerequisite {
   /** Whether the cluster is known to lack it. */
   readonly isNew: boolean;
   readonly isDeferred: boolean;
-  /** Whether the objects of its own unit can use it. Helm cannot map a kind whose new CRD is a template of the same release. */
+  /**
+   * Whether the objects of its own unit can use it. Helm cannot map a kind whose new CRD is a template of the same
+   * release.
+   */
   readonly servesOwnUnit: boolean;
 }
 
@@ -43,19 +46,21 @@ export interface ProvidedPrerequisite extends Prerequisite {
 export function listPrerequisites(plan: PredictedUnit, { rendering, release }: RenderedUnit): readonly Prerequisite[] {
   const createdNamespace = getUnitOrdering(plan.unit)?.createdNamespace;
   const isInstalledByHelm = release !== undefined && release.operation !== "template";
-  const planned = runUnit(plan).objects.flatMap(({ object: { kind, name }, action, fate }): Prerequisite | readonly never[] => {
-    const isDeferred = fate?.when === "later";
-    const isNew = action === "create";
-    const isChanged = action === "update" || action === "replace";
-    if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
-    if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
-    const isCrd = ({ value }: { readonly value: Value }): boolean => formatKindAndName(value) === `${kind} ${name}`;
-    const template = rendering.objects.find(isCrd);
-    const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
-    return crd === undefined
-      ? []
-      : { crd, name, isNew, isDeferred, servesOwnUnit: !isInstalledByHelm || template === undefined || isChanged };
-  });
+  const planned = runUnit(plan).objects.flatMap(
+    ({ object: { kind, name }, action, fate }): Prerequisite | readonly never[] => {
+      const isDeferred = fate?.when === "later";
+      const isNew = action === "create";
+      const isChanged = action === "update" || action === "replace";
+      if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
+      if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
+      const isCrd = ({ value }: { readonly value: Value }): boolean => formatKindAndName(value) === `${kind} ${name}`;
+      const template = rendering.objects.find(isCrd);
+      const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
+      return crd === undefined
+        ? []
+        : { crd, name, isNew, isDeferred, servesOwnUnit: !isInstalledByHelm || template === undefined || isChanged };
+    },
+  );
   planned.push(...listPodPolicies(plan, rendering));
   if (createdNamespace === undefined) return planned;
   return [...planned, { crd: undefined, name: createdNamespace, isNew: false, isDeferred: false, servesOwnUnit: true }];
@@ -66,9 +71,15 @@ function listPodPolicies({ objects }: PredictedUnit, rendering: RenderedUnit["re
     const { object, action } = planned;
     if (!isPodPolicy(object) || !["create", "update", "delete"].includes(action)) return [];
     const isSame = ({ value }: { readonly value: Value }): boolean =>
-      formatKindAndName(value) === `${object.kind} ${object.name}` && stringAt(value, "metadata", "namespace") === object.namespace;
+      formatKindAndName(value) === `${object.kind} ${object.name}` &&
+      stringAt(value, "metadata", "namespace") === object.namespace;
     const podPolicy = toPodPolicyChange(object, getStoredKey(planned).namespace, rendering.objects.find(isSame)?.value);
-    if (object.kind === "Namespace" && action === "create" && !stringAt(podPolicy.value, "metadata", "labels", enforceLabel)) return [];
+    if (
+      object.kind === "Namespace" &&
+      action === "create" &&
+      !stringAt(podPolicy.value, "metadata", "labels", enforceLabel)
+    )
+      return [];
     const name = `${object.kind} ${podPolicy.namespace}/${object.name}`;
     return { crd: undefined, name, podPolicy, isNew: false, isDeferred: false, servesOwnUnit: true };
   });
@@ -83,7 +94,11 @@ export interface Need extends ProvidedPrerequisite {
 }
 
 /** Lists what a unit needs from the commit. Of several units that provide the same, the earliest counts. */
-export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisite[], order: UnitOrder): readonly Need[] {
+export function listNeeds(
+  plan: Plan,
+  prerequisites: readonly ProvidedPrerequisite[],
+  order: UnitOrder,
+): readonly Need[] {
   const getTiming = ({ provider, servesOwnUnit }: ProvidedPrerequisite): Timing => {
     if (provider === plan) return servesOwnUnit ? "before" : "after";
     if (order.isAfter(plan, provider)) return "before";
@@ -94,9 +109,17 @@ export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisi
   const sharesCluster = memoize((provider: Plan) => order.sharesCluster(plan, provider));
   const needs = prerequisites
     .filter(({ provider }) => sharesCluster(provider))
-    .map((prerequisite) => ({ ...prerequisite, timing: getTiming(prerequisite), isNeededBy: createNeedTest(prerequisite) }))
-    .filter(({ isDeferred, timing, isNeededBy }) => !(isDeferred && timing === "racing") && plan.objects.some(isNeededBy));
-  const latestFirst = (["after", "racing", "before"] as const).flatMap((timing) => needs.filter((need) => need.timing === timing));
+    .map((prerequisite) => ({
+      ...prerequisite,
+      timing: getTiming(prerequisite),
+      isNeededBy: createNeedTest(prerequisite),
+    }))
+    .filter(
+      ({ isDeferred, timing, isNeededBy }) => !(isDeferred && timing === "racing") && plan.objects.some(isNeededBy),
+    );
+  const latestFirst = (["after", "racing", "before"] as const).flatMap((timing) =>
+    needs.filter((need) => need.timing === timing),
+  );
   return [...new Map(latestFirst.map((need) => [`${need.crd === undefined} ${need.name}`, need])).values()];
 }
 
@@ -104,21 +127,30 @@ function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededB
   const isJudged = ({ object }: PlannedObject): boolean =>
     findTemplateKeys(object) !== undefined || (podPolicy?.kind !== "Namespace" && isChargedToQuota(object));
   if (podPolicy !== undefined)
-    return (planned) => planned.action !== "unchanged" && isJudged(planned) && getStoredKey(planned).namespace === podPolicy.namespace;
-  if (crd === undefined) return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
+    return (planned) =>
+      planned.action !== "unchanged" && isJudged(planned) && getStoredKey(planned).namespace === podPolicy.namespace;
+  if (crd === undefined)
+    return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
   const kinds = readCrdKindNames(crd);
   return ({ object, live }) =>
-    live !== undefined && kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
+    live !== undefined &&
+    kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
 }
 
 /** Collects the CRDs, Namespaces and pod policies with which to predict the unit again; undefined if none matters. */
 export function collectEarlierResults(plan: Plan, needs: readonly Need[]): CommitView | undefined {
   const earlier = needs.filter(({ timing }) => timing !== "after");
-  const crds = earlier.flatMap(({ crd, isNew, provider }) => (crd === undefined ? [] : { crd, isNew, isOwn: provider === plan }));
-  const namespaces = earlier.flatMap(({ crd, name, podPolicy }) => (crd === undefined && podPolicy === undefined ? name : []));
+  const crds = earlier.flatMap(({ crd, isNew, provider }) =>
+    crd === undefined ? [] : { crd, isNew, isOwn: provider === plan },
+  );
+  const namespaces = earlier.flatMap(({ crd, name, podPolicy }) =>
+    crd === undefined && podPolicy === undefined ? name : [],
+  );
   const podPolicies = needs.flatMap(({ podPolicy, provider }) => (provider === plan ? [] : (podPolicy ?? [])));
   const hasFailure = plan.objects.some(({ action }) => action === "fail");
-  return crds.length + podPolicies.length > 0 || (namespaces.length > 0 && hasFailure) ? { crds, namespaces, podPolicies } : undefined;
+  return crds.length + podPolicies.length > 0 || (namespaces.length > 0 && hasFailure)
+    ? { crds, namespaces, podPolicies }
+    : undefined;
 }
 
 /** Reports the objects that are sent before their new CRD or Namespace exists, or may be. */
@@ -130,14 +162,17 @@ export function reportLatePrerequisites(
   const lateNeeds = needs.filter(({ timing, isNew }) => timing !== "before" && isNew);
   if (lateNeeds.length === 0) return plan;
   const objects = plan.objects.map((plannedObject): PlannedObject => {
-    const ownNeeds = plannedObject.action === "fail" ? [] : lateNeeds.filter(({ isNeededBy }) => isNeededBy(plannedObject));
+    const ownNeeds =
+      plannedObject.action === "fail" ? [] : lateNeeds.filter(({ isNeededBy }) => isNeededBy(plannedObject));
     const need = ownNeeds.find(({ timing }) => timing === "after") ?? ownNeeds[0];
     if (need === undefined) return plannedObject;
     const rule = need.crd === undefined ? namespaceMissing : unknownKind;
     const statement = { ...describeLateNeed(plan, need), unitName: plan.unit.name };
     const finding = createObjectFinding(plannedObject, rule, statement, getSettings(plannedObject.file));
     // The object fails even if the user has switched the rule off.
-    return finding === undefined && need.timing === "after" ? markRefused(plannedObject) : withFinding(plannedObject, finding);
+    return finding === undefined && need.timing === "after"
+      ? markRefused(plannedObject)
+      : withFinding(plannedObject, finding);
   });
   return { ...plan, objects };
 }

@@ -53,11 +53,16 @@ export function findNearestTarget(
   candidates: readonly (Linked & { readonly offer: Offer })[],
   listDeclared: (kind: string) => readonly Name[],
 ): Name | undefined {
-  const toName = (found: string | undefined): Name | undefined => (found === undefined ? undefined : { name: found, namespace });
+  const toName = (found: string | undefined): Name | undefined =>
+    found === undefined ? undefined : { name: found, namespace };
   if (offer !== undefined) {
     const isNumber = (text = ""): boolean => /^\d+$/.test(text);
     const names = offer.parts?.names.filter((one) => isNumber(one) === isNumber(part?.name)) ?? [];
-    const added = loss ? names.filter((one) => !loss.offer.parts?.names.includes(one)) : kind === "Service" ? names : [];
+    const added = loss
+      ? names.filter((one) => !loss.offer.parts?.names.includes(one))
+      : kind === "Service"
+        ? names
+        : [];
     return toName(added.length === 1 ? added[0] : findMostSimilarName(part?.name ?? "", loss ? added : names));
   }
   const successor = loss?.planned.removal?.successor;
@@ -72,8 +77,11 @@ export function findNearestTarget(
   )
     return undefined;
   const known = [...candidates.map((one) => toWrittenName(one.run, one.offer)), ...declared];
-  const names = known.flatMap((one) => ((one.namespace ?? namespace) === namespace && one.name !== name ? one.name : []));
-  const namesake = user === "flux" ? known.find((one) => one.name === name && (one.namespace ?? namespace) !== namespace) : undefined;
+  const names = known.flatMap((one) =>
+    (one.namespace ?? namespace) === namespace && one.name !== name ? one.name : [],
+  );
+  const namesake =
+    user === "flux" ? known.find((one) => one.name === name && (one.namespace ?? namespace) !== namespace) : undefined;
   return namesake ?? toName(findMostSimilarName(name, names));
 }
 
@@ -81,16 +89,22 @@ export function findNearestTarget(
  * Removes a kustomize generator's hash suffix from a name. References are written without it, and kustomize adds it.
  */
 export function toWrittenName<T extends Name>({ unit }: PredictedUnit, target: T): T {
-  return unit.source.kind === "chart" ? target : { ...target, name: target.name.replace(/-[2456789bcdfghkmt]{10}$/, "") };
+  return unit.source.kind === "chart"
+    ? target
+    : { ...target, name: target.name.replace(/-[2456789bcdfghkmt]{10}$/, "") };
 }
 
 /** Returns the findings by the key of the planned object that they belong to. */
-export function wordBrokenReferences(broken: readonly BrokenReference[]): ReadonlyMap<ObjectKey, readonly ObjectFinding<PlanFinding>[]> {
+export function wordBrokenReferences(
+  broken: readonly BrokenReference[],
+): ReadonlyMap<ObjectKey, readonly ObjectFinding<PlanFinding>[]> {
   const findingsByKey = new Map<ObjectKey, ObjectFinding<PlanFinding>[]>();
   const isAtLoss = ({ loss, reference }: BrokenReference): boolean => loss !== undefined && !reference.isNew;
   const groups = groupBy(broken, (one) => {
     const { run, planned } = (isAtLoss(one) && one.loss) || one.user;
-    return [run.unit.id, getObjectId(planned.object), describeTarget(one.reference, one.offer !== undefined)].join("\n");
+    return [run.unit.id, getObjectId(planned.object), describeTarget(one.reference, one.offer !== undefined)].join(
+      "\n",
+    );
   });
   for (const group of groups.values()) {
     const [{ user, reference, offer, loss, filler, nearest, isSeen }] = group;
@@ -98,14 +112,18 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
     const target = describeTarget(reference, offer !== undefined);
     const sites = group.map(getSite);
     const userNames = [...new Set(group.map((one) => formatObjectKey(one.user.planned.object)))];
-    const suggestion = nearest && (nearest.namespace === reference.namespace ? nearest.name : `${nearest.namespace}/${nearest.name}`);
+    const suggestion =
+      nearest && (nearest.namespace === reference.namespace ? nearest.name : `${nearest.namespace}/${nearest.name}`);
     const cause =
       loss === undefined
         ? `${target} ${isSeen ? "does not exist" : "is not in the repository"}`
         : `this change removes ${target}${owner === user ? "" : `, which ${formatList(userNames)} still ${pluralize(userNames.length, "needs", "need")}`}`;
     const fillerNote =
-      filler && `, and ${formatObjectKey(filler.planned.object)} does not create it (creationPolicy: ${filler.offer.nonCreatingPolicy})`;
-    const alternative = filler ? "set creationPolicy: Owner" : `correct the ${reference.user === "pod" ? "name" : "reference"}`;
+      filler &&
+      `, and ${formatObjectKey(filler.planned.object)} does not create it (creationPolicy: ${filler.offer.nonCreatingPolicy})`;
+    const alternative = filler
+      ? "set creationPolicy: Owner"
+      : `correct the ${reference.user === "pod" ? "name" : "reference"}`;
     const remedy = loss ? "Keep it, or remove the reference" : `Add it, or ${alternative}`;
     const site = owner === loss ? loss.offer.site : getSite(group[0]);
     // For a Flux reference, name the Kustomization or HelmRelease that waits. The parent that applies it does not fail.
@@ -114,7 +132,11 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
       verdict: "note",
       detail: `${consequenceByUser[reference.user]}: ${cause}${fillerNote ?? ""}`,
       advice:
-        suggestion === undefined ? remedy : loss ? `Change the reference to ${suggestion}` : `Did you mean ${suggestion}? Otherwise add it`,
+        suggestion === undefined
+          ? remedy
+          : loss
+            ? `Change the reference to ${suggestion}`
+            : `Did you mean ${suggestion}? Otherwise add it`,
       ...(owner.run.unit.source.kind !== "files" && { unitName }),
     });
     if (finding === undefined) continue;
@@ -133,27 +155,36 @@ function getSite({ reference, offer }: BrokenReference): FieldSite {
   return (offer && reference.partSite) || reference.site;
 }
 
-/** Offers an edit only if all references are in one file, each as a plain name and not as part of a template or through an alias. */
+/**
+ * Offers an edit only if all references are in one file, each as a plain name and not as part of a template or through
+ * an alias.
+ */
 function createFix(group: readonly [BrokenReference, ...BrokenReference[]], title: string): readonly PlanFix[] {
   const { file, text } = getSite(group[0]);
   const allEdits = group.flatMap((one) => (getSite(one).file === file && createEdit(one)) || []);
   const edits = [...new Map(allEdits.map((edit) => [edit.range.start, edit])).values()];
-  return allEdits.length < group.length ? [] : [{ id: "nearest-name", title: title.slice(0, 60), preferred: false, file, text, edits }];
+  return allEdits.length < group.length
+    ? []
+    : [{ id: "nearest-name", title: title.slice(0, 60), preferred: false, file, text, edits }];
 }
 
 function createEdit(broken: BrokenReference): TextEdit | undefined {
   const { reference, offer, nearest } = broken;
   const { text, value, range } = getSite(broken);
   const written = value && /^(["']?)([\w.-]+)\1$/.exec(text.slice(value.start, value.end));
-  if (!written || nearest === undefined || written[2] !== (offer ? reference.part?.name : reference.name)) return undefined;
+  if (!written || nearest === undefined || written[2] !== (offer ? reference.part?.name : reference.name))
+    return undefined;
   const isPort = offer?.kind === "Service" && /^\d+$/.test(nearest.name);
-  const print = (name: string): string => (isPort || /^(?!(?:y|n|yes|no|on|off|true|false|null)$)[a-z]/i.test(name) ? name : `"${name}"`);
+  const print = (name: string): string =>
+    isPort || /^(?!(?:y|n|yes|no|on|off|true|false|null)$)[a-z]/i.test(name) ? name : `"${name}"`;
   if (nearest.namespace === reference.namespace) return { range: value, newText: print(nearest.name) };
   const keys = reference.pointer
     .split("/")
     .slice(1, -1)
     .map((key) => (/^\d+$/.test(key) ? Number(key) : key));
   const isInPlace = valueAtKeyPath(parseYamlDocumentAt(text, range.start)?.value, [...keys, "name"]) === reference.name;
-  const editedText = isInPlace ? setValueInYamlText(text, range.start, [...keys, "namespace"], nearest.namespace ?? "") : undefined;
+  const editedText = isInPlace
+    ? setValueInYamlText(text, range.start, [...keys, "namespace"], nearest.namespace ?? "")
+    : undefined;
   return editedText === undefined ? undefined : computeSpanningEdit(text, editedText);
 }

@@ -1,4 +1,7 @@
-/** A unit that is deleted without its objects, while another one takes them over, is only renamed. Neither step needs a finding. */
+/**
+ * A unit that is deleted without its objects, while another one takes them over, is only renamed. Neither step needs a
+ * finding.
+ */
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isDeferred } from "../../unit/plan/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
@@ -6,21 +9,30 @@ import { describeUnit } from "./unitOrder.ts";
 
 export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   const getName = ({ kind, name }: ObjectKey): string => `${kind} ${name}`;
-  const deletions = plans.flatMap(({ objects }) => objects.filter((object) => object.action === "delete" && !isDeferred(object)));
-  const orphaningNames = new Set(deletions.flatMap(({ object, removal }) => (removal?.cascades === false ? getName(object) : [])));
+  const deletions = plans.flatMap(({ objects }) =>
+    objects.filter((object) => object.action === "delete" && !isDeferred(object)),
+  );
+  const orphaningNames = new Set(
+    deletions.flatMap(({ object, removal }) => (removal?.cascades === false ? getName(object) : [])),
+  );
   const isAdopted = ({ sharedWith }: PlannedObject): boolean => orphaningNames.has(sharedWith ?? "");
   const adoptingPlans = plans.filter(({ objects }) => objects.some(isAdopted));
   if (adoptingPlans.length === 0) return plans;
-  const formerNames = new Set(adoptingPlans.flatMap(({ objects }) => objects.filter(isAdopted).map(({ sharedWith }) => sharedWith)));
+  const formerNames = new Set(
+    adoptingPlans.flatMap(({ objects }) => objects.filter(isAdopted).map(({ sharedWith }) => sharedWith)),
+  );
   const newNames = new Set(adoptingPlans.map(describeUnit));
   // A deletion is reported on its successor. If that also succeeds an object that was not renamed, it keeps its
   // finding.
   const blamedNames = new Set(
-    deletions.flatMap(({ object, removal }) => (removal?.successor && !formerNames.has(getName(object)) ? getName(removal.successor) : [])),
+    deletions.flatMap(({ object, removal }) =>
+      removal?.successor && !formerNames.has(getName(object)) ? getName(removal.successor) : [],
+    ),
   );
   const mark = (object: PlannedObject): PlannedObject => {
     const name = getName(object.object);
-    const isRenamed = object.removal === undefined ? newNames.has(name) && !blamedNames.has(name) : formerNames.has(name);
+    const isRenamed =
+      object.removal === undefined ? newNames.has(name) && !blamedNames.has(name) : formerNames.has(name);
     const role = isAdopted(object) ? "arrives" : isRenamed ? "renamed" : undefined;
     return role === undefined ? object : { ...object, handover: { role } };
   };

@@ -29,8 +29,10 @@ export async function runCommit(
   concurrency: number,
 ): Promise<readonly PredictedUnit[]> {
   const slots = createSemaphore(concurrency);
-  const mapUnits = <T>(items: readonly T[], map: (item: T, index: number) => Promise<PredictedUnit>): Promise<PredictedUnit[]> =>
-    Promise.all(items.map((item, index) => slots.run(() => map(item, index))));
+  const mapUnits = <T>(
+    items: readonly T[],
+    map: (item: T, index: number) => Promise<PredictedUnit>,
+  ): Promise<PredictedUnit[]> => Promise.all(items.map((item, index) => slots.run(() => map(item, index))));
   const unitsById = new Map(units.map((unit) => [unit.prediction.unit.id, unit]));
   const predictAgain: PredictAgain = async (unit, view) => unitsById.get(unit.unit.id)?.predictAgain(view) ?? unit;
   const predictWithLiveSpec: PredictWithLiveSpec = async (unit, options) => {
@@ -44,7 +46,8 @@ export async function runCommit(
     markUnpackagedEdits(await predictInCommit(unit, index), predictWithLiveSpec, context.getSettings),
   );
 
-  // A unit starts only after those that it waits for, and the order of two units decides what becomes of an object that moves.
+  // A unit starts only after those that it waits for, and the order of two units decides what becomes of an object that
+  // moves.
   const missingDependencies = await findMissingDependencies(written, context.isMissing);
   const liveSpecUnitIds = new Set<string>();
   function runInOrder(predictions: readonly PredictedUnit[]): readonly PredictedUnit[] {
@@ -52,7 +55,9 @@ export async function runCommit(
     const holds = findBlockedUnits(ownRuns, createUnitOrder(ownRuns), missingDependencies, liveSpecUnitIds);
     const runs = ownRuns.map((run, index) => {
       const [decision, prediction = run] = [holds.get(run), predictions[index]];
-      return decision === undefined ? run : runUnit(prediction, { decision, settings: context.getSettings(run.unit.declaredAt.file) });
+      return decision === undefined
+        ? run
+        : runUnit(prediction, { decision, settings: context.getSettings(run.unit.declaredAt.file) });
     });
     return resolveMovedObjects(runs, createUnitOrder(runs));
   }
@@ -75,6 +80,7 @@ export async function runCommit(
   runs = await mapUnits(runs, (run) => addLossesOfMixedStates(run, { ...context, runs, order, predictAgain }));
 
   runs = reportDeletedPrerequisites(runs, createUnitOrder(runs), context.getSettings);
-  for (const relate of [withoutAnsweredGaps, addUninstalledObjects, markRenamedUnits, settleParentsOfRestingUnits]) runs = relate(runs);
+  for (const relate of [withoutAnsweredGaps, addUninstalledObjects, markRenamedUnits, settleParentsOfRestingUnits])
+    runs = relate(runs);
   return runs;
 }

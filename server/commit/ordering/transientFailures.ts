@@ -1,4 +1,6 @@
-/** A failure that only the live object causes does not happen if another unit of the commit deletes that object first. */
+/**
+ * A failure that only the live object causes does not happen if another unit of the commit deletes that object first.
+ */
 
 import { deferredApply } from "../../checks/rules/public.ts";
 import { startsNothing } from "../../repository/deployers/public.ts";
@@ -6,9 +8,16 @@ import { isCertainFailure, isDeferred, markUnknown } from "../../unit/plan/publi
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { createUnitOrder, describeUnit, getObjectIdInPlan } from "./unitOrder.ts";
 
-/** Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no such failure. */
-export function markTransientFailures(predictions: readonly PredictedUnit[], runs: readonly Plan[]): readonly PredictedUnit[] | undefined {
-  const isCandidate = (object: PlannedObject): boolean => isCertainFailure(object) && object.failsOnlyWhileLive === true;
+/**
+ * Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no
+ * such failure.
+ */
+export function markTransientFailures(
+  predictions: readonly PredictedUnit[],
+  runs: readonly Plan[],
+): readonly PredictedUnit[] | undefined {
+  const isCandidate = (object: PlannedObject): boolean =>
+    isCertainFailure(object) && object.failsOnlyWhileLive === true;
   if (!runs.some(({ objects }) => objects.some(isCandidate))) return undefined;
   const order = createUnitOrder(runs);
   const marked = predictions.map((prediction, index) => {
@@ -16,7 +25,9 @@ export function markTransientFailures(predictions: readonly PredictedUnit[], run
     if (run === undefined || startsNothing(run.decision)) return prediction;
     const objects = prediction.objects.map((object) => {
       const entries = isCandidate(object) ? order.listEntries(getObjectIdInPlan(run, object), run) : [];
-      const origin = entries.find(({ unit, planned }) => unit !== run && planned.action === "delete" && !isDeferred(planned))?.unit;
+      const origin = entries.find(
+        ({ unit, planned }) => unit !== run && planned.action === "delete" && !isDeferred(planned),
+      )?.unit;
       if (origin === undefined) return object;
       const by = describeUnit(origin);
       const reason = `it fails unless ${by} has deleted the old object by then`;
@@ -34,7 +45,9 @@ export function markTransientFailures(predictions: readonly PredictedUnit[], run
 function withoutStop({ decision: _, ...unit }: PredictedUnit): PredictedUnit {
   return {
     ...unit,
-    objects: unit.objects.map((object) => (object.fate?.cause === "sync-stopped" ? { ...object, fate: undefined } : object)),
+    objects: unit.objects.map((object) =>
+      object.fate?.cause === "sync-stopped" ? { ...object, fate: undefined } : object,
+    ),
     findings: unit.findings.filter(({ code }) => code !== deferredApply.code),
   };
 }

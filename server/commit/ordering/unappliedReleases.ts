@@ -16,10 +16,17 @@ export async function predictUnappliedRelease(
 ): Promise<PredictedUnit | undefined> {
   const { unit, decision } = run;
   const isHeld = decision?.cause === "waiting" || decision?.cause === "suspended";
-  const trigger = isHeld && unit.source.kind === "chart" && unit.source.release.identity?.isLocal ? order.findTrigger(run) : undefined;
-  if (trigger?.object.live?.state !== "live" || !(isDeferred(trigger.object) || isCertainFailure(trigger.object))) return undefined;
+  const trigger =
+    isHeld && unit.source.kind === "chart" && unit.source.release.identity?.isLocal
+      ? order.findTrigger(run)
+      : undefined;
+  if (trigger?.object.live?.state !== "live" || !(isDeferred(trigger.object) || isCertainFailure(trigger.object)))
+    return undefined;
   const prediction = await predictWithLiveSpec(run);
-  if (prediction === undefined || !(["upgrade", "reinstall"].includes(prediction.decision?.action ?? "") || willUnitFail(prediction)))
+  if (
+    prediction === undefined ||
+    !(["upgrade", "reinstall"].includes(prediction.decision?.action ?? "") || willUnitFail(prediction))
+  )
     return undefined;
   const note = `${describeUnit(run)} is planned with its spec in the cluster, since ${describeUnit(trigger.parent)} does not apply it now`;
   return withNote(prediction, note);

@@ -1,4 +1,7 @@
-/** Lists what a reinstall deletes where the release has no plan that shows it, as when its chart is not fetched or does not render. */
+/**
+ * Lists what a reinstall deletes where the release has no plan that shows it, as when its chart is not fetched or does
+ * not render.
+ */
 import { getObjectId } from "../../repository/deployers/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { getControllerId } from "./unitOrder.ts";
@@ -6,7 +9,14 @@ import { getControllerId } from "./unitOrder.ts";
 /** Adds the deletions to the plan that updates the HelmRelease. They get no finding, since the HelmRelease has it. */
 export function addUninstalledObjects(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   const reinstalledIds = new Set(plans.filter(({ decision }) => decision?.uninstall).map(getControllerId));
-  const listDeletions = ({ object, action, fate, uninstalledKeys = [], file, range }: PlannedObject): readonly PlannedObject[] => {
+  const listDeletions = ({
+    object,
+    action,
+    fate,
+    uninstalledKeys = [],
+    file,
+    range,
+  }: PlannedObject): readonly PlannedObject[] => {
     if (action !== "update" || reinstalledIds.has(getObjectId(object))) return [];
     const timing = fate?.when === "later" && { fate };
     return uninstalledKeys.map((key) => ({ object: key, action: "delete", findings: [], file, range, ...timing }));

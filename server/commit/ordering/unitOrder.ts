@@ -58,7 +58,9 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   const plansById = groupBy(plans, getControllerId);
   const declarationsById = groupBy(
     plans.flatMap((parent) =>
-      parent.objects.flatMap((object) => (object.live && plansById.has(getObjectId(object.object)) ? { parent, object } : [])),
+      parent.objects.flatMap((object) =>
+        object.live && plansById.has(getObjectId(object.object)) ? { parent, object } : [],
+      ),
     ),
     ({ object }) => getObjectId(object.object),
   );
@@ -66,11 +68,15 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   const findDeclaration = memoize((plan: Plan) => {
     const candidates = declarationsById.get(getControllerId(plan))?.filter(({ parent }) => parent !== plan) ?? [];
     const sameFile = candidates.filter(({ object }) => object.file === plan.unit.declaredAt.file);
-    return candidates.find(({ parent }) => parent.unit.id === plan.unit.parent?.id) ?? (sameFile.length === 1 ? sameFile[0] : undefined);
+    return (
+      candidates.find(({ parent }) => parent.unit.id === plan.unit.parent?.id) ??
+      (sameFile.length === 1 ? sameFile[0] : undefined)
+    );
   });
   const childrenByParentId = groupBy(plans, (plan) => findDeclaration(plan)?.parent.unit.id ?? "");
   const getRootFolder = memoize((plan: Plan) => {
-    const { unit } = [...collectReachable([plan], (child) => [findDeclaration(child)?.parent ?? []].flat())].at(-1) ?? plan;
+    const { unit } =
+      [...collectReachable([plan], (child) => [findDeclaration(child)?.parent ?? []].flat())].at(-1) ?? plan;
     return path.dirname((listUnitAndAncestors(unit).at(-1) ?? unit).declaredAt.file);
   });
   // Nested root folders count as one cluster: a bootstrap object, as in flux-system/, lies one folder below the others.
@@ -87,7 +93,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     return (childrenByParentId.get(plan.unit.id) ?? []).filter(
       // A child whose object does not change is still ready from the last commit, so nothing waits for it.
       (child) =>
-        findTrigger(child) !== undefined && (awaited === "all" || awaited.some((key) => getObjectId(key) === getControllerId(child))),
+        findTrigger(child) !== undefined &&
+        (awaited === "all" || awaited.some((key) => getObjectId(key) === getControllerId(child))),
     );
   };
   const listDependencies = memoize((plan: Plan): readonly Plan[] => {
@@ -99,10 +106,14 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     if (parent === undefined || object === undefined) return undefined;
     // An existing Kustomization or Application reconciles new files without its parent. A HelmRelease waits for its
     // parent to update its spec.
-    const isChanged = object.live?.state === "absent" || (isRelease(plan) && ["update", "fail"].includes(object.action));
+    const isChanged =
+      object.live?.state === "absent" || (isRelease(plan) && ["update", "fail"].includes(object.action));
     return isChanged ? { parent, object } : undefined;
   });
-  const listPredecessors = (plan: Plan): readonly Plan[] => [...listDependencies(plan), ...[findTrigger(plan)?.parent ?? []].flat()];
+  const listPredecessors = (plan: Plan): readonly Plan[] => [
+    ...listDependencies(plan),
+    ...[findTrigger(plan)?.parent ?? []].flat(),
+  ];
   const getAllPredecessors = memoize((plan: Plan) => collectReachable(listPredecessors(plan), listPredecessors));
   const isAfter = (plan: Plan, other: Plan): boolean => getAllPredecessors(plan).has(other);
   const sharesCluster = (a: Plan, b: Plan): boolean => haveSameRoot(a, b) || isAfter(a, b) || isAfter(b, a);
@@ -121,7 +132,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
       return collectReachable(listBinding(plan), listBinding).has(other);
     },
     countPredecessors: (plan) => getAllPredecessors(plan).size,
-    isAfterPruning: (plan, other) => [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),
+    isAfterPruning: (plan, other) =>
+      [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),
     sharesCluster,
     listEntries: (id, plan) =>
       indexEntries(plans)

@@ -5,8 +5,14 @@ import { formatKindNamespaceName } from "../../io/files/public.ts";
 import type { UnitCatalog, Workspace } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, findDestination, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 
-/** Returns a function that lists the folders of a unit's outermost ancestors. Each such folder stands for one cluster. */
-export function createRootFinder({ catalog }: { readonly catalog: UnitCatalog }): (unit: ApplyUnit) => readonly string[] {
+/**
+ * Returns a function that lists the folders of a unit's outermost ancestors. Each such folder stands for one cluster.
+ */
+export function createRootFinder({
+  catalog,
+}: {
+  readonly catalog: UnitCatalog;
+}): (unit: ApplyUnit) => readonly string[] {
   const rootsById = new Map<string, readonly string[]>();
   function findRoots(unit: ApplyUnit): readonly string[] {
     return getOrCompute(rootsById, unit.id, () => {
@@ -23,20 +29,27 @@ export function createRootFinder({ catalog }: { readonly catalog: UnitCatalog })
 const clusterFolderPattern = /^(?:[^/]+\/){0,5}(?:clusters|envs?|environments)\/[^/]+/;
 
 /**
- * Returns a function that names the cluster to which a Flux or Argo CD unit deploys: its destination, or else its root folder if the
- * repository has several clusters. The name of any other unit is a path already.
+ * Returns a function that names the cluster to which a Flux or Argo CD unit deploys: its destination, or else its root
+ * folder if the repository has several clusters. The name of any other unit is a path already.
  */
 export function createEnvironmentNamer(workspace: Workspace): (unit: ApplyUnit) => string | undefined {
   const findRoots = createRootFinder(workspace);
   function nameRoots(unit: ApplyUnit): readonly string[] {
-    const roots = findRoots(unit).map((root) => getRepositoryRelativeName(root, workspace.files.getWorkspaceScope().repositoryRoots));
-    return [...new Set(roots.map((root) => clusterFolderPattern.exec(root)?.[0] ?? root.replace(/\/flux-system$/, "")))].sort();
+    const roots = findRoots(unit).map((root) =>
+      getRepositoryRelativeName(root, workspace.files.getWorkspaceScope().repositoryRoots),
+    );
+    return [
+      ...new Set(roots.map((root) => clusterFolderPattern.exec(root)?.[0] ?? root.replace(/\/flux-system$/, ""))),
+    ].sort();
   }
   function detectSeveralClusters(): boolean {
     const units = workspace.catalog.listDeployedUnits();
     const namesakes = [...groupBy(units, ({ deployer }) => formatKindNamespaceName(deployer?.value ?? null)).values()];
     const clusterFolders = new Set(units.flatMap(nameRoots).filter((root) => clusterFolderPattern.test(root)));
-    return clusterFolders.size > 1 || namesakes.some((group) => new Set(group.map((unit) => nameRoots(unit).join())).size > 1);
+    return (
+      clusterFolders.size > 1 ||
+      namesakes.some((group) => new Set(group.map((unit) => nameRoots(unit).join())).size > 1)
+    );
   }
   let hasSeveralClusters: boolean | undefined;
   return (unit) => {
@@ -67,7 +80,10 @@ export function getDestinationId({ deployer }: ApplyUnit): string | undefined {
 
 const stagePattern = /(?<![a-z])(?:dev|test|qa|uat|stag|preprod|prod)(?=(?:elop|elopment|e|ing|uction)?(?![a-z]))/gi;
 
-/** Whether two paths, relative to the repository, name different clusters or stages. A path that names none may be for any. */
+/**
+ * Whether two paths, relative to the repository, name different clusters or stages. A path that names none may be for
+ * any.
+ */
 export function areOtherEnvironments(a: string, b: string): boolean {
   const differ = (readName: (text: string) => string | undefined): boolean => {
     const first = readName(a);
@@ -80,7 +96,12 @@ export function areOtherEnvironments(a: string, b: string): boolean {
   );
 }
 
-/** Whether a path, relative to the repository, says that its file is not in use. This only decides between files that declare the same. */
+/**
+ * Whether a path, relative to the repository, says that its file is not in use. This only decides between files that
+ * declare the same.
+ */
 export function looksSetAside(name: string): boolean {
-  return /(?<![a-z])(?:bac?kup|bak|old|orig|copy|archived?|obsolete|deprecated|unused|disabled|example|sample)s?(?![a-z])/i.test(name);
+  return /(?<![a-z])(?:bac?kup|bak|old|orig|copy|archived?|obsolete|deprecated|unused|disabled|example|sample)s?(?![a-z])/i.test(
+    name,
+  );
 }

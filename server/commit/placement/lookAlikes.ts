@@ -27,9 +27,13 @@ export function createEnvironmentLabeler(workspace: Workspace): (unit: ApplyUnit
     if (unit.deployer === undefined) return environment;
     const lookAlikes = workspace.catalog
       .findDeployedUnitsNamed(unit.name)
-      .filter((other) => other.id !== unit.id && isOtherInstance(unit, other) && nameEnvironment(other) === environment);
+      .filter(
+        (other) => other.id !== unit.id && isOtherInstance(unit, other) && nameEnvironment(other) === environment,
+      );
     if (lookAlikes.length === 0) return environment;
-    const origin = originNamers.find((nameOrigin) => lookAlikes.every((other) => nameOrigin(other) !== nameOrigin(unit)))?.(unit);
+    const origin = originNamers.find((nameOrigin) =>
+      lookAlikes.every((other) => nameOrigin(other) !== nameOrigin(unit)),
+    )?.(unit);
     if (origin === undefined) return environment;
     return environment === undefined ? origin : `${environment}, ${origin}`;
   };
@@ -38,7 +42,8 @@ export function createEnvironmentLabeler(workspace: Workspace): (unit: ApplyUnit
 /** Whether two units have the same deployer object by name, and are not mere copies of one declaration. */
 function isOtherInstance(unit: ApplyUnit, other: ApplyUnit): boolean {
   const [own, others] = [unit, other].map(({ deployer }) => deployer?.value);
-  if (stringAt(own, "kind") !== stringAt(others, "kind") || unit.deployer?.namespace !== other.deployer?.namespace) return false;
+  if (stringAt(own, "kind") !== stringAt(others, "kind") || unit.deployer?.namespace !== other.deployer?.namespace)
+    return false;
   const hasOtherParent = unit.parent !== undefined && other.parent !== undefined && unit.parent.id !== other.parent.id;
   return hasOtherParent || !equalValues(valueAt(own, "spec") ?? null, valueAt(others, "spec") ?? null);
 }

@@ -1,6 +1,6 @@
 /**
- * If the input files belong only to a shared kustomize base, uses the live objects to pick the overlay that this cluster runs, as the
- * editor does.
+ * If the input files belong only to a shared kustomize base, uses the live objects to pick the overlay that this
+ * cluster runs, as the editor does.
  */
 
 import path from "node:path";
@@ -28,16 +28,26 @@ export async function narrowByCluster(
   const replacements = new Map<UnitSelection, readonly UnitSelection[]>();
   for (const candidates of overlaysByBaseFiles.values()) {
     if (candidates.length < 2 || candidates.length > maxCandidateOverlays) continue;
-    const readings = await Promise.all(candidates.map((candidate) => readEvidence(planner, candidate, loadFormerTexts)));
-    const compete = readings.some((reading) => readings.some((other) => other !== reading && compareWithRival(reading, other) !== "apart"));
+    const readings = await Promise.all(
+      candidates.map((candidate) => readEvidence(planner, candidate, loadFormerTexts)),
+    );
+    const compete = readings.some((reading) =>
+      readings.some((other) => other !== reading && compareWithRival(reading, other) !== "apart"),
+    );
     const evidence = compete ? await Promise.all(readings.map((reading) => reading.readBeforeChange())) : readings;
     const chosen = candidates[chooseOverlayByCluster(evidence) ?? -1];
     // Keep an overlay that could not be rendered: this cluster may run it, so it must be reported as not checked.
-    const excluded = candidates.filter((candidate, index) => candidate !== chosen && readings[index]?.objects.length !== 0);
+    const excluded = candidates.filter(
+      (candidate, index) => candidate !== chosen && readings[index]?.objects.length !== 0,
+    );
     if (chosen === undefined || excluded.length === 0) continue;
     for (const candidate of excluded) replacements.set(candidate, []);
-    const others = formatList(excluded.map(({ unit }) => (unit.name === chosen.unit.name ? `another ${unit.name}` : unit.name)));
-    replacements.set(chosen, [{ ...chosen, note: `checked in ${chosen.unit.name}, which this cluster runs, and not in ${others}` }]);
+    const others = formatList(
+      excluded.map(({ unit }) => (unit.name === chosen.unit.name ? `another ${unit.name}` : unit.name)),
+    );
+    replacements.set(chosen, [
+      { ...chosen, note: `checked in ${chosen.unit.name}, which this cluster runs, and not in ${others}` },
+    ]);
   }
   return selections.flatMap((selection) => replacements.get(selection) ?? selection);
 }

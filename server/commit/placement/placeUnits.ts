@@ -33,7 +33,9 @@ import { hasOwnLiveObject, isVariantOf, outlineUnit, type UnitOutline } from "./
 
 export interface ChangeUnderReview {
   loadFormerTexts(): Promise<FormerTexts>;
-  /** Whether the former texts are those of a revision that the user named. Otherwise a committed unit may still be new. */
+  /**
+   * Whether the former texts are those of a revision that the user named. Otherwise a committed unit may still be new.
+   */
   readonly hasBase: boolean;
 }
 
@@ -51,7 +53,11 @@ const maxWitnesses = 5;
 const maxCachedEvidence = 64;
 
 /** `selections` are all that the inputs select, before changes or shards narrow them. */
-export function createUnitPlacer(planner: Planner, selections: readonly UnitSelection[], change: ChangeUnderReview): PlanInCluster {
+export function createUnitPlacer(
+  planner: Planner,
+  selections: readonly UnitSelection[],
+  change: ChangeUnderReview,
+): PlanInCluster {
   const { catalog, files } = planner;
   const selectionsById = new Map(selections.map((selection) => [selection.unit.id, selection]));
   const findRivals = createRivalFinder(planner, selections);
@@ -61,7 +67,12 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
   const competitorsById = new Map<string, string>();
   const evidenceById = new LRUCache<string, Promise<EvidenceReading>>({ max: maxCachedEvidence });
 
-  const selectWhole = (unit: ApplyUnit): UnitSelection => ({ unit, inputs: [], ...selectionsById.get(unit.id), isWhole: true });
+  const selectWhole = (unit: ApplyUnit): UnitSelection => ({
+    unit,
+    inputs: [],
+    ...selectionsById.get(unit.id),
+    isWhole: true,
+  });
   const getOutline = (unit: ApplyUnit): Promise<UnitOutline> =>
     getOrCompute(outlinesById, unit.id, () => planSelectedUnit(planner, selectWhole(unit), {}).then(outlineUnit));
   const listSelectionsOf = (file: string): readonly UnitSelection[] => indexByInputFile(selections).get(file) ?? [];
@@ -72,8 +83,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
   }
 
   /**
-   * Whether the user named the unit, a file or folder that only it uses, or the file that declares it. The folder of that file counts too,
-   * unless it also declares one of `rivals`.
+   * Whether the user named the unit, a file or folder that only it uses, or the file that declares it. The folder of
+   * that file counts too, unless it also declares one of `rivals`.
    */
   function isNamed(unit: ApplyUnit, rivals: readonly ApplyUnit[] = [unit]): boolean {
     const { isRequested = false, inputs = [] } = selectionsById.get(unit.id) ?? {};
@@ -81,7 +92,11 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
       unit.source.kind === "files" ||
       (unit.declaration === undefined && file === unit.declaredAt.file && unit.source.kind === "kustomization") ||
       catalog.findUnitsUsing(file).every(({ id }) => id === unit.id);
-    if (isRequested || inputs.some((input) => (input.isNamed || input.isInNamedFolder) && isOwnFile(getInputPath(input)))) return true;
+    if (
+      isRequested ||
+      inputs.some((input) => (input.isNamed || input.isInNamedFolder) && isOwnFile(getInputPath(input)))
+    )
+      return true;
     const { file } = unit.declaredAt;
     // A piped helmfile has the user's edits embedded, and would lose against its own committed version on disk.
     if (unit.declaration?.isManifest === false && !path.isAbsolute(file)) return true;
@@ -113,7 +128,9 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
   function isDestinationProven(destinationId: string): Promise<boolean> {
     return getOrCompute(proofsByDestination, destinationId, async () => {
       const units = catalog.listDeployedUnits().filter((unit) => getDestinationId(unit) === destinationId);
-      return (await Promise.all(units.slice(0, maxWitnesses).map(getOutline))).some(({ placement }) => placement?.runsHere);
+      return (await Promise.all(units.slice(0, maxWitnesses).map(getOutline))).some(
+        ({ placement }) => placement?.runsHere,
+      );
     });
   }
 
@@ -123,19 +140,24 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     const destination = unit.deployer && findDestination(unit.deployer.value);
     if (destination !== undefined) {
       if (placement?.runsHere) return placement;
-      // A unit that does not render has no placement. Only a chart can fail because of the cluster that it is rendered for.
+      // A unit that does not render has no placement. Only a chart can fail because of the cluster that it is rendered
+      // for.
       if (placement === undefined && (unit.source.kind !== "chart" || errorCodes.size === 0)) return undefined;
       const reason = `${describeController(unit.deployer)} ${destination.description}`;
       if (placement?.evidence !== "same-name")
-        return (await isDestinationProven(destination.id)) ? here : { runsHere: false, evidence: "destination", reason };
+        return (await isDestinationProven(destination.id))
+          ? here
+          : { runsHere: false, evidence: "destination", reason };
     }
     const namesakes = listNamesakes(unit);
-    if (isNamed(unit, placement?.runsHere === false ? namesakes : undefined)) return unit.source.kind === "files" ? undefined : here;
+    if (isNamed(unit, placement?.runsHere === false ? namesakes : undefined))
+      return unit.source.kind === "files" ? undefined : here;
     if (placement?.runsHere && namesakes.length === 0) return placement;
 
     const lineage = [...descendantIds, unit.id];
     const parents = listParents(unit);
-    const canAskParents = parents.length <= maxParents && lineage.length < maxDepth && !parents.some(({ id }) => lineage.includes(id));
+    const canAskParents =
+      parents.length <= maxParents && lineage.length < maxDepth && !parents.some(({ id }) => lineage.includes(id));
     const parentPlacements = canAskParents ? await Promise.all(parents.map((parent) => place(parent, lineage))) : [];
     if (parentPlacements.some((parentPlacement) => parentPlacement?.runsHere)) return here;
     const [firstParent] = parentPlacements;
@@ -158,7 +180,11 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
       hasAnyDestination(catalog.listDeployedUnits()) &&
       (await declaresUnitForThisCluster(outline, 0))
     )
-      return { runsHere: false, evidence: "hub", reason: `${unit.name} is for the cluster from which this one is deployed` };
+      return {
+        runsHere: false,
+        evidence: "hub",
+        reason: `${unit.name} is for the cluster from which this one is deployed`,
+      };
     return judgeAbsentUnit(outline, isChosen);
   }
 
@@ -169,7 +195,10 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     });
   }
 
-  async function judgeByRivals(outline: UnitOutline, isChosen: (unit: ApplyUnit) => boolean): Promise<OtherCluster | undefined> {
+  async function judgeByRivals(
+    outline: UnitOutline,
+    isChosen: (unit: ApplyUnit) => boolean,
+  ): Promise<OtherCluster | undefined> {
     const { unit, objects } = outline;
     const lineageIds = new Set(listUnitAndAncestors(unit).map(({ id }) => id));
     const rivals = findRivals(unit, objects, await listTrackers(unit)).filter(({ id }) => !lineageIds.has(id));
@@ -193,7 +222,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
    * revision, even a committed unit may be new.
    */
   async function mayBeAddedBeside(unit: ApplyUnit, rival: ApplyUnit, isRivalChosen: boolean): Promise<boolean> {
-    if (unit.deployer === undefined || path.dirname(unit.declaredAt.file) !== path.dirname(rival.declaredAt.file)) return false;
+    if (unit.deployer === undefined || path.dirname(unit.declaredAt.file) !== path.dirname(rival.declaredAt.file))
+      return false;
     const isOtherObject = rival.deployer !== undefined && rival.deployer.name !== unit.deployer.name;
     return (isOtherObject && !change.hasBase && !isRivalChosen) || isNew(unit);
   }
@@ -203,7 +233,13 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     const { deployer: controller } = unit;
     const deployer = controller && findDeployer({ controller });
     const objects = deployer === undefined ? [] : (await getEvidence(unit)).objects;
-    return [...new Set(objects.flatMap(({ live }) => ("live" in live && deployer?.findTrackingOwner(live.live.object, {})?.name) || []))];
+    return [
+      ...new Set(
+        objects.flatMap(
+          ({ live }) => ("live" in live && deployer?.findTrackingOwner(live.live.object, {})?.name) || [],
+        ),
+      ),
+    ];
   }
 
   /** Whether the unit, or one that it declares in turn, declares one whose destination is proven to be this cluster. */
@@ -211,7 +247,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     const destinationIds = new Set(childUnits.flatMap((child) => getDestinationId(child) ?? []));
     for (const id of [...destinationIds].slice(0, 4 * maxWitnesses)) if (await isDestinationProven(id)) return true;
     if (depth > 0 || childUnits.length > maxWitnesses) return false;
-    for (const child of childUnits) if (await declaresUnitForThisCluster(await getOutline(child), depth + 1)) return true;
+    for (const child of childUnits)
+      if (await declaresUnitForThisCluster(await getOutline(child), depth + 1)) return true;
     return false;
   }
 
@@ -219,7 +256,10 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
    * Decides whether a unit that the cluster lacks is for another cluster rather than a first install. It is if its
    * namespace is missing too or the base already had it, and a variant of it fits this cluster.
    */
-  async function judgeAbsentUnit(outline: UnitOutline, isChosen: (unit: ApplyUnit) => boolean): Promise<OtherCluster | undefined> {
+  async function judgeAbsentUnit(
+    outline: UnitOutline,
+    isChosen: (unit: ApplyUnit) => boolean,
+  ): Promise<OtherCluster | undefined> {
     const { unit, objects, errorCodes } = outline;
     const lacksNamespace = errorCodes.has(namespaceMissing.code);
     const hasOwnError = [...errorCodes].some((code) => code !== namespaceMissing.code && code !== unknownKind.code);
@@ -227,7 +267,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     for (const rival of findRivals(unit, objects, [])) {
       const other = await getOutline(rival);
       const isInstallable = lacksNamespace && other.differs && other.errorCodes.size === 0;
-      if (!isVariantOf(outline, other) || !(hasOwnLiveObject(other) || isInstallable) || isNamed(unit, [rival])) continue;
+      if (!isVariantOf(outline, other) || !(hasOwnLiveObject(other) || isInstallable) || isNamed(unit, [rival]))
+        continue;
       if ((await isNew(unit)) && !(lacksNamespace && (await isNew(rival)))) continue;
       const missing = lacksNamespace ? "neither its objects nor their namespace are" : "none of its objects is";
       const reason = `${unit.name} seems to be for another cluster: ${missing} in this one`;
@@ -242,7 +283,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     if (!outlinesById.has(unit.id)) outlinesById.set(unit.id, planning.then(outlineUnit));
     const [planned, placement] = await Promise.all([planning, place(unit, [])]);
     const plan = withNote(planned.plan, selection.note);
-    if (placement?.runsHere === false) return { ...planned, selection, prerequisites: [], plan: setAside(plan, placement, isNamed(unit)) };
+    if (placement?.runsHere === false)
+      return { ...planned, selection, prerequisites: [], plan: setAside(plan, placement, isNamed(unit)) };
     if (plan.placement?.runsHere === false) {
       const provenSelection = { ...selection, runsHere: true };
       const replanned = await planSelectedUnit(planner, provenSelection, options);
@@ -259,7 +301,9 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
 /**
  * If no unit names a destination cluster, the search for a hub can be skipped, and with it the planning of children.
  */
-const hasAnyDestination = memoize((units: readonly ApplyUnit[]) => units.some((unit) => getDestinationId(unit) !== undefined));
+const hasAnyDestination = memoize((units: readonly ApplyUnit[]) =>
+  units.some((unit) => getDestinationId(unit) !== undefined),
+);
 
 const indexByInputFile = memoize((selections: readonly UnitSelection[]) =>
   groupByEachKey(selections, ({ inputs }) => inputs.map(getInputPath)),

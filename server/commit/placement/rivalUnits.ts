@@ -1,4 +1,7 @@
-/** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
+/**
+ * Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input
+ * texts.
+ */
 
 import { groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { searchObjectNames } from "../../io/files/public.ts";
@@ -12,28 +15,43 @@ const maxRivals = 10;
 /** A file or object name that more units than this share, such as a common component, does not indicate a rival. */
 const maxUnitsPerObject = 100;
 
-/** Returns a function that lists a unit's rivals: they use the files of its objects, declare objects of those names, or track them. */
+/**
+ * Returns a function that lists a unit's rivals: they use the files of its objects, declare objects of those names, or
+ * track them.
+ */
 export function createRivalFinder(
   { catalog }: Workspace,
   selections: readonly UnitSelection[],
-): (unit: ApplyUnit, objects: readonly Pick<PlannedObject, "object" | "file">[], trackers: readonly string[]) => readonly ApplyUnit[] {
+): (
+  unit: ApplyUnit,
+  objects: readonly Pick<PlannedObject, "object" | "file">[],
+  trackers: readonly string[],
+) => readonly ApplyUnit[] {
   const indexByObjectName = memoize((all: readonly UnitSelection[]) =>
     groupByEachKey(all, ({ inputs }) => [...new Set(inputs.flatMap(listObjectNames))]),
   );
   return (unit, objects, trackers) => {
     const ownObjects = objects.filter(({ object }) => object.kind !== "Namespace");
     const hits = ownObjects.flatMap(({ object, file }) => {
-      const namesakes = (indexByObjectName(selections).get(`${object.kind} ${object.name}`) ?? []).map((selection) => selection.unit);
-      return uniqueById([catalog.findAllUnitsUsing(file), namesakes].filter(({ length }) => length <= maxUnitsPerObject).flat());
+      const namesakes = (indexByObjectName(selections).get(`${object.kind} ${object.name}`) ?? []).map(
+        (selection) => selection.unit,
+      );
+      return uniqueById(
+        [catalog.findAllUnitsUsing(file), namesakes].filter(({ length }) => length <= maxUnitsPerObject).flat(),
+      );
     });
     const byCommonObjects = [...groupBy(hits, ({ id }) => id).values()]
       .filter(({ length }) => 4 * length > ownObjects.length)
       .sort((a, b) => b.length - a.length)
       .map(([other]) => other);
-    const rivals = [...trackers.flatMap(catalog.findDeployedUnitsNamed), ...byCommonObjects].filter(({ id }) => id !== unit.id);
+    const rivals = [...trackers.flatMap(catalog.findDeployedUnitsNamed), ...byCommonObjects].filter(
+      ({ id }) => id !== unit.id,
+    );
     return uniqueById(rivals).slice(0, maxRivals);
   };
 }
 
 /** Finds object names by a text search, since parsing every input again would double the time. */
-const listObjectNames = memoize(({ text }: { readonly text: string }) => searchObjectNames(text, /^kind:[ \t]*["']?(\w+)/m));
+const listObjectNames = memoize(({ text }: { readonly text: string }) =>
+  searchObjectNames(text, /^kind:[ \t]*["']?(\w+)/m),
+);

@@ -1,6 +1,6 @@
 /**
- * Reads what a cluster has of a unit. The cluster runs the files as they were before the change under review, so those are compared with
- * it: otherwise an edit would make the cluster's own overlay look like another environment's.
+ * Reads what a cluster has of a unit. The cluster runs the files as they were before the change under review, so those
+ * are compared with it: otherwise an edit would make the cluster's own overlay look like another environment's.
  */
 import { memoize } from "../../../shared/util/collections.ts";
 import { openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
@@ -34,7 +34,10 @@ export async function readEvidence(
     if (!files.some((file) => formerTexts.get(file) !== undefined)) return evidence;
     const open = selectExistingTexts(formerTexts);
     const inputs = selection.inputs.map((input) => ({ ...input, text: open.get(input.path ?? "") ?? input.text }));
-    const formerPlanner: Planner = { ...planner, render: (unit, context) => planner.catalog.render(unit, { ...context, open }) };
+    const formerPlanner: Planner = {
+      ...planner,
+      render: (unit, context) => planner.catalog.render(unit, { ...context, open }),
+    };
     const former = toEvidence((await planSelectedUnit(formerPlanner, { ...selection, inputs }, probeOptions)).plan);
     return former.objects.length > 0 ? former : evidence;
   }
@@ -45,7 +48,8 @@ const probeOptions = { snapshots: true, objectFindings: false } as const;
 
 /** Memoized, because renders that get the same map share their parents' renderings. */
 const selectExistingTexts = memoize(
-  (texts: FormerTexts) => new Map([...texts].flatMap(([file, text]) => (text === undefined ? [] : [[file, text] as const]))),
+  (texts: FormerTexts) =>
+    new Map([...texts].flatMap(([file, text]) => (text === undefined ? [] : [[file, text] as const]))),
 );
 
 export function toEvidence(plan: Plan): UnitEvidence {
@@ -53,7 +57,9 @@ export function toEvidence(plan: Plan): UnitEvidence {
     deployer: plan.unit.deployer,
     isOtherCluster: isForOtherCluster(plan),
     isUpToDate: plan.objects.every(({ action }) => action === "unchanged"),
-    objects: plan.objects.flatMap(({ snapshot }) => (snapshot ? { value: snapshot.object.value, live: snapshot.live } : [])),
+    objects: plan.objects.flatMap(({ snapshot }) =>
+      snapshot ? { value: snapshot.object.value, live: snapshot.live } : [],
+    ),
   };
 }
 

@@ -24,9 +24,17 @@ export function outlineUnit({ plan, childUnits }: PlannedSelection): UnitOutline
     placement: plan.placement,
     objects: sentObjects
       .filter(({ object }) => object.kind !== "Namespace")
-      .map(({ object, file, live }) => ({ object, file, isLive: live?.state === "live" || live?.state === "ownersUnknown" })),
-    errorCodes: new Set(listFindings([toPlan(runUnit(plan))]).flatMap(({ severity, code }) => (severity === "error" ? code : []))),
-    differs: sentObjects.some(({ action, live }) => action !== "unchanged" && ["live", "absent", "noSuchKind"].includes(live?.state ?? "")),
+      .map(({ object, file, live }) => ({
+        object,
+        file,
+        isLive: live?.state === "live" || live?.state === "ownersUnknown",
+      })),
+    errorCodes: new Set(
+      listFindings([toPlan(runUnit(plan))]).flatMap(({ severity, code }) => (severity === "error" ? code : [])),
+    ),
+    differs: sentObjects.some(
+      ({ action, live }) => action !== "unchanged" && ["live", "absent", "noSuchKind"].includes(live?.state ?? ""),
+    ),
     childUnits,
   };
 }
@@ -36,7 +44,9 @@ export function outlineUnit({ plan, childUnits }: PlannedSelection): UnitOutline
  * count, since environments share them.
  */
 export function hasOwnLiveObject({ objects }: UnitOutline): boolean {
-  return objects.some(({ object, isLive }) => isLive && !/^Cluster|Class$|^CustomResourceDefinition$/.test(object.kind));
+  return objects.some(
+    ({ object, isLive }) => isLive && !/^Cluster|Class$|^CustomResourceDefinition$/.test(object.kind),
+  );
 }
 
 /** Whether most of a unit's objects come from the same files as another's, or have the same names. */

@@ -9,7 +9,10 @@ import { findLiveController } from "./liveController.ts";
 import type { Planner } from "./planSelection.ts";
 import { createUnitHistories } from "./unitHistories.ts";
 
-/** `getSession` returns a session that all units share, so that each kind is listed only once. `getPlanner` has the cluster as one unit sees it. */
+/**
+ * `getSession` returns a session that all units share, so that each kind is listed only once. `getPlanner` has the
+ * cluster as one unit sees it.
+ */
 export function createCommitContext(
   { files, getRuleConfig }: Planner,
   getSession: () => PlanningSession,
@@ -27,17 +30,22 @@ export function createCommitContext(
     async fetchLiveObjects(unit, keys) {
       if (keys.length === 0) return [];
       const session = getPlanner({ unit, inputs: [], isWhole: true }).openSession(undefined);
-      const answers = await Promise.all(keys.map((key) => session.fetchLiveObject(unit.declaredAt.file, key))).finally(session.dispose);
+      const answers = await Promise.all(keys.map((key) => session.fetchLiveObject(unit.declaredAt.file, key))).finally(
+        session.dispose,
+      );
       return answers.map(getUpToDateLiveObject).filter((object) => object !== undefined);
     },
     // A unit that does not render has had no session to read its object.
     fetchLiveSpec: async ({ deployment, unit: { deployer, declaredAt } }) =>
-      deployment?.liveSpec ?? valueAt(deployer && (await findLiveController(getSession(), deployer, declaredAt.file)), "spec"),
+      deployment?.liveSpec ??
+      valueAt(deployer && (await findLiveController(getSession(), deployer, declaredAt.file)), "spec"),
     async isMissing(file, { apiVersion, kind, namespace = "", name }) {
       // If the repository has the object, a unit outside this run may create it.
       if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
       const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
-      const keys = (await getSession().listLiveObjects(file, resource)).map(readObjectKey).filter((key) => key.namespace === namespace);
+      const keys = (await getSession().listLiveObjects(file, resource))
+        .map(readObjectKey)
+        .filter((key) => key.namespace === namespace);
       return keys.length > 0 && !keys.some((key) => key.name === name);
     },
   };

@@ -1,8 +1,8 @@
 import { mapConcurrently } from "../../io/async/public.ts";
 
 /**
- * How many units are rendered or planned at once. It is far above the core count, because concurrent units share runs of kustomize and
- * LIST requests.
+ * How many units are rendered or planned at once. It is far above the core count, because concurrent units share runs
+ * of kustomize and LIST requests.
  */
 export const maxUnitsAtOnce = 48;
 

@@ -77,7 +77,11 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
 
   /** Renders and predicts a unit again, taking into account what the other units of the commit do. */
-  async function predictInCommit(selection: UnitSelection, commit: CommitView, { onDryRun, ...planOptions }: PlanOptions) {
+  async function predictInCommit(
+    selection: UnitSelection,
+    commit: CommitView,
+    { onDryRun, ...planOptions }: PlanOptions,
+  ) {
     const { deployer } = selection.unit;
     const unit = deployer ? { ...selection.unit, deployer: { ...deployer, commit } } : selection.unit;
     const viewOptions = { commit, ...(onDryRun && !commit.isProbe && { onDryRun }) };
@@ -96,14 +100,25 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       : await planInCluster(requestedSelection, planOptions);
     if (isForOtherCluster(plannedSelection.plan)) return { ...plannedSelection, selection, generated: [] };
     let ownSession: PlanningSession | undefined;
-    const getUnitSession = isSimulated ? (): PlanningSession => (ownSession ??= unitPlanner.openSession(undefined)) : getSession;
-    const generatorPlans = await planGeneratorDeletions(planner, getUnitSession, selection, plannedSelection.plan, planOptions)
+    const getUnitSession = isSimulated
+      ? (): PlanningSession => (ownSession ??= unitPlanner.openSession(undefined))
+      : getSession;
+    const generatorPlans = await planGeneratorDeletions(
+      planner,
+      getUnitSession,
+      selection,
+      plannedSelection.plan,
+      planOptions,
+    )
       .catch((error: unknown) => [createCrashPlan(selection, error)])
       .finally(() => ownSession?.dispose());
     return { ...plannedSelection, selection, generated: generatorPlans };
   }
 
-  async function openBaseTree({ revision, inputs: baseInputs, only, isSimulated }: BaseOfChange, whole: boolean): Promise<UnitTree> {
+  async function openBaseTree(
+    { revision, inputs: baseInputs, only, isSimulated }: BaseOfChange,
+    whole: boolean,
+  ): Promise<UnitTree> {
     const tree = planner.openRevision(revision);
     await addSelections(tree, await tree.selectUnits(baseInputs, only, isSimulated), whole);
     return tree;
@@ -112,7 +127,12 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   return {
     async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
       // Only the command line (`flags`) stops early. The editor keeps both indexes for the next edit, so it reads them.
-      if (flags && base?.keepsUnaffected === false && only === undefined && (await isOutOfReach(planner, base.revision, namedInputs)))
+      if (
+        flags &&
+        base?.keepsUnaffected === false &&
+        only === undefined &&
+        (await isOutOfReach(planner, base.revision, namedInputs))
+      )
         return [];
       if (base !== undefined) formerTexts = readFormerTexts(base.revision);
       const inputSelections = await planner.selectUnits(namedInputs, only, base?.isSimulated);
@@ -122,7 +142,10 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         ? await confirmInnerOverlays(planner, inputSelections, false)
         : await narrowByCluster(planner, inputSelections, loadFormerTexts);
       await addSelections(planner, narrowedSelections, whole);
-      planInCluster = createUnitPlacer(planner, [...selectionsByUnitId.values()], { loadFormerTexts, hasBase: base !== undefined });
+      planInCluster = createUnitPlacer(planner, [...selectionsByUnitId.values()], {
+        loadFormerTexts,
+        hasBase: base !== undefined,
+      });
       if (base !== undefined && baseTree !== undefined) {
         const sides = { head: planner, base: baseTree, revision: base.revision };
         const changes = await findAffectedUnits(sides);
@@ -142,8 +165,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
     async *analyze(units, planOptions = {}, { cache, onlyUnitId } = {}) {
       const { signal, onProgress } = planOptions;
       if (signal !== undefined) setMaxListeners(0, signal);
-      // Mark all discovered units as seen: one that was not passed in `units` belongs to another shard, even if a unit of this shard
-      // declares it.
+      // Mark all discovered units as seen: one that was not passed in `units` belongs to another shard, even if a unit
+      // of this shard declares it.
       const seenUnitIds = new Set([...selectionsByUnitId.keys(), ...units.map(({ id }) => id)]);
       const contextIds = new Set(contextUnits.map(({ id }) => id));
       const isReported = (unitId: string): boolean => !contextIds.has(unitId);
@@ -171,12 +194,15 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         const { id } = unit;
         async function predictWith(options: PlanOptions): Promise<Result> {
           const result = await predictFresh(options);
-          return baseComparison === undefined || !isPlanned ? result : { ...result, plan: await baseComparison.refine(unit, result.plan) };
+          return baseComparison === undefined || !isPlanned
+            ? result
+            : { ...result, plan: await baseComparison.refine(unit, result.plan) };
         }
         const isPlanned = view !== otherUnitView;
         const links = findClusterView === undefined || affectedIds?.has(id) ? "affected" : "unaffected";
         // The plan of a generator's deletions (ID "…@parent") is made while its parent is predicted.
-        if (isPlanned && (onlyUnitId === id || onlyUnitId?.endsWith(`@${id}`))) return predictWith({ ...planOptions, links });
+        if (isPlanned && (onlyUnitId === id || onlyUnitId?.endsWith(`@${id}`)))
+          return predictWith({ ...planOptions, links });
         const hasDetails = isReported(id) && onlyUnitId === undefined && isPlanned;
         const options: PlanOptions = { ...(hasDetails ? planOptions : signal && { signal }), links };
         return cache === undefined ? predictWith(options) : cache.getOrPredict(id, view, () => predictWith(options));
@@ -187,20 +213,25 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const completeIds = new Set<string>();
       // Every shard takes the units in the same order, since the second one to create an object gets the warning.
       const positionsById = new Map([...seenUnitIds].map((id, position) => [id, position]));
-      const firstLevel = [...units, ...contextUnits].sort((a, b) => (positionsById.get(a.id) ?? 0) - (positionsById.get(b.id) ?? 0));
+      const firstLevel = [...units, ...contextUnits].sort(
+        (a, b) => (positionsById.get(a.id) ?? 0) - (positionsById.get(b.id) ?? 0),
+      );
       let doneCount = 0;
       let totalCount = firstLevel.length;
       for (let currentLevel = firstLevel; currentLevel.length > 0; ) {
         await planner.index(currentLevel);
         const nextLevel: ApplyUnit[] = [];
-        const levelSelections = currentLevel.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
+        const levelSelections = currentLevel.map(
+          (unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true },
+        );
         const results = mapConcurrently(levelSelections, maxUnitsAtOnce, (selection) => predictAlone(selection, {}));
         for await (const { plan: prediction, childUnits, generated, selection, prerequisites = [] } of results) {
           if (signal?.aborted) return;
           const { unit } = selection;
           const newChildren = childUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
           nextLevel.push(...newChildren);
-          if (!isReported(unit.id)) for (const { id } of [...newChildren, ...generated.map((plan) => plan.unit)]) contextIds.add(id);
+          if (!isReported(unit.id))
+            for (const { id } of [...newChildren, ...generated.map((plan) => plan.unit)]) contextIds.add(id);
           totalCount += newChildren.length;
           onProgress?.(++doneCount, totalCount);
           if (selection.isWhole) completeIds.add(unit.id);
@@ -228,13 +259,16 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         if (!signal?.aborted) yield* finish(run, runs);
     },
     findOnlyRelease: async ({ source }) =>
-      source.kind === "chart" ? workspace.catalog.findOnlyRelease(source.release, { open: planner.inputTexts }) : undefined,
+      source.kind === "chart"
+        ? workspace.catalog.findOnlyRelease(source.release, { open: planner.inputTexts })
+        : undefined,
     accountForFiles: async (request) => (await baseComparison?.accountForFiles(request)) ?? [],
     planFormerUnit: async (unit) => baseComparison?.planFormerUnit(unit),
     listEditedObjects: async (unit) => baseComparison?.listEditedObjects(unit),
     applyScope(plan, accepted = []) {
       const { source } = plan.unit;
-      const listAccepted = (file: string): readonly string[] => (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];
+      const listAccepted = (file: string): readonly string[] =>
+        (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];
       const acceptedByRelease = (source.kind === "chart" && source.release.rules?.outOfScope) || [];
       const acceptedForUnit = [
         ...accepted,
@@ -252,7 +286,9 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
 
 /** Adds the selections to the tree, with the releases that take values from their inputs. */
 async function addSelections(tree: UnitTree, selections: readonly UnitSelection[], whole: boolean): Promise<void> {
-  const configuredSelections = selections.some(({ isRequested }) => isRequested) ? [] : await selectReleasesUsingInputs(tree, selections);
+  const configuredSelections = selections.some(({ isRequested }) => isRequested)
+    ? []
+    : await selectReleasesUsingInputs(tree, selections);
   for (const selection of [...selections, ...configuredSelections])
     tree.selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
 }
@@ -261,7 +297,13 @@ async function addSelections(tree: UnitTree, selections: readonly UnitSelection[
  * Starts building a changed child unit and its parent while the base is being indexed. Fields are traced, since the
  * unit's children and findings will need that.
  */
-function prefetchChangedUnit(head: UnitTree, selections: readonly UnitSelection[], changedFiles: ReadonlySet<string>): void {
-  const child = selections.find(({ unit, inputs }) => unit.parent && inputs.some(({ path: file = "" }) => changedFiles.has(file)))?.unit;
+function prefetchChangedUnit(
+  head: UnitTree,
+  selections: readonly UnitSelection[],
+  changedFiles: ReadonlySet<string>,
+): void {
+  const child = selections.find(
+    ({ unit, inputs }) => unit.parent && inputs.some(({ path: file = "" }) => changedFiles.has(file)),
+  )?.unit;
   if (child?.source.kind === "kustomization") head.render(child, { trace: "fields" }).catch(() => undefined);
 }

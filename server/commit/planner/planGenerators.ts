@@ -1,6 +1,6 @@
 /**
- * Creates a separate plan for each generator (such as an ApplicationSet) among a unit's objects, if applying or deleting it deletes
- * something.
+ * Creates a separate plan for each generator (such as an ApplicationSet) among a unit's objects, if applying or
+ * deleting it deletes something.
  */
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -14,8 +14,8 @@ import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { Planner } from "./planSelection.ts";
 
 /**
- * Plans the deletions that a unit's generators cause. `getSession` returns a session shared by all units, so that the cluster is listed
- * only once.
+ * Plans the deletions that a unit's generators cause. `getSession` returns a session shared by all units, so that the
+ * cluster is listed only once.
  */
 export async function planGeneratorDeletions(
   { render }: Planner,
@@ -32,12 +32,25 @@ export async function planGeneratorDeletions(
   if (plannedGenerators.length + deletedGenerators.length === 0) return [];
   const renderedParent = parent.source.kind === "files" ? undefined : await render(parent, { trace: "objects" });
   const plans: Plan[] = [];
-  async function addDeletions(generator: DeployerObjectInFile, planned: PlannedObject, listedNames?: ReadonlySet<string>): Promise<void> {
+  async function addDeletions(
+    generator: DeployerObjectInFile,
+    planned: PlannedObject,
+    listedNames?: ReadonlySet<string>,
+  ): Promise<void> {
     const { value, file, key, range } = generator;
     const tool = findGeneration(value)?.tool ?? parent.tool;
     const source = { kind: "files", files: [file] } as const;
-    const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name: planned.object.name, tool, source, declaredAt: { file, range } };
-    const deletionPlan = await getSession().planUngenerated({ unit, generator, planned, ...(listedNames && { listedNames }) }, options);
+    const unit: ApplyUnit = {
+      id: `${tool}:${key}@${parent.id}`,
+      name: planned.object.name,
+      tool,
+      source,
+      declaredAt: { file, range },
+    };
+    const deletionPlan = await getSession().planUngenerated(
+      { unit, generator, planned, ...(listedNames && { listedNames }) },
+      options,
+    );
     if (deletionPlan !== undefined) plans.push(deletionPlan);
   }
   for (const generator of listDeployerObjects(renderedParent?.rendering, inputs)) {
@@ -45,18 +58,25 @@ export async function planGeneratorDeletions(
     const [kind, name = ""] = [stringAt(value, "kind"), stringAt(value, "metadata", "name")];
     const namespace = stringAt(value, "metadata", "namespace");
     const plannedGenerator = plannedGenerators.find(
-      ({ object }) => object.kind === kind && object.name === name && (namespace === undefined || object.namespace === namespace),
+      ({ object }) =>
+        object.kind === kind && object.name === name && (namespace === undefined || object.namespace === namespace),
     );
     if (plannedGenerator !== undefined) await addDeletions(generator, plannedGenerator);
   }
   // The status of a deleted generator may lag behind what it owns, so the cluster is asked for the rest.
   const listedNames = new Set(
-    plan.objects.flatMap(({ object, removal }) => (generators.some((one) => one.object === removal?.owner) ? object.name : [])),
+    plan.objects.flatMap(({ object, removal }) =>
+      generators.some((one) => one.object === removal?.owner) ? object.name : [],
+    ),
   );
   for (const planned of deletedGenerators) {
     const { object, file, range } = planned;
     const text = renderedParent?.rendering.files.get(file) ?? "";
-    await addDeletions({ value: toStub(object), file, range, text, key: formatObjectKey(object) }, planned, listedNames);
+    await addDeletions(
+      { value: toStub(object), file, range, text, key: formatObjectKey(object) },
+      planned,
+      listedNames,
+    );
   }
   return plans;
 }

@@ -1,4 +1,7 @@
-/** Renders and plans one unit in a session of its own, so that a broken unit cannot affect another and its memory is freed at once. */
+/**
+ * Renders and plans one unit in a session of its own, so that a broken unit cannot affect another and its memory is
+ * freed at once.
+ */
 
 import { dirname } from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -12,7 +15,12 @@ import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { RenderedUnit, Workspace } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, findDeployer, getToolProfile, type UnitDecision } from "../../repository/deployers/public.ts";
-import { type CertainFailure, hasFieldSetInFile, type RenderContext, type RenderedObject } from "../../repository/render/public.ts";
+import {
+  type CertainFailure,
+  hasFieldSetInFile,
+  type RenderContext,
+  type RenderedObject,
+} from "../../repository/render/public.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/public.ts";
 import { createSourceTexts, listFindings, locateSyntaxError, planRenderProblems } from "../../unit/plan/public.ts";
 import type {
@@ -57,8 +65,13 @@ export interface PlannedSelection {
   readonly prerequisites?: readonly Prerequisite[];
 }
 
-export async function planSelectedUnit(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
-  const skippedPlan = createConfigErrorPlan(planner.files, selection) ?? (selection.isUnused && createUnusedFilePlan(selection, planner));
+export async function planSelectedUnit(
+  planner: Planner,
+  selection: UnitSelection,
+  options: PlanOptions,
+): Promise<PlannedSelection> {
+  const skippedPlan =
+    createConfigErrorPlan(planner.files, selection) ?? (selection.isUnused && createUnusedFilePlan(selection, planner));
   if (skippedPlan) return { plan: skippedPlan, childUnits: [] };
   const stopPrefetch = startHelmReleasePrefetch(planner, selection, options);
   return renderAndPlan(planner, selection, selection.runsHere ? { ...options, runsHere: true } : options)
@@ -66,16 +79,32 @@ export async function planSelectedUnit(planner: Planner, selection: UnitSelectio
     .finally(stopPrefetch);
 }
 
-/** Finding a release's deletions takes one LIST per kind, so the requests are sent while Helm runs. Returns a function that stops them. */
-function startHelmReleasePrefetch(planner: Planner, { unit, isWhole }: UnitSelection, { readReleases }: PlanOptions): () => void {
+/**
+ * Finding a release's deletions takes one LIST per kind, so the requests are sent while Helm runs. Returns a function
+ * that stops them.
+ */
+function startHelmReleasePrefetch(
+  planner: Planner,
+  { unit, isWhole }: UnitSelection,
+  { readReleases }: PlanOptions,
+): () => void {
   const controller = new AbortController();
   // Ignore errors: the later search for the release's objects repeats a failed request, and reports it.
-  if (isWhole && getToolProfile(unit).charts.isStandaloneRelease && unit.source.kind === "chart" && readReleases === undefined)
+  if (
+    isWhole &&
+    getToolProfile(unit).charts.isStandaloneRelease &&
+    unit.source.kind === "chart" &&
+    readReleases === undefined
+  )
     planner.prefetchRelease(unit, unit.source.release.name, controller.signal).catch(() => undefined);
   return () => controller.abort();
 }
 
-async function renderAndPlan(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
+async function renderAndPlan(
+  planner: Planner,
+  selection: UnitSelection,
+  options: PlanOptions,
+): Promise<PlannedSelection> {
   const { unit, inputs, isWhole } = selection;
   if (unit.source.kind === "files") {
     const { plan, childUnits } = await planPlainManifests(planner, selection, options);
@@ -85,8 +114,10 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     return { plan: withRefusedDocuments(plan, namedManifests, planner.getRuleConfig), childUnits };
   }
 
-  // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
-  const writtenInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
+  // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and
+  // spelling.
+  const writtenInputs =
+    unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
   const releaseReads = createHelmReleaseReader(planner, unit, options);
   const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
     planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
@@ -97,34 +128,49 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     refusal?.code === "failed" || objects.some(({ value }) => printJson(value).includes("${"));
   if (isUnusedComponent(selection) && needsIncluder(renderedUnit.rendering))
     return { plan: createUnusedFilePlan(selection, planner), childUnits: [] };
-  if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
+  if (renderedUnit.rendering.refusal !== undefined)
+    return planUnrenderableUnit(planner, selection, renderedUnit, options);
 
   const unchangedInputs = renderedUnit.isPinned ? [] : writtenInputs;
-  const isSetByInputs = (object: RenderedObject): boolean => inputs.some(({ path = "" }) => hasFieldSetInFile(object, path));
+  const isSetByInputs = (object: RenderedObject): boolean =>
+    inputs.some(({ path = "" }) => hasFieldSetInFile(object, path));
   // A patch that only deletes fields is not the source of any value, so it may affect any object.
-  const selectsAllObjects = isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
+  const selectsAllObjects =
+    isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
   const isSelectedObject = (object: RenderedObject): boolean => selectsAllObjects || isSetByInputs(object);
   const unchangedPaths = new Set(unchangedInputs.map(({ path }) => path));
   const needsRenderedCheck = (object: RenderedObject): boolean =>
     isSelectedObject(object) && !unchangedPaths.has(object.sources.get("")?.file);
 
-  const sessionPlan = await withSession(planner.openSession(renderedUnit, options), unchangedInputs, options, async (session, uris) => {
-    const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
-      planAfterClusterReads(session, unit, [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
-    if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
-    // Dry runs and trials of resolutions are costly, so they are left out of this first plan, which may be discarded.
-    const { onDryRun, resolutions, ...firstOptions } = options;
-    const untracedPlan = await planRenderedUnit(renderedUnit, firstOptions);
-    // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to locate.
-    const isAtKind = createKindFindingTest(renderedUnit, options);
-    const isLocated = (finding: PlanFinding): boolean => unchangedPaths.has(finding.file) || isAtKind(finding);
-    const findings = listFindings([untracedPlan]);
-    const needsTrials = resolutions !== undefined && findings.some(mayBeDisputed);
-    if (!untracedPlan.links?.isOpen && findings.every(isLocated))
-      return onDryRun || needsTrials ? planRenderedUnit(renderedUnit, options) : untracedPlan;
-    const tracedUnit = await render("fields");
-    return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
-  });
+  const sessionPlan = await withSession(
+    planner.openSession(renderedUnit, options),
+    unchangedInputs,
+    options,
+    async (session, uris) => {
+      const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
+        planAfterClusterReads(
+          session,
+          unit,
+          [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)],
+          planOptions,
+          releaseReads,
+        );
+      if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
+      // Dry runs and trials of resolutions are costly, so they are left out of this first plan, which may be discarded.
+      const { onDryRun, resolutions, ...firstOptions } = options;
+      const untracedPlan = await planRenderedUnit(renderedUnit, firstOptions);
+      // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to
+      // locate.
+      const isAtKind = createKindFindingTest(renderedUnit, options);
+      const isLocated = (finding: PlanFinding): boolean => unchangedPaths.has(finding.file) || isAtKind(finding);
+      const findings = listFindings([untracedPlan]);
+      const needsTrials = resolutions !== undefined && findings.some(mayBeDisputed);
+      if (!untracedPlan.links?.isOpen && findings.every(isLocated))
+        return onDryRun || needsTrials ? planRenderedUnit(renderedUnit, options) : untracedPlan;
+      const tracedUnit = await render("fields");
+      return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
+    },
+  );
   // Other units refer to this one by its object as built, whose namespace and dependencies a parent may set.
   const { deployer, source } = renderedUnit.unit;
   const plan = withUnusedInputs(
@@ -147,7 +193,10 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
  * Returns a test for whether a finding is already at its object's `kind`, so that tracing fields would not move it. On
  * a cluster without their CRDs, most units have no other finding. With `states`, all fields must be traced anyway.
  */
-function createKindFindingTest({ rendering }: RenderedUnit, { states }: PlanOptions): (finding: PlanFinding) => boolean {
+function createKindFindingTest(
+  { rendering }: RenderedUnit,
+  { states }: PlanOptions,
+): (finding: PlanFinding) => boolean {
   if (states) return () => false;
   const kindPositions = new Set(
     rendering.objects.flatMap(({ sources }) => {
@@ -159,23 +208,35 @@ function createKindFindingTest({ rendering }: RenderedUnit, { states }: PlanOpti
 }
 
 function isManifestAppliedAsWritten({ catalog, files }: Planner, { path = "", text }: InputFileText): boolean {
-  return !isLockedByGitCrypt(text) && files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
+  return (
+    !isLockedByGitCrypt(text) && files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1
+  );
 }
 
-async function planPlainManifests(planner: Planner, { unit, inputs }: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
+async function planPlainManifests(
+  planner: Planner,
+  { unit, inputs }: UnitSelection,
+  options: PlanOptions,
+): Promise<PlannedSelection> {
   const plan = await withSession(planner.openSession(undefined, options), inputs, options, (session, uris) =>
     planAfterClusterReads(session, unit, uris, options, createHelmReleaseReader(planner, unit, options)),
   );
   const manifests = inputs.filter(({ path }) => path === undefined || planner.files.getRole(path).kind === "manifest");
-  const declaredUnits = await Promise.all(manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)));
+  const declaredUnits = await Promise.all(
+    manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)),
+  );
   return { plan: markSyntaxErrors(plan, inputs), childUnits: declaredUnits.flat() };
 }
 
 /** Marks skipped documents that have YAML syntax errors as broken, because kubectl then rejects the whole file. */
 function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
-  const filesWithObjects = new Set([...plan.objects, ...plan.leftOut.filter(({ broken }) => broken)].map(({ file }) => file));
+  const filesWithObjects = new Set(
+    [...plan.objects, ...plan.leftOut.filter(({ broken }) => broken)].map(({ file }) => file),
+  );
   const appliedTextsByPath = new Map(
-    inputs.flatMap(({ name, path = name, text, isNamed }) => (isNamed || filesWithObjects.has(path) ? [[path, text]] : [])),
+    inputs.flatMap(({ name, path = name, text, isNamed }) =>
+      isNamed || filesWithObjects.has(path) ? [[path, text]] : [],
+    ),
   );
   const leftOut = plan.leftOut.map((document) => {
     const { file, range, broken } = document;
@@ -184,15 +245,17 @@ function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
     const syntaxError = locateSyntaxError(parsed, range.start);
     if (syntaxError === undefined || firstProblem === undefined) return document;
     const start = range.start + firstProblem.range.start;
-    const reason = broken ? document.reason : `line ${plan.texts.positionAt(file, start).line + 1}: ${firstProblem.message}`;
+    const reason = broken
+      ? document.reason
+      : `line ${plan.texts.positionAt(file, start).line + 1}: ${firstProblem.message}`;
     return { ...document, broken: true, reason, syntaxError, range: { start, end: range.end } };
   });
   return { ...plan, leftOut };
 }
 
 /**
- * Plans a unit that cannot be rendered and reports it as a failure or a gap. Its plain manifests are still checked, and its syntax errors
- * reported.
+ * Plans a unit that cannot be rendered and reports it as a failure or a gap. Its plain manifests are still checked, and
+ * its syntax errors reported.
  */
 async function planUnrenderableUnit(
   planner: Planner,
@@ -211,19 +274,26 @@ async function planUnrenderableUnit(
   // A syntax error is reported once: as the failure of the build if that is certain, and otherwise as a broken input.
   const isFailure = problems.findings.some(({ severity }) => severity === "error");
   const leftOut = plan.leftOut.filter(({ broken, file }) => broken && !(isFailure && file === refusal?.file));
-  const { findings, gaps } = leftOut.some(({ file }) => file === refusal?.file) ? planProblems({ [buildFails.code]: "off" }) : problems;
+  const { findings, gaps } = leftOut.some(({ file }) => file === refusal?.file)
+    ? planProblems({ [buildFails.code]: "off" })
+    : problems;
   const textsByPath = new Map([
     ...renderedUnit.rendering.files,
     ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const),
   ]);
   for (const { file, range } of gaps)
-    if (range.end > 0 && !textsByPath.has(file)) textsByPath.set(file, await readTextFile(file, maxFileBytes).catch(() => ""));
-  return { plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
+    if (range.end > 0 && !textsByPath.has(file))
+      textsByPath.set(file, await readTextFile(file, maxFileBytes).catch(() => ""));
+  return {
+    plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) },
+    childUnits,
+  };
 }
 
 /** A chart's objects come only from its rendering, whatever manifests lie in its folder. */
 function withoutChartContent({ files }: Planner, { unit, inputs }: UnitSelection): readonly InputFileText[] {
-  const isChartFile = ({ path = "" }: InputFileText): boolean => unit.source.kind === "chart" && files.getRole(path).kind === "chart";
+  const isChartFile = ({ path = "" }: InputFileText): boolean =>
+    unit.source.kind === "chart" && files.getRole(path).kind === "chart";
   const chartFolders = inputs.filter(isChartFile).map(({ path = "" }) => dirname(path));
   return inputs.filter(({ path = "", text, isNamed }) => {
     const isStrayManifest = !isNamed && chartFolders.some((folder) => isWithin(path, folder)) && couldBeManifest(text);

@@ -10,7 +10,11 @@ export function createPredictionCache(): PredictionCache {
   /** Each unit's results, by the view of the commit that they were predicted with. */
   const resultsByUnitId = new Map<string, Map<string, { readonly plan: PredictedUnit }>>();
   return {
-    async getOrPredict<Result extends { readonly plan: PredictedUnit }>(unitId: string, view: unknown, predict: () => Promise<Result>) {
+    async getOrPredict<Result extends { readonly plan: PredictedUnit }>(
+      unitId: string,
+      view: unknown,
+      predict: () => Promise<Result>,
+    ) {
       // An edit during the prediction drops this map, and the outdated result with it.
       const results = getOrCompute(resultsByUnitId, unitId, () => new Map());
       const key = printKey(view);
@@ -22,20 +26,26 @@ export function createPredictionCache(): PredictionCache {
       const changedFiles = new Set(files);
       const readsChange = ({ texts, unit }: PredictedUnit): boolean =>
         texts.files.some((file) => changedFiles.has(file)) ||
-        listUnitPaths(unit, path.dirname(unit.declaredAt.file)).some((target) => files.some((file) => isWithin(file, target)));
+        listUnitPaths(unit, path.dirname(unit.declaredAt.file)).some((target) =>
+          files.some((file) => isWithin(file, target)),
+        );
       const listPlans = (unitId: string): readonly PredictedUnit[] =>
         [...(resultsByUnitId.get(unitId)?.values() ?? [])].map(({ plan }) => plan);
       const unitIds = [...resultsByUnitId.keys()];
       // A unit without a result is being predicted, perhaps from the old text.
       const editedIds = new Set(unitIds.filter((id) => listPlans(id).length === 0 || listPlans(id).some(readsChange)));
       // A parent's build can patch the object that declares a unit.
-      const hasEditedParent = ({ unit }: PredictedUnit): boolean => listUnitAndAncestors(unit.parent).some(({ id }) => editedIds.has(id));
-      for (const id of unitIds) if (editedIds.has(id) || listPlans(id).some(hasEditedParent)) resultsByUnitId.delete(id);
+      const hasEditedParent = ({ unit }: PredictedUnit): boolean =>
+        listUnitAndAncestors(unit.parent).some(({ id }) => editedIds.has(id));
+      for (const id of unitIds)
+        if (editedIds.has(id) || listPlans(id).some(hasEditedParent)) resultsByUnitId.delete(id);
       return editedIds.size > 0;
     },
   };
 }
 
 function printKey(view: unknown): string {
-  return JSON.stringify(view, (_, value: unknown) => (value instanceof Map ? [...value] : typeof value === "bigint" ? `${value}` : value));
+  return JSON.stringify(view, (_, value: unknown) =>
+    value instanceof Map ? [...value] : typeof value === "bigint" ? `${value}` : value,
+  );
 }

@@ -30,14 +30,19 @@ export function createReferenceContext(
   function listUnitsWriting(role: WrittenLink["role"], { kind, name }: Target): readonly ApplyUnit[] {
     const mentionsName = ({ text }: { readonly text: string }): boolean => text.includes(name);
     const writes = ({ text }: { readonly text: string }): boolean =>
-      listWrittenLinks(text, mentionsName).some((link) => link.role === role && link.kind === kind && link.name === name);
+      listWrittenLinks(text, mentionsName).some(
+        (link) => link.role === role && link.kind === kind && link.name === name,
+      );
     return [...selections.values()].flatMap(({ unit, inputs }) =>
       !isComplete(unit) && inputs.filter(mentionsName).some(writes) ? unit : [],
     );
   }
 
   async function listProviders(target: Target): Promise<readonly ApplyUnit[]> {
-    const kinds = [target.kind, ...(target.kind === "Secret" || target.kind === "ConfigMap" ? [generatedSourceKind] : [])];
+    const kinds = [
+      target.kind,
+      ...(target.kind === "Secret" || target.kind === "ConfigMap" ? [generatedSourceKind] : []),
+    ];
     const paths = kinds.flatMap((kind) => files.index.findFilesWithObject(kind, target.name));
     await tree.indexFiles(paths);
     const indexed = paths.flatMap((file) => catalog.findUnitsUsing(file)).filter((unit) => !isComplete(unit));
@@ -45,7 +50,8 @@ export function createReferenceContext(
   }
 
   return {
-    sharesCluster: (a, b) => getDestinationId(a) === getDestinationId(b) && findRoots(a).some((root) => findRoots(b).includes(root)),
+    sharesCluster: (a, b) =>
+      getDestinationId(a) === getDestinationId(b) && findRoots(a).some((root) => findRoots(b).includes(root)),
     listFilesWith: ({ kind, name }) => files.index.findFilesWithObject(kind, name),
     listDeclared(kind) {
       const listKeys = () => files.index.listUnrenderedObjects().map(({ value }) => readObjectKey(value));
@@ -54,11 +60,15 @@ export function createReferenceContext(
     },
     async predictOthers(missing, lost) {
       // Start with the units that were planned only in part, since their other files may define the target.
-      const partial = missing.length === 0 ? [] : [...selections.values()].flatMap(({ unit, isWhole }) => (isWhole ? [] : unit));
+      const partial =
+        missing.length === 0 ? [] : [...selections.values()].flatMap(({ unit, isWhole }) => (isWhole ? [] : unit));
       const unitsById = new Map(partial.slice(0, maxOtherUnits).map((unit) => [unit.id, unit]));
       const providersByName = new Map<string, readonly ApplyUnit[]>();
       for (const target of missing.slice(0, maxTargets))
-        providersByName.set(target.name, [...(providersByName.get(target.name) ?? []), ...(await listProviders(target))]);
+        providersByName.set(target.name, [
+          ...(providersByName.get(target.name) ?? []),
+          ...(await listProviders(target)),
+        ]);
       const users = lost.slice(0, maxTargets).flatMap((target) => listUnitsWriting("reference", target));
       for (const unit of [...[...providersByName.values()].flat(), ...users])
         if (unitsById.size < maxOtherUnits) unitsById.set(unit.id, unit);

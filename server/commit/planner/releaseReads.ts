@@ -1,6 +1,6 @@
 /**
- * Implements `--read-release` for one unit. Each Helm release Secret is reported to the user and read only once, for both its values and
- * its manifest. A Secret among the saved live objects is used without that flag.
+ * Implements `--read-release` for one unit. Each Helm release Secret is reported to the user and read only once, for
+ * both its values and its manifest. A Secret among the saved live objects is used without that flag.
  */
 
 import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";

@@ -1,6 +1,6 @@
 /**
- * Provides the `Files` view for a single unit's session. The service has already scanned the disk for all units, so this view never rescans
- * it.
+ * Provides the `Files` view for a single unit's session. The service has already scanned the disk for all units, so
+ * this view never rescans it.
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -21,8 +21,8 @@ import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 
 /**
- * Returns a factory for each unit's `Files` view. `inputs` are the files that are checked together: a Namespace in any of them counts as
- * created.
+ * Returns a factory for each unit's `Files` view. `inputs` are the files that are checked together: a Namespace in any
+ * of them counts as created.
  */
 export function createUnitFilesFactory(
   files: WorkspaceFiles,
@@ -39,7 +39,8 @@ export function createUnitFilesFactory(
       ),
   );
   const scanWorkspaceCrds = memoize((workspaceFiles: WorkspaceFiles) => workspaceFiles.refreshCustomKinds());
-  // With Flux and Argo CD, CRDs and Namespaces may come from any other unit in the repository, even one that is not being checked.
+  // With Flux and Argo CD, CRDs and Namespaces may come from any other unit in the repository, even one that is not
+  // being checked.
   const repositoryKinds = createWorkspaceCrdIndex(() => undefined);
   const scanRepositoryCrds = memoize((workspaceFiles: WorkspaceFiles) => {
     const { repositoryRoots } = workspaceFiles.getWorkspaceScope();
@@ -57,10 +58,14 @@ export function createUnitFilesFactory(
       refreshRepositoryIndex: async () => false,
       refreshCustomKinds: async () =>
         (
-          await Promise.all([scanWorkspaceCrds(files), hasDeployer && !files.scansRepositoryForCrds() && scanRepositoryCrds(files)])
+          await Promise.all([
+            scanWorkspaceCrds(files),
+            hasDeployer && !files.scansRepositoryForCrds() && scanRepositoryCrds(files),
+          ])
         ).includes(true),
       findCustomKind: async (apiVersion, kind) =>
-        (await files.findCustomKind(apiVersion, kind)) ?? (hasDeployer ? repositoryKinds.findCustomKind(apiVersion, kind) : undefined),
+        (await files.findCustomKind(apiVersion, kind)) ??
+        (hasDeployer ? repositoryKinds.findCustomKind(apiVersion, kind) : undefined),
       hasNamespace: (name) =>
         renderedNamespaces.has(name) ||
         files.hasNamespace(name) ||
@@ -68,7 +73,9 @@ export function createUnitFilesFactory(
         (hasDeployer && repositoryKinds.hasNamespace(name, files.listNewNamespaceNames)),
       findNamespace: (name) =>
         hasDeployer
-          ? repositoryKinds.findNamespace(name, files.listNewNamespaceNames, (file) => isForOtherCluster(file, renderedUnit.unit))
+          ? repositoryKinds.findNamespace(name, files.listNewNamespaceNames, (file) =>
+              isForOtherCluster(file, renderedUnit.unit),
+            )
           : undefined,
       findKindInExplicitCrds(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
@@ -97,5 +104,9 @@ function parseDocsMentioningNamespace(text: string): readonly Value[] {
 }
 
 function collectNamespaceNames(objects: readonly Value[]): ReadonlySet<string | undefined> {
-  return new Set(objects.filter((value) => stringAt(value, "kind") === "Namespace").map((value) => stringAt(value, "metadata", "name")));
+  return new Set(
+    objects
+      .filter((value) => stringAt(value, "kind") === "Namespace")
+      .map((value) => stringAt(value, "metadata", "name")),
+  );
 }

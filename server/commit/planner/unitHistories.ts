@@ -7,7 +7,10 @@ import type { UnitHistory } from "../../repository/deployers/public.ts";
 import type { Plan, PlanningSession } from "../../unit/types/public.ts";
 import { findLiveController } from "./liveController.ts";
 
-export function createUnitHistories(files: WorkspaceFiles, getSession: () => PlanningSession): (plan: Plan) => Promise<UnitHistory> {
+export function createUnitHistories(
+  files: WorkspaceFiles,
+  getSession: () => PlanningSession,
+): (plan: Plan) => Promise<UnitHistory> {
   const changesByCommit = new Map<string, Promise<readonly string[] | undefined>>();
   const refsByRoot = new Map<string, Promise<Refs>>();
   return async ({ unit: { deployer, declaredAt }, texts }) => {
@@ -20,7 +23,9 @@ export function createUnitHistories(files: WorkspaceFiles, getSession: () => Pla
       ),
       fetchLiveController: async () => deployer && findLiveController(getSession(), deployer, declaredAt.file),
       listChangedFiles: async (commit) =>
-        trusted ? getOrCompute(changesByCommit, `${top}\n${commit}`, () => listChangedNames(top, commit, request)) : undefined,
+        trusted
+          ? getOrCompute(changesByCommit, `${top}\n${commit}`, () => listChangedNames(top, commit, request))
+          : undefined,
       async lacksRef(name) {
         if (!trusted) return false;
         const { branches, tags } = await getOrCompute(refsByRoot, top, () => listRefs(top, request));

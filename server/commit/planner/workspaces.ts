@@ -30,7 +30,11 @@ export function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOpt
 
 export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspaces {
   const disk = { ...options.disk, assumesUnchangingDisk: true };
-  const catalog = { sharedOutputs: createSharedKustomizeOutputs(), sharedHelmRuns: createSharedHelmRuns(), ...options.catalog };
+  const catalog = {
+    sharedOutputs: createSharedKustomizeOutputs(),
+    sharedHelmRuns: createSharedHelmRuns(),
+    ...options.catalog,
+  };
   function openRevisionWorkspace(revision: Revision): Workspace {
     const { roots, repositoryRoots = roots } = disk;
     const toRevisionPath = (folder: string): string => toMountPath(revision, folder);

@@ -24,9 +24,13 @@ export async function confirmInnerOverlays(
   const render = (unit: ApplyUnit): Promise<Rendering> =>
     getOrCompute(renderingsById, unit.id, async () => (await planner.render(unit, { trace: "objects" })).rendering);
 
-  /** Whether a kustomization that includes the overlay keeps the names of all its objects, so that its plan has them already. */
+  /**
+   * Whether a kustomization that includes the overlay keeps the names of all its objects, so that its plan has them
+   * already.
+   */
   async function isAppliedByIncluder({ unit, includers }: InnerUnit): Promise<boolean> {
-    const listIds = async (one: ApplyUnit) => (await render(one)).objects.map(({ value }) => getObjectId(readObjectKey(value)));
+    const listIds = async (one: ApplyUnit) =>
+      (await render(one)).objects.map(({ value }) => getObjectId(readObjectKey(value)));
     const ownIds = await listIds(unit);
     const idSets = await Promise.all(includers.map(async (includer) => new Set(await listIds(includer))));
     return ownIds.length > 0 && idSets.some((ids) => ownIds.every((id) => ids.has(id)));
@@ -35,7 +39,8 @@ export async function confirmInnerOverlays(
   async function confirm(selection: UnitSelection): Promise<readonly UnitSelection[]> {
     const verdict = selection.inner === undefined || (await judgeInnerUnit(selection.inner, render));
     if (typeof verdict === "boolean") return verdict ? [selection] : [];
-    if (!hasCluster) return selection.inner?.isEnvironment && !(await isAppliedByIncluder(selection.inner)) ? [selection] : [];
+    if (!hasCluster)
+      return selection.inner?.isEnvironment && !(await isAppliedByIncluder(selection.inner)) ? [selection] : [];
     const { plan } = await planSelectedUnit(planner, selection, { snapshots: true });
     return verdict(toEvidence(plan).objects) ? [selection] : keepCrash(plan);
   }
@@ -43,7 +48,10 @@ export async function confirmInnerOverlays(
   const confirmed = await flatMapUnits(selections, (selection) =>
     confirm(selection).catch((error: unknown) => keepCrash(createCrashPlan(selection, error))),
   );
-  const innerSelectionsByIncluderId = groupByEachKey(confirmed, ({ inner }) => inner?.includers.map(({ id }) => id) ?? []);
+  const innerSelectionsByIncluderId = groupByEachKey(
+    confirmed,
+    ({ inner }) => inner?.includers.map(({ id }) => id) ?? [],
+  );
 
   /**
    * Removes a confirmed overlay's files from an includer that does not build. That includer's manifests are checked as
@@ -52,15 +60,24 @@ export async function confirmInnerOverlays(
   async function withoutInnerInputs(selection: UnitSelection): Promise<UnitSelection> {
     const innerSelections = innerSelectionsByIncluderId.get(selection.unit.id) ?? [];
     if (innerSelections.length === 0 || (await render(selection.unit)).refusal === undefined) return selection;
-    const builtInputs = await flatMapUnits(innerSelections, async ({ unit, inputs }) => ((await render(unit)).refusal ? [] : inputs));
+    const builtInputs = await flatMapUnits(innerSelections, async ({ unit, inputs }) =>
+      (await render(unit)).refusal ? [] : inputs,
+    );
     const builtPaths = new Set(builtInputs.map(({ path }) => path));
     return { ...selection, inputs: selection.inputs.filter(({ path }) => !builtPaths.has(path)) };
   }
-  return innerSelectionsByIncluderId.size === 0 ? confirmed : flatMapUnits(confirmed, async (one) => [await withoutInnerInputs(one)]);
+  return innerSelectionsByIncluderId.size === 0
+    ? confirmed
+    : flatMapUnits(confirmed, async (one) => [await withoutInnerInputs(one)]);
 }
 
-/** Keeps an overlay as a gap if checking it threw. Dropping it could hide a failure, and planning a base alone gives false errors. */
+/**
+ * Keeps an overlay as a gap if checking it threw. Dropping it could hide a failure, and planning a base alone gives
+ * false errors.
+ */
 function keepCrash({ unit, gaps }: Plan): readonly UnitSelection[] {
   const crash = gaps.find(({ cause }) => cause === "internal-error");
-  return crash === undefined ? [] : [{ unit: { ...unit, source: { ...crash, kind: "unavailable" } }, inputs: [], isWhole: true }];
+  return crash === undefined
+    ? []
+    : [{ unit: { ...unit, source: { ...crash, kind: "unavailable" } }, inputs: [], isWhole: true }];
 }

@@ -11,8 +11,12 @@ import { fetchLiveController } from "../planner/liveController.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
-export async function dropFormerFolders(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
-  const lacksDeployer = ({ unit }: UnitSelection): boolean => getToolProfile(unit).isAssumed && unit.deployer === undefined;
+export async function dropFormerFolders(
+  planner: Planner,
+  selections: readonly UnitSelection[],
+): Promise<readonly UnitSelection[]> {
+  const lacksDeployer = ({ unit }: UnitSelection): boolean =>
+    getToolProfile(unit).isAssumed && unit.deployer === undefined;
   if (!selections.some(lacksDeployer)) return selections;
   const inputFiles = new Set(selections.flatMap(({ inputs }) => inputs.map((input) => input.path)));
   const inputFolders = new Set([...inputFiles].map((file) => file && path.dirname(file)));
@@ -20,9 +24,11 @@ export async function dropFormerFolders(planner: Planner, selections: readonly U
   for (const declaration of planner.files.index.listUnrenderedDeclarations()) {
     const folder = declaration.deployer?.folder;
     if (!folder || declaration.isIncomplete || !inputFiles.has(declaration.file)) continue;
-    if (!inputFolders.has(folder) && !(await pathExists(folder))) formerFolders.push(...(await listLiveFolders(planner, declaration)));
+    if (!inputFolders.has(folder) && !(await pathExists(folder)))
+      formerFolders.push(...(await listLiveFolders(planner, declaration)));
   }
-  const isFormer = ({ unit }: UnitSelection): boolean => formerFolders.some((folder) => isWithin(getUnitEntryFile(unit), folder));
+  const isFormer = ({ unit }: UnitSelection): boolean =>
+    formerFolders.some((folder) => isWithin(getUnitEntryFile(unit), folder));
   return selections.filter((selection) => !(lacksDeployer(selection) && isFormer(selection)));
 }
 
@@ -30,12 +36,19 @@ export async function dropFormerFolders(planner: Planner, selections: readonly U
  * Lists the folders that the live deployer object applies. Skips one that contains the declaration, since dropping that
  * folder would hide the error about the mistyped path.
  */
-async function listLiveFolders({ files, openSession }: Planner, { deployer, file }: ApplyDeclaration): Promise<readonly string[]> {
+async function listLiveFolders(
+  { files, openSession }: Planner,
+  { deployer, file }: ApplyDeclaration,
+): Promise<readonly string[]> {
   const live = deployer && (await fetchLiveController(openSession(undefined), deployer, file));
   if (live === undefined) return [];
   const repository = await files.index.getRepository(file);
-  const applies = await Promise.all(unitDiscoveries.map((discovery) => discovery.readDeclaredApplies(live, file, repository)));
+  const applies = await Promise.all(
+    unitDiscoveries.map((discovery) => discovery.readDeclaredApplies(live, file, repository)),
+  );
   return applies
     .flat()
-    .flatMap(({ deployer }) => (deployer?.folder && !isWithin(path.dirname(file), deployer.folder) ? deployer.folder : []));
+    .flatMap(({ deployer }) =>
+      deployer?.folder && !isWithin(path.dirname(file), deployer.folder) ? deployer.folder : [],
+    );
 }

@@ -1,4 +1,6 @@
-/** Opens the units of one revision for planning: indexes its repository once, and selects the units of the input files. */
+/**
+ * Opens the units of one revision for planning: indexes its repository once, and selects the units of the input files.
+ */
 
 import path from "node:path";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -101,8 +103,13 @@ export function openUnitTree(
       await indexFiles([...inputTexts.keys(), ...(only === undefined ? [] : listEntryFiles(only))]);
       if (only !== undefined) return [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true }];
       const session = tree.openSession(undefined);
-      await catalog.discover({ open: inputTexts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
-      const selections = await selectUnits(workspace, namedInputs, { isSingleApply: options.applySetMode === "applied", isSimulated });
+      await catalog
+        .discover({ open: inputTexts, listLiveObjects: session.listLiveObjects })
+        .finally(() => session.dispose());
+      const selections = await selectUnits(workspace, namedInputs, {
+        isSingleApply: options.applySetMode === "applied",
+        isSimulated,
+      });
       await tree.index(selections.map(({ unit }) => unit));
       return selections;
     },

@@ -1,6 +1,6 @@
 /**
- * Selects the Helm releases that take values, a source or a version from the input files, because a release's error may be located in such
- * a file.
+ * Selects the Helm releases that take values, a source or a version from the input files, because a release's error may
+ * be located in such a file.
  */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
@@ -14,24 +14,30 @@ import type { UnitSelection } from "./selectUnits.ts";
 
 type Referrer = { readonly unit: ApplyUnit; readonly paths: string[] };
 
-export async function selectReleasesUsingInputs(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+export async function selectReleasesUsingInputs(
+  planner: Planner,
+  selections: readonly UnitSelection[],
+): Promise<readonly UnitSelection[]> {
   const { files, catalog, render } = planner;
   if (files.index.listUnrenderedDeclarations().every(({ references = [] }) => references.length === 0)) return [];
   const listInputPaths = ({ inputs }: UnitSelection): readonly string[] => inputs.flatMap(({ path }) => path ?? []);
   const inputPaths = new Set(selections.flatMap(listInputPaths));
   const selectedUnitIds = new Set(selections.map(({ unit }) => unit.id));
   // Skip a unit whose declaring file is an input, since planning that file reaches the unit anyway.
-  const isNotYetSelected = ({ id, declaredAt }: ApplyUnit): boolean => !selectedUnitIds.has(id) && !inputPaths.has(declaredAt.file);
+  const isNotYetSelected = ({ id, declaredAt }: ApplyUnit): boolean =>
+    !selectedUnitIds.has(id) && !inputPaths.has(declaredAt.file);
 
   const referringUnitsById = new Map<string, Referrer>();
   const isHiddenFrom = createHiddenFileCheck(planner);
   for (const file of inputPaths)
-    for (const unit of catalog.findUnitsReferringTo(file).filter((referrer) => isNotYetSelected(referrer) && !isHiddenFrom(file, referrer)))
+    for (const unit of catalog
+      .findUnitsReferringTo(file)
+      .filter((referrer) => isNotYetSelected(referrer) && !isHiddenFrom(file, referrer)))
       getOrCompute(referringUnitsById, unit.id, () => ({ unit, paths: [] })).paths.push(file);
 
   /**
-   * Renders the unit to confirm that it reads one of the files. The index matches by name only, and another cluster's release may use a
-   * different object with that name.
+   * Renders the unit to confirm that it reads one of the files. The index matches by name only, and another cluster's
+   * release may use a different object with that name.
    */
   async function keepUnitIfItReadsFiles({ unit, paths }: Referrer): Promise<readonly ApplyUnit[]> {
     const { rendering } = await render(unit, { trace: "objects" });
@@ -39,17 +45,26 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
   }
 
   /**
-   * Finds the releases whose dependency on the input files shows only after a kustomize build, for example through a generated ConfigMap.
+   * Finds the releases whose dependency on the input files shows only after a kustomize build, for example through a
+   * generated ConfigMap.
    */
   async function findReleasesViaKustomizeBuild(selection: UnitSelection): Promise<readonly ApplyUnit[]> {
     const renderedParent = await render(selection.unit, { trace: "fields" });
-    return (await Promise.all(listInputPaths(selection).map((file) => findReleasesConfiguredByFile(file, renderedParent, catalog)))).flat();
+    return (
+      await Promise.all(
+        listInputPaths(selection).map((file) => findReleasesConfiguredByFile(file, renderedParent, catalog)),
+      )
+    ).flat();
   }
 
   const partialSelections = selections.filter(({ unit, isWhole }) => !isWhole && unit.source.kind === "kustomization");
   const readers = await flatMapUnits(referringUnitsById.values(), keepUnitIfItReadsFiles);
   const builtReaders = await flatMapUnits(partialSelections, findReleasesViaKustomizeBuild);
-  return uniqueById([...readers, ...builtReaders.filter(isNotYetSelected)]).map((unit) => ({ unit, inputs: [], isWhole: true }));
+  return uniqueById([...readers, ...builtReaders.filter(isNotYetSelected)]).map((unit) => ({
+    unit,
+    inputs: [],
+    isWhole: true,
+  }));
 }
 
 /**

@@ -1,4 +1,7 @@
-/** Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of tools that we never run. */
+/**
+ * Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of
+ * tools that we never run.
+ */
 import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
@@ -24,7 +27,8 @@ export function isUnusedInput(
   if (file === undefined || isNamed) return false;
   const units = catalog.findUnitsUsing(file);
   const isDisabled = (unit: ApplyUnit): boolean => findDisabledEntry(files, unit) !== undefined;
-  if (units.length > 0) return !isInNamedFolder && units.every((unit) => isDisabled(unit) || isUnusedBase(catalog, unit, inputPaths));
+  if (units.length > 0)
+    return !isInNamedFolder && units.every((unit) => isDisabled(unit) || isUnusedBase(catalog, unit, inputPaths));
   if (files.index.findDisablingKustomization(file) !== undefined) return true;
   // A deployer object beside the kustomization that it deploys is usually applied by hand.
   return (
@@ -35,7 +39,10 @@ export function isUnusedInput(
   );
 }
 
-/** Whether a manifest lies in a subfolder that the kustomization above it leaves out, as a test's input or a rendered copy does. */
+/**
+ * Whether a manifest lies in a subfolder that the kustomization above it leaves out, as a test's input or a rendered
+ * copy does.
+ */
 export function isUnlistedBelowKustomization(
   { files, catalog }: Workspace,
   { path: file, text, isNamed, isInNamedFolder }: InputFileText,
@@ -57,11 +64,15 @@ export function isUnlistedBelowKustomization(
 }
 
 /**
- * Whether a file looks like a static Pod, which a kubelet reads from its disk and recreates on any edit. It has one Pod, of `kube-system`
- * and on the host's network, and nothing says that it is applied.
+ * Whether a file looks like a static Pod, which a kubelet reads from its disk and recreates on any edit. It has one
+ * Pod, of `kube-system` and on the host's network, and nothing says that it is applied.
  */
-export function isStaticPod({ files, catalog }: Workspace, { path: file, text, isNamed, isInNamedFolder }: InputFileText): boolean {
-  if (file === undefined || isNamed || isInNamedFolder || !text.includes("hostNetwork") || !/^kind: Pod\b/m.test(text)) return false;
+export function isStaticPod(
+  { files, catalog }: Workspace,
+  { path: file, text, isNamed, isInNamedFolder }: InputFileText,
+): boolean {
+  if (file === undefined || isNamed || isInNamedFolder || !text.includes("hostNetwork") || !/^kind: Pod\b/m.test(text))
+    return false;
   if (catalog.findUnitsUsing(file).length > 0 || files.getRules(file)?.manager !== undefined) return false;
   const [pod, otherDocument] = text.length > maxDocumentLength ? [] : readDocumentsAsKubectl(text).documents;
   const isOnHostNetwork = valueAt(pod, "spec", "hostNetwork") === true;
@@ -84,21 +95,34 @@ export function findDisabledEntry(
  * Whether this is an unused base: a kustomization under `base/` that no overlay includes, while Flux or Argo CD deploys
  * its siblings. It is then not assumed to be applied with kubectl.
  */
-function isUnusedBase(catalog: UnitCatalog, { tool, source }: ApplyUnit, inputPaths: ReadonlySet<string | undefined>): boolean {
-  const parent = getToolProfile({ tool }).isAssumed && source.kind === "kustomization" ? path.dirname(source.folder) : "";
+function isUnusedBase(
+  catalog: UnitCatalog,
+  { tool, source }: ApplyUnit,
+  inputPaths: ReadonlySet<string | undefined>,
+): boolean {
+  const parent =
+    getToolProfile({ tool }).isAssumed && source.kind === "kustomization" ? path.dirname(source.folder) : "";
   if (!/^bases?$/.test(path.basename(parent)) || catalog.listDeployedUnits().length === 0) return false;
-  const isDeployed = (file: string): boolean => catalog.findUnitsUsing(file).some(({ deployer }) => deployer !== undefined);
+  const isDeployed = (file: string): boolean =>
+    catalog.findUnitsUsing(file).some(({ deployer }) => deployer !== undefined);
   return [...inputPaths].some((file) => file?.startsWith(parent + path.sep) && isDeployed(file));
 }
 
-/** Returns the unit that stands for a source of Tanka, Jsonnet, cdk8s or an unknown chart; undefined for any other file. */
+/**
+ * Returns the unit that stands for a source of Tanka, Jsonnet, cdk8s or an unknown chart; undefined for any other file.
+ */
 export function findUnrenderedSource(
   workspace: Workspace,
   input: InputFileText,
   inputPaths: ReadonlySet<string | undefined>,
 ): ApplyUnit | undefined {
   const { path: file, isNamed } = input;
-  if (file === undefined || isNamed || !/(?:\.jsonnet|cdk8s\.yaml|values[\w.-]{0,100}\.ya?ml)$/.test(path.basename(file))) return undefined;
+  if (
+    file === undefined ||
+    isNamed ||
+    !/(?:\.jsonnet|cdk8s\.yaml|values[\w.-]{0,100}\.ya?ml)$/.test(path.basename(file))
+  )
+    return undefined;
   const { files, catalog } = workspace;
   if (files.getRole(file).kind !== "manifest" || catalog.findUnitsUsing(file).length > 0) return undefined;
   const { repositoryRoots } = files.getWorkspaceScope();
@@ -122,7 +146,9 @@ export function findUnrenderedSource(
         });
   const isTanka =
     path.basename(file) === "main.jsonnet" &&
-    (inputPaths.has(path.join(folder, "spec.json")) || /\btanka\b/.test(input.text) || folder.split(path.sep).includes("environments"));
+    (inputPaths.has(path.join(folder, "spec.json")) ||
+      /\btanka\b/.test(input.text) ||
+      folder.split(path.sep).includes("environments"));
   const reason = "Jsonnet is not rendered";
   return isTanka
     ? create(folder, describePipe(reason, `tk show --dangerous-allow-redirect ${folderArgument}`))

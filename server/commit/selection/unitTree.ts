@@ -1,4 +1,6 @@
-/** The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn. */
+/**
+ * The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn.
+ */
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import type { Revision } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
@@ -19,10 +21,14 @@ export interface UnitTree extends Planner {
   /** Loads the context of these files. */
   indexFiles(files: readonly string[]): Promise<void>;
   /**
-   * Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to that unit.
-   * `isSimulated`: the base stands in for the cluster.
+   * Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to
+   * that unit. `isSimulated`: the base stands in for the cluster.
    */
-  selectUnits(inputs: readonly InputFileText[], only: ApplyUnit | undefined, isSimulated?: boolean): Promise<readonly UnitSelection[]>;
+  selectUnits(
+    inputs: readonly InputFileText[],
+    only: ApplyUnit | undefined,
+    isSimulated?: boolean,
+  ): Promise<readonly UnitSelection[]>;
   /** Opens the same workspace as another revision has it, without any unit. */
   openRevision(revision: Revision): UnitTree;
 }
@@ -45,16 +51,22 @@ export async function buildUnit(tree: UnitTree, selection: UnitSelection): Promi
   if (unit.source.kind === "unavailable" || isUnused) return { selection, rendered: undefined, children: [] };
   // Trace a parent's fields now, in parallel with the plain build, since its children will need them.
   const isParent = [...tree.selections.values()].some((other) => other.unit.parent?.id === unit.id);
-  const rendered = unit.source.kind === "files" ? undefined : await tree.render(unit, { trace: isParent ? "fields" : "objects" });
+  const rendered =
+    unit.source.kind === "files" ? undefined : await tree.render(unit, { trace: isParent ? "fields" : "objects" });
   const children =
     rendered !== undefined && isWhole
       ? await tree.catalog.findChildUnits(rendered)
-      : (await Promise.all(inputs.map(({ name, path = name, text }) => tree.catalog.findUnitsDeclaredIn(path, text)))).flat();
+      : (
+          await Promise.all(inputs.map(({ name, path = name, text }) => tree.catalog.findUnitsDeclaredIn(path, text)))
+        ).flat();
   for (const child of children) getOrAddSelection(tree, child);
   return { selection, rendered, children };
 }
 
-/** Visits units breadth-first, each at most once, and continues with those that `visit` returns. `prepare` is called before each level. */
+/**
+ * Visits units breadth-first, each at most once, and continues with those that `visit` returns. `prepare` is called
+ * before each level.
+ */
 export async function traverseUnits<Node extends { readonly unit: ApplyUnit }>(
   roots: readonly Node[],
   prepare: (level: readonly Node[]) => Promise<unknown>,

@@ -12,14 +12,15 @@ import type { UnitSelection } from "./selectUnits.ts";
 import { findDisabledEntry, isStaticPod } from "./unappliedInputs.ts";
 
 /**
- * Returns an error plan if the unit's `.field-ownership.yaml` is invalid. The unit is then not rendered, since that file could name any
- * cluster or release. Plain manifests report the error themselves.
+ * Returns an error plan if the unit's `.field-ownership.yaml` is invalid. The unit is then not rendered, since that
+ * file could name any cluster or release. Plain manifests report the error themselves.
  */
 export function createConfigErrorPlan(files: WorkspaceFiles, { unit }: UnitSelection): Plan | undefined {
   if (unit.source.kind === "files") return undefined;
   for (const file of [getUnitEntryFile(unit), unit.declaredAt.file]) {
     const reason = path.isAbsolute(file) ? files.getRules(file)?.error : undefined;
-    if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...locateFileStart(file), reason, broken: true }] }]);
+    if (reason !== undefined)
+      return assemblePlan(unit, [{ leftOut: [{ ...locateFileStart(file), reason, broken: true }] }]);
   }
   return undefined;
 }
@@ -67,8 +68,15 @@ export function createCrashPlan({ unit }: UnitSelection, error: unknown): Plan {
   return assemblePlan(unit, [{ gaps: [{ cause: "internal-error", reason: message, nextStep, file, range }] }]);
 }
 
-/** Adds to the plan the explicitly named files that a kustomization does not read, and a gap or note if it renders no objects. */
-export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, inputs: readonly InputFileText[]): Plan {
+/**
+ * Adds to the plan the explicitly named files that a kustomization does not read, and a gap or note if it renders no
+ * objects.
+ */
+export function withUnusedInputs(
+  plan: Plan,
+  { unit, rendering }: RenderedUnit,
+  inputs: readonly InputFileText[],
+): Plan {
   if (unit.source.kind !== "kustomization") return plan;
   const unusedInputs = inputs.flatMap(({ name, path: file = name, isNamed }) =>
     isNamed && !rendering.files.has(file)
@@ -76,20 +84,25 @@ export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, 
       : [],
   );
   const leftOut = [...plan.leftOut, ...unusedInputs];
-  if (inputs.length === 0 || rendering.objects.length + plan.objects.length + plan.gaps.length > 0) return { ...plan, leftOut };
+  if (inputs.length === 0 || rendering.objects.length + plan.objects.length + plan.gaps.length > 0)
+    return { ...plan, leftOut };
   const reason = `${unit.name} renders no objects`;
   // A component that only patches has nothing to apply until a kustomization uses it.
   const isComponent = inputs.some(({ text, isNamed }) => !isNamed && /^kind: Component\b/m.test(text));
-  // kubectl rejects an empty apply, so that is a gap. For a GitOps controller an empty folder is a common placeholder, so it only gets a
-  // note.
+  // kubectl rejects an empty apply, so that is a gap. For a GitOps controller an empty folder is a common placeholder,
+  // so it only gets a note.
   return unit.deployer === undefined && !isComponent
-    ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, cause: "invalid-input", reason, nextStep: "List its manifests under resources" }] }
+    ? {
+        ...plan,
+        leftOut,
+        gaps: [{ ...unit.declaredAt, cause: "invalid-input", reason, nextStep: "List its manifests under resources" }],
+      }
     : { ...plan, leftOut, notes: [...(plan.notes ?? []), reason] };
 }
 
 /**
- * Whether no input holds more than comments and document separators. kubectl rejects such an apply, and the usual cause is a command that
- * failed.
+ * Whether no input holds more than comments and document separators. kubectl rejects such an apply, and the usual cause
+ * is a command that failed.
  */
 export function areAllInputsEmpty(inputs: readonly InputFileText[]): boolean {
   return inputs.length > 0 && inputs.every(({ text }) => !/^\ufeff?[ \t]*(?!---[ \t]*$)[^\s#]/m.test(text));
@@ -119,7 +132,14 @@ export function withRefusedDocuments(
     if (text === undefined) return false;
     const { index = 0, 0: firstLine = "" } = /^(?!---)[^\s#].*/m.exec(text.slice(range.start, range.end)) ?? {};
     const start = range.start + index;
-    const draft = { rule: buildFails, verdict: "fails", detail, advice, file, range: { start, end: start + firstLine.length } } as const;
+    const draft = {
+      rule: buildFails,
+      verdict: "fails",
+      detail,
+      advice,
+      file,
+      range: { start, end: start + firstLine.length },
+    } as const;
     const finding = createUnitFinding(draft, getConfig(file), text);
     if (finding !== undefined) findings.push(finding);
     return finding?.severity === "error";

@@ -36,7 +36,14 @@ export function settleAdoptedObjects(plan: Plan, sides: Sides): Plan {
     if (origin === undefined) return planned;
     const reason = `it exists already if ${origin} was applied by hand`;
     const notChecked = { cause: "unknown-applier", reason, nextStep: "Check it against the cluster" } as const;
-    return { ...planned, action: "notChecked", verdict: "undecided", notChecked, notJudged: [reason], differsFromBase: true };
+    return {
+      ...planned,
+      action: "notChecked",
+      verdict: "undecided",
+      notChecked,
+      notJudged: [reason],
+      differsFromBase: true,
+    };
   }
   return { ...plan, objects: plan.objects.map(settle) };
 }

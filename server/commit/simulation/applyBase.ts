@@ -1,12 +1,21 @@
 /**
- * Applies units of the base to an empty cluster, in memory. Each unit is planned as a first install, and the predicted objects are kept.
- * Invariant: they come from snapshots, in which Secret values are already masked.
+ * Applies units of the base to an empty cluster, in memory. Each unit is planned as a first install, and the predicted
+ * objects are kept. Invariant: they come from snapshots, in which Secret values are already masked.
  */
 
 import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { asMap, fromPlainJson, isMap, mergeValues, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  fromPlainJson,
+  isMap,
+  mergeValues,
+  stringAt,
+  type Value,
+  valueAt,
+  withEntry,
+} from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -34,11 +43,16 @@ import type { UnitTree } from "../selection/unitTree.ts";
 import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
 import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
 
-/** Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is reported as incomplete. */
+/**
+ * Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is
+ * reported as incomplete.
+ */
 export const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
 const noValues: NonNullable<StoredRelease["values"]> = { supplied: new Map(), chartDefaults: new Map() };
 
-/** `inputGap` says why the files may differ from those that the deployer read. `isRemoved`: the change removes the unit. */
+/**
+ * `inputGap` says why the files may differ from those that the deployer read. `isRemoved`: the change removes the unit.
+ */
 export async function applyUnit(
   base: UnitTree,
   selection: UnitSelection,
@@ -50,7 +64,10 @@ export async function applyUnit(
   const readLastRelease = async (): Promise<StoredRelease> => ({ manifest: "", values: noValues });
   const planner = withSimulatedCluster(base, selection, emptyClusterView);
   const { plan, childUnits } = await planSelectedUnit(
-    { ...planner, render: async (unit, context) => (rendered = await planner.render(unit, { ...context, readLastRelease })) },
+    {
+      ...planner,
+      render: async (unit, context) => (rendered = await planner.render(unit, { ...context, readLastRelease })),
+    },
     { ...selection, isWhole: true },
     { snapshots: true, objectFindings: false },
   );
@@ -61,7 +78,9 @@ export async function applyUnit(
     const { source } = snapshot.live;
     const isNamespaced = snapshot.kind.namespaced && !isTakenForClusterScoped(unit, key, snapshot);
     const storedKey = { ...key, namespace: isNamespaced && source.from === "cluster" ? source.namespace : undefined };
-    return [{ key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) }];
+    return [
+      { key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) },
+    ];
   });
   const encryptedObjects = (rendering?.objects ?? []).flatMap(({ value }) =>
     isMap(valueAt(value, "sops")) ? storeMetadata(unit, value) : [],
@@ -69,14 +88,19 @@ export async function applyUnit(
   const problems = rendered === undefined ? [] : listRenderProblems(rendered);
   const hasFailure = problems.some(({ failure }) => failure !== undefined) || (rendering?.errors ?? []).length > 0;
   const isRendered = unit.source.kind === "files" || (rendering !== undefined && rendering.refusal === undefined);
-  const isPlanned = !plan.leftOut.some(({ broken }) => broken) && !plan.gaps.some(({ cause }) => cause === "internal-error");
+  const isPlanned =
+    !plan.leftOut.some(({ broken }) => broken) && !plan.gaps.some(({ cause }) => cause === "internal-error");
   const isComplete = isRendered && isPlanned && !hasFailure;
   const outcome = isComplete ? "built" : hasFailure && inputGap === undefined ? "fails" : "unknown";
-  const planGaps = plan.gaps.flatMap(({ cause }) => (cause === "too-large" ? describeUnrendered(unit, "tooLarge") : []));
+  const planGaps = plan.gaps.flatMap(({ cause }) =>
+    cause === "too-large" ? describeUnrendered(unit, "tooLarge") : [],
+  );
   const partialGaps = [...(rendered === undefined || hasFailure ? [] : listMissingObjects(rendered)), ...planGaps];
   const gaps = inputGap ? [inputGap] : isComplete || partialGaps.length > 0 ? partialGaps : [describeUnrendered(unit)];
   const objects = hasFailure ? [] : [...readableObjects, ...encryptedObjects];
-  const chartCrds = (rendering?.crds ?? []).flatMap((text) => readDocumentsAsKubectl(text).documents).map(storeAsWritten);
+  const chartCrds = (rendering?.crds ?? [])
+    .flatMap((text) => readDocumentsAsKubectl(text).documents)
+    .map(storeAsWritten);
   const { deployer } = unit;
   const keys = [...objects.map(({ key }) => key), ...(isRemoved && gaps.length > 0 ? [unknownObjectKey] : [])];
   const applied: AppliedUnit = {
@@ -90,7 +114,9 @@ export async function applyUnit(
       status: isComplete || isRemoved ? getToolProfile(unit).records?.createStatus(deployer, keys, release) : undefined,
     },
     release:
-      rendered && isComplete && storesRelease(unit, release) ? { name: release.name, ...storeRelease(rendered, plan.objects) } : undefined,
+      rendered && isComplete && storesRelease(unit, release)
+        ? { name: release.name, ...storeRelease(rendered, plan.objects) }
+        : undefined,
   };
   return { applied, children: childUnits };
 }
@@ -98,10 +124,17 @@ export async function applyUnit(
 /** An unknown kind is cluster-scoped if a tool that has no default namespace applies it without one. */
 function isTakenForClusterScoped(unit: ApplyUnit, key: ObjectKey, { kind }: Snapshot): boolean {
   const { lacksDefaultNamespace = false } = getToolProfile(unit).folders;
-  return lacksDefaultNamespace && unit.source.kind === "kustomization" && key.namespace === undefined && kind.schemaSource === "deduced";
+  return (
+    lacksDefaultNamespace &&
+    unit.source.kind === "kustomization" &&
+    key.namespace === undefined &&
+    kind.schemaSource === "deduced"
+  );
 }
 
-/** Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known. */
+/**
+ * Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known.
+ */
 function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetadata): Value | undefined {
   // An object that the deployer is told to ignore has no applier, but may exist all the same.
   const applier = snapshot.applier.decided ? snapshot.applier : inferApplierForFirstApply(undefined);
@@ -110,13 +143,25 @@ function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetad
   const policy = snapshot.policy?.comparison
     ? { ...snapshot.policy, comparison: { ...snapshot.policy.comparison, discardedFields: [] } }
     : snapshot.policy;
-  const stored = predictStoredObject({ ...snapshot, ...(policy && { policy }), applier, object: { ...snapshot.object, value: sentValue } });
+  const stored = predictStoredObject({
+    ...snapshot,
+    ...(policy && { policy }),
+    applier,
+    object: { ...snapshot.object, value: sentValue },
+  });
   if (stored === undefined || !applier.decided) return undefined;
   const { type, resetFields } = snapshot.kind;
   const entries =
     applier.with === "server-side"
       ? stored.managedFields
-      : predictUpdate({ live: undefined, object: stored.object, type, manager: applier.manager, subresource: "", resetFields });
+      : predictUpdate({
+          live: undefined,
+          object: stored.object,
+          type,
+          manager: applier.manager,
+          subresource: "",
+          resetFields,
+        });
   const metadata = withEntry(asMap(valueAt(stored.object, "metadata")), "namespace", key.namespace);
   const object = withMetadata(withEntry(asMap(stored.object), "metadata", metadata), {
     managedFields: encodeManagedFields(entries),
@@ -132,10 +177,15 @@ function assumeStatus(key: ObjectKey, object: Value): Value | undefined {
   if (isExternalSecret(key)) return fromPlainJson({ refreshTime: "1970-01-01T00:00:00Z" });
   if (key.kind !== "PersistentVolumeClaim") return undefined;
   // A claim in use is bound, and only then may it grow.
-  return new Map<string, Value>().set("phase", "Bound").set("capacity", valueAt(object, "spec", "resources", "requests") ?? null);
+  return new Map<string, Value>()
+    .set("phase", "Bound")
+    .set("capacity", valueAt(object, "spec", "resources", "requests") ?? null);
 }
 
-/** Stores an object that no planned unit applies, and that is only read: a deployer object, or a CRD of a chart's `crds/`. */
+/**
+ * Stores an object that no planned unit applies, and that is only read: a deployer object, or a CRD of a chart's
+ * `crds/`.
+ */
 function storeAsWritten(object: Value): { readonly key: ObjectKey; readonly value: Value } {
   return { key: readObjectKey(object), value: maskSecret(object, hashWithProcessKey) };
 }
@@ -150,15 +200,25 @@ function storeMetadata(unit: ApplyUnit, object: Value): AppliedObject {
   return storeAsWritten(withTracking(stub, listTrackingMetadata(unit, undefined, readObjectKey(stub))));
 }
 
-function describeGenerated({ generatedBy, namespace }: NonNullable<ApplyUnit["deployer"]>): Readonly<Record<string, Value | undefined>> {
+function describeGenerated({
+  generatedBy,
+  namespace,
+}: NonNullable<ApplyUnit["deployer"]>): Readonly<Record<string, Value | undefined>> {
   if (generatedBy === undefined) return { namespace };
   const { apiVersion, kind, name } = readObjectKey(generatedBy);
   return { namespace, ownerReferences: fromPlainJson([{ apiVersion, kind, name, controller: true }]) };
 }
 
-function storeRelease({ rendering }: RenderedUnit, objects: readonly { readonly snapshot?: Snapshot }[]): StoredRelease {
-  const manifests = rendering.objects.filter(({ value }) => stringAt(value, "metadata", "annotations", hookAnnotation) === undefined);
-  const isServerSide = objects.some(({ snapshot }) => snapshot?.applier.decided && snapshot.applier.with === "server-side");
+function storeRelease(
+  { rendering }: RenderedUnit,
+  objects: readonly { readonly snapshot?: Snapshot }[],
+): StoredRelease {
+  const manifests = rendering.objects.filter(
+    ({ value }) => stringAt(value, "metadata", "annotations", hookAnnotation) === undefined,
+  );
+  const isServerSide = objects.some(
+    ({ snapshot }) => snapshot?.applier.decided && snapshot.applier.with === "server-side",
+  );
   return {
     manifest: manifests.map(({ value }) => `---\n${printJson(value)}\n`).join(""),
     ...(isServerSide && { isServerSide }),
@@ -168,11 +228,16 @@ function storeRelease({ rendering }: RenderedUnit, objects: readonly { readonly 
 
 export function withTracking(object: Value, tracking: TrackingMetadata): Value {
   const sections = Object.entries(tracking).filter(([, entries]) => Object.keys(entries).length > 0);
-  return withMetadata(object, Object.fromEntries(sections.map(([section, entries]) => [section, fromPlainJson(entries)])));
+  return withMetadata(
+    object,
+    Object.fromEntries(sections.map(([section, entries]) => [section, fromPlainJson(entries)])),
+  );
 }
 
 function withMetadata(object: Value, fields: Readonly<Record<string, Value | undefined>>): Value {
   if (!isMap(valueAt(object, "metadata"))) return object;
-  const definedFields = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+  const definedFields = Object.entries(fields).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, value] as const],
+  );
   return mergeValues(object, new Map([["metadata", new Map(definedFields)]]));
 }

@@ -1,4 +1,7 @@
-/** Says what is unknown about a unit's apply in the base. Invariant: a unit without such a gap has all its objects in the simulation. */
+/**
+ * Says what is unknown about a unit's apply in the base. Invariant: a unit without such a gap has all its objects in
+ * the simulation.
+ */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
@@ -51,8 +54,13 @@ export function wasUnrendered({ base, revision }: Sides, { parent, declaredAt }:
   return base.catalog.findUnitsUsing(formerFile).some(({ source }) => source.kind === "unavailable");
 }
 
-/** Whether the base may have declared a unit that it does not show, in a version of the unit's file that does not parse. */
-export async function mayHideDeclaration(base: Omit<Mount, "entries">, { declaration, parent }: ApplyUnit): Promise<boolean> {
+/**
+ * Whether the base may have declared a unit that it does not show, in a version of the unit's file that does not parse.
+ */
+export async function mayHideDeclaration(
+  base: Omit<Mount, "entries">,
+  { declaration, parent }: ApplyUnit,
+): Promise<boolean> {
   // Skip templates: they never parse as YAML, and their chart's gaps already say what is unknown.
   if (declaration?.isManifest !== true || parent !== undefined) return false;
   return readRegularFile(toMountPath(base, declaration.file), maxDocumentLength).then(

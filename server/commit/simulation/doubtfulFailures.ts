@@ -1,6 +1,6 @@
 /**
- * Without a cluster, nothing proves that a unit is applied. Where that is in doubt, its failure is a warning: "will fail if it is
- * deployed".
+ * Without a cluster, nothing proves that a unit is applied. Where that is in doubt, its failure is a warning: "will
+ * fail if it is deployed".
  */
 import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { undeployedFile } from "../../checks/rules/public.ts";
@@ -23,7 +23,10 @@ export interface DoubtContext {
  * object, manifests that a deployer's source leaves out, and objects that no deployer reads and the change does not
  * touch. A syntax error in an unread, unchanged manifest becomes a gap.
  */
-export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, isChanged, isRead }: DoubtContext): PredictedUnit {
+export function settleObjectFailures(
+  plan: PredictedUnit,
+  { use, isUntouched, isChanged, isRead }: DoubtContext,
+): PredictedUnit {
   const { unit, objects, leftOut } = plan;
   const isPlain = unit.source.kind === "files";
   if (!(use === "superseded" || use === "unread" || (use === "byHand" && isPlain))) return plan;
@@ -32,7 +35,8 @@ export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, is
     const { states: _, ...withoutStates } = planned;
     const { file, findings } = planned;
     const isLeftOut = isPlain && findings.some(({ code }) => code === undeployedFile.code);
-    const isUnapplied = unit.deployer !== undefined || isLeftOut || (isUntouched(planned) && !(isPlain && isRead(file)));
+    const isUnapplied =
+      unit.deployer !== undefined || isLeftOut || (isUntouched(planned) && !(isPlain && isRead(file)));
     if (!isUnapplied || hasKnownManager(unit, planned)) return planned;
     return {
       ...withoutStates,
@@ -42,9 +46,18 @@ export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, is
       ...(!isPlain && !isUntouched(planned) && { differsFromBase: true }),
     };
   }
-  const unparsed = new Set(leftOut.filter(({ broken, file }) => broken && isPlain && !isChanged(file) && !isRead(file)));
-  const gaps = [...unparsed].map(({ file, range, reason }): Gap => ({ cause: "invalid-input", reason, file, range, isPreexisting: true }));
-  return { ...plan, objects: objects.map(settle), leftOut: leftOut.filter((one) => !unparsed.has(one)), gaps: [...plan.gaps, ...gaps] };
+  const unparsed = new Set(
+    leftOut.filter(({ broken, file }) => broken && isPlain && !isChanged(file) && !isRead(file)),
+  );
+  const gaps = [...unparsed].map(
+    ({ file, range, reason }): Gap => ({ cause: "invalid-input", reason, file, range, isPreexisting: true }),
+  );
+  return {
+    ...plan,
+    objects: objects.map(settle),
+    leftOut: leftOut.filter((one) => !unparsed.has(one)),
+    gaps: [...plan.gaps, ...gaps],
+  };
 }
 
 /**
@@ -52,7 +65,11 @@ export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, is
  * leftover. A leftover is one that no deployer applies, that the change does not edit, and that had the same error in
  * the base.
  */
-export function settleUnitFailures(plan: Plan, { use, isChanged }: DoubtContext, oldErrors: ReadonlySet<PlanFinding>): Plan {
+export function settleUnitFailures(
+  plan: Plan,
+  { use, isChanged }: DoubtContext,
+  oldErrors: ReadonlySet<PlanFinding>,
+): Plan {
   const { deployer, declaredAt } = plan.unit;
   const failures = plan.findings.filter(isUnitFailure);
   const isLeftover = (failure: PlanFinding): boolean =>
@@ -65,11 +82,15 @@ export function settleUnitFailures(plan: Plan, { use, isChanged }: DoubtContext,
   return {
     ...undecided,
     findings: plan.findings.map((finding) =>
-      oldErrors.has(finding) ? { ...toConditionalWarning(finding), isPreexisting: true } : toConditionalWarning(finding),
+      oldErrors.has(finding)
+        ? { ...toConditionalWarning(finding), isPreexisting: true }
+        : toConditionalWarning(finding),
     ),
     gaps: [
       ...plan.gaps,
-      ...failures.map(({ detail: reason, file, range }): Gap => ({ cause: "render-failed", reason, nextStep, file, range })),
+      ...failures.map(
+        ({ detail: reason, file, range }): Gap => ({ cause: "render-failed", reason, nextStep, file, range }),
+      ),
     ],
   };
 }

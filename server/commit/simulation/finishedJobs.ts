@@ -1,4 +1,7 @@
-/** The base cannot show whether a Job that has run still exists. If it is gone, an edit creates it again instead of failing. */
+/**
+ * The base cannot show whether a Job that has run still exists. If it is gone, an edit creates it again instead of
+ * failing.
+ */
 import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { deletedJobCondition } from "../../checks/rules/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
@@ -10,16 +13,28 @@ const unknownJob = {
 } as const;
 
 export function settleFinishedJobs(plan: PredictedUnit): PredictedUnit {
-  return { ...plan, objects: plan.objects.map((planned) => (failsOnlyIfJobExists(planned) ? toUnknownJob(planned) : planned)) };
+  return {
+    ...plan,
+    objects: plan.objects.map((planned) => (failsOnlyIfJobExists(planned) ? toUnknownJob(planned) : planned)),
+  };
 }
 
 function failsOnlyIfJobExists({ isFailureWaived, findings }: PlannedObject): boolean {
   const failures = findings.filter(({ verdict }) => verdict === "fails");
-  return isFailureWaived === true && failures.length > 0 && failures.every(({ detail }) => detail.startsWith(deletedJobCondition));
+  return (
+    isFailureWaived === true &&
+    failures.length > 0 &&
+    failures.every(({ detail }) => detail.startsWith(deletedJobCondition))
+  );
 }
 
 function toUnknownJob({ isFailureWaived: _, ...planned }: PlannedObject): PlannedObject {
-  const outcome = { verdict: "undecided", serverMessage: undefined, notChecked: unknownJob, notJudged: [unknownJob.reason] } as const;
+  const outcome = {
+    verdict: "undecided",
+    serverMessage: undefined,
+    notChecked: unknownJob,
+    notJudged: [unknownJob.reason],
+  } as const;
   const findings = planned.findings.map((finding) =>
     finding.verdict === "fails" ? rewordFinding(finding, { verdict: "possiblyFails" }) : finding,
   );

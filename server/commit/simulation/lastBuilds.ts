@@ -1,10 +1,16 @@
 /**
- * A commit that does not build was never deployed, so the cluster still runs the last one that did. This searches the first parents of the
- * base for it, and applies the unit as it was then.
+ * A commit that does not build was never deployed, so the cluster still runs the last one that did. This searches the
+ * first parents of the base for it, and applies the unit as it was then.
  */
 
 import { collectReachable } from "../../../shared/util/collections.ts";
-import { findInputRefusal, type Revision, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import {
+  findInputRefusal,
+  type Revision,
+  readTextFile,
+  toMountPath,
+  toWorkingTreePath,
+} from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
@@ -24,7 +30,11 @@ const maxFileBytes = 32 * 1024 * 1024;
 /**
  * Replaces each unit of `appliedById` that does not build with its last build, or says in its gaps why there is none.
  */
-export async function applyLastBuilds(sides: Sides, changes: UnitChanges, appliedById: Map<string, AppliedUnit>): Promise<void> {
+export async function applyLastBuilds(
+  sides: Sides,
+  changes: UnitChanges,
+  appliedById: Map<string, AppliedUnit>,
+): Promise<void> {
   let failedUnits = [...appliedById.values()].filter(({ outcome }) => outcome === "fails");
   /**
    * Whether the cluster got this version of the unit's deployer object. It did not if the parent's last build differs.
@@ -38,20 +48,28 @@ export async function applyLastBuilds(sides: Sides, changes: UnitChanges, applie
     const earlier = await revision.openParent();
     if (earlier === undefined) return;
     if (earlier === "shallow") {
-      explanation = { message: "and this shallow clone lacks the last commit that built", nextStep: fetchHistoryAdvice };
+      explanation = {
+        message: "and this shallow clone lacks the last commit that built",
+        nextStep: fetchHistoryAdvice,
+      };
       break;
     }
     try {
       const applyEarlier = await openEarlierCommit(sides, changes, earlier, appliedById);
       const stillFailing: AppliedUnit[] = [];
-      for (const failed of failedUnits) if (isDeployed(failed) && (await applyEarlier(failed)) === "fails") stillFailing.push(failed);
+      for (const failed of failedUnits)
+        if (isDeployed(failed) && (await applyEarlier(failed)) === "fails") stillFailing.push(failed);
       [failedUnits, revision] = [stillFailing.filter(isDeployed), earlier];
     } finally {
       earlier.close();
     }
   }
   for (const failed of failedUnits) {
-    const gaps = failed.gaps.map((gap) => ({ ...gap, ...explanation, message: `${gap.message}, ${explanation.message}` }));
+    const gaps = failed.gaps.map((gap) => ({
+      ...gap,
+      ...explanation,
+      message: `${gap.message}, ${explanation.message}`,
+    }));
     appliedById.set(failed.unit.id, { ...failed, gaps });
   }
 }
@@ -59,7 +77,12 @@ export async function applyLastBuilds(sides: Sides, changes: UnitChanges, applie
 const fetchHistoryAdvice = "Fetch the history (fetch-depth: 0, GIT_DEPTH: 0 or git fetch --unshallow)";
 
 /** Returns a function that applies a unit as this commit has it. It keeps the result only if the unit builds. */
-async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: Revision, appliedById: Map<string, AppliedUnit>) {
+async function openEarlierCommit(
+  sides: Sides,
+  changes: UnitChanges,
+  revision: Revision,
+  appliedById: Map<string, AppliedUnit>,
+) {
   const differingTexts = await readDifferingTexts(sides.revision, revision);
   const tree = await openEarlierTree(sides, revision, differingTexts);
   const earlierSides = { head: sides.head, base: tree, revision };
@@ -93,13 +116,18 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
   function isParent(parent: ApplyUnit, other: ApplyUnit): boolean {
     const successor = changes.findSuccessor(other);
     const parentsSuccessor = changes.findSuccessor(parent);
-    return successor !== undefined && parentsSuccessor !== undefined && changes.findParent(successor) === parentsSuccessor;
+    return (
+      successor !== undefined && parentsSuccessor !== undefined && changes.findParent(successor) === parentsSuccessor
+    );
   }
 
-  /** Whether this commit applied a unit's deployer object, as one of `builtUnits` or from a file that another unit read. */
+  /**
+   * Whether this commit applied a unit's deployer object, as one of `builtUnits` or from a file that another unit read.
+   */
   function wasDeployed(unit: ApplyUnit, builtUnits: readonly ApplyUnit[]): boolean {
     const isApplied = (candidate: ApplyUnit): boolean =>
-      findDisabledEntry(tree.files, candidate) === undefined && tree.catalog.findUnitsUsing(candidate.declaredAt.file).length > 0;
+      findDisabledEntry(tree.files, candidate) === undefined &&
+      tree.catalog.findUnitsUsing(candidate.declaredAt.file).length > 0;
     return [...builtUnits, ...tree.catalog.findDeployedUnitsNamed(unit.name).filter(isApplied)].some(
       (other) => getClusterIdentity(other) === getClusterIdentity(unit),
     );
@@ -121,7 +149,9 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
     const listChildren = (parent: ApplyUnit): readonly ApplyUnit[] =>
       [...appliedById.values()].flatMap((other) => (isParent(parent, other.unit) ? other.unit : []));
     const newChildren = listChildren(unit).filter((child) => !wasDeployed(child, children));
-    const undeployedUnits = collectReachable(newChildren, (parent) => listChildren(parent).filter((child) => !wasDeployed(child, [])));
+    const undeployedUnits = collectReachable(newChildren, (parent) =>
+      listChildren(parent).filter((child) => !wasDeployed(child, [])),
+    );
     for (const { id } of undeployedUnits) appliedById.delete(id);
     await traverseUnits(
       children.map((child) => getOrAddSelection(tree, child)),
@@ -132,11 +162,16 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
   };
 }
 
-/** Reads the earlier text of each file that differs between two revisions, by its path in the working tree. Undefined if it had none. */
+/**
+ * Reads the earlier text of each file that differs between two revisions, by its path in the working tree. Undefined if
+ * it had none.
+ */
 async function readDifferingTexts(base: Revision, earlier: Revision): Promise<ReadonlyMap<string, string | undefined>> {
   const texts = new Map<string, string | undefined>();
   for (const file of new Set([...base.changedFiles, ...earlier.changedFiles])) {
-    const [is, was] = await Promise.all([base, earlier].map((side) => readInput(toMountPath(side, file)).catch(() => undefined)));
+    const [is, was] = await Promise.all(
+      [base, earlier].map((side) => readInput(toMountPath(side, file)).catch(() => undefined)),
+    );
     if (is !== was) texts.set(file, was);
   }
   return texts;
@@ -172,13 +207,18 @@ function moveUnit(unit: ApplyUnit, move: (file: string) => string): ApplyUnit {
   if (source.kind === "kustomization") return { ...movedUnit, source: { ...source, folder: move(source.folder) } };
   if (source.kind !== "chart") return movedUnit;
   const values = source.release.values.map((entry) => (typeof entry === "string" ? move(entry) : entry));
-  return { ...movedUnit, source: { ...source, release: { ...source.release, chart: move(source.release.chart), values } } };
+  return {
+    ...movedUnit,
+    source: { ...source, release: { ...source.release, chart: move(source.release.chart), values } },
+  };
 }
 
 /** Finds a unit of another revision by its ID. One that only a build declares is found through its parent. */
 async function findSelection(tree: UnitTree, { id, name, parent }: ApplyUnit): Promise<UnitSelection | undefined> {
-  const indexedUnit = tree.selections.get(id)?.unit ?? tree.catalog.findDeployedUnitsNamed(name).find((other) => other.id === id);
-  const parentSelection = indexedUnit === undefined && parent !== undefined ? await findSelection(tree, parent) : undefined;
+  const indexedUnit =
+    tree.selections.get(id)?.unit ?? tree.catalog.findDeployedUnitsNamed(name).find((other) => other.id === id);
+  const parentSelection =
+    indexedUnit === undefined && parent !== undefined ? await findSelection(tree, parent) : undefined;
   const siblings = parentSelection ? (await buildUnit(tree, { ...parentSelection, isWhole: true })).children : [];
   const unit = indexedUnit ?? siblings.find((other) => other.id === id);
   if (unit !== undefined) await tree.index([unit]);

@@ -47,7 +47,8 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   const headUnits = [...head.selections.values()].map(({ unit }) => unit);
   const skippedIds = new Set(headUnits.flatMap((unit) => (isAffected(unit) ? [] : (findFormerUnit(unit)?.id ?? []))));
   // A second declaration of a deployer object is a new unit, but finds what the first one has deployed.
-  const findPredecessor = (unit: ApplyUnit): ApplyUnit | undefined => findFormerUnit(unit) ?? changes.findNamesake(unit);
+  const findPredecessor = (unit: ApplyUnit): ApplyUnit | undefined =>
+    findFormerUnit(unit) ?? changes.findNamesake(unit);
   const formerUnits = headUnits.filter(isAffected).flatMap((unit) => findPredecessor(unit) ?? []);
   const roots = new Map(formerUnits.map((unit) => [unit.id, getOrAddSelection(base, unit)]));
   const droppedIds = new Set(changes.droppedIds);
@@ -62,13 +63,17 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const { applied, children } = await applyUnit(base, selection, inputGap, successor === undefined || isDropped);
       appliedById.set(selection.unit.id, applied);
       if (isDropped) for (const { id } of children) droppedIds.add(id);
-      return children.filter(({ id }) => !skippedIds.has(id) || droppedIds.has(id)).map((child) => getOrAddSelection(base, child));
+      return children
+        .filter(({ id }) => !skippedIds.has(id) || droppedIds.has(id))
+        .map((child) => getOrAddSelection(base, child));
     },
   );
   await applyLastBuilds(sides, changes, appliedById);
   const findOwn = (unit: ApplyUnit): AppliedUnit | undefined => appliedById.get((findPredecessor(unit) ?? unit).id);
 
-  /** A unit that the base seems to lack is not new if the base's version of its file or of its parent cannot be read. */
+  /**
+   * A unit that the base seems to lack is not new if the base's version of its file or of its parent cannot be read.
+   */
   async function findHiddenOrigin(unit: ApplyUnit, depth: number): Promise<BaseGap | undefined> {
     const isHidden = wasUnrendered(sides, unit) || (await mayHideDeclaration(revision, unit));
     const gap = (await findUnreadableInput(unit)) ?? (isHidden ? describeUnrendered(unit) : undefined);
@@ -81,7 +86,14 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   for (const unit of headUnits.filter(isAffected)) {
     const gap = findOwn(unit) === undefined ? await findHiddenOrigin(unit, 0) : undefined;
     if (gap !== undefined)
-      appliedById.set(unit.id, { unit, objects: [], outcome: "unknown", gaps: [gap], controller: undefined, release: undefined });
+      appliedById.set(unit.id, {
+        unit,
+        objects: [],
+        outcome: "unknown",
+        gaps: [gap],
+        controller: undefined,
+        release: undefined,
+      });
   }
   /** The removed generators that could not be expanded in the base. One that remains gets its own gap in the head. */
   const unexpandedNames = new Set(
@@ -90,15 +102,20 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     ),
   );
 
-  const deployedUnits = [...appliedById].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([, applied]) => (applied.controller ? applied : []));
+  const deployedUnits = [...appliedById]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([, applied]) => (applied.controller ? applied : []));
   const objectsById = groupByEachKey(
     deployedUnits.flatMap((applied) => applied.objects.map((object) => ({ applied, object }))),
     ({ object }) => [getObjectId(object.key)],
   );
-  const unitsByControllerId = groupByEachKey(deployedUnits, ({ controller }) => (controller ? [getObjectId(controller.key)] : []));
+  const unitsByControllerId = groupByEachKey(deployedUnits, ({ controller }) =>
+    controller ? [getObjectId(controller.key)] : [],
+  );
   const findHeadRoots = createRootFinder(head);
   const findBaseRoots = createRootFinder(base);
-  const listFormerRoots = (unit: ApplyUnit): readonly string[] => findBaseRoots(unit).map((root) => toWorkingTreePath(revision, root));
+  const listFormerRoots = (unit: ApplyUnit): readonly string[] =>
+    findBaseRoots(unit).map((root) => toWorkingTreePath(revision, root));
   const mayLackLimitRanges = [...head.inputTexts].some(
     ([file, text]) => text.includes("kind: LimitRange") && !head.catalog.findUnitsUsing(file).every(isAffected),
   );
@@ -109,10 +126,13 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     const ownObjects = new Map(own?.objects.map((object) => [getObjectId(object.key), object]));
     const ownRoots = new Set([...findHeadRoots(unit), ...(own ? listFormerRoots(own.unit) : [])]);
     const hasSameRoot = (other: AppliedUnit): boolean => listFormerRoots(other.unit).some((root) => ownRoots.has(root));
-    const isInSameCluster = (other: AppliedUnit): boolean => hasSameRoot(other) && getDestinationId(other.unit) === getDestinationId(unit);
+    const isInSameCluster = (other: AppliedUnit): boolean =>
+      hasSameRoot(other) && getDestinationId(other.unit) === getDestinationId(unit);
     const listControllers = (kind: string): readonly Value[] =>
       deployedUnits.flatMap((other) =>
-        other.controller?.key.kind === kind && hasSameRoot(other) ? (findObject(other.controller.key)?.value ?? []) : [],
+        other.controller?.key.kind === kind && hasSameRoot(other)
+          ? (findObject(other.controller.key)?.value ?? [])
+          : [],
       );
 
     function findObject(key: ObjectKey): AppliedObject | undefined {
@@ -127,7 +147,8 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       // Do not fall back to the deployer object as written: it lacks defaults and tracking labels, which the unit that
       // applies it would then seem to add.
       if (ownObjects.has(id) && object?.value === undefined && controller !== own?.controller) return object;
-      if (controller !== undefined) return withStatus(object?.value === undefined ? controller : object, controller.status);
+      if (controller !== undefined)
+        return withStatus(object?.value === undefined ? controller : object, controller.status);
       if (object?.value === undefined || !isGenerator(object.value)) return object;
       if (unexpandedNames.has(key.name)) return { key, value: undefined };
       const { value } = object;
@@ -139,11 +160,15 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     return {
       own,
       mayLackLimitRanges,
-      hasRelease: own?.gaps.some(({ kinds }) => kinds === undefined) && own.release === undefined ? undefined : own?.release !== undefined,
+      hasRelease:
+        own?.gaps.some(({ kinds }) => kinds === undefined) && own.release === undefined
+          ? undefined
+          : own?.release !== undefined,
       findObject,
       listApplied: (kind) =>
-        [...(own ? [own] : []), ...deployedUnits.filter((other) => other !== own && isInSameCluster(other))].flatMap(({ objects }) =>
-          objects.flatMap(({ key, value }) => (key.kind === kind && value !== undefined ? [value] : [])),
+        [...(own ? [own] : []), ...deployedUnits.filter((other) => other !== own && isInSameCluster(other))].flatMap(
+          ({ objects }) =>
+            objects.flatMap(({ key, value }) => (key.kind === kind && value !== undefined ? [value] : [])),
         ),
       listControllers,
     };

@@ -1,6 +1,7 @@
 /**
- * The cluster that one unit is planned against in a run with `--base`. It has what the base applied. An object that the unit sends and the
- * base lacks is absent; anything else is unknown, since a real cluster has more than the repository shows.
+ * The cluster that one unit is planned against in a run with `--base`. It has what the base applied. An object that the
+ * unit sends and the base lacks is absent; anything else is unknown, since a real cluster has more than the repository
+ * shows.
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -70,13 +71,15 @@ export function withSimulatedCluster(planner: Planner, selection: UnitSelection,
     render: async (unit, context) =>
       markEditedHooks(addBaseGaps(withUsualNamespace(await planner.render(unit, context)), view.own), view.own),
     prefetchRelease: async () => undefined,
-    readLastRelease: async (_unit, { name }) => view.own?.release && { name: undefined, answer: findRelease(view, name) },
+    readLastRelease: async (_unit, { name }) =>
+      view.own?.release && { name: undefined, answer: findRelease(view, name) },
     openSession: (rendered, options) =>
       planner.openSession(
         rendered,
         { ...options, runsHere: true },
         {
-          wrapCluster: (cluster) => simulate(cluster, withoutSharedGaps(view, rendered), listSentNames(selection, rendered)),
+          wrapCluster: (cluster) =>
+            simulate(cluster, withoutSharedGaps(view, rendered), listSentNames(selection, rendered)),
           wrapFiles: withUsualNamespaces,
         },
       ),
@@ -97,12 +100,16 @@ function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): Rend
     kinds: [],
   }));
   const noted = own.note === undefined ? rendering : { ...rendering, notes: [...(rendering.notes ?? []), own.note] };
-  return noted === rendering && omissions.length === 0 ? rendered : { ...rendered, rendering: addRenderOmissions(noted, omissions) };
+  return noted === rendering && omissions.length === 0
+    ? rendered
+    : { ...rendered, rendering: addRenderOmissions(noted, omissions) };
 }
 
 function markEditedHooks(rendered: RenderedUnit, own: AppliedUnit | undefined): RenderedUnit {
   const { unit, rendering } = rendered;
-  const hooks = rendering.objects.filter(({ value }) => isSyncHook(unit, value) && own?.hooks?.has(printJson(value)) === false);
+  const hooks = rendering.objects.filter(
+    ({ value }) => isSyncHook(unit, value) && own?.hooks?.has(printJson(value)) === false,
+  );
   const editedHooks = hooks.map(({ value }) => formatKindAndName(value));
   return hooks.length > 0 ? { ...rendered, rendering: { ...rendering, editedHooks } } : rendered;
 }
@@ -123,7 +130,10 @@ function withoutSharedGaps(view: ClusterView, rendered: RenderedUnit | undefined
 function listSentNames({ unit, inputs }: UnitSelection, rendered: RenderedUnit | undefined): ReadonlySet<string> {
   const { objects, crds = [] } = rendered?.rendering ?? {};
   const texts = objects === undefined ? inputs.map(({ text }) => text) : crds;
-  const values = [...(objects ?? []).map(({ value }) => value), ...texts.flatMap((text) => readDocumentsAsKubectl(text).documents)];
+  const values = [
+    ...(objects ?? []).map(({ value }) => value),
+    ...texts.flatMap((text) => readDocumentsAsKubectl(text).documents),
+  ];
   return new Set([...values, (rendered?.unit ?? unit).deployer?.value].map(formatKindAndName));
 }
 
@@ -148,36 +158,53 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
         from: "cluster",
         isSimulated: true,
         context,
-        namespace: object !== undefined && (object.key.namespace ?? key.namespace) === undefined ? undefined : namespace,
+        namespace:
+          object !== undefined && (object.key.namespace ?? key.namespace) === undefined ? undefined : namespace,
         namespaceAssumed: key.namespace === undefined,
         namespaceFrom,
       } as const;
       if (object?.value !== undefined)
-        return { state: "live", object: atVersion(object.value, key.apiVersion), source, readAt: Date.now(), isMasked: true };
+        return {
+          state: "live",
+          object: atVersion(object.value, key.apiVersion),
+          source,
+          readAt: Date.now(),
+          isMasked: true,
+        };
       if (object !== undefined) return { state: "off", message: "its version in the base is invalid", nextStep };
       const gap = own?.gaps.find(({ kinds }) => kinds?.includes(key.kind) ?? true);
       if (gap !== undefined) return { state: "off", message: gap.message, nextStep: gap.nextStep ?? nextStep };
-      return sentNames.has(`${key.kind} ${key.name}`) ? { state: "absent", source } : { state: "off", message: "no cluster was asked" };
+      return sentNames.has(`${key.kind} ${key.name}`)
+        ? { state: "absent", source }
+        : { state: "off", message: "no cluster was asked" };
     },
     findReleaseObjects: async (_target, { name }) => ({
       objects: own?.release?.name === name ? own.objects.map(({ key }) => key) : [],
       unlistedKinds: [],
     }),
-    listReleaseRevisions: async (_target, { name }) => (own?.release?.name === name ? [{ number: 1, status: "deployed" }] : []),
+    listReleaseRevisions: async (_target, { name }) =>
+      own?.release?.name === name ? [{ number: 1, status: "deployed" }] : [],
     readStoredRelease: async (_target, { name }) => findRelease(view, name),
     async listObjects(_target, { apiVersion, kind }, namespace) {
       const objects = (apiVersion === "v1" ? view.listApplied(kind) : view.listControllers(kind)).filter((object) =>
         [undefined, stringAt(object, "metadata", "namespace")].includes(namespace),
       );
-      return kind === "LimitRange" && objects.length === 0 && view.mayLackLimitRanges ? { problem: "no cluster was asked" } : { objects };
+      return kind === "LimitRange" && objects.length === 0 && view.mayLackLimitRanges
+        ? { problem: "no cluster was asked" }
+        : { objects };
     },
   };
 }
 
-/** Converts an object as the API server does for a CRD without a conversion webhook: only the name of the version changes. */
+/**
+ * Converts an object as the API server does for a CRD without a conversion webhook: only the name of the version
+ * changes.
+ */
 function atVersion(object: Value, apiVersion: string): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata) || object.get("apiVersion") === apiVersion) return object;
-  const entries = listAt(metadata, "managedFields").map((entry) => (isMap(entry) ? new Map(entry).set("apiVersion", apiVersion) : entry));
+  const entries = listAt(metadata, "managedFields").map((entry) =>
+    isMap(entry) ? new Map(entry).set("apiVersion", apiVersion) : entry,
+  );
   return new Map(object).set("apiVersion", apiVersion).set("metadata", new Map(metadata).set("managedFields", entries));
 }

@@ -19,7 +19,8 @@ export function settleUnchangedUnknowns(
   renderings: { readonly before: RenderedUnit; readonly after: RenderedUnit } | undefined,
 ): PredictedUnit {
   const { before, after } = renderings ?? {};
-  const groupByName = (unit: RenderedUnit | undefined) => groupBy(unit?.rendering.objects ?? [], ({ value }) => formatKindAndName(value));
+  const groupByName = (unit: RenderedUnit | undefined) =>
+    groupBy(unit?.rendering.objects ?? [], ({ value }) => formatKindAndName(value));
   const formerObjects = groupByName(before);
   const objects = groupByName(after);
   const changedVariables = before && after ? listChangedVariables(listChangedReferences(before, after)) : [];
@@ -28,11 +29,18 @@ export function settleUnchangedUnknowns(
     objects.get(name)?.every(({ value }) => !usesVariable(value, changedVariables)) === true &&
     print(objects.get(name)) === print(formerObjects.get(name));
   // If an object with a placeholder in its name was removed, keep the gaps: they are the only sign of that removal.
-  const hasUnknownRemoval = [...formerObjects.keys()].some((name) => nameContainsPlaceholder(name) && !objects.has(name));
-  const [formerOutline, outline] = [before, after].map((unit) =>
-    JSON.stringify([unit?.release?.name, unit?.release?.namespace, unit?.rendering.leftOut?.map(({ message }) => message)]),
+  const hasUnknownRemoval = [...formerObjects.keys()].some(
+    (name) => nameContainsPlaceholder(name) && !objects.has(name),
   );
-  if (hasUnknownRemoval || formerOutline !== outline || (before?.rendering.refusal ?? after?.rendering.refusal)) return plan;
+  const [formerOutline, outline] = [before, after].map((unit) =>
+    JSON.stringify([
+      unit?.release?.name,
+      unit?.release?.namespace,
+      unit?.rendering.leftOut?.map(({ message }) => message),
+    ]),
+  );
+  if (hasUnknownRemoval || formerOutline !== outline || (before?.rendering.refusal ?? after?.rendering.refusal))
+    return plan;
 
   const isSettledGap = ({ cause, file }: Gap): boolean =>
     cause === "encrypted" &&
@@ -49,6 +57,9 @@ export function settleUnchangedUnknowns(
     ...plan,
     objects: plan.objects.map(settle),
     gaps: plan.gaps.filter((gap) => !isSettledGap(gap)),
-    outOfScope: [...plan.outOfScope, ...plan.gaps.filter(isSettledGap).map((gap): Gap => ({ ...gap, isPreexisting: true }))],
+    outOfScope: [
+      ...plan.outOfScope,
+      ...plan.gaps.filter(isSettledGap).map((gap): Gap => ({ ...gap, isPreexisting: true })),
+    ],
   };
 }

@@ -4,7 +4,15 @@ import type { Cluster } from "../../io/cluster/ports.ts";
 export function createUnknownCluster(ref: string): Cluster {
   const problem = "no cluster was asked";
   const reach = { proxy: undefined, checksCertificate: true, runs: undefined, reads: [], kubeconfigs: [] };
-  const description = { context: ref, cluster: ref, server: ref, identity: ref, namespaceFrom: "context", contexts: 1, reach } as const;
+  const description = {
+    context: ref,
+    cluster: ref,
+    server: ref,
+    identity: ref,
+    namespaceFrom: "context",
+    contexts: 1,
+    reach,
+  } as const;
   const doNothing = (): void => undefined;
   return {
     describe: ({ namespace = "default" }) => ({ ...description, namespace }),
@@ -15,7 +23,8 @@ export function createUnknownCluster(ref: string): Cluster {
     findReleaseObjects: async () => ({ problem }),
     hasRelease: async () => undefined,
     listReleaseRevisions: async () => undefined,
-    listObjects: async (_target, { isWhole }, namespace) => (isWhole || namespace !== undefined ? { problem } : { objects: [] }),
+    listObjects: async (_target, { isWhole }, namespace) =>
+      isWhole || namespace !== undefined ? { problem } : { objects: [] },
     findKindByName: async () => undefined,
     listHelmReleases: async () => [],
     readStoredRelease: async () => ({ problem }),

@@ -35,8 +35,14 @@ export function explainDoubt({ name, source, deployer }: ApplyUnit, use: UnitUse
       nextStep: "Delete the one that is not applied",
     };
   if (deployer !== undefined)
-    return { cause: "undeployed", reason: `nothing deploys ${describeController(deployer)}`, nextStep: "Add its file to a source" };
-  return source.kind === "files" ? noKnownDeployer : { ...noKnownDeployer, reason: `no Application or Kustomization builds ${name}` };
+    return {
+      cause: "undeployed",
+      reason: `nothing deploys ${describeController(deployer)}`,
+      nextStep: "Add its file to a source",
+    };
+  return source.kind === "files"
+    ? noKnownDeployer
+    : { ...noKnownDeployer, reason: `no Application or Kustomization builds ${name}` };
 }
 
 /** Whether the user has said who applies an object for which kubectl is assumed. */
@@ -45,8 +51,8 @@ export function hasKnownManager({ deployer }: ApplyUnit, { applier }: PlannedObj
 }
 
 /**
- * Takes the new objects of an unread unit, or of a new copy of a declaration, out of scope, so that their files are listed. They keep
- * their diffs and findings. A project stays planned, since it is usually applied by hand.
+ * Takes the new objects of an unread unit, or of a new copy of a declaration, out of scope, so that their files are
+ * listed. They keep their diffs and findings. A project stays planned, since it is usually applied by hand.
  */
 export function settleUnreadCreations(plan: Plan, { catalog }: UnitTree, { uses, findFormerUnit }: UnitChanges): Plan {
   const { unit, objects } = plan;
@@ -71,7 +77,11 @@ export function settleUnreadCreations(plan: Plan, { catalog }: UnitTree, { uses,
  * Puts a change out of scope if a deployer's plan shows all of it, for the same object and file. A kustomization that
  * only includes the folders of deployers would otherwise repeat each of their changes.
  */
-export async function settleRepeatedChanges(plan: Plan, { catalog }: UnitTree, { uses, records, affectedIds }: UnitChanges): Promise<Plan> {
+export async function settleRepeatedChanges(
+  plan: Plan,
+  { catalog }: UnitTree,
+  { uses, records, affectedIds }: UnitChanges,
+): Promise<Plan> {
   const { unit } = plan;
   if (unit.deployer !== undefined || unit.source.kind !== "kustomization" || uses.get(unit) === "applied") return plan;
   const versions = await records.findVersions(unit);
@@ -79,10 +89,13 @@ export async function settleRepeatedChanges(plan: Plan, { catalog }: UnitTree, {
   async function findDeployerOfChange({ object, file }: PlannedObject): Promise<ApplyUnit | undefined> {
     const difference = versions?.differences.get(getObjectId(object));
     if (difference === undefined) return undefined;
-    for (const other of catalog.findUnitsUsing(file).filter(({ id, deployer }) => deployer !== undefined && affectedIds.has(id))) {
+    for (const other of catalog
+      .findUnitsUsing(file)
+      .filter(({ id, deployer }) => deployer !== undefined && affectedIds.has(id))) {
       const otherVersions = await records.findVersions(other);
       const candidates = (otherVersions && groupByName(otherVersions).get(`${object.kind} ${object.name}`)) ?? [];
-      const isSameObject = ({ after }: ObjectDifference): boolean => [undefined, after[0]?.key.namespace].includes(object.namespace);
+      const isSameObject = ({ after }: ObjectDifference): boolean =>
+        [undefined, after[0]?.key.namespace].includes(object.namespace);
       if (candidates.some((candidate) => isSameObject(candidate) && includesEdits(candidate, difference))) return other;
     }
     return undefined;
@@ -91,7 +104,10 @@ export async function settleRepeatedChanges(plan: Plan, { catalog }: UnitTree, {
   const objects: PlannedObject[] = [];
   for (const planned of plan.objects) {
     const { states: _, restartsPods: __, ...rest } = planned;
-    const mayRepeat = ["create", "update"].includes(planned.action) && !hasKnownManager(unit, planned) && !planned.findings.some(losesData);
+    const mayRepeat =
+      ["create", "update"].includes(planned.action) &&
+      !hasKnownManager(unit, planned) &&
+      !planned.findings.some(losesData);
     const other = mayRepeat ? await findDeployerOfChange(planned) : undefined;
     const notChecked = other && {
       ...noKnownDeployer,

@@ -1,6 +1,6 @@
 /**
- * A deployer object without a namespace cannot be looked up, and neither can its inventory. In a simulated cluster it lives where its tool
- * usually has it.
+ * A deployer object without a namespace cannot be looked up, and neither can its inventory. In a simulated cluster it
+ * lives where its tool usually has it.
  */
 import { memoize } from "../../../shared/util/collections.ts";
 import type { GitOpsObject, WorkspaceFiles } from "../../io/files/public.ts";
@@ -8,16 +8,23 @@ import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { findDeployer } from "../../repository/deployers/public.ts";
 
 /** Memoized, because a session tells deployer objects apart by identity. */
-export const placeDeployer: (deployer: GitOpsObject) => GitOpsObject = memoize((deployer: GitOpsObject): GitOpsObject => {
-  const namespace = deployer.namespace ?? findDeployer({ controller: deployer })?.getControllerKey?.(deployer).namespace;
-  return namespace === deployer.namespace ? deployer : { ...deployer, namespace };
-});
+export const placeDeployer: (deployer: GitOpsObject) => GitOpsObject = memoize(
+  (deployer: GitOpsObject): GitOpsObject => {
+    const namespace =
+      deployer.namespace ?? findDeployer({ controller: deployer })?.getControllerKey?.(deployer).namespace;
+    return namespace === deployer.namespace ? deployer : { ...deployer, namespace };
+  },
+);
 
 export function withUsualNamespace(rendered: RenderedUnit): RenderedUnit {
   const { unit, deployer } = rendered;
   if (unit.deployer === undefined || deployer === undefined || deployer.namespace !== undefined) return rendered;
   const { namespace } = placeDeployer(unit.deployer);
-  return { ...rendered, deployer: { ...deployer, namespace }, unit: { ...unit, deployer: { ...unit.deployer, namespace } } };
+  return {
+    ...rendered,
+    deployer: { ...deployer, namespace },
+    unit: { ...unit, deployer: { ...unit.deployer, namespace } },
+  };
 }
 
 /** Like `withUsualNamespace`, for manifests that are analyzed as written and take their deployer from the index. */
@@ -25,6 +32,8 @@ export function withUsualNamespaces(files: WorkspaceFiles): WorkspaceFiles {
   return {
     ...files,
     listAppliedFolders: (file) =>
-      files.listAppliedFolders(file).map((folder) => (folder.deployer ? { ...folder, deployer: placeDeployer(folder.deployer) } : folder)),
+      files
+        .listAppliedFolders(file)
+        .map((folder) => (folder.deployer ? { ...folder, deployer: placeDeployer(folder.deployer) } : folder)),
   };
 }

@@ -1,7 +1,13 @@
 /** Opens the commit that the user's changes start from, and the workspaces that are kept until that commit changes. */
 import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/public.ts";
-import { findBaseOfRepository, listCommittedFiles, openRevision, type Revision, toMountPath } from "../../io/files/public.ts";
+import {
+  findBaseOfRepository,
+  listCommittedFiles,
+  openRevision,
+  type Revision,
+  toMountPath,
+} from "../../io/files/public.ts";
 import { isInputIn, readTexts, type TextsByPath, UnreadableInputError } from "./changedTexts.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
 import { withSavedObjectsOf } from "./oldProblems.ts";
@@ -28,17 +34,24 @@ export type Reference = "cluster" | "base";
  * looked up there.
  */
 export function renderFor(baseline: Baseline, reference: Reference): void {
-  if ((baseline.renderedFor ?? reference) !== reference) for (const side of [baseline.head, baseline.base]) side.forgetRenderings(true);
+  if ((baseline.renderedFor ?? reference) !== reference)
+    for (const side of [baseline.head, baseline.base]) side.forgetRenderings(true);
   baseline.renderedFor = reference;
 }
 
 type OpenedBase = { readonly base: ChangeBase } & ({ readonly revision: Revision } | { readonly problem: string });
 
-/** Opens the merge base of HEAD and the branch that it will be merged into. Undefined if the repository has no commit. */
-export async function openBase(root: string, { settings, disk, catalog }: WorkspaceOptions): Promise<OpenedBase | undefined> {
+/**
+ * Opens the merge base of HEAD and the branch that it will be merged into. Undefined if the repository has no commit.
+ */
+export async function openBase(
+  root: string,
+  { settings, disk, catalog }: WorkspaceOptions,
+): Promise<OpenedBase | undefined> {
   const gitRequest = { roots: disk.roots, env: catalog?.env ?? process.env };
   const chosenRef = settings["changes.base"];
-  const base: ChangeBase | undefined = chosenRef === "" ? await findBaseOfRepository(root, gitRequest) : { ref: chosenRef };
+  const base: ChangeBase | undefined =
+    chosenRef === "" ? await findBaseOfRepository(root, gitRequest) : { ref: chosenRef };
   if (base === undefined) return undefined;
   const revision = await openRevision(root, base.ref, { ...gitRequest, isMergeBase: true });
   return "problem" in revision ? { base, ...revision } : { base, revision };
@@ -48,22 +61,40 @@ export async function openBase(root: string, { settings, disk, catalog }: Worksp
  * Whether a baseline is still valid for a revision. The base's unchanged files are read from the working tree, so a
  * file that was saved during that read has given the baseline a wrong text.
  */
-export async function holdsFor({ commit, files, texts }: Baseline, revision: Revision, changedInputs: readonly string[]): Promise<boolean> {
+export async function holdsFor(
+  { commit, files, texts }: Baseline,
+  revision: Revision,
+  changedInputs: readonly string[],
+): Promise<boolean> {
   if (commit !== revision.commit) return false;
   const committedTexts = await readTexts(changedInputs, (file) => toMountPath(revision, file));
   return changedInputs.every((file) => !files.has(file) || committedTexts.get(file) === texts.get(file));
 }
 
-export async function listBaseInputs({ root, commit }: Revision, options: WorkspaceOptions): Promise<readonly string[]> {
+export async function listBaseInputs(
+  { root, commit }: Revision,
+  options: WorkspaceOptions,
+): Promise<readonly string[]> {
   const { roots } = options.disk;
   const committedFiles = await listCommittedFiles(root, commit, { roots, env: options.catalog?.env ?? process.env });
   if (committedFiles === undefined) throw new UnreadableInputError(`git could not list the files of ${commit}`);
   return committedFiles.filter((file) => isInputIn(roots, file));
 }
 
-export async function openBaseline(revision: Revision, options: WorkspaceOptions, inputFiles: readonly string[]): Promise<Baseline> {
+export async function openBaseline(
+  revision: Revision,
+  options: WorkspaceOptions,
+  inputFiles: readonly string[],
+): Promise<Baseline> {
   const { head, openRevisionWorkspace } = openServiceWorkspaces(options);
   const base = await keepWorkspace(withSavedObjectsOf(openRevisionWorkspace(revision), head));
   const texts = await readTexts(inputFiles, (file) => toMountPath(revision, file));
-  return { commit: revision.commit, files: new Set(inputFiles), texts, head: await keepWorkspace(head), base, states: new Map() };
+  return {
+    commit: revision.commit,
+    files: new Set(inputFiles),
+    texts,
+    head: await keepWorkspace(head),
+    base,
+    states: new Map(),
+  };
 }

@@ -29,11 +29,22 @@ import type { Session } from "../session/model.ts";
 import { omitEchoes } from "../store/echoes.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { createPlanStore } from "../store/planStore.ts";
-import { findFileStanding, isKnownToCheck, isKnownToCommit, listPlansOfFile, listStandingCheckPlans } from "../store/standing.ts";
+import {
+  findFileStanding,
+  isKnownToCheck,
+  isKnownToCommit,
+  listPlansOfFile,
+  listStandingCheckPlans,
+} from "../store/standing.ts";
 import { type FindingRevision, followEdit, identifyFinding, reviseFindings } from "../store/standingFindings.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { addPlannedFixes } from "../views/changes/fixes.ts";
-import { groupByDocument, type LensesByDocument, listChangeLenses, listOutdatedLenses } from "../views/changes/lenses.ts";
+import {
+  groupByDocument,
+  type LensesByDocument,
+  listChangeLenses,
+  listOutdatedLenses,
+} from "../views/changes/lenses.ts";
 import { linkLossFixes } from "../views/changes/lossFixes.ts";
 import { applyObstacleToLenses, applyObstacleToStatus } from "../views/obstacles.ts";
 import { createPathShortener, shortenPaths } from "../views/shortPaths.ts";
@@ -62,7 +73,9 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   const filesByUri = new Map<string, FollowedFile>();
   let editedText = "";
   const tracker = createChangeTracker({
-    isHalfTyped: () => !editedText.includes("{{") && splitDocuments(editedText).some(({ text }) => parseDocument(text).kind === "broken"),
+    isHalfTyped: () =>
+      !editedText.includes("{{") &&
+      splitDocuments(editedText).some(({ text }) => parseDocument(text).kind === "broken"),
     getOptions,
     liveReads,
     listOpenTexts: () => new Map([...filesByUri.values()].map(({ file, text }) => [file, text])),
@@ -72,8 +85,10 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   function announce(uris: readonly string[]): void {
     for (const listener of listeners) listener(uris);
   }
-  const findOpenUri = (wanted: string): string | undefined => [...filesByUri].find(([, { file }]) => file === wanted)?.[0];
-  const findOpenText = (wanted: string): string | undefined => [...filesByUri.values()].find(({ file }) => file === wanted)?.text;
+  const findOpenUri = (wanted: string): string | undefined =>
+    [...filesByUri].find(([, { file }]) => file === wanted)?.[0];
+  const findOpenText = (wanted: string): string | undefined =>
+    [...filesByUri.values()].find(({ file }) => file === wanted)?.text;
   const store = createPlanStore({ session, changes: tracker, findOpenText });
   store.onChange(() => announce([...filesByUri.keys()]));
 
@@ -101,7 +116,11 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     followed.hasEchoes = findings.some(({ homeFile }) => homeFile !== undefined);
     const distinctFindings = await omitEchoes(findings, listOpenFindings);
     // For an unsaved file, skip the search for a syntax error, which would delay the findings while the user types.
-    if (store.unsavedFiles.has(followed.file) || holdBack(followed) || findings.some(({ code }) => code === buildFails.code))
+    if (
+      store.unsavedFiles.has(followed.file) ||
+      holdBack(followed) ||
+      findings.some(({ code }) => code === buildFails.code)
+    )
       return distinctFindings;
     const obstacle = await store.findSyntaxObstacle(uri, followed.file);
     return obstacle?.kind === "syntax" ? [obstacle.finding, ...distinctFindings] : distinctFindings;
@@ -115,7 +134,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const snapshot = store.getSnapshot();
     const { changes } = snapshot;
     const checkPlans = listStandingCheckPlans(snapshot, ownPlans);
-    if (followed === undefined || (changes.comparisons.length + checkPlans.length === 0 && !changes.isOutdated)) return ownFindings;
+    if (followed === undefined || (changes.comparisons.length + checkPlans.length === 0 && !changes.isOutdated))
+      return ownFindings;
     const { file, text, revision: lastRevision } = followed;
     const plans = checkPlans.length === 0 ? listChangePlans(changes) : [...listChangePlans(changes), ...checkPlans];
     const revision = changes.isOutdated
@@ -124,7 +144,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     if (revision !== undefined) followed.revision = revision;
     // Another unit may take the object over, so a new deletion waits for the plan.
     const isKept = (finding: FileFinding, id = identifyFinding(finding)): boolean =>
-      !revision?.overruled.has(id) && !(changes.isOutdated && finding.code === removesObject.code && !revision?.ownIds.has(id));
+      !revision?.overruled.has(id) &&
+      !(changes.isOutdated && finding.code === removesObject.code && !revision?.ownIds.has(id));
     return [...ownFindings.filter((finding) => isKept(finding)), ...(revision?.added ?? [])];
   }
 
@@ -143,12 +164,16 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     if (status === undefined || status === checkingStatus) return status;
     const mayHaveObstacle = ["information", "unreachable", "notConnected", undefined].includes(ownStatus?.icon);
     const obstacle =
-      (await store.findSyntaxObstacle(uri, file)) ?? (mayHaveObstacle ? await store.findPlanObstacle(uri, standing) : undefined);
+      (await store.findSyntaxObstacle(uri, file)) ??
+      (mayHaveObstacle ? await store.findPlanObstacle(uri, standing) : undefined);
     const isDestructive = ["delete", "replace"].includes(summarize(standing.plans).outcome);
     const shownStatus = applyObstacleToStatus({ ...status, text: shortenPaths(status.text) }, obstacle, isDestructive);
-    const isPartlyChecked = shownStatus.icon === "information" && !obstacle && standing.plans.some(({ objects }) => objects.length > 0);
+    const isPartlyChecked =
+      shownStatus.icon === "information" && !obstacle && standing.plans.some(({ objects }) => objects.length > 0);
     const hasVerdict = isPartlyChecked || ["unchanged", "changes", "fails", "dataLoss"].includes(shownStatus.icon);
-    return hasVerdict ? markUnsaved(shownStatus, await store.listUnsavedInputs(uri, file, standing), file) : shownStatus;
+    return hasVerdict
+      ? markUnsaved(shownStatus, await store.listUnsavedInputs(uri, file, standing), file)
+      : shownStatus;
   }
 
   async function describePendingStatus(
@@ -156,7 +181,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     { hadStatus }: FollowedFile,
     ownStatus: StatusBarState | undefined,
   ): Promise<StatusBarState | undefined> {
-    const failsByItself = ownStatus?.icon === "fails" && (await getDiagnostics(uri)).some(({ severity }) => severity === "error");
+    const failsByItself =
+      ownStatus?.icon === "fails" && (await getDiagnostics(uri)).some(({ severity }) => severity === "error");
     return failsByItself || (ownStatus === undefined && !hadStatus) ? ownStatus : checkingStatus;
   }
 
@@ -166,8 +192,10 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     if (followed === undefined) return ownLenses;
     if (holdBack(followed)) return listOutdatedLenses(ownLenses, new Map(), followed.text);
     const standing = await store.readFile(uri, followed.file);
-    if (standing.source === "pending") return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
-    const obstacle = (await store.findSyntaxObstacle(uri, followed.file)) ?? (await store.findPlanObstacle(uri, standing));
+    if (standing.source === "pending")
+      return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
+    const obstacle =
+      (await store.findSyntaxObstacle(uri, followed.file)) ?? (await store.findPlanObstacle(uri, standing));
     const lenses = applyObstacleToLenses(listChangeLenses(followed, standing, ownLenses), obstacle);
     followed.lenses = groupByDocument(lenses, followed.text);
     return lenses;
@@ -303,5 +331,7 @@ function holdBack(followed: FollowedFile): boolean {
 
 /** Leaves out the settings that no plan depends on. */
 function describeSettings({ settings, folders }: WorkspaceOptions): string {
-  return JSON.stringify([settings, folders], (key, value: unknown) => (/^(?:owners|verify)\./.test(key) ? undefined : value));
+  return JSON.stringify([settings, folders], (key, value: unknown) =>
+    /^(?:owners|verify)\./.test(key) ? undefined : value,
+  );
 }

@@ -1,4 +1,7 @@
-/** Reads both sides of the user's changes: the files that `check -R` would take as inputs, with the editor's unsaved texts. */
+/**
+ * Reads both sides of the user's changes: the files that `check -R` would take as inputs, with the editor's unsaved
+ * texts.
+ */
 
 import path from "node:path";
 import { mapConcurrently } from "../../io/async/public.ts";
@@ -31,7 +34,10 @@ export function isInputIn(folders: readonly string[], file: string): boolean {
 }
 
 /** Reads those of the files that exist. Rejects if one cannot be read, since its objects would pass for deleted. */
-export async function readTexts(files: readonly string[], toReadPath = (file: string): string => file): Promise<TextsByPath> {
+export async function readTexts(
+  files: readonly string[],
+  toReadPath = (file: string): string => file,
+): Promise<TextsByPath> {
   const texts = new Map<string, string>();
   let totalLength = 0;
   async function read(file: string): Promise<void> {

@@ -1,6 +1,13 @@
 /** Records a plan's reads that the cluster did not answer or refused, and retries them to notice a recovery. */
 import { computeBackoffMs } from "../../io/async/public.ts";
-import type { Cluster, ClusterTarget, ObjectKey, ObjectList, ObjectReadResult, ReleaseObjects } from "../../io/cluster/ports.ts";
+import type {
+  Cluster,
+  ClusterTarget,
+  ObjectKey,
+  ObjectList,
+  ObjectReadResult,
+  ReleaseObjects,
+} from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { getTargetId } from "../../unit/openFiles/public.ts";
 
@@ -34,7 +41,11 @@ interface FailedRead extends ReadFailure {
 const maxRepeatedReads = 4;
 const firstRetryMs = 2_000;
 /** Refusals and expired sign-ins are retried rarely: permissions seldom change, and a sign-in may open a browser. */
-const maxRetryMsByState: Readonly<Record<ReadFailure["state"], number>> = { unreachable: 30_000, signedOut: 600_000, refused: 600_000 };
+const maxRetryMsByState: Readonly<Record<ReadFailure["state"], number>> = {
+  unreachable: 30_000,
+  signedOut: 600_000,
+  refused: 600_000,
+};
 
 /**
  * `patienceMs` is how long the cluster may be silent before all of the plan's reads are aborted. Without that limit,
@@ -44,7 +55,10 @@ export function createClusterFailures(patienceMs: number, onSilence: () => void)
   const failuresByResource = new Map<string, FailedRead>();
   const absentIds = new Set<string>();
   const silence = new AbortController();
-  const silenceFailure: ReadFailure = { state: "unreachable", message: `the cluster did not answer within ${patienceMs / 1000} s` };
+  const silenceFailure: ReadFailure = {
+    state: "unreachable",
+    message: `the cluster did not answer within ${patienceMs / 1000} s`,
+  };
   let hasAnswer = false;
   let pendingCount = 0;
   let silenceTimer: ReturnType<typeof setTimeout> | undefined;
@@ -89,14 +103,19 @@ export function createClusterFailures(patienceMs: number, onSilence: () => void)
     observe: (cluster) => ({
       ...cluster,
       async get(target, key, signal) {
-        const read = noteFailure([target, key.kind], (client, stop) => client.get(target, key, stop), findObjectFailure);
+        const read = noteFailure(
+          [target, key.kind],
+          (client, stop) => client.get(target, key, stop),
+          findObjectFailure,
+        );
         const answer = await awaitAnswer(read(cluster, signal));
         if (answer.state === "absent") absentIds.add(getObjectId(key));
         hasAnswer ||= answer.state === "live" || answer.state === "absent";
         return answer;
       },
       listObjects(target, resource, namespace, signal) {
-        const list = (client: Cluster, stop: AbortSignal): Promise<ObjectList> => client.listObjects(target, resource, namespace, stop);
+        const list = (client: Cluster, stop: AbortSignal): Promise<ObjectList> =>
+          client.listObjects(target, resource, namespace, stop);
         return noteFailure([target, resource.plural], list, findListFailure)(cluster, signal);
       },
       findReleaseObjects(target, release, search, signal) {
@@ -109,7 +128,8 @@ export function createClusterFailures(patienceMs: number, onSilence: () => void)
       kind: (target, apiVersion, kind, signal) => cluster.kind(target, apiVersion, kind, orSilence(signal)),
       getCapabilities: (target, signal) => cluster.getCapabilities(target, orSilence(signal)),
       hasRelease: (target, release, signal) => cluster.hasRelease(target, release, orSilence(signal)),
-      listReleaseRevisions: (target, release, signal) => cluster.listReleaseRevisions(target, release, orSilence(signal)),
+      listReleaseRevisions: (target, release, signal) =>
+        cluster.listReleaseRevisions(target, release, orSilence(signal)),
     }),
     getWorst: () => listFailures()[0],
     hasAnswer: () => hasAnswer,
@@ -118,7 +138,11 @@ export function createClusterFailures(patienceMs: number, onSilence: () => void)
   };
 }
 
-function retryReads(reads: readonly FailedRead[], loadCluster: () => Promise<Cluster>, onChange: () => void): () => void {
+function retryReads(
+  reads: readonly FailedRead[],
+  loadCluster: () => Promise<Cluster>,
+  onChange: () => void,
+): () => void {
   const controller = new AbortController();
   const maxRetryMs = maxRetryMsByState[reads[0]?.state ?? "refused"];
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -149,7 +173,9 @@ function retryReads(reads: readonly FailedRead[], loadCluster: () => Promise<Clu
 function findObjectFailure(answer: ObjectReadResult): ReadFailure | undefined {
   if (answer.state === "denied") return { state: "refused", message: answer.message };
   if (answer.state === "signedOut") return { state: "signedOut", message: answer.message };
-  return answer.state === "unreachable" || answer.state === "slow" ? { state: "unreachable", message: answer.message } : undefined;
+  return answer.state === "unreachable" || answer.state === "slow"
+    ? { state: "unreachable", message: answer.message }
+    : undefined;
 }
 
 /**
@@ -163,5 +189,7 @@ function findListFailure(list: ObjectList): ReadFailure | undefined {
 function findSearchFailure(found: ReleaseObjects): ReadFailure | undefined {
   if ("problem" in found) return { state: "refused", message: found.problem, mayLackConsent: true };
   const [kind] = found.unlistedKinds;
-  return kind === undefined ? undefined : { state: "refused", message: `the objects of kind ${kind} could not be listed` };
+  return kind === undefined
+    ? undefined
+    : { state: "refused", message: `the objects of kind ${kind} could not be listed` };
 }

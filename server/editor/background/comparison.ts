@@ -6,7 +6,15 @@ import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig, type Revision, toMountPath } from "../../io/files/public.ts";
 import { selectListedFiles } from "../../unit/plan/public.ts";
 import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
-import { type Baseline, holdsFor, listBaseInputs, openBase, openBaseline, type Reference, renderFor } from "./baseline.ts";
+import {
+  type Baseline,
+  holdsFor,
+  listBaseInputs,
+  openBase,
+  openBaseline,
+  type Reference,
+  renderFor,
+} from "./baseline.ts";
 import {
   describeStates,
   explainSkippedInput,
@@ -58,7 +66,9 @@ interface Sides {
   readonly ref: string;
 }
 
-interface Planned extends Pick<Comparison, "plans" | "isSimulated" | "clusterProblem">, Pick<OwnershipService, "accountForFiles"> {
+interface Planned
+  extends Pick<Comparison, "plans" | "isSimulated" | "clusterProblem">,
+    Pick<OwnershipService, "accountForFiles"> {
   planUnit(unitId: string, options: PlanOptions): Promise<readonly Plan[]>;
 }
 
@@ -103,18 +113,29 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       const unsavedTexts = await findUnsavedTexts(new Map([...openTexts].filter(([file]) => isWithin(file, root))));
       const unsavedNames = [...unsavedTexts.keys()].join("\n");
       // Git need not be asked again while the user goes on typing in the same files.
-      if (onDisk === undefined || request.mayDiskHaveChanged || unsavedNames === "" || unsavedNames !== onDisk.unsavedNames) {
+      if (
+        onDisk === undefined ||
+        request.mayDiskHaveChanged ||
+        unsavedNames === "" ||
+        unsavedNames !== onDisk.unsavedNames
+      ) {
         const found = await openBase(root, options);
         onDisk?.revision.close();
         onDisk = undefined;
-        if (found === undefined || "problem" in found) return found && { ...empty, ...found.base, problem: found.problem };
+        if (found === undefined || "problem" in found)
+          return found && { ...empty, ...found.base, problem: found.problem };
         onDisk = { ...found, unsavedNames };
       }
       const { base, revision } = onDisk;
       const { ref } = base;
       empty = { ...empty, ...base };
-      const opened = { ...revision, changedFiles: [...new Set([...revision.changedFiles, ...unsavedTexts.keys()])].sort() };
-      const changedFiles = opened.changedFiles.filter((file) => options.disk.roots.some((folder) => isWithin(file, folder)));
+      const opened = {
+        ...revision,
+        changedFiles: [...new Set([...revision.changedFiles, ...unsavedTexts.keys()])].sort(),
+      };
+      const changedFiles = opened.changedFiles.filter((file) =>
+        options.disk.roots.some((folder) => isWithin(file, folder)),
+      );
       if (changedFiles.length === 0) {
         forgetLast();
         return empty;
@@ -139,7 +160,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       baseline.states = states;
       for (const { cache } of predictions.values()) cache.invalidate(touchedFiles);
       const isManifest = (file: string): boolean =>
-        changedTexts.has(file) && (formerStates.has(file) ? !formerStates.get(file)?.startsWith("\0") : texts.has(file));
+        changedTexts.has(file) &&
+        (formerStates.has(file) ? !formerStates.get(file)?.startsWith("\0") : texts.has(file));
       await head.update({ touchedFiles, isRearranged: !touchedFiles.every(isManifest), unsavedTexts });
       return { ...(await planChanges(request, { baseline, opened, changedFiles, changedTexts, ref })), ...base };
     } catch (error) {
@@ -153,7 +175,9 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     const { head, texts } = sides.baseline;
     await head.files.refresh(changedFiles);
     try {
-      const hasLiveObjects = await someAsync(changedFiles, (file) => request.hasLiveObjects(file, head.files.getRules(file)));
+      const hasLiveObjects = await someAsync(changedFiles, (file) =>
+        request.hasLiveObjects(file, head.files.getRules(file)),
+      );
       const { planUnit, accountForFiles, ...result } = await (hasLiveObjects
         ? planWithFallback(request, sides)
         : planAgainst("base", request, sides));
@@ -187,7 +211,10 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     const { options, recovery } = request;
     const { cluster: loadCluster } = options;
     const observedOptions = { ...options, ...(loadCluster && { cluster: () => loadCluster().then(observe) }) };
-    const live = outageScope === undefined ? await planAgainst("cluster", { ...request, options: observedOptions }, sides) : undefined;
+    const live =
+      outageScope === undefined
+        ? await planAgainst("cluster", { ...request, options: observedOptions }, sides)
+        : undefined;
     const failure = getWorst();
     const isUnseen = !hasAnswer() && !live?.plans.some(hasCheckedObject);
     const isDown = isUnseen && failure?.state !== "refused";
@@ -196,7 +223,10 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     if (recovery !== undefined) cleanUps.push(retry(recovery.loadCluster, recovery.onChange));
     if (live !== undefined && !sides.opened.isComplete) return live;
     if (isDown) outageScope = scope;
-    const simulated = { ...(await planAgainst("base", request, sides)), ...(failure && { clusterProblem: failure.message }) };
+    const simulated = {
+      ...(await planAgainst("base", request, sides)),
+      ...(failure && { clusterProblem: failure.message }),
+    };
     if (live === undefined || isUnseen) return simulated;
     const supplements = findSupplements(live.plans, simulated.plans, isAbsent);
     if (supplements.size === 0) return live;
@@ -206,16 +236,25 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       accountForFiles: live.accountForFiles,
       async planUnit(unitId, planOptions) {
         const livePlans = supplements.get(unitId) === "whole" ? [] : await live.planUnit(unitId, planOptions);
-        return addSupplements(livePlans, supplements.has(unitId) ? await simulated.planUnit(unitId, planOptions) : [], supplements);
+        return addSupplements(
+          livePlans,
+          supplements.has(unitId) ? await simulated.planUnit(unitId, planOptions) : [],
+          supplements,
+        );
       },
     };
   }
 
-  async function planAgainst(reference: Reference, { options, signal }: ComparisonRequest, sides: Sides): Promise<Planned> {
+  async function planAgainst(
+    reference: Reference,
+    { options, signal }: ComparisonRequest,
+    sides: Sides,
+  ): Promise<Planned> {
     const { opened, changedFiles, changedTexts, ref } = sides;
     const { head, base, texts } = sides.baseline;
     const isSimulated = reference === "base";
-    if (isSimulated && !opened.isComplete) throw new UnreadableInputError(`this partial clone lacks the files of ${ref}`);
+    if (isSimulated && !opened.isComplete)
+      throw new UnreadableInputError(`this partial clone lacks the files of ${ref}`);
     const simulation: Partial<WorkspaceOptions> = {
       settings: { ...options.settings, "cluster.connect": "auto" },
       cluster: async () => createUnknownCluster(ref),
@@ -246,21 +285,41 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       renderFor(sides.baseline, reference);
       const plans: Plan[] = [];
       const reuse = { cache, ...(onlyUnitId !== undefined && { onlyUnitId }) };
-      for await (const unitPlan of analyzeInSlices(service, units, { ...planOptions, ...(isSimulated && readsSimulatedReleases) }, reuse))
+      for await (const unitPlan of analyzeInSlices(
+        service,
+        units,
+        { ...planOptions, ...(isSimulated && readsSimulatedReleases) },
+        reuse,
+      ))
         if (!unitPlan.isUnaffected) plans.push(unitPlan);
       return plans;
     }
     // Cancel only between units. Passing the signal would also cut predictions short, and those could not be cached.
-    const plans = await markOldProblems(await analyze({ onProgress: () => signal.throwIfAborted() }), opened, service, cache, signal);
-    return { plans, isSimulated, accountForFiles: service.accountForFiles, planUnit: (id, planOptions) => analyze(planOptions, id) };
+    const plans = await markOldProblems(
+      await analyze({ onProgress: () => signal.throwIfAborted() }),
+      opened,
+      service,
+      cache,
+      signal,
+    );
+    return {
+      plans,
+      isSimulated,
+      accountForFiles: service.accountForFiles,
+      planUnit: (id, planOptions) => analyze(planOptions, id),
+    };
   }
 
   return {
     plan,
     planUnit: async (unitId, options) =>
-      last?.comparison.plans.some(({ unit }) => unit.id === unitId) ? (await last.planUnit(unitId, options))[0] : undefined,
+      last?.comparison.plans.some(({ unit }) => unit.id === unitId)
+        ? (await last.planUnit(unitId, options))[0]
+        : undefined,
     async prepare(options, openTexts) {
-      const openFiles = [...openTexts].flatMap(([file, text]) => (isWithin(file, root) && couldBeManifest(text) ? file : []));
+      const openFiles = [...openTexts].flatMap(([file, text]) =>
+        isWithin(file, root) && couldBeManifest(text) ? file : [],
+      );
       if (baseline !== undefined || onDisk?.revision.changedFiles.length !== 0 || openFiles.length === 0) return;
       const { revision } = onDisk;
       const inputFiles = await listBaseInputs(revision, options);
@@ -268,12 +327,16 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       const prepared = await openBaseline(revision, options, inputFiles);
       const toBase = (file: string): string => toMountPath(revision, file);
       await prepared.head.prepare(prepared.texts, openFiles);
-      await prepared.base.prepare(new Map([...prepared.texts].map(([file, text]) => [toBase(file), text])), openFiles.map(toBase));
+      await prepared.base.prepare(
+        new Map([...prepared.texts].map(([file, text]) => [toBase(file), text])),
+        openFiles.map(toBase),
+      );
       // The base was read from the working tree, so discard it if a file was saved meanwhile.
       const current = await openBase(root, options);
       if (current === undefined || "problem" in current) return;
       current.revision.close();
-      if (current.revision.commit === revision.commit && current.revision.changedFiles.length === 0) baseline = prepared;
+      if (current.revision.commit === revision.commit && current.revision.changedFiles.length === 0)
+        baseline = prepared;
     },
     forgetPredictions,
     dispose() {

@@ -1,6 +1,6 @@
 /**
- * Fills in from the base revision what the cluster did not show. Invariant: a loss that the base shows is dropped only if the cluster has
- * answered for that object. What the cluster did show, such as a conflict, is kept.
+ * Fills in from the base revision what the cluster did not show. Invariant: a loss that the base shows is dropped only
+ * if the cluster has answered for that object. What the cluster did show, such as a conflict, is kept.
  */
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/public.ts";
@@ -43,12 +43,15 @@ export function findSupplements(
     const livePlan = livePlansById.get(basePlan.unit.id);
     if (livePlan !== undefined && !mayHideChange(livePlan)) return undefined;
     if (livePlan !== undefined && isUnanswered(livePlan)) return "whole";
-    // A plan without a gap has looked for deletions, so it can miss the loss only of the objects that it lists as not checked.
-    const listedIds = livePlan && !hasGap(livePlan) && hasCheckedObject(livePlan) ? new Set(livePlan.objects.map(identify)) : undefined;
+    // A plan without a gap has looked for deletions, so it can miss the loss only of the objects that it lists as not
+    // checked.
+    const listedIds =
+      livePlan && !hasGap(livePlan) && hasCheckedObject(livePlan) ? new Set(livePlan.objects.map(identify)) : undefined;
     const lostIds = listLosses(basePlan)
       .filter(([lost]) => isUnseen(lost) && (listedIds?.has(identify(lost)) ?? true))
       .flatMap((objects) => objects.map(identify));
-    const hasHiddenUnitLoss = listedIds === undefined && basePlan.findings.some(losesData) && !livePlan?.findings.some(losesData);
+    const hasHiddenUnitLoss =
+      listedIds === undefined && basePlan.findings.some(losesData) && !livePlan?.findings.some(losesData);
     if (lostIds.length === 0 && !hasHiddenUnitLoss) return undefined;
     return livePlan === undefined ? "whole" : new Set(lostIds);
   }
@@ -69,7 +72,9 @@ function isUnanswered(plan: Plan): boolean {
 /** Lists each lost object, followed by the one that takes its place if the loss is reported there. */
 function listLosses({ objects }: Plan): readonly (readonly [PlannedObject, ...PlannedObject[]])[] {
   const predecessorsById = new Map(
-    objects.flatMap((planned) => (planned.removal?.successor ? [[getObjectId(planned.removal.successor), planned] as const] : [])),
+    objects.flatMap((planned) =>
+      planned.removal?.successor ? [[getObjectId(planned.removal.successor), planned] as const] : [],
+    ),
   );
   return objects
     .filter(({ findings }) => findings.some(losesData))
@@ -91,7 +96,10 @@ export function addSupplements(
     const livePlan = plansById.get(id);
     const supplement = supplements.get(id);
     if (supplement === undefined) continue;
-    plansById.set(id, livePlan === undefined || supplement === "whole" ? basePlan : addLosses(livePlan, basePlan, supplement));
+    plansById.set(
+      id,
+      livePlan === undefined || supplement === "whole" ? basePlan : addLosses(livePlan, basePlan, supplement),
+    );
   }
   return [...plansById.values()];
 }

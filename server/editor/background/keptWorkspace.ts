@@ -81,7 +81,8 @@ export async function keepWorkspace({ files, catalog }: Workspace): Promise<Kept
       await files.refreshRepositoryIndex(touchedFiles);
       if (crdScan !== undefined) await crdScan.then(() => files.refreshCustomKinds(touchedFiles));
       isDiscovered = false;
-      if (isRearranged || touchedFiles.some((file) => structuralNames.includes(path.basename(file)))) loading = undefined;
+      if (isRearranged || touchedFiles.some((file) => structuralNames.includes(path.basename(file))))
+        loading = undefined;
       if (isRearranged) parents.clear();
     },
   };

@@ -78,9 +78,12 @@ export function createLiveReads(now: () => number): LiveReads {
     }),
     watch(keys) {
       const names = keys.slice(0, maxWatches).map(({ kind, name }) => `${kind} ${name}`);
-      const reads = new Map([...readsByRequest].filter(([, { key }]) => names.includes(`${key.kind} ${key.name}`)).slice(0, maxWatches));
+      const reads = new Map(
+        [...readsByRequest].filter(([, { key }]) => names.includes(`${key.kind} ${key.name}`)).slice(0, maxWatches),
+      );
       for (const [request, stop] of stopsByRequest) if (!reads.has(request) && stopsByRequest.delete(request)) stop();
-      for (const [request, read] of reads) if (!stopsByRequest.has(request)) stopsByRequest.set(request, watchRead(read));
+      for (const [request, read] of reads)
+        if (!stopsByRequest.has(request)) stopsByRequest.set(request, watchRead(read));
     },
     expire() {
       const isExpired = now() - startedAt > maxAgeMs;
@@ -126,7 +129,11 @@ function digestAnswer(answer: ObjectReadResult): string {
   const owners = listAt(object, "metadata", "managedFields")
     .filter((entry) => stringAt(entry, "subresource") !== "status")
     .map((entry) => ["manager", "operation", "fieldsV1"].map((field) => valueAt(entry, field) ?? null));
-  const metadata = ["labels", "annotations", "deletionTimestamp"].map((field) => valueAt(object, "metadata", field) ?? null);
-  const content = new Map([...object].filter(([field]) => !["apiVersion", "kind", "metadata", "status"].includes(field)));
+  const metadata = ["labels", "annotations", "deletionTimestamp"].map(
+    (field) => valueAt(object, "metadata", field) ?? null,
+  );
+  const content = new Map(
+    [...object].filter(([field]) => !["apiVersion", "kind", "metadata", "status"].includes(field)),
+  );
   return hashWithProcessKey(Buffer.from(printJson([content, metadata, owners])));
 }

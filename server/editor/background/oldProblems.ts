@@ -1,4 +1,6 @@
-/** Marks the problems that were there before the user's changes: those that the base has too, against the same cluster. */
+/**
+ * Marks the problems that were there before the user's changes: those that the base has too, against the same cluster.
+ */
 
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { Revision } from "../../io/files/public.ts";
@@ -31,7 +33,9 @@ export async function markOldProblems(
     if (basePlan === undefined) markedPlans.push(plan);
     else {
       const comparedPlan = markPreexisting(plan, basePlan);
-      markedPlans.push(markOldErrors(comparedPlan, findOldErrors(comparedPlan, basePlan, base), await service.listEditedObjects(unit)));
+      markedPlans.push(
+        markOldErrors(comparedPlan, findOldErrors(comparedPlan, basePlan, base), await service.listEditedObjects(unit)),
+      );
     }
   }
   return markedPlans;
@@ -51,22 +55,33 @@ function planBase(service: OwnershipService, { unit }: Plan): Promise<Plan | und
 /** Whether a finding may be marked as preexisting. A loss of data never is, even if the base has it too. */
 function mayBeOld(finding: PlanFinding): boolean {
   const { severity, dataLoss, isPreexisting } = finding;
-  return !isPreexisting && !losesData(finding) && (severity === "error" || (severity === "warning" && dataLoss !== true));
+  return (
+    !isPreexisting && !losesData(finding) && (severity === "error" || (severity === "warning" && dataLoss !== true))
+  );
 }
 
 /** `editedIds` is undefined if it is not known which objects the changes edit. */
-function markOldErrors(plan: Plan, oldErrors: ReadonlySet<PlanFinding>, editedIds: ReadonlySet<string> | undefined): Plan {
+function markOldErrors(
+  plan: Plan,
+  oldErrors: ReadonlySet<PlanFinding>,
+  editedIds: ReadonlySet<string> | undefined,
+): Plan {
   const isEdited = ({ object }: PlannedObject): boolean => editedIds?.has(getObjectId(object)) ?? true;
-  const hasChange = editedIds === undefined || plan.objects.some((planned) => planned.action !== "unchanged" && isEdited(planned));
+  const hasChange =
+    editedIds === undefined || plan.objects.some((planned) => planned.action !== "unchanged" && isEdited(planned));
   function mark<F extends PlanFinding>(finding: F, blocksChange: boolean): F {
-    return oldErrors.has(finding) ? { ...finding, isPreexisting: true, ...(blocksChange && { blocksChange }) } : finding;
+    return oldErrors.has(finding)
+      ? { ...finding, isPreexisting: true, ...(blocksChange && { blocksChange }) }
+      : finding;
   }
   return {
     ...plan,
     findings: plan.findings.map((finding) => mark(finding, hasChange)),
     objects: plan.objects.map((planned) => ({
       ...planned,
-      findings: planned.findings.map((finding) => mark(finding, isEdited(planned) || (isAppliedAsWhole(plan) && hasChange))),
+      findings: planned.findings.map((finding) =>
+        mark(finding, isEdited(planned) || (isAppliedAsWhole(plan) && hasChange)),
+      ),
     })),
   };
 }

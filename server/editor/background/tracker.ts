@@ -1,4 +1,7 @@
-/** Decides when the user's changes are planned again. One plan runs at a time, after typing has paused, and an edit cancels it. */
+/**
+ * Decides when the user's changes are planned again. One plan runs at a time, after typing has paused, and an edit
+ * cancels it.
+ */
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
@@ -33,12 +36,20 @@ interface TrackerOptions extends Pick<ComparisonRequest, "hasLiveObjects"> {
 
 const halfTypedPauses = 8;
 
-export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, hasLiveObjects, liveReads }: TrackerOptions): ChangeTracker {
+export function createChangeTracker({
+  getOptions,
+  listOpenTexts,
+  isHalfTyped,
+  hasLiveObjects,
+  liveReads,
+}: TrackerOptions): ChangeTracker {
   const { debounceMs = 300, log } = getOptions();
   const listeners: (() => void)[] = [];
   const plannersByRoot = new Map<string, ComparisonPlanner>();
   const listRoots = ({ trusted, disk, settings }: WorkspaceOptions): readonly string[] =>
-    trusted && settings["changes.enabled"] ? [...new Set(disk.roots.flatMap((folder) => findRepositoryRoot(folder) ?? []))] : [];
+    trusted && settings["changes.enabled"]
+      ? [...new Set(disk.roots.flatMap((folder) => findRepositoryRoot(folder) ?? []))]
+      : [];
   let changes: Changes = { comparisons: [], isOutdated: listRoots(getOptions()).length > 0 };
   let timer: ReturnType<typeof setTimeout> | undefined;
   let running: AbortController | undefined;
@@ -137,14 +148,19 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
 
   function invalidate(cause: Parameters<ChangeTracker["invalidate"]>[0]): void {
     // Typing costs nothing in a workspace that has nothing to compare with.
-    if (isDisposed || (cause === "edit" && changes.comparisons.length === 0 && running === undefined && !due.plan)) return;
+    if (isDisposed || (cause === "edit" && changes.comparisons.length === 0 && running === undefined && !due.plan))
+      return;
     due.plan = true;
     if (cause !== "edit") due[cause] = true;
     if (cause !== "disk") running?.abort();
-    if (cause === "edit" ? changes.comparisons.length > 0 : cause !== "disk" && changes.comparisons.some(hasChangedFiles)) markOutdated();
+    if (
+      cause === "edit" ? changes.comparisons.length > 0 : cause !== "disk" && changes.comparisons.some(hasChangedFiles)
+    )
+      markOutdated();
     // A stream of file events must not put the plan off for ever.
     if (cause === "edit") clearTimeout(timer);
-    if (cause === "edit" || timer === undefined) timer = setTimeout(cause === "edit" ? runUnlessHalfTyped : run, debounceMs);
+    if (cause === "edit" || timer === undefined)
+      timer = setTimeout(cause === "edit" ? runUnlessHalfTyped : run, debounceMs);
   }
 
   async function whenCurrent(isUrgent = false): Promise<Changes> {
@@ -157,7 +173,8 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
 
   async function preparePlanners(): Promise<void> {
     // The plan of the first edit repeats whatever fails here, and reports it.
-    for (const planner of plannersByRoot.values()) await planner.prepare(getOptions(), listOpenTexts()).catch(() => undefined);
+    for (const planner of plannersByRoot.values())
+      await planner.prepare(getOptions(), listOpenTexts()).catch(() => undefined);
   }
 
   liveReads.onChange(() => invalidate("cluster"));
@@ -194,13 +211,19 @@ function hasChangedFiles({ changedFiles }: Comparison): boolean {
 function areSameComparisons(a: readonly Comparison[], b: readonly Comparison[]): boolean {
   const describe = ({ plans: _, ...rest }: Comparison): string => JSON.stringify(rest);
   const isSame = (one: Comparison, other: Comparison | undefined): boolean =>
-    other !== undefined && describe(one) === describe(other) && (one.plans === other.plans || one.plans.length + other.plans.length === 0);
+    other !== undefined &&
+    describe(one) === describe(other) &&
+    (one.plans === other.plans || one.plans.length + other.plans.length === 0);
   return a.length === b.length && a.every((comparison, index) => isSame(comparison, b[index]));
 }
 
-/** Lists the objects whose change in the cluster would matter most: those that fail or change, then the deployers' own. */
+/**
+ * Lists the objects whose change in the cluster would matter most: those that fail or change, then the deployers' own.
+ */
 function listKeysToWatch(plans: readonly Plan[]): readonly ObjectKey[] {
-  const changing = plans.flatMap(({ objects }) => objects).filter(({ action }) => rankByUrgency(action) < rankByUrgency("notChecked"));
+  const changing = plans
+    .flatMap(({ objects }) => objects)
+    .filter(({ action }) => rankByUrgency(action) < rankByUrgency("notChecked"));
   return [
     ...changing.sort((a, b) => rankByUrgency(a.action) - rankByUrgency(b.action)).map(({ object }) => object),
     ...plans.flatMap(({ unit: { deployer } }) => (deployer === undefined ? [] : readObjectKey(deployer.value))),

@@ -26,18 +26,22 @@ export function readClientAbilities({ capabilities, initializationOptions }: Ini
   const options: Partial<InitializationOptions> = initializationOptions ?? {};
   const isOwnExtension = options.connected !== undefined;
   const supportsDocLinks =
-    textDocument?.publishDiagnostics?.codeDescriptionSupport === true || textDocument?.diagnostic?.codeDescriptionSupport === true;
+    textDocument?.publishDiagnostics?.codeDescriptionSupport === true ||
+    textDocument?.diagnostic?.codeDescriptionSupport === true;
   return {
     // Without refresh support, pulled diagnostics would not update when the live object arrives.
     pullsDiagnostics: textDocument?.diagnostic !== undefined && workspace?.diagnostics?.refreshSupport === true,
     supportsVersionedEdits: workspace?.workspaceEdit?.documentChanges === true,
-    supportsFileOperations: (["create", "rename"] as const).every((kind) => workspace?.workspaceEdit?.resourceOperations?.includes(kind)),
+    supportsFileOperations: (["create", "rename"] as const).every((kind) =>
+      workspace?.workspaceEdit?.resourceOperations?.includes(kind),
+    ),
     supportsConfiguration: workspace?.configuration === true,
     watchesFiles: workspace?.didChangeWatchedFiles?.dynamicRegistration === true,
     options,
     isOwnExtension,
     supportsCodeLensRefresh: workspace?.codeLens?.refreshSupport === true,
     supportsInlayHintRefresh: !isOwnExtension && workspace?.inlayHint?.refreshSupport === true,
-    getRuleDocsUrl: (code) => (supportsDocLinks && options.ruleDocs !== undefined ? `${options.ruleDocs}/${code}.md` : undefined),
+    getRuleDocsUrl: (code) =>
+      supportsDocLinks && options.ruleDocs !== undefined ? `${options.ruleDocs}/${code}.md` : undefined,
   };
 }

@@ -28,8 +28,8 @@ export function handleCodeActions(context: LspHandlerContext): void {
   const skipsCommands = !clientAbilities.isOwnExtension;
 
   /**
-   * Builds the action that removes unowned fields. In the VS Code extension it opens the review; other editors get an edit that removes the
-   * preselected fields.
+   * Builds the action that removes unowned fields. In the VS Code extension it opens the review; other editors get an
+   * edit that removes the preselected fields.
    */
   function toRemoveUnownedActions(
     document: TextDocument,
@@ -47,15 +47,22 @@ export function handleCodeActions(context: LspHandlerContext): void {
     ]).size;
     if (tickedCount === 0) return [];
     const edit = toCodeActionEdit(document, removal, clientAbilities);
-    const place = scope.unit === undefined || removal.unitName === undefined ? "" : ` in ${toSanitizedLine(removal.unitName)}`;
+    const place =
+      scope.unit === undefined || removal.unitName === undefined ? "" : ` in ${toSanitizedLine(removal.unitName)}`;
     return [{ title: `${title}${place} (${formatCount(tickedCount, "field")})`, kind, ...edit }];
   }
 
-  async function findQuickFixes(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
+  async function findQuickFixes(
+    session: Session,
+    document: TextDocument,
+    params: CodeActionParams,
+  ): Promise<CodeAction[]> {
     const { uri } = document;
     const range = fromProtocolRange(document, params.range);
     const offered = await listOfferActions(context, session, document, params);
-    const roleActions = clientAbilities.isOwnExtension ? toRoleActions(offered.findings, { uri, position: params.range.start }) : [];
+    const roleActions = clientAbilities.isOwnExtension
+      ? toRoleActions(offered.findings, { uri, position: params.range.start })
+      : [];
     const otherFixes = (await session.fixesAt(uri, range))
       .filter(({ copies }) => copies === undefined || clientAbilities.isOwnExtension)
       .filter(({ fileOperations }) => fileOperations === undefined || clientAbilities.supportsFileOperations);
@@ -67,7 +74,8 @@ export function handleCodeActions(context: LspHandlerContext): void {
       ...toActions(otherFixes.filter((fix) => !comesFirst(fix))),
     ];
     const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
-    const fieldsInRange = removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
+    const fieldsInRange =
+      removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return [...fixes, ...roleActions];
     if (!removal?.isExportedLiveObject) {
       // The review covers an overlay or release as a whole, since one conflict that is left over fails its apply.
@@ -76,7 +84,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
       return [...fixes, ...toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, scope), ...roleActions];
     }
     // An export is cleaned as a whole. The extension computes that edit only when its review opens.
-    const fileRemoval = skipsCommands ? await session.getUnownedFields(uri, { skipsRendering: true, skipsCommands }) : removal;
+    const fileRemoval = skipsCommands
+      ? await session.getUnownedFields(uri, { skipsRendering: true, skipsCommands })
+      : removal;
     const fileActions = toRemoveUnownedActions(document, fileRemoval, CodeActionKind.QuickFix, { uri });
     return document.getText().length > maxExportLength
       ? [...fileActions, ...fixes.map((fix) => ({ ...fix, isPreferred: false }))]
@@ -106,7 +116,8 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const isExplicit = params.context.triggerKind === CodeActionTriggerKind.Invoked;
     const combinedFix = requestedKinds.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
     // Never remove unowned fields on save: the user must first review what the file will lose.
-    const removalActions = requestedKinds.removeUnowned && isExplicit ? await findRemovalActions(session, document) : [];
+    const removalActions =
+      requestedKinds.removeUnowned && isExplicit ? await findRemovalActions(session, document) : [];
     const sourceActions = [
       ...(combinedFix === undefined ? [] : [toFixAllAction(document, combinedFix, clientAbilities, isExplicit)]),
       ...removalActions,
@@ -128,6 +139,10 @@ function toRoleActions(findings: readonly FileFinding[], location: DocumentPosit
   return [...managers].map((manager) => {
     const title = toSanitizedLine(fitTextIntoTitle(manager, (name) => `Say what "${name}" is…`));
     const params: ChooseRoleParams = { ...location, manager };
-    return { title, kind: CodeActionKind.QuickFix, command: { title, command: chooseRoleCommand, arguments: [params] } };
+    return {
+      title,
+      kind: CodeActionKind.QuickFix,
+      command: { title, command: chooseRoleCommand, arguments: [params] },
+    };
   });
 }

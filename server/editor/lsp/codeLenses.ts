@@ -19,7 +19,11 @@ export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLen
   const position = document.positionAt(range.start);
   const { uri } = document;
   const openMenu = { command: showStatusMenuCommand, arguments: [{ uri, position }] };
-  const target: PreviewTarget = { uri, ...(unit !== undefined && { unit }), ...(object && { object: getViewObjectId(object) }) };
+  const target: PreviewTarget = {
+    uri,
+    ...(unit !== undefined && { unit }),
+    ...(object && { object: getViewObjectId(object) }),
+  };
   const openPreview = { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] };
 
   function toStepCommand(step: LensStep): Command {
@@ -38,18 +42,30 @@ export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLen
     }
   }
 
-  const verdict = { title: (isFailure ? failurePrefix : "") + escapeTitle(title), ...(opens === "preview" ? openPreview : openMenu) };
-  return [verdict, ...steps.map(toStepCommand)].map((command) => ({ range: { start: position, end: position }, command }));
+  const verdict = {
+    title: (isFailure ? failurePrefix : "") + escapeTitle(title),
+    ...(opens === "preview" ? openPreview : openMenu),
+  };
+  return [verdict, ...steps.map(toStepCommand)].map((command) => ({
+    range: { start: position, end: position },
+    command,
+  }));
 }
 
 /** Points to the clean-up of a file that was exported from a cluster, at its first server-set field. */
 export function toExportLenses(document: TextDocument, findings: readonly FileFinding[]): CodeLens[] {
   // A timestamp in a pod template comes from a generator, not from an export.
-  const finding = findings.find(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2);
+  const finding = findings.find(
+    ({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2,
+  );
   if (finding === undefined) return [];
   const position = document.positionAt(finding.range.start);
   const scope: ReviewScope = { uri: document.uri };
-  const command = { title: `${fixPrefix}Turn this export into a manifest…`, command: reviewCommand, arguments: [scope] };
+  const command = {
+    title: `${fixPrefix}Turn this export into a manifest…`,
+    command: reviewCommand,
+    arguments: [scope],
+  };
   return [{ range: { start: position, end: position }, command }];
 }
 

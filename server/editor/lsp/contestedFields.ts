@@ -1,6 +1,7 @@
 /**
- * Keeps the offers of contested fields in step with their simulation. A finding arrives with offers that are only proposed. They are tried
- * when typing pauses or the user asks for fixes, and every surface then shows those that have passed.
+ * Keeps the offers of contested fields in step with their simulation. A finding arrives with offers that are only
+ * proposed. They are tried when typing pauses or the user asks for fixes, and every surface then shows those that have
+ * passed.
  * Invariant: the squiggle, the lens, the hover and the quick fixes of a field read one list, the file's findings.
  */
 
@@ -86,7 +87,9 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
       clearTimeout(timersByUri.get(uri));
       timersByUri.delete(uri);
       if (findings.length > maxBackgroundTrials) return;
-      const untried = findings.filter((finding) => trialsByField.get(getKey(finding))?.signature !== getSignature(finding));
+      const untried = findings.filter(
+        (finding) => trialsByField.get(getKey(finding))?.signature !== getSignature(finding),
+      );
       if (untried.length === 0) return;
       const version = getVersion(uri);
       const start = (): void => {

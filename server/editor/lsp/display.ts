@@ -1,4 +1,6 @@
-/** Delivers diagnostics (pushed or pulled), code lenses and the status to the editor. Unchanged results are not resent. */
+/**
+ * Delivers diagnostics (pushed or pulled), code lenses and the status to the editor. Unchanged results are not resent.
+ */
 
 import {
   type CodeLens,
@@ -28,10 +30,17 @@ import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protoco
 export interface EditorResultPublisher {
   show(session: Session, uri: string): Promise<void>;
   /** Answers a pull diagnostics request. */
-  getDiagnosticReport(session: Session, uri: string, previousResultId: string | undefined): Promise<DocumentDiagnosticReport>;
+  getDiagnosticReport(
+    session: Session,
+    uri: string,
+    previousResultId: string | undefined,
+  ): Promise<DocumentDiagnosticReport>;
   /** Answers a code lens request. */
   getCodeLenses(session: Session, uri: string): Promise<CodeLens[]>;
-  /** Whether the editor's diagnostics are outdated. Most writes to a live object change no diagnostic, so they need no refresh. */
+  /**
+   * Whether the editor's diagnostics are outdated. Most writes to a live object change no diagnostic, so they need no
+   * refresh.
+   */
   areDiagnosticsOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
   /** Whether the editor's code lenses are outdated. */
   areLensesOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
@@ -62,7 +71,12 @@ export function createEditorResultPublisher(
 
   function computeDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
     return listDiagnostics(session, uri).catch((error: unknown) => [
-      { range: Range.create(0, 0, 0, 0), severity: DiagnosticSeverity.Warning, source: diagnosticSource, message: reportCrash(error) },
+      {
+        range: Range.create(0, 0, 0, 0),
+        severity: DiagnosticSeverity.Warning,
+        source: diagnosticSource,
+        message: reportCrash(error),
+      },
     ]);
   }
 
@@ -84,7 +98,9 @@ export function createEditorResultPublisher(
    * command.
    */
   function composeMessage(finding: FileFinding): string {
-    return client.isOwnExtension ? composeSquiggleMessage(finding, contestedFields.getOffers(finding)) : composeMessageWithCommand(finding);
+    return client.isOwnExtension
+      ? composeSquiggleMessage(finding, contestedFields.getOffers(finding))
+      : composeMessageWithCommand(finding);
   }
 
   async function computeLenses(session: Session, uri: string): Promise<CodeLens[]> {
@@ -113,7 +129,9 @@ export function createEditorResultPublisher(
   async function sendStatus(session: Session, uri: string): Promise<void> {
     const status = await session
       .getStatus(uri)
-      .catch((error: unknown): StatusBarState => ({ icon: "information", text: "not checked", tooltip: reportCrash(error) }));
+      .catch(
+        (error: unknown): StatusBarState => ({ icon: "information", text: "not checked", tooltip: reportCrash(error) }),
+      );
     if (!documents.has(uri)) return;
     const statusJson = status && JSON.stringify(status);
     if (statusJsonByUri.get(uri) === statusJson) return;
@@ -139,7 +157,11 @@ export function createEditorResultPublisher(
     },
     async areDiagnosticsOutdated(session, uris) {
       for (const uri of uris) {
-        if (documents.has(uri) && JSON.stringify(await computeDiagnostics(session, uri)) !== lastReportsByUri.get(uri)?.text) return true;
+        if (
+          documents.has(uri) &&
+          JSON.stringify(await computeDiagnostics(session, uri)) !== lastReportsByUri.get(uri)?.text
+        )
+          return true;
       }
       return false;
     },
@@ -150,7 +172,11 @@ export function createEditorResultPublisher(
     },
     async areLensesOutdated(session, uris) {
       for (const uri of uris) {
-        if (documents.has(uri) && JSON.stringify(await computeLenses(session, uri)) !== (lensJsonByUri.get(uri) ?? "[]")) return true;
+        if (
+          documents.has(uri) &&
+          JSON.stringify(await computeLenses(session, uri)) !== (lensJsonByUri.get(uri) ?? "[]")
+        )
+          return true;
       }
       return false;
     },

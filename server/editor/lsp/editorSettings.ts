@@ -1,6 +1,6 @@
 /**
- * Reads the editor's settings per workspace folder, since each may target a different cluster. Settings arrive as arbitrary
- * nested JSON; missing or mistyped values get their defaults.
+ * Reads the editor's settings per workspace folder, since each may target a different cluster. Settings arrive as
+ * arbitrary nested JSON; missing or mistyped values get their defaults.
  */
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -29,11 +29,16 @@ export async function requestSettings(
   const section = "fieldOwnership";
   try {
     const items = [{ section }, ...foldersOnDisk.map(({ uri }) => ({ scopeUri: uri, section }))];
-    const [windowSettings, ...folderSettings] = (await connection.workspace.getConfiguration(items)) as readonly unknown[];
+    const [windowSettings, ...folderSettings] = (await connection.workspace.getConfiguration(
+      items,
+    )) as readonly unknown[];
     if (windowSettings === undefined || windowSettings === null) return undefined;
     return {
       settings: readSettings(windowSettings),
-      folders: foldersOnDisk.map(({ root }, index) => ({ path: root, settings: readSettings(folderSettings[index] ?? windowSettings) })),
+      folders: foldersOnDisk.map(({ root }, index) => ({
+        path: root,
+        settings: readSettings(folderSettings[index] ?? windowSettings),
+      })),
     };
   } catch (error) {
     log("warn", `The editor did not send its settings. ${formatStackWithoutMessage(error)}`);
@@ -86,7 +91,8 @@ function readNestedSetting(rawSettings: unknown, dottedName: string): unknown {
 }
 
 function toValidSetting(value: unknown, setting: SettingDefinition<unknown>): unknown {
-  if (Array.isArray(setting.default)) return Array.isArray(value) ? value.filter((item) => typeof item === "string") : setting.default;
+  if (Array.isArray(setting.default))
+    return Array.isArray(value) ? value.filter((item) => typeof item === "string") : setting.default;
   if (typeof setting.default === "object") return readStringMap(value);
   const isValid = typeof value === typeof setting.default && (setting.values?.includes(value) ?? true);
   return isValid ? value : setting.default;
@@ -95,5 +101,7 @@ function toValidSetting(value: unknown, setting: SettingDefinition<unknown>): un
 /** Reads a map of strings, dropping other values. */
 function readStringMap(value: unknown): Readonly<Record<string, string>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return {};
-  return Object.fromEntries(Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string"));
+  return Object.fromEntries(
+    Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
+  );
 }

@@ -5,13 +5,21 @@ import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
 import type { Session } from "../session/model.ts";
 import { toFilePaths } from "./editorSettings.ts";
-import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
+import {
+  getStore,
+  handleRequest,
+  type LspHandlerContext,
+  notifyClient,
+  requestFailed,
+  toAbortSignal,
+} from "./feature.ts";
 
 const maxObjectsOpenedByName = 32;
 
 export function handleExplanations(context: LspHandlerContext): void {
   /**
-   * Each object opened by name is backed by a stub manifest with only its identity, so that consent and watches work as for any open file.
+   * Each object opened by name is backed by a stub manifest with only its identity, so that consent and watches work as
+   * for any open file.
    */
   const stubUris = new Set<string>();
   const announceStaleObjects = (changedUris: readonly string[]): void => {
@@ -46,7 +54,8 @@ export function handleExplanations(context: LspHandlerContext): void {
       return session.getLiveObject(uri, 0);
     }
     const target = await session.getTarget(uri);
-    if ("problem" in target) return { problem: toSanitizedLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
+    if ("problem" in target)
+      return { problem: toSanitizedLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
     return target.connected
       ? { problem: toSanitizedLine(`No kind "${type}" was found in ${target.context}`) }
       : { problem: toSanitizedLine(`Connect to ${target.context} to look up "${type}"`), next: "connect" as const };

@@ -13,7 +13,10 @@ export interface LspHandlerContext {
   readonly contestedFields: ContestedFields;
   /** The open documents by URI. */
   readonly documents: ReadonlyMap<string, TextDocument>;
-  /** Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are logged. */
+  /**
+   * Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are
+   * logged.
+   */
   answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T>;
   /**
    * Like `answer`, for work that nobody waits for. Work starts in call order, so notifications are handled in order.
@@ -40,7 +43,11 @@ export function getStore({ store }: Session): PlanStore {
 }
 
 /** Sends a notification to the client, and logs a failure to send it. */
-export function notifyClient<Params>(context: LspHandlerContext, type: NotificationType<Params>, params: NoInfer<Params>): void {
+export function notifyClient<Params>(
+  context: LspHandlerContext,
+  type: NotificationType<Params>,
+  params: NoInfer<Params>,
+): void {
   context.enqueue(() => context.connection.sendNotification(type, params));
 }
 

@@ -1,13 +1,22 @@
 /** Asks the editor to watch the disk, and turns its events into changed files. */
 
-import { type Connection, DidChangeWatchedFilesNotification, FileChangeType, type FileEvent, WatchKind } from "vscode-languageserver";
+import {
+  type Connection,
+  DidChangeWatchedFilesNotification,
+  FileChangeType,
+  type FileEvent,
+  WatchKind,
+} from "vscode-languageserver";
 import { parseGlob } from "../../../shared/manifest/glob.ts";
 import type { Log } from "../../io/cluster/ports.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { toFilePaths } from "./editorSettings.ts";
 
-/** The files that results are usually made from. Watching all files would rescan the workspace for each build output and log line. */
+/**
+ * The files that results are usually made from. Watching all files would rescan the workspace for each build output and
+ * log line.
+ */
 export const watchedGlobs: readonly string[] = [
   "**/*.{yaml,yml,json}",
   "**/{Kustomization,.sourceignore}",
@@ -26,7 +35,8 @@ const gitStateGlobs = ["**/.git/{HEAD,packed-refs}", "**/.git/refs/{heads,remote
 export function watchFiles(connection: Connection, log: Log): void {
   const watchers = [
     ...[...watchedGlobs, ...gitStateGlobs].map((globPattern) => ({ globPattern })),
-    // For a folder that is deleted or moved, editors report none of its files. They can also miss the first files of a new folder.
+    // For a folder that is deleted or moved, editors report none of its files. They can also miss the first files of a
+    // new folder.
     { globPattern: "**/*", kind: WatchKind.Create | WatchKind.Delete },
   ];
   connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {
@@ -56,20 +66,33 @@ export function readFileEvents(events: readonly FileEvent[]): DiskChanges {
   const toPaths = (selected: readonly FileEvent[]): readonly string[] => toFilePaths(selected.map(({ uri }) => uri));
   const creations = events.filter(({ type }) => type === FileChangeType.Created);
   return {
-    files: [...toPaths(events.filter(({ type }) => type !== FileChangeType.Created)), ...toPaths(creations).filter(isWatched)],
+    files: [
+      ...toPaths(events.filter(({ type }) => type !== FileChangeType.Created)),
+      ...toPaths(creations).filter(isWatched),
+    ],
     mayHaveDeletedFolder: events.some((event) => event.type === FileChangeType.Deleted && mayBeFolder(event)),
     newFolders: toPaths(creations.filter(mayBeFolder)),
   };
 }
 
 /** Lists the watched files below these folders. One that leads out of the workspace is not read. */
-export async function listWatchedFiles(folders: readonly string[], workspaceRoots: readonly string[]): Promise<readonly string[]> {
-  const outermostFolders = selectOutermost(folders).filter((folder) => workspaceRoots.some((root) => isWithin(folder, root)));
-  const files = await findMatchingFiles({ globs: ["**/*"], roots: outermostFolders, allowedRoots: workspaceRoots }, () => undefined);
+export async function listWatchedFiles(
+  folders: readonly string[],
+  workspaceRoots: readonly string[],
+): Promise<readonly string[]> {
+  const outermostFolders = selectOutermost(folders).filter((folder) =>
+    workspaceRoots.some((root) => isWithin(folder, root)),
+  );
+  const files = await findMatchingFiles(
+    { globs: ["**/*"], roots: outermostFolders, allowedRoots: workspaceRoots },
+    () => undefined,
+  );
   return files.filter(isWatched);
 }
 
 function selectOutermost(folders: readonly string[]): readonly string[] {
   const all = new Set(folders);
-  return folders.filter((folder) => !listFolderAndAncestors(folder).some((ancestor) => ancestor !== folder && all.has(ancestor)));
+  return folders.filter(
+    (folder) => !listFolderAndAncestors(folder).some((ancestor) => ancestor !== folder && all.has(ancestor)),
+  );
 }

@@ -1,4 +1,7 @@
-/** The LSP handlers, with cancellation and error handling. Each queries the session and converts the result to protocol types. */
+/**
+ * The LSP handlers, with cancellation and error handling. Each queries the session and converts the result to protocol
+ * types.
+ */
 
 import { url as inspectorUrl } from "node:inspector";
 import {
@@ -46,9 +49,22 @@ import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
 import { createContestedFields } from "./contestedFields.ts";
 import { createEditorResultPublisher } from "./display.ts";
-import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
+import {
+  listWorkspaceRoots,
+  readSettings,
+  requestSettings,
+  shareSettingsAcrossFolders,
+  toFilePath,
+} from "./editorSettings.ts";
 import { handleExplanations } from "./explain.ts";
-import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
+import {
+  getStore,
+  handleRequest,
+  type LspHandlerContext,
+  notifyClient,
+  requestFailed,
+  toAbortSignal,
+} from "./feature.ts";
 import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
@@ -91,7 +107,11 @@ export function registerHandlers(
   const log = createConnectionLog(connection);
 
   /** Runs a request, returning `fallback` if it is cancelled or fails. */
-  async function runWithFallback<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T> {
+  async function runWithFallback<T>(
+    token: CancellationToken | undefined,
+    fallback: T,
+    work: (session: Session) => Promise<T>,
+  ): Promise<T> {
     try {
       const session = await sessionPromise;
       return token?.isCancellationRequested ? fallback : await work(session);
@@ -101,7 +121,8 @@ export function registerHandlers(
     }
   }
 
-  const enqueue: LspHandlerContext["enqueue"] = (work) => void runWithFallback(undefined, undefined, async (session) => work(session));
+  const enqueue: LspHandlerContext["enqueue"] = (work) =>
+    void runWithFallback(undefined, undefined, async (session) => work(session));
   const publishResults = (uris: readonly string[]): void => {
     for (const uri of uris) enqueue((session) => display.show(session, uri));
   };
@@ -114,16 +135,19 @@ export function registerHandlers(
   function refreshResults(session: Session, uris: readonly string[]): void {
     if (client.pullsDiagnostics) {
       enqueue(async () => {
-        if (await display.areDiagnosticsOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(logRefreshFailure);
+        if (await display.areDiagnosticsOutdated(session, uris))
+          connection.languages.diagnostics.refresh().catch(logRefreshFailure);
       });
     }
     if (client.supportsCodeLensRefresh) {
       enqueue(async () => {
-        if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
+        if (await display.areLensesOutdated(session, uris))
+          connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
       });
     }
     const changedLiveViewUris = uris.filter((uri) => liveViewUris.has(uri));
-    if (changedLiveViewUris.length > 0) notifyClient(context, liveObjectsStaleNotification, { uris: changedLiveViewUris });
+    if (changedLiveViewUris.length > 0)
+      notifyClient(context, liveObjectsStaleNotification, { uris: changedLiveViewUris });
     publishResults(uris);
   }
   enqueue((session) => session.onRefresh((uris) => refreshResults(session, uris)));
@@ -160,7 +184,9 @@ export function registerHandlers(
     if (document === undefined) return;
     const text = TextDocument.update(document, contentChanges, version).getText();
     enqueue((session) =>
-      skippedUris.delete(uri) ? session.open({ uri, path: toFilePath(uri), text, version }) : session.change(uri, text, version),
+      skippedUris.delete(uri)
+        ? session.open({ uri, path: toFilePath(uri), text, version })
+        : session.change(uri, text, version),
     );
     publishResults([uri]);
   });
@@ -195,8 +221,10 @@ export function registerHandlers(
     }),
   );
   connection.languages.diagnostics.on(({ textDocument: { uri }, previousResultId }, token) =>
-    runWithFallback<DocumentDiagnosticReport>(token, { kind: DocumentDiagnosticReportKind.Full, items: [] }, (session) =>
-      display.getDiagnosticReport(session, uri, previousResultId),
+    runWithFallback<DocumentDiagnosticReport>(
+      token,
+      { kind: DocumentDiagnosticReportKind.Full, items: [] },
+      (session) => display.getDiagnosticReport(session, uri, previousResultId),
     ),
   );
   connection.onCodeLens(({ textDocument: { uri } }, token) =>
@@ -209,14 +237,19 @@ export function registerHandlers(
   handleRequest(context, dryRunPlanRequest, requestFailed, async (session, params) =>
     toDryRunPlanResponse(await session.verifyPlanAt(params.uri, getOffset(params))),
   );
-  handleRequest(context, dryRunRequest, { summary: requestFailed.problem, details: [], severity: "warning" }, async (session, params) =>
-    toDryRunResponse(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
+  handleRequest(
+    context,
+    dryRunRequest,
+    { summary: requestFailed.problem, details: [], severity: "warning" },
+    async (session, params) => toDryRunResponse(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
   );
   handleRequest(context, liveObjectRequest, requestFailed, (session, params) => {
     subscribeToLiveChanges(params.uri);
     return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
   });
-  handleRequest(context, migrationRequest, requestFailed, (session, params) => session.migrationAt(params.uri, getOffset(params)));
+  handleRequest(context, migrationRequest, requestFailed, (session, params) =>
+    session.migrationAt(params.uri, getOffset(params)),
+  );
   handleRequest(context, migrateFilesRequest, requestFailed, async (session, params, token) =>
     (await import("./migration.ts")).migrateFiles(session, params, toAbortSignal(token), log),
   );
@@ -227,7 +260,12 @@ export function registerHandlers(
   handleRequest(context, explainWriteRequest, requestFailed, async (session, params) =>
     toBeforeAfterPreview(await session.explainWriteAt(params.uri, getOffset(params), params)),
   );
-  handleRequest(context, statusMenuRequest, null, async (session, params) => (await session.menuAt(params.uri, getOffset(params))) ?? null);
+  handleRequest(
+    context,
+    statusMenuRequest,
+    null,
+    async (session, params) => (await session.menuAt(params.uri, getOffset(params))) ?? null,
+  );
   connection.onRequest(projectConfigEditsRequest, toRulesFileEdits);
   handleRequest(context, targetClusterRequest, requestFailed, (session, { uri }) => session.getTarget(uri));
   handleRequest(context, applyFixRequest, requestFailed.problem, async (session, { uri, position, title }) => {
@@ -242,10 +280,14 @@ export function registerHandlers(
     const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
     if (!applied) return failureReason ?? fixOutdatedMessage;
     // A link cannot copy a command.
-    return fix.copies === undefined ? null : "Before you apply, run the command that the remaining finding's first quick fix copies";
+    return fix.copies === undefined
+      ? null
+      : "Before you apply, run the command that the remaining finding's first quick fix copies";
   });
-  const handleNotification = <Params>(type: NotificationType<Params>, handler: (session: Session, params: Params) => void): void =>
-    void connection.onNotification(type, (params: Params) => enqueue((session) => handler(session, params)));
+  const handleNotification = <Params>(
+    type: NotificationType<Params>,
+    handler: (session: Session, params: Params) => void,
+  ): void => void connection.onNotification(type, (params: Params) => enqueue((session) => handler(session, params)));
   handleNotification(approvedClustersNotification, (session, { identities }) => session.connect(identities));
   handleNotification(chosenContextsNotification, (session, { contexts }) => session.setContextOverrides(contexts));
   handleNotification(refreshNotification, (session) => session.refresh());
@@ -267,11 +309,13 @@ export function registerHandlers(
     const newFiles = await listWatchedFiles(newFolders, listWorkspaceRoots(folders));
     if (newFiles.length > 0) enqueue((session) => session.filesChanged(newFiles));
   });
-  const pullSettings = async () => (client.supportsConfiguration ? requestSettings(connection, folders, log) : undefined);
+  const pullSettings = async () =>
+    client.supportsConfiguration ? requestSettings(connection, folders, log) : undefined;
   connection.onDidChangeConfiguration(({ settings }) =>
     enqueue(async (session) => {
       const pushedSettings = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
-      // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
+      // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace
+      // chose.
       const usesPushed = pushedSettings !== undefined && !client.supportsConfiguration;
       const next = usesPushed
         ? shareSettingsAcrossFolders(readSettings(pushedSettings), listWorkspaceRoots(folders))

@@ -21,8 +21,8 @@ import type { LocatedHover } from "../../unit/types/public.ts";
 const maxLinkedFixes = 3;
 
 /**
- * Formats a hover's line of links; undefined if there are no fixes or actions. `supportsCommands`: the editor implements the extension's
- * commands. `offers` are the commands of a contested field, which come first.
+ * Formats a hover's line of links; undefined if there are no fixes or actions. `supportsCommands`: the editor
+ * implements the extension's commands. `offers` are the commands of a contested field, which come first.
  */
 export function formatHoverLinks(
   { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
@@ -50,7 +50,9 @@ export function formatHoverLinks(
   return links.length === 0 ? undefined : links.join(" · ");
 }
 
-const linksByAction: Readonly<Record<Exclude<HoverAction, "resolve">, { readonly label: string; readonly command: string }>> = {
+const linksByAction: Readonly<
+  Record<Exclude<HoverAction, "resolve">, { readonly label: string; readonly command: string }>
+> = {
   allFields: { label: "All fields and who sets them", command: openLiveObjectCommand },
   verify: { label: "Try a dry run", command: dryRunCommand },
   refresh: { label: "Refresh", command: refreshCommand },
@@ -59,7 +61,9 @@ const linksByAction: Readonly<Record<Exclude<HoverAction, "resolve">, { readonly
 
 function formatCommandLink(label: string, command: string, title: string | undefined, argument: object): string {
   // encodeURIComponent leaves parentheses, which would end the Markdown link.
-  const encodedArguments = encodeURIComponent(JSON.stringify([argument])).replace(/[()]/g, (bracket) => (bracket === "(" ? "%28" : "%29"));
+  const encodedArguments = encodeURIComponent(JSON.stringify([argument])).replace(/[()]/g, (bracket) =>
+    bracket === "(" ? "%28" : "%29",
+  );
   const tooltipSuffix = title === undefined ? "" : ` "${escapeMarkdown(title).replaceAll('"', "&quot;")}"`;
   return `[${escapeMarkdown(label)}](command:${command}?${encodedArguments}${tooltipSuffix})`;
 }

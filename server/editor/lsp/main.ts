@@ -11,11 +11,16 @@ cleanUpOnSignals();
 const connection = createConnection();
 
 /** Log unexpected errors instead of crashing the server. */
-const logUnexpectedError = (error: unknown): void => createConnectionLog(connection)("error", formatStackWithoutMessage(error));
+const logUnexpectedError = (error: unknown): void =>
+  createConnectionLog(connection)("error", formatStackWithoutMessage(error));
 process.on("uncaughtException", logUnexpectedError);
 process.on("unhandledRejection", logUnexpectedError);
 
-runLanguageServer(connection, { loadCluster: async (log) => (await import("../../io/cluster/main.ts")).createCluster(log), now: Date.now });
+runLanguageServer(connection, {
+  loadCluster: async (log) => (await import("../../io/cluster/main.ts")).createCluster(log),
+  now: Date.now,
+});
 connection.listen();
-// Over Node IPC, `disconnect` is the only sign that the editor is gone. On stdio the connection exits the process itself.
+// Over Node IPC, `disconnect` is the only sign that the editor is gone. On stdio the connection exits the process
+// itself.
 process.on("disconnect", () => process.exit());

@@ -52,7 +52,8 @@ export async function migrateFiles(
         if (snapshot === undefined) continue;
         if (diffs.length < maxDiffs) diffs.push(...toMigrationDiffs(getFileName(file), snapshot));
         const { live, object } = snapshot;
-        if (!("live" in live) && live.state !== "absent") firstLiveProblem ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
+        if (!("live" in live) && live.state !== "absent")
+          firstLiveProblem ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
       }
     }
     if (signal.aborted) return { problem: "Cancelled" };
@@ -60,7 +61,9 @@ export async function migrateFiles(
     const plan = { ...mergedPlan, gaps: [...unreadFileGaps, ...mergedPlan.gaps] };
     if (plan.objects.length === 0) return firstLiveProblem ?? { problem: formatMigrationPlan(plan) };
     const hasCommands = plan.commands.length > 0;
-    const summary = replaceUnsafeCharacters([describeMigrationVerdict(plan.objects), ...describeUncheckedInputs(plan)].join("; "));
+    const summary = replaceUnsafeCharacters(
+      [describeMigrationVerdict(plan.objects), ...describeUncheckedInputs(plan)].join("; "),
+    );
     if (!writesCommands || !hasCommands) return { summary, states: diffs, hasCommands };
     const undoFile = await writeUndoScript(plan, { cwd: folder, name: undefined });
     // No commands are shown unless the undo file was written.
@@ -88,7 +91,8 @@ async function readManifests(
       if (code !== "ENOENT") gaps.push(`${path.relative(folder, file)} was left out: ${reason}`);
       return "";
     });
-    if (/apiVersion|resources|kustomize/.test(text)) inputs.push({ name: path.relative(folder, file), path: file, text });
+    if (/apiVersion|resources|kustomize/.test(text))
+      inputs.push({ name: path.relative(folder, file), path: file, text });
   }
   return { inputs, gaps };
 }
@@ -99,12 +103,15 @@ function toMigrationDiffs(file: string, snapshot: Snapshot): readonly MigrationD
   if (migration === undefined || "problem" in migration) return [];
   if (migration.removedFields.length + migration.changedPaths.length + migration.conflicts.length === 0) return [];
   const documents = buildMigrationDiff(snapshot);
-  return "problem" in documents ? [] : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
+  return "problem" in documents
+    ? []
+    : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
 }
 
 /** Formats the plan as a shell script, with the explanations as comments. */
 function printMigrationScript(plan: MigrationPlan, folder: string, undoFileName: string): string {
-  const toCommentLines = (text: string): string[] => text.split("\n").map((line) => `# ${replaceUnsafeCharacters(line)}`.trimEnd());
+  const toCommentLines = (text: string): string[] =>
+    text.split("\n").map((line) => `# ${replaceUnsafeCharacters(line)}`.trimEnd());
   return [
     ...toCommentLines(formatMigrationPlan(plan)),
     "",

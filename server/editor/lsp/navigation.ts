@@ -1,4 +1,7 @@
-/** Handles Go to Definition and Find References between objects. It reads the files as they are written, so it needs no cluster. */
+/**
+ * Handles Go to Definition and Find References between objects. It reads the files as they are written, so it needs no
+ * cluster.
+ */
 import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type { CancellationToken, Location, TextDocumentPositionParams } from "vscode-languageserver";
@@ -13,7 +16,10 @@ const maxFiles = 20_000;
 const maxFileBytes = 4 * 1024 * 1024;
 const maxLocations = 1_000;
 
-export function handleNavigation({ connection, documents, answer }: LspHandlerContext, listRoots: () => readonly string[]): void {
+export function handleNavigation(
+  { connection, documents, answer }: LspHandlerContext,
+  listRoots: () => readonly string[],
+): void {
   /** Lists the places that name the same object as the text at a position, the nearest files first. */
   async function findLinks(
     { textDocument: { uri }, position }: TextDocumentPositionParams,
@@ -21,15 +27,24 @@ export function handleNavigation({ connection, documents, answer }: LspHandlerCo
     token: CancellationToken,
   ): Promise<Location[]> {
     const { listWrittenLinks, mayBeSameTarget } = await import("../../unit/queries/writtenLinks.ts");
-    const [text = "", offset = 0, ownFile = uri] = [documents.get(uri)?.getText(), documents.get(uri)?.offsetAt(position), toFilePath(uri)];
+    const [text = "", offset = 0, ownFile = uri] = [
+      documents.get(uri)?.getText(),
+      documents.get(uri)?.offsetAt(position),
+      toFilePath(uri),
+    ];
     const origins = listWrittenLinks(
       text,
       (document) => document.start <= offset && offset <= document.start + document.text.length,
     ).filter(({ range }) => range.start <= offset && offset <= range.end);
     const name = origins[0]?.name;
     if (name === undefined) return [];
-    const openByFile = new Map([...documents.values()].map((document) => [toFilePath(document.uri) ?? document.uri, document]));
-    const onDisk = await findMatchingFiles({ globs: ["**/*.{yaml,yml}"], roots: listRoots(), allowedRoots: listRoots() }, () => undefined);
+    const openByFile = new Map(
+      [...documents.values()].map((document) => [toFilePath(document.uri) ?? document.uri, document]),
+    );
+    const onDisk = await findMatchingFiles(
+      { globs: ["**/*.{yaml,yml}"], roots: listRoots(), allowedRoots: listRoots() },
+      () => undefined,
+    );
     const files = [...new Set([ownFile, ...openByFile.keys(), ...onDisk])]
       .map((file) => ({ file, distance: file === ownFile ? -1 : countLevelsToCommonFolder(ownFile, file) }))
       .sort((a, b) => a.distance - b.distance);
@@ -50,9 +65,13 @@ export function handleNavigation({ connection, documents, answer }: LspHandlerCo
   }
 
   connection.onDefinition((params, token) =>
-    answer(token, [], () => findLinks(params, (link, origin) => origin.role === "reference" && link.role === "target", token)),
+    answer(token, [], () =>
+      findLinks(params, (link, origin) => origin.role === "reference" && link.role === "target", token),
+    ),
   );
   connection.onReferences((params, token) =>
-    answer(token, [], () => findLinks(params, ({ role }) => role === "reference" || params.context.includeDeclaration, token)),
+    answer(token, [], () =>
+      findLinks(params, ({ role }) => role === "reference" || params.context.includeDeclaration, token),
+    ),
   );
 }

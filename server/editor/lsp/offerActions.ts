@@ -43,7 +43,9 @@ export async function listOfferActions(
     if (clientAbilities.isOwnExtension) return { command: toOfferCommand(uri, finding, offer) };
     if (resolution === undefined || resolution.files.length === 0 || resolution.commands.length > 0) return undefined;
     const ownFile = resolution.files.find((file) => file.uri === uri);
-    const [firstFile, ...furtherFiles] = resolution.files.toSorted((a, b) => Number(b === ownFile) - Number(a === ownFile));
+    const [firstFile, ...furtherFiles] = resolution.files.toSorted(
+      (a, b) => Number(b === ownFile) - Number(a === ownFile),
+    );
     const otherFile = ownFile === undefined ? firstFile : undefined;
     return toCodeActionEdit(
       document,
@@ -60,10 +62,18 @@ export async function listOfferActions(
       const effect = toEffect(finding, offer, resolution);
       if (effect === undefined) continue;
       const text = offer.title + describePlace(finding, findings);
-      const title = clientAbilities.isOwnExtension ? formatOfferLabel(offer, text) : describeEdit(offer, text, resolution);
+      const title = clientAbilities.isOwnExtension
+        ? formatOfferLabel(offer, text)
+        : describeEdit(offer, text, resolution);
       const diagnostics = selectDiagnostics(document, [finding], params.context.diagnostics);
       const isPreferred = offer.isRecommended && !offer.needsReview;
-      actions.push({ title: toSanitizedLine(title), kind: CodeActionKind.QuickFix, diagnostics, isPreferred, ...effect });
+      actions.push({
+        title: toSanitizedLine(title),
+        kind: CodeActionKind.QuickFix,
+        diagnostics,
+        isPreferred,
+        ...effect,
+      });
     }
   }
   return { findings, actions };

@@ -1,4 +1,7 @@
-/** Words the offers of a contested field for its squiggle, lens, hover and quick fixes, with the same labels in the same order. */
+/**
+ * Words the offers of a contested field for its squiggle, lens, hover and quick fixes, with the same labels in the same
+ * order.
+ */
 
 import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
@@ -27,17 +30,28 @@ export function composeSquiggleMessage(finding: Finding, offers: readonly Offer[
   if (!finding.isFromResolutions || offers.length === 0) return finding.message;
   const labels = offers.map(({ intent }) => labelIntent(intent).toLowerCase());
   const choices = labels.length === 1 ? labels.join() : `${labels.slice(0, -1).join(", ")} or ${labels.at(-1)}`;
-  const advice = offers[0]?.isRecommended ? `Recommended: ${labels[0]}` : `${labels.length === 1 ? "Possible" : "Choose"}: ${choices}`;
+  const advice = offers[0]?.isRecommended
+    ? `Recommended: ${labels[0]}`
+    : `${labels.length === 1 ? "Possible" : "Choose"}: ${choices}`;
   return composeFindingMessage({ ...finding, advice, notes: [] });
 }
 
 export function toOfferCommand(uri: string, finding: ContestedFinding, offer: Offer): Command {
   const params: ResolveFieldParams = { uri, ...toFocus(finding), intent: offer.intent };
-  return { title: formatOfferLabel(offer), tooltip: toSanitizedLine(offer.title), command: resolveFieldCommand, arguments: [params] };
+  return {
+    title: formatOfferLabel(offer),
+    tooltip: toSanitizedLine(offer.title),
+    command: resolveFieldCommand,
+    arguments: [params],
+  };
 }
 
 /** The commands for the contested fields of one line. Several fields share one command, which opens the review. */
-export function listLineCommands(uri: string, findings: readonly ContestedFinding[], fields: ContestedFields): readonly Command[] {
+export function listLineCommands(
+  uri: string,
+  findings: readonly ContestedFinding[],
+  fields: ContestedFields,
+): readonly Command[] {
   const [finding] = findings;
   if (finding === undefined) return [];
   if (findings.length > 1) {
@@ -53,11 +67,23 @@ export function listLineCommands(uri: string, findings: readonly ContestedFindin
 }
 
 /** A note about a field that the apply leaves alone gets no lens: its hover and quick fixes have the offers. */
-export function toFieldLenses(document: TextDocument, findings: readonly ContestedFinding[], fields: ContestedFields): CodeLens[] {
-  const problems = findings.filter(({ severity, verdict }) => severity === "error" || severity === "warning" || verdict === "changes");
-  const lines = [...groupBy(problems, ({ range }) => document.positionAt(range.start).line).values()].slice(0, maxLensLines);
+export function toFieldLenses(
+  document: TextDocument,
+  findings: readonly ContestedFinding[],
+  fields: ContestedFields,
+): CodeLens[] {
+  const problems = findings.filter(
+    ({ severity, verdict }) => severity === "error" || severity === "warning" || verdict === "changes",
+  );
+  const lines = [...groupBy(problems, ({ range }) => document.positionAt(range.start).line).values()].slice(
+    0,
+    maxLensLines,
+  );
   return lines.flatMap((lineFindings) => {
     const position = document.positionAt(lineFindings[0].range.start);
-    return listLineCommands(document.uri, lineFindings, fields).map((command) => ({ range: { start: position, end: position }, command }));
+    return listLineCommands(document.uri, lineFindings, fields).map((command) => ({
+      range: { start: position, end: position },
+      command,
+    }));
   });
 }

@@ -1,5 +1,6 @@
 /**
- * Serves the field managers shown beside each line: as data for the VS Code extension's decorations, and as inlay hints for other editors.
+ * Serves the field managers shown beside each line: as data for the VS Code extension's decorations, and as inlay hints
+ * for other editors.
  */
 import type { InlayHint } from "vscode-languageserver";
 import { endOfLine } from "../../../shared/manifest/lineIndex.ts";
@@ -14,7 +15,10 @@ const maxLinesPerRequest = 2_000;
 export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
   const { connection, clientAbilities, documents, answer, subscribeToLiveChanges } = context;
 
-  async function findLineOwners(session: Session, { uri, firstLine, lastLine }: LineOwnersParams): Promise<readonly LineOwners[]> {
+  async function findLineOwners(
+    session: Session,
+    { uri, firstLine, lastLine }: LineOwnersParams,
+  ): Promise<readonly LineOwners[]> {
     const document = documents.get(uri);
     if (document === undefined) return [];
     const start = document.offsetAt({ line: firstLine, character: 0 });

@@ -16,7 +16,8 @@ export function handlePreviews(context: LspHandlerContext): void {
       file: toFilePath(target.uri) ?? "",
       // A preview that is open already follows the user's typing, and waits for a pause in it.
       isUrgent: target.shown === undefined,
-      selectObjectIds: (plans) => selectPreviewObjects(plans, target).map(({ planned }) => getViewObjectId(planned.object)),
+      selectObjectIds: (plans) =>
+        selectPreviewObjects(plans, target).map(({ planned }) => getViewObjectId(planned.object)),
       details: {},
       followsCluster: true,
     });

@@ -1,4 +1,7 @@
-/** Converts findings and fixes to LSP types, and LSP requests to ours, including offsets to and from line and UTF-16 column. */
+/**
+ * Converts findings and fixes to LSP types, and LSP requests to ours, including offsets to and from line and UTF-16
+ * column.
+ */
 
 import { pathToFileURL } from "node:url";
 import {
@@ -60,8 +63,8 @@ const lspSeverities: Readonly<Record<Severity, DiagnosticSeverity>> = {
 export const diagnosticSource = "field-ownership";
 
 /**
- * Converts a finding to an LSP diagnostic. `openDocuments` are the documents that related information may point to. The diagnostic's `data`
- * identifies the field by object and path, not position, so that a fix can find it after edits.
+ * Converts a finding to an LSP diagnostic. `openDocuments` are the documents that related information may point to. The
+ * diagnostic's `data` identifies the field by object and path, not position, so that a fix can find it after edits.
  */
 export function toDiagnostic(
   document: TextDocument,
@@ -79,14 +82,19 @@ export function toDiagnostic(
     relatedInformation: finding.related.flatMap(({ message, range, uri, positionAt }) => {
       const openDocument = uri === undefined ? document : openDocuments.get(uri);
       const lines = positionAt ? toLineRange(range, positionAt) : openDocument && toProtocolRange(openDocument, range);
-      return lines === undefined ? [] : { message: toSanitizedLine(message), location: { uri: uri ?? document.uri, range: lines } };
+      return lines === undefined
+        ? []
+        : { message: toSanitizedLine(message), location: { uri: uri ?? document.uri, range: lines } };
     }),
     data: { object: finding.object, path: serializePath(finding.path), ordinal: finding.ordinal },
   };
 }
 
 /** Converts a `.field-ownership.yaml` problem to a diagnostic. */
-export function toRulesFileDiagnostic(document: TextDocument, { range, severity, message }: ProjectConfigProblem): Diagnostic {
+export function toRulesFileDiagnostic(
+  document: TextDocument,
+  { range, severity, message }: ProjectConfigProblem,
+): Diagnostic {
   return {
     range: toProtocolRange(document, range),
     severity: lspSeverities[severity],
@@ -103,12 +111,17 @@ export const removeUnownedActionKind = "source.removeUnowned.fieldOwnership";
 
 export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllActionKind, removeUnownedActionKind];
 
-/** Determines the requested code action kinds; a kind includes its sub-kinds. Without a filter, source actions are excluded. */
+/**
+ * Determines the requested code action kinds; a kind includes its sub-kinds. Without a filter, source actions are
+ * excluded.
+ */
 export function readRequestedActionKinds(
   only: readonly string[] | undefined,
 ): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
   const isRequested = (kind: string): boolean =>
-    only?.some((requestedKind) => requestedKind === "" || kind === requestedKind || kind.startsWith(`${requestedKind}.`)) === true;
+    only?.some(
+      (requestedKind) => requestedKind === "" || kind === requestedKind || kind.startsWith(`${requestedKind}.`),
+    ) === true;
   return {
     quickFix: only === undefined || isRequested(CodeActionKind.QuickFix),
     fixAll: isRequested(fixAllActionKind),
@@ -116,7 +129,10 @@ export function readRequestedActionKinds(
   };
 }
 
-/** Converts a fix to a code action. Of the request's `diagnostics`, those that the fix resolves are attached to the action. */
+/**
+ * Converts a fix to a code action. Of the request's `diagnostics`, those that the fix resolves are attached to the
+ * action.
+ */
 export function toCodeAction(
   document: TextDocument,
   fix: FileFix,
@@ -134,14 +150,20 @@ export function toCodeAction(
     kind: CodeActionKind.QuickFix,
     diagnostics: selectDiagnostics(document, fix.findings, diagnostics),
     isPreferred: fix.preferred,
-    ...((fix.edits.length > 0 || fix.furtherFiles?.length || fix.fileOperations) && toCodeActionEdit(document, fix, client)),
-    ...(editedUris !== undefined && client.isOwnExtension && { command: { title, command: saveEditedCommand, arguments: [editedUris] } }),
-    ...(copies !== undefined && { command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] } }),
+    ...((fix.edits.length > 0 || fix.furtherFiles?.length || fix.fileOperations) &&
+      toCodeActionEdit(document, fix, client)),
+    ...(editedUris !== undefined &&
+      client.isOwnExtension && { command: { title, command: saveEditedCommand, arguments: [editedUris] } }),
+    ...(copies !== undefined && {
+      command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] },
+    }),
   };
 }
 
 function listOtherEditedUris({ otherFile, furtherFiles = [] }: FileFix): readonly string[] {
-  return (otherFile === undefined ? furtherFiles : [otherFile, ...furtherFiles]).map(({ uri, path }) => uri ?? pathToFileURL(path).href);
+  return (otherFile === undefined ? furtherFiles : [otherFile, ...furtherFiles]).map(
+    ({ uri, path }) => uri ?? pathToFileURL(path).href,
+  );
 }
 
 /** Selects the request's diagnostics that correspond to the findings. */
@@ -150,7 +172,9 @@ export function selectDiagnostics(
   findings: readonly FileFinding[],
   diagnostics: readonly Diagnostic[],
 ): Diagnostic[] {
-  const keys = new Set(findings.map(({ code, range }) => getDiagnosticKey({ code, range: toProtocolRange(document, range) })));
+  const keys = new Set(
+    findings.map(({ code, range }) => getDiagnosticKey({ code, range: toProtocolRange(document, range) })),
+  );
   return diagnostics.filter((diagnostic) => keys.has(getDiagnosticKey(diagnostic)));
 }
 
@@ -162,17 +186,31 @@ function toCommandPreview(
   const command = findings.find((finding) => finding.command?.line === copies)?.command;
   if (command?.preview === undefined) return {};
   return {
-    preview: { title: toSanitizedLine(`Copy the command to ${command.purpose}?`), sentences: command.preview.map(toSanitizedLine) },
+    preview: {
+      title: toSanitizedLine(`Copy the command to ${command.purpose}?`),
+      sentences: command.preview.map(toSanitizedLine),
+    },
   };
 }
 
-/** Identifies a diagnostic by code and position. The message is left out, because it may include a count of hidden findings. */
+/**
+ * Identifies a diagnostic by code and position. The message is left out, because it may include a count of hidden
+ * findings.
+ */
 function getDiagnosticKey({ code, range }: Pick<Diagnostic, "code" | "range">): string {
   return JSON.stringify([code, range.start.line, range.start.character]);
 }
 
-/** Builds the fix-all action. If the user asked for it in our extension, it opens a preview first if more than one field changes. */
-export function toFixAllAction(document: TextDocument, fix: FileFix, client: ClientAbilities, isExplicit: boolean): CodeAction {
+/**
+ * Builds the fix-all action. If the user asked for it in our extension, it opens a preview first if more than one field
+ * changes.
+ */
+export function toFixAllAction(
+  document: TextDocument,
+  fix: FileFix,
+  client: ClientAbilities,
+  isExplicit: boolean,
+): CodeAction {
   const { title, version } = fix;
   if (!client.isOwnExtension || !isExplicit || fix.findings.length < 2)
     return { title, kind: fixAllActionKind, ...toCodeActionEdit(document, fix, client) };
@@ -191,7 +229,11 @@ export function toCodeActionEdit(
 ): Pick<CodeAction, "edit"> {
   const { otherFile, furtherFiles = [], fileOperations } = fix;
   const documentChanges = [
-    { editedDocument: otherFile ? toEditedDocument(otherFile) : document, version: otherFile ? null : fix.version, edits: fix.edits },
+    {
+      editedDocument: otherFile ? toEditedDocument(otherFile) : document,
+      version: otherFile ? null : fix.version,
+      edits: fix.edits,
+    },
     ...furtherFiles.map((file) => ({ editedDocument: toEditedDocument(file), version: null, edits: file.edits })),
   ].map(({ editedDocument, version, edits }) => ({
     textDocument: { uri: editedDocument.uri, version },
@@ -208,7 +250,9 @@ export function toCodeActionEdit(
 
 function toResourceOperation({ path, renamedFrom }: FileOperation): CreateFile | RenameFile {
   const uri = pathToFileURL(path).href;
-  return renamedFrom === undefined ? { kind: "create", uri } : { kind: "rename", oldUri: pathToFileURL(renamedFrom).href, newUri: uri };
+  return renamedFrom === undefined
+    ? { kind: "create", uri }
+    : { kind: "rename", oldUri: pathToFileURL(renamedFrom).href, newUri: uri };
 }
 
 /** The document of a file that a fix edits, with the text that the edits apply to. */
@@ -247,7 +291,8 @@ export function toBeforeAfterPreview(explainedWrite: ExplainedWrite): BeforeAfte
   if ("problem" in explainedWrite) return explainedWrite;
   const { snapshot, explanation } = explainedWrite;
   const { summary, refusal, next } = explanation;
-  if (refusal !== undefined) return { problem: toSanitizedLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
+  if (refusal !== undefined)
+    return { problem: toSanitizedLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
   const documents = buildWriteDiff(snapshot, explanation);
   return documents === undefined
     ? { problem: toSanitizedLine(summary) }

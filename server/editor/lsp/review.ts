@@ -39,14 +39,24 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     if (document === undefined) return { problem: "Open a manifest first" };
     const text = document.getText();
     const offset = position && document.offsetAt(position);
-    const removal = await session.getUnownedFields(uri, { offset, unit, review: { choices: new Map(Object.entries(choices)), focus } });
-    if (removal === undefined || text !== document.getText()) return { problem: "The file has changed. Open the review again" };
+    const removal = await session.getUnownedFields(uri, {
+      offset,
+      unit,
+      review: { choices: new Map(Object.entries(choices)), focus },
+    });
+    if (removal === undefined || text !== document.getText())
+      return { problem: "The file has changed. Open the review again" };
     const content = buildReviewContent(removal);
     if (content === undefined) return explainEmptyReview(removal, focus !== undefined);
     const { edits, furtherFiles = [], sourceUris } = removal;
-    const files = [{ path: toFilePath(uri) ?? uri, uri, text, edits }, ...furtherFiles].filter((file) => file.edits.length > 0);
+    const files = [{ path: toFilePath(uri) ?? uri, uri, text, edits }, ...furtherFiles].filter(
+      (file) => file.edits.length > 0,
+    );
     const fingerprint = takeFingerprint(removal, files);
-    return { removal, review: { ...content, files: files.map(toEditedFile), sourceUris, steps: listReviewSteps(removal), fingerprint } };
+    return {
+      removal,
+      review: { ...content, files: files.map(toEditedFile), sourceUris, steps: listReviewSteps(removal), fingerprint },
+    };
   }
 
   handleRequest(context, reviewRequest, requestFailed, async (session, scope) => {
@@ -78,7 +88,12 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     return tried.resolutions.find((resolution) => resolution.intent === intent)?.files.map(toEditedFile) ?? null;
   });
 
-  handleRequest(context, compareFieldRequest, null, async (session, params) => (await session.compareField(params.uri, params)) ?? null);
+  handleRequest(
+    context,
+    compareFieldRequest,
+    null,
+    async (session, params) => (await session.compareField(params.uri, params)) ?? null,
+  );
 }
 
 /**

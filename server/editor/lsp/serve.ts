@@ -1,9 +1,14 @@
 /**
- * Runs the language server on a connection. `initialize` is answered before heavy modules load; messages received meanwhile are
- * queued in order.
+ * Runs the language server on a connection. `initialize` is answered before heavy modules load; messages received
+ * meanwhile are queued in order.
  */
 
-import { type Connection, type InitializeResult, TextDocumentSyncKind, type WorkspaceFolder } from "vscode-languageserver";
+import {
+  type Connection,
+  type InitializeResult,
+  TextDocumentSyncKind,
+  type WorkspaceFolder,
+} from "vscode-languageserver";
 import { fetchHostNotAllowedNotification } from "../../../shared/messages.ts";
 import type { Cluster, Log } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
@@ -51,11 +56,14 @@ export function runLanguageServer(connection: Connection, ports: ServerDependenc
         hoverProvider: true,
         definitionProvider: true,
         referencesProvider: true,
-        // Code lenses need the VS Code extension's commands. The extension draws owner notes itself, so only other editors get inlay hints.
+        // Code lenses need the VS Code extension's commands. The extension draws owner notes itself, so only other
+        // editors get inlay hints.
         ...(client.isOwnExtension ? { codeLensProvider: {} } : { inlayHintProvider: true }),
         codeActionProvider: { codeActionKinds: [...codeActionKinds] },
         workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
-        ...(client.pullsDiagnostics ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } } : {}),
+        ...(client.pullsDiagnostics
+          ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } }
+          : {}),
       },
     };
   });
@@ -78,9 +86,14 @@ async function startSession(
   const { trusted = false, connected, contexts, settings: initialSettings } = client.options;
   // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
   const roots = listWorkspaceRoots(workspaceFolders);
-  const { settings, folders } = (await settingsPromise) ?? shareSettingsAcrossFolders(readSettings(initialSettings), roots);
+  const { settings, folders } =
+    (await settingsPromise) ?? shareSettingsAcrossFolders(readSettings(initialSettings), roots);
   return openSession({
-    disk: { roots, liveGlobs: settings["live.files"], onUnread: (file, code) => log("info", `${file} cannot be read (${code})`) },
+    disk: {
+      roots,
+      liveGlobs: settings["live.files"],
+      onUnread: (file, code) => log("info", `${file} cannot be read (${code})`),
+    },
     settings,
     folders,
     trusted,
@@ -97,7 +110,8 @@ async function startSession(
     followsChanges: true,
     onHostNeeded(host) {
       const logFailure = (error: unknown): void => log("warn", formatStackWithoutMessage(error));
-      if (client.isOwnExtension) connection.sendNotification(fetchHostNotAllowedNotification, { host }).catch(logFailure);
+      if (client.isOwnExtension)
+        connection.sendNotification(fetchHostNotAllowedNotification, { host }).catch(logFailure);
     },
     ...ports.timing,
   });
@@ -112,7 +126,10 @@ function requestInitialSettings(
   const settingsPromise = requestSettings(connection, workspaceFolders, log);
   const timeout = new Promise<undefined>((resolve) => {
     const onTimeout = (): void => {
-      log("warn", `The editor did not send its settings within ${settingsTimeoutMs / 1000} s: the initial ones are used`);
+      log(
+        "warn",
+        `The editor did not send its settings within ${settingsTimeoutMs / 1000} s: the initial ones are used`,
+      );
       resolve(undefined);
     };
     const timer = setTimeout(onTimeout, settingsTimeoutMs).unref();

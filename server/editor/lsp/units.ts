@@ -51,7 +51,8 @@ export function handleUnitViews(context: LspHandlerContext): void {
     notifyClient(context, statusNotification, { uri: changesStatusUri, ...(status && { status }) });
     notifyClient(context, liveObjectsStaleNotification, { uris: [] });
   }
-  if (clientAbilities.isOwnExtension) context.enqueue(({ store }) => store?.onChange(() => context.enqueue(() => announceChanges(store))));
+  if (clientAbilities.isOwnExtension)
+    context.enqueue(({ store }) => store?.onChange(() => context.enqueue(() => announceChanges(store))));
 
   async function planObject(session: Session, target: PreviewTarget): Promise<PreviewedObject | undefined> {
     context.subscribeToLiveChanges(target.uri);
@@ -96,11 +97,16 @@ export function handleUnitViews(context: LspHandlerContext): void {
     const changePlans = listChangePlans(getStore(session).getSnapshot().changes);
     const changedIds = new Set(changePlans.map(({ unit }) => unit.id));
     const tabFiles = new Set(tabs.map(toFilePath));
-    const otherPlans = results.flatMap(({ unit, sourcedPlans }) => (changedIds.has(unit.id) ? [] : sourcedPlans.map(({ plan }) => plan)));
+    const otherPlans = results.flatMap(({ unit, sourcedPlans }) =>
+      changedIds.has(unit.id) ? [] : sourcedPlans.map(({ plan }) => plan),
+    );
     return foldProblems([...changePlans, ...otherPlans]).flatMap((plan) =>
       listFindingsForEditor(plan)
         .filter(({ file }) => !tabFiles.has(file) || !changedIds.has(plan.unit.id))
-        .filter((finding) => ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))))
+        .filter(
+          (finding) =>
+            ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))),
+        )
         .map((finding): ApplyUnitDiagnostic => {
           const { code, severity } = finding;
           const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
@@ -110,42 +116,66 @@ export function handleUnitViews(context: LspHandlerContext): void {
             severity,
             message: toSanitizedLine(composeSquiggleMessage(finding, context.contestedFields.getOffers(finding))),
             ...(finding.related.length > 0 && {
-              related: finding.related.map((note) => ({ ...toFileLocation(plan, note), message: toSanitizedLine(note.message) })),
+              related: finding.related.map((note) => ({
+                ...toFileLocation(plan, note),
+                message: toSanitizedLine(note.message),
+              })),
             }),
             ...(ruleDocsUrl !== undefined && { page: ruleDocsUrl }),
           };
         }),
     );
   });
-  handleRequest(context, treeNodeLiveObjectRequest, requestFailed, async (session, { path: pathData = [], manager, ...target }) => {
-    const planned = (await planObject(session, target))?.planned;
-    if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
-    const { snapshot, states, object } = planned;
-    const path = deserializePath(pathData) ?? [];
-    const title = toSanitizedLine(`${object.kind} ${object.name}`);
-    if (snapshot !== undefined && "live" in snapshot.live)
-      return buildLiveObjectResponse({ ...snapshot, live: snapshot.live }, getViewObjectId(object), path, manager);
-    // An object that the unit deletes has no manifest and so no snapshot: print its live state without owner comments.
-    const printedLive = printBeforeAndAfter(states)?.before;
-    const liveDocument = printedLive && { text: printedLive.text, line: printedLive.findLineOfField(path), folded: [] };
-    return liveDocument === undefined
-      ? { problem: `${title} is too large to show` }
-      : { id: getViewObjectId(object), title, ...liveDocument };
-  });
-  handleRequest(context, checkWorkspaceRequest, "stopped early, so the results are incomplete", async (session, { uris }, token) => {
-    const abortController = new AbortController();
-    token.onCancellationRequested(() => abortController.abort());
-    const onProgress = (done: number, total: number): void =>
-      void connection.sendNotification(checkProgressNotification, { done, total }).catch(() => abortController.abort());
-    const plans = await getStore(session).check.run(toFilePaths(uris), { signal: abortController.signal, onProgress });
-    if (token.isCancellationRequested) return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
-    return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";
-  });
+  handleRequest(
+    context,
+    treeNodeLiveObjectRequest,
+    requestFailed,
+    async (session, { path: pathData = [], manager, ...target }) => {
+      const planned = (await planObject(session, target))?.planned;
+      if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
+      const { snapshot, states, object } = planned;
+      const path = deserializePath(pathData) ?? [];
+      const title = toSanitizedLine(`${object.kind} ${object.name}`);
+      if (snapshot !== undefined && "live" in snapshot.live)
+        return buildLiveObjectResponse({ ...snapshot, live: snapshot.live }, getViewObjectId(object), path, manager);
+      // An object that the unit deletes has no manifest and so no snapshot: print its live state without owner
+      // comments.
+      const printedLive = printBeforeAndAfter(states)?.before;
+      const liveDocument = printedLive && {
+        text: printedLive.text,
+        line: printedLive.findLineOfField(path),
+        folded: [],
+      };
+      return liveDocument === undefined
+        ? { problem: `${title} is too large to show` }
+        : { id: getViewObjectId(object), title, ...liveDocument };
+    },
+  );
+  handleRequest(
+    context,
+    checkWorkspaceRequest,
+    "stopped early, so the results are incomplete",
+    async (session, { uris }, token) => {
+      const abortController = new AbortController();
+      token.onCancellationRequested(() => abortController.abort());
+      const onProgress = (done: number, total: number): void =>
+        void connection
+          .sendNotification(checkProgressNotification, { done, total })
+          .catch(() => abortController.abort());
+      const plans = await getStore(session).check.run(toFilePaths(uris), {
+        signal: abortController.signal,
+        onProgress,
+      });
+      if (token.isCancellationRequested)
+        return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
+      return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";
+    },
+  );
 }
 
 /**
- * Builds a key to deduplicate findings. `scope` is the name of the rendered unit, since the finding may be shown in any of its files, or
- * the file's path if the file is applied as written.
+ * Builds a key to deduplicate findings. `scope` is the name of the rendered unit, since the finding may be shown in any
+ * of its files, or the file's path if the file is applied as written.
  */
 function getFindingKey(finding: Finding, scope: string | undefined): string {
   return JSON.stringify([scope, finding.object && getViewObjectId(finding.object), getViewFindingId(finding)]);

@@ -11,11 +11,21 @@ import type { Changes } from "../background/model.ts";
 import type { FileStanding } from "../store/model.ts";
 import { listPlansOfFile } from "../store/standing.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
-import { countBlockers, describeBlockers, describeOldProblems, isOldError, selectCausedByChanges } from "../views/changes/ownProblems.ts";
+import {
+  countBlockers,
+  describeBlockers,
+  describeOldProblems,
+  isOldError,
+  selectCausedByChanges,
+} from "../views/changes/ownProblems.ts";
 import { shortenPaths } from "../views/shortPaths.ts";
 import { describePlanStatus, rankIcon } from "./statusItem.ts";
 
-export const checkingStatus: StatusBarState = { icon: "checking", text: "checking…", tooltip: "Finding out what your changes will do" };
+export const checkingStatus: StatusBarState = {
+  icon: "checking",
+  text: "checking…",
+  tooltip: "Finding out what your changes will do",
+};
 
 /**
  * The status of an open file once the store has chosen its plans. `ownStatus` is the status by the file's own plans.
@@ -30,7 +40,8 @@ export function describeStandingStatus(
   if (status === undefined) return ownStatus && withCoverage(ownStatus, changes);
   // An open file's own status has more detail, but cannot tell which problems are old.
   const saysTheSame = source === "own" && status.icon !== "dataLoss" && !listFindings(plans).some(isOldError);
-  if (ownStatus !== undefined && saysTheSame && rankIcon(ownStatus) <= rankIcon(status)) return withCoverage(ownStatus, changes);
+  if (ownStatus !== undefined && saysTheSame && rankIcon(ownStatus) <= rankIcon(status))
+    return withCoverage(ownStatus, changes);
   return withCoverage({ ...status, ...(ownStatus?.canMove && { canMove: true }) }, changes);
 }
 
@@ -44,7 +55,11 @@ export function describeHarmfulChanges(changes: Changes, unsavedFiles: readonly 
 }
 
 /** Marks a status that depends on unsaved text, and removes its tick, since an apply reads the files on disk. */
-export function markUnsaved(status: StatusBarState, unsavedFiles: readonly string[], activeFile?: string): StatusBarState {
+export function markUnsaved(
+  status: StatusBarState,
+  unsavedFiles: readonly string[],
+  activeFile?: string,
+): StatusBarState {
   if (unsavedFiles.length === 0) return status;
   const { icon, text, tooltip } = status;
   const names = formatList(unsavedFiles.map((file) => path.basename(file)));
@@ -65,34 +80,51 @@ function describeUnitStatus(plan: Plan, activeFile: string | undefined): StatusB
   if (status.icon === "dataLoss") return status;
   const blockerCount = countBlockers(shownPlan);
   if (blockerCount > 0) return { ...status, text: name(`your change is ${describeBlockers(blockerCount)}`) };
-  const omittedCount = listFindings([plan]).filter(isOldError).length - listFindings([shownPlan]).filter(isOldError).length;
-  if (omittedCount === 0) return verdict === undefined || status.icon === "unchanged" ? status : { ...status, text: name(status.text) };
+  const omittedCount =
+    listFindings([plan]).filter(isOldError).length - listFindings([shownPlan]).filter(isOldError).length;
+  if (omittedCount === 0)
+    return verdict === undefined || status.icon === "unchanged" ? status : { ...status, text: name(status.text) };
   // The apply as a whole still fails, so it gets no tick.
   const oldProblems = describeOldProblems(omittedCount);
-  if (shownPlan.objects.length + shownPlan.findings.length === 0) return { ...status, icon: "information", text: name(oldProblems) };
+  if (shownPlan.objects.length + shownPlan.findings.length === 0)
+    return { ...status, icon: "information", text: name(oldProblems) };
   const icon = status.icon === "unchanged" ? "information" : status.icon;
   return { ...status, icon, text: name(status.text), tooltip: `${status.tooltip}\nNot counted: ${oldProblems}` };
 }
 
 /** Leads with the most urgent of the plans. */
-function describeChangeStatus(plans: readonly Plan[], { comparisons }: Changes, activeFile?: string): StatusBarState | undefined {
-  const [first, ...others] = plans.map((plan) => describeUnitStatus(plan, activeFile)).sort((a, b) => rankIcon(a) - rankIcon(b));
+function describeChangeStatus(
+  plans: readonly Plan[],
+  { comparisons }: Changes,
+  activeFile?: string,
+): StatusBarState | undefined {
+  const [first, ...others] = plans
+    .map((plan) => describeUnitStatus(plan, activeFile))
+    .sort((a, b) => rankIcon(a) - rankIcon(b));
   if (first === undefined) return undefined;
   const further = others.filter(({ icon }) => icon !== "unchanged");
   const changingCount = further.filter(({ icon }) => icon === "fails" || icon === "changes").length;
   const uncheckedCount = first.icon === "changes" ? further.length - changingCount : 0;
-  const extras = [changingCount > 0 ? `${changingCount} more` : [], uncheckedCount > 0 ? `${uncheckedCount} not checked` : []];
+  const extras = [
+    changingCount > 0 ? `${changingCount} more` : [],
+    uncheckedCount > 0 ? `${uncheckedCount} not checked` : [],
+  ];
   const { ref, clusterProblem } = comparisons.find(({ isSimulated }) => isSimulated) ?? {};
   const nextStep = clusterProblem === undefined ? "Click to connect" : toSanitizedLine(`No cluster: ${clusterProblem}`);
   const caveat = ref === undefined ? [] : `Compared with ${ref}: other managers' fields were not seen. ${nextStep}`;
   return {
     ...first,
-    text: [first.text, first.icon === "dataLoss" ? [] : extras, clusterProblem === undefined ? [] : "no cluster"].flat(2).join(" · "),
+    text: [first.text, first.icon === "dataLoss" ? [] : extras, clusterProblem === undefined ? [] : "no cluster"]
+      .flat(2)
+      .join(" · "),
     tooltip: [first.tooltip, further.slice(0, 3).map(({ text }) => text), caveat].flat().join("\n"),
   };
 }
 
-/** Adds what the plan of the changes leaves out. If that plan has failed, nothing is known of the other units, so there is no tick. */
+/**
+ * Adds what the plan of the changes leaves out. If that plan has failed, nothing is known of the other units, so there
+ * is no tick.
+ */
 function withCoverage(status: StatusBarState, { comparisons }: Changes): StatusBarState {
   const { icon, text, tooltip } = status;
   const problem = comparisons.find((comparison) => comparison.problem !== undefined)?.problem;

@@ -32,12 +32,17 @@ export function listConflictSteps(
   // Both titles open the same review. If no conflict's advice is to remove a field, merging or taking the live value is
   // the better fix, so the title does not mention removal.
   const advisesRemoval = conflicts.some(({ removalResult }) => removalResult !== undefined);
-  const title = advisesRemoval ? "Remove fields I don't own…" : `Resolve the ${conflicts.length === 1 ? "conflict" : "conflicts"}…`;
+  const title = advisesRemoval
+    ? "Remove fields I don't own…"
+    : `Resolve the ${conflicts.length === 1 ? "conflict" : "conflicts"}…`;
   const fix = { runs: "removeUnowned", title } as const;
   if (build === undefined) return [fix];
   const unitFix = { ...fix, unit: build.unit.id };
   if (conflicts.length > maxLocatedConflicts) return [unitFix, { runs: "menu", title: "Show the conflicts" }];
-  const elsewhereCount = conflicts.filter((finding) => mapFindingToSource(analysis, build, finding)?.file !== file.path).length;
-  const place = elsewhereCount === 1 ? "the conflict in another file" : `the ${elsewhereCount} conflicts in other files`;
+  const elsewhereCount = conflicts.filter(
+    (finding) => mapFindingToSource(analysis, build, finding)?.file !== file.path,
+  ).length;
+  const place =
+    elsewhereCount === 1 ? "the conflict in another file" : `the ${elsewhereCount} conflicts in other files`;
   return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: `Show ${place}` }];
 }

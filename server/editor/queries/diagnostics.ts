@@ -20,8 +20,8 @@ export async function listDiagnostics(context: QueryContext, uri: string): Promi
 }
 
 /**
- * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
- * if the rest of the overlay affects their applier or a new object's prerequisites.
+ * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns
+ * undefined if the rest of the overlay affects their applier or a new object's prerequisites.
  */
 async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise<OpenFile | undefined> {
   const { analysis, builds, changeEvents, isVisible } = context;
@@ -29,10 +29,12 @@ async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise
   const file = openFiles.get(uri);
   const build = file && builds.getBuild(file);
   const isInteractive = keepsFresh && debounceMs > 0;
-  if (file === undefined || build === undefined || !isInteractive || filesAlreadyQueried.has(file) || !isVisible(file)) return undefined;
+  if (file === undefined || build === undefined || !isInteractive || filesAlreadyQueried.has(file) || !isVisible(file))
+    return undefined;
   filesAlreadyQueried.add(file);
   const documentsFromFile = listDocumentsFromFile(build, file);
-  if (documentsFromFile.length > maxObjectsLoadedEarly || documentsFromFile.length === build.file.parts.length) return undefined;
+  if (documentsFromFile.length > maxObjectsLoadedEarly || documentsFromFile.length === build.file.parts.length)
+    return undefined;
   const objectsFromFile = documentsFromFile.flatMap((yamlDocument) => analysis.listObjects(build.file, yamlDocument));
   const pendingObjects = objectsFromFile.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
   const liveReads = Promise.all(pendingObjects.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
@@ -52,7 +54,9 @@ async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise
 function outlineDecidedPlans(context: QueryContext, file: OpenFile): ReadonlyMap<UnitBuild, Plan> {
   if (!listBuilds(context.builds.listUnits(file)).some((build) => isDecidedByComparison(build.file))) return new Map();
   return new Map(
-    outlineFileUnits(context, file).flatMap(({ build, plan }) => (build && isDecidedByComparison(build.file) ? [[build, plan]] : [])),
+    outlineFileUnits(context, file).flatMap(({ build, plan }) =>
+      build && isDecidedByComparison(build.file) ? [[build, plan]] : [],
+    ),
   );
 }
 

@@ -27,8 +27,18 @@ import {
   type OpenFile,
   type YamlDocument,
 } from "../../unit/openFiles/public.ts";
-import { describeObjectVerdict, explainSkippedFileRole, formatNotChecked, listFindings } from "../../unit/plan/public.ts";
-import { isRenderedPosition, listFixesInScope, outlineFileUnits, type QueryContext } from "../../unit/queries/public.ts";
+import {
+  describeObjectVerdict,
+  explainSkippedFileRole,
+  formatNotChecked,
+  listFindings,
+} from "../../unit/plan/public.ts";
+import {
+  isRenderedPosition,
+  listFixesInScope,
+  outlineFileUnits,
+  type QueryContext,
+} from "../../unit/queries/public.ts";
 import type { DryRunReport, FileFix, LocatedHover } from "../../unit/types/public.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
@@ -44,52 +54,68 @@ export async function findHover(
   offset: number,
   findStanding?: StandingFinder,
 ): Promise<LocatedHover | undefined> {
-  const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
+  const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } =
+    context;
   const { openFiles, live } = sources;
   await waitUntilReadyWhileTyping();
   const file = openFiles.get(uri);
   const overlay = file && chooseOverlayForHover(context, file, offset);
   const build = overlay ?? (file && findBuildAt(file, offset));
   const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
-  if (file !== undefined && removalHover !== undefined && mayRemoveObjects(context, file, findStanding)) return removalHover;
+  if (file !== undefined && removalHover !== undefined && mayRemoveObjects(context, file, findStanding))
+    return removalHover;
   const overrideHover = file && build && buildOverriddenValueHover(context, build, file, offset);
   if (overrideHover !== undefined) return overrideHover;
-  const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
+  const position =
+    file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
   if (file === undefined || position === undefined) return undefined;
   // A kustomization line that sets no field belongs to no object.
-  if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end) return undefined;
+  if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end)
+    return undefined;
   const { version } = file;
   const { object } = position;
   const { role, target } = object.file;
   if (isComparedWithLive(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
-    await Promise.race([live.fetch(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
+    await Promise.race([
+      live.fetch(target, object.summary.key, true),
+      new Promise((resolve) => setTimeout(resolve, hoverWaitMs)),
+    ]);
   }
   if (openFiles.get(uri) !== file || file.version !== version) return undefined;
   const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
   const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object, findStanding) };
   const hover = buildObjectHover(context, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
   if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
-    const fixes = hover.actions.includes("resolve") ? [] : listFixesInScope({ context, file, build }, position.range, false);
+    const fixes = hover.actions.includes("resolve")
+      ? []
+      : listFixesInScope({ context, file, build }, position.range, false);
     return adaptHoverToSource(hover, position, build, selectHoverLinkFixes(fixes));
   }
   return hover && prependDryRunReport(hover, verifications.getReport(object));
 }
 
 /**
- * Among the overlays that may apply a file, chooses one with an error at the offset, or else the first. The hover names the chosen overlay.
+ * Among the overlays that may apply a file, chooses one with an error at the offset, or else the first. The hover names
+ * the chosen overlay.
  */
-function chooseOverlayForHover({ analysis, builds }: QueryContext, file: OpenFile, offset: number): UnitBuild | undefined {
+function chooseOverlayForHover(
+  { analysis, builds }: QueryContext,
+  file: OpenFile,
+  offset: number,
+): UnitBuild | undefined {
   const overlays = listBuilds(builds.listUnits(file), "candidate");
   return overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ?? overlays[0];
 }
 
 function hasErrorAt(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, offset: number): boolean {
-  return listFindingsFromFile(analysis, build, file).some(({ range, severity }) => severity === "error" && containsOffset(range, offset));
+  return listFindingsFromFile(analysis, build, file).some(
+    ({ range, severity }) => severity === "error" && containsOffset(range, offset),
+  );
 }
 
 /**
- * Returns the hover about deleted objects, unless there is also an error at the offset, as can happen on a chart's version line. The
- * error's hover wins because it links to the fixes.
+ * Returns the hover about deleted objects, unless there is also an error at the offset, as can happen on a chart's
+ * version line. The error's hover wins because it links to the fixes.
  */
 function findDeletedObjectsHover(
   { analysis, builds, sources: { pruning } }: QueryContext,
@@ -97,7 +123,10 @@ function findDeletedObjectsHover(
   build: UnitBuild | undefined,
   offset: number,
 ): LocatedHover | undefined {
-  const appliedFiles = [build?.file ?? file, ...listBuilds(builds.listUnits(file), "configures").map((configured) => configured.file)];
+  const appliedFiles = [
+    build?.file ?? file,
+    ...listBuilds(builds.listUnits(file), "configures").map((configured) => configured.file),
+  ];
   const [hover] = appliedFiles.flatMap((appliedFile) => pruning.hoverAt(file, appliedFile, offset) ?? []);
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
@@ -124,14 +153,22 @@ function describeVerdictOf(
   const standing = findStanding?.(units.map(({ plan }) => plan));
   if (standing?.source === "pending" && planned?.action !== "fail") return "Checking…";
   const commitPlan = unit && standing?.source === "commit" ? findCoveringPlan(standing.plans, unit.plan) : undefined;
-  const plannedInCommit = commitPlan?.objects.find((candidate) => getObjectId(candidate.object) === getObjectId(object.summary.key));
+  const plannedInCommit = commitPlan?.objects.find(
+    (candidate) => getObjectId(candidate.object) === getObjectId(object.summary.key),
+  );
   if (standing !== undefined && commitPlan !== undefined && plannedInCommit !== undefined)
-    return describeObjectVerdict(plannedInCommit, [commitPlan, ...standing.plans.filter((plan) => plan !== commitPlan)]);
+    return describeObjectVerdict(plannedInCommit, [
+      commitPlan,
+      ...standing.plans.filter((plan) => plan !== commitPlan),
+    ]);
   const otherPlans = units.flatMap((other) => (other === unit || other.relation === "candidate" ? [] : other.plan));
   return unit && planned && describeObjectVerdict(planned, [unit.plan, ...otherPlans]);
 }
 
-/** Builds the hover for an offset in an object. `problem` is the reason why the object's rendered form is unknown, if it is. */
+/**
+ * Builds the hover for an offset in an object. `problem` is the reason why the object's rendered form is unknown, if it
+ * is.
+ */
 function buildObjectHover(
   { analysis, sources }: QueryContext,
   object: LocatedObject,
@@ -145,7 +182,9 @@ function buildObjectHover(
   if (!isLiveObjectView && isComparedWithLive(summary, file.role)) {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return undefined;
-    const objectFindings = analysis.getDocumentAnalysis(file, yamlDocument).findings.filter((entry) => entry.objectIndex === objectIndex);
+    const objectFindings = analysis
+      .getDocumentAnalysis(file, yamlDocument)
+      .findings.filter((entry) => entry.objectIndex === objectIndex);
     const hover = buildHover(
       hasUnparsedRanges(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
       documentOffset,
@@ -156,7 +195,10 @@ function buildObjectHover(
     const [firstFinding] = hover?.findings ?? [];
     if (locatedHover?.range === undefined || firstFinding === undefined) return locatedHover;
     // The finding's range may cover a different word than the hovered one.
-    const { start } = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, firstFinding.range), yamlDocument.start);
+    const { start } = shiftRange(
+      mapRangeToCurrentText(yamlDocument.lastValidParse, firstFinding.range),
+      yamlDocument.start,
+    );
     if (locatedHover.actions.includes("resolve")) return { ...locatedHover, fixLinksOffset: start };
     const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listHoverLinkFixes);
     return { ...locatedHover, fixes: selectHoverLinkFixes(fixes), fixLinksOffset: start };
@@ -167,12 +209,21 @@ function buildObjectHover(
   if (isLiveObjectView) {
     const kind = sources.kinds.getKindInfo(file.target, parsedObject.apiVersion, parsedObject.kind);
     const hoverContext = { document, object: parsedObject, kind, now: sources.clock(), names: file.names };
-    return locateHover(yamlDocument, buildLiveObjectHover(hoverContext, decodeLiveObject(parsedObject.value), documentOffset));
+    return locateHover(
+      yamlDocument,
+      buildLiveObjectHover(hoverContext, decodeLiveObject(parsedObject.value), documentOffset),
+    );
   }
   const reason = problem ?? explainSkippedFileRole(file.role) ?? summary.namelessReason;
   return reason === undefined
     ? undefined
-    : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], fixLinksOffset: offset };
+    : {
+        markdown: formatNotChecked(escapeMarkdown(reason)),
+        range: undefined,
+        actions: [],
+        fixes: [],
+        fixLinksOffset: offset,
+      };
 }
 
 /**
@@ -180,16 +231,21 @@ function buildObjectHover(
  * its title, since a hover does not compute fixes for a whole file.
  */
 function selectHoverLinkFixes(fixes: readonly FileFix[]): LocatedHover["fixes"] {
-  return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }]));
+  return fixes.flatMap(({ title, link }) =>
+    link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }],
+  );
 }
 
 /** Prepends the dry-run result, if any, to a hover on the whole object. */
 function prependDryRunReport(hover: LocatedHover, report: DryRunReport | undefined): LocatedHover {
   if (report === undefined || !hover.actions.includes("verify")) return hover;
   const omittedCount = report.details.length - maxDryRunDetails;
-  const details = [...report.details.slice(0, maxDryRunDetails), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
-  // Keep the line breaks: the server lists each manager on one line and its fields on the next, so on a single line a field would seem to
-  // belong to the next manager.
+  const details = [
+    ...report.details.slice(0, maxDryRunDetails),
+    ...(omittedCount > 0 ? [`and ${omittedCount} more`] : []),
+  ];
+  // Keep the line breaks: the server lists each manager on one line and its fields on the next, so on a single line a
+  // field would seem to belong to the next manager.
   const summary = report.summary.split("\n").map((line) => escapeMarkdown(line).replace(/^- /, "• "));
   const lines = [summary.join("  \n"), ...details.map((detail) => `- ${escapeMarkdown(detail)}`)];
   const actions = report.outcome === "failed" ? hover.actions : hover.actions.filter((action) => action !== "verify");

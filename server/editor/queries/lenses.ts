@@ -1,6 +1,6 @@
 /**
- * The code lenses of an open file: one above each object that the apply affects or that declares a unit, one for all unchanged objects,
- * and one for each release of a chart or values file.
+ * The code lenses of an open file: one above each object that the apply affects or that declares a unit, one for all
+ * unchanged objects, and one for each release of a chart or values file.
  */
 
 import { shiftRange } from "../../../shared/manifest/model.ts";
@@ -33,7 +33,11 @@ interface Verdict extends LocatedLens {
 /** How many verdicts a lens spells out. */
 const maxVerdictsPerLens = 2;
 
-const releaseChoiceLens: LocatedLens = { range: { start: 0, end: 0 }, title: "Not checked: choose the release", opens: "menu" };
+const releaseChoiceLens: LocatedLens = {
+  range: { start: 0, end: 0 },
+  title: "Not checked: choose the release",
+  opens: "menu",
+};
 
 export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   if (["chart", "values"].includes(file.role.kind) && needsHelmReleaseChoice(context, file)) return [releaseChoiceLens];
@@ -44,7 +48,9 @@ export function listLenses(context: QueryContext, file: OpenFile): readonly Loca
   const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
   // In a template, a failing object's lens already shows its release's verdict and fix, so the release needs none.
   const isRepeated = ({ unit, outcome }: Verdict): boolean =>
-    file.role.kind === "template" && outcome === "fail" && objectLenses.some((lens) => lens.unit === unit && lens.outcome === "fail");
+    file.role.kind === "template" &&
+    outcome === "fail" &&
+    objectLenses.some((lens) => lens.unit === unit && lens.outcome === "fail");
   const distinctUnitLenses = unitLenses.filter((lens) => !isRepeated(lens));
   if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, distinctUnitLenses);
   // A patch or a generator's input has no object to put a lens on.
@@ -66,23 +72,37 @@ function addUnitSteps<Lens extends LocatedLens>(
   return [{ ...lens, steps: listConflictSteps(analysis, file, build, failingObjects) }];
 }
 
-/** Gives each object one lens, for its own verdicts and those of the units that it declares. A click opens the most urgent. */
-function joinVerdicts(file: OpenFile, objectVerdicts: readonly Verdict[], unitVerdicts: readonly Verdict[]): readonly LocatedLens[] {
+/**
+ * Gives each object one lens, for its own verdicts and those of the units that it declares. A click opens the most
+ * urgent.
+ */
+function joinVerdicts(
+  file: OpenFile,
+  objectVerdicts: readonly Verdict[],
+  unitVerdicts: readonly Verdict[],
+): readonly LocatedLens[] {
   const getStart = ({ range }: Verdict): number => range.start;
   const verdictsByDocument = groupBy(objectVerdicts, (verdict) => findDocumentAt(file, getStart(verdict)));
   const movedVerdicts = unitVerdicts.map((verdict) => {
     const neighbours = verdictsByDocument.get(findDocumentAt(file, getStart(verdict))) ?? [];
-    return { ...verdict, range: (neighbours.findLast((other) => getStart(other) <= getStart(verdict)) ?? verdict).range };
+    return {
+      ...verdict,
+      range: (neighbours.findLast((other) => getStart(other) <= getStart(verdict)) ?? verdict).range,
+    };
   });
   // Releases have no object in a chart's or a values file, and each needs a lens that opens its preview.
   const getPlace = (verdict: Verdict): unknown =>
-    verdict.object === undefined && ["chart", "values"].includes(file.role.kind) ? verdict : findLineStart(file.text, getStart(verdict));
+    verdict.object === undefined && ["chart", "values"].includes(file.role.kind)
+      ? verdict
+      : findLineStart(file.text, getStart(verdict));
   return [...groupBy([...objectVerdicts, ...movedVerdicts], getPlace).values()].flatMap((verdicts) => {
     const sorted = [...verdicts].sort((a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome));
     const titles = [...new Set(sorted.map(({ title }) => title))];
     const rest = titles.length > maxVerdictsPerLens ? [`${titles.length - maxVerdictsPerLens} more`] : [];
     const title = [...titles.slice(0, maxVerdictsPerLens), ...rest].join(" · ");
-    return sorted.slice(0, 1).map(({ outcome, ...lens }) => ({ ...lens, title, ...(outcome === "fail" && { isFailure: true as const }) }));
+    return sorted
+      .slice(0, 1)
+      .map(({ outcome, ...lens }) => ({ ...lens, title, ...(outcome === "fail" && { isFailure: true as const }) }));
   });
 }
 
@@ -99,20 +119,25 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
   const lens = { range: { start, end: start }, opens: "preview", unit: id, outcome: summary.outcome } as const;
   if (build?.release !== undefined) {
     if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
-    const isAmbiguous = units.filter((other) => other.build?.release !== undefined && other.plan.unit.name === name).length > 1;
-    const target = isAmbiguous ? ` in ${[build.release.rules?.context, build.release.namespace].filter(Boolean).join("/")}` : "";
+    const isAmbiguous =
+      units.filter((other) => other.build?.release !== undefined && other.plan.unit.name === name).length > 1;
+    const target = isAmbiguous
+      ? ` in ${[build.release.rules?.context, build.release.namespace].filter(Boolean).join("/")}`
+      : "";
     const origin = build.release.isOnlyInCluster ? ` (the chart's only release, in ${build.release.namespace})` : "";
     return { ...lens, title: appendVerdict(formatReleaseTitle(plan, name + target + origin), [plan]) };
   }
   if (isOwnUnit(unit)) {
-    const previewLens = relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
+    const previewLens =
+      relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
     return previewLens && { ...lens, ...previewLens };
   }
   // A HelmRelease or Application gets a lens for the unit that it deploys. Otherwise the verdict on the resource itself
   // would be mistaken for the verdict on that unit.
   if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
   const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
-  if (reason?.cause === "other-files") return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
+  if (reason?.cause === "other-files")
+    return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
   const remark = reason ? ` (${reason.shortReason ?? reason.reason})` : "";
   return { ...lens, title: `${name}: ${appendVerdict(describeSummary(summary), [plan])}${remark}` };
 }
@@ -188,7 +213,9 @@ function listObjectLenses(
       outcome: planned.action,
       range: object.range,
       object: object.summary.key,
-      title: [describeObjectVerdict(planned, plans, getUnitName(plan)), verifications.describeResult(object) ?? []].flat().join(" · "),
+      title: [describeObjectVerdict(planned, plans, getUnitName(plan)), verifications.describeResult(object) ?? []]
+        .flat()
+        .join(" · "),
       opens: planned.notChecked === undefined ? "preview" : "menu",
       ...(build && { unit: build.unit.id }),
       ...(planned.action === "fail" && { steps: listConflictSteps(analysis, file, build, [object]) }),
@@ -196,7 +223,8 @@ function listObjectLenses(
   }
 
   const lensesPerDocument = appliedFile.parts.map(
-    (document, index) => keptLenses[index] ?? shownEntries.filter(({ object }) => object.yamlDocument === document).map(createVerdict),
+    (document, index) =>
+      keptLenses[index] ?? shownEntries.filter(({ object }) => object.yamlDocument === document).map(createVerdict),
   );
   lastLensesByFile.set(appliedFile, lensesPerDocument);
   const lenses = appliedFile.parts.flatMap(({ start }, index) =>

@@ -13,10 +13,15 @@ import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../un
 import type { QueryContext } from "../../unit/queries/public.ts";
 import type { LocatedFieldOwners } from "../session/model.ts";
 
-export function listLineOwners({ analysis, builds }: QueryContext, file: OpenFile, range: Range): readonly LocatedFieldOwners[] {
+export function listLineOwners(
+  { analysis, builds }: QueryContext,
+  file: OpenFile,
+  range: Range,
+): readonly LocatedFieldOwners[] {
   const build = builds.getBuild(file);
   const applyingBuilds = listBuilds(builds.listUnits(file), "applies", "candidate");
-  if (applyingBuilds.length === 0) return file.parts.flatMap((part) => findManifestFieldOwners(analysis, file, part, range));
+  if (applyingBuilds.length === 0)
+    return file.parts.flatMap((part) => findManifestFieldOwners(analysis, file, part, range));
   const lineOwners = applyingBuilds.flatMap((applyingBuild) =>
     findRenderedFieldOwners(analysis, applyingBuild, file, range).map((owners) =>
       build === undefined ? prefixNoteWithOverlay(owners, applyingBuild) : owners,
@@ -39,55 +44,86 @@ function findManifestFieldOwners(
     const column = line.search(/[^\s-]/);
     const offset = start + index + column;
     const documentOffset = mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start);
-    const snapshot = snapshots.find((candidate) => candidate !== undefined && containsOffset(candidate.object.range, documentOffset));
-    const fieldAtOffset = snapshot && column >= 0 ? fieldPathAtOffset(snapshot.object, documentOffset, snapshot.kind.type) : undefined;
+    const snapshot = snapshots.find(
+      (candidate) => candidate !== undefined && containsOffset(candidate.object.range, documentOffset),
+    );
+    const fieldAtOffset =
+      snapshot && column >= 0 ? fieldPathAtOffset(snapshot.object, documentOffset, snapshot.kind.type) : undefined;
     const location =
-      snapshot && fieldAtOffset && findFieldLocations(snapshot.object, fieldAtOffset.path, snapshot.kind.type)[fieldAtOffset.ordinal];
+      snapshot &&
+      fieldAtOffset &&
+      findFieldLocations(snapshot.object, fieldAtOffset.path, snapshot.kind.type)[fieldAtOffset.ordinal];
     if (snapshot === undefined || location === undefined) return [];
-    const owners = describeLineOwners(snapshot, location.path, location.value.end > documentOffset - column + line.length);
+    const owners = describeLineOwners(
+      snapshot,
+      location.path,
+      location.value.end > documentOffset - column + line.length,
+    );
     return owners === undefined
       ? []
       : [{ ...owners, offset, isRepeated: owners.isRepeated || location.entry.start < documentOffset - column }];
   });
 }
 
-function findRenderedFieldOwners(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, range: Range): readonly LocatedFieldOwners[] {
+function findRenderedFieldOwners(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
+  file: OpenFile,
+  range: Range,
+): readonly LocatedFieldOwners[] {
   return build.rendering.objects.flatMap(({ sources }, index) =>
     [...sources].flatMap(([pointer, source]) => {
       const location = source.file === file.path ? source : source.writtenBy;
       const yamlDocument = build.file.parts[index];
-      if (location === undefined || location.file !== file.path || yamlDocument === undefined || pointer === "") return [];
+      if (location === undefined || location.file !== file.path || yamlDocument === undefined || pointer === "")
+        return [];
       if (location === source && source.isDeclaration && !isFieldKeyInTemplate(file, source, pointer)) return [];
       const offset = (location.key ?? location.value).start;
-      const snapshot = offset >= range.start && offset < range.end ? analysis.getSnapshots(build.file, yamlDocument)[0] : undefined;
+      const snapshot =
+        offset >= range.start && offset < range.end ? analysis.getSnapshots(build.file, yamlDocument)[0] : undefined;
       if (snapshot === undefined) return [];
       const path = jsonPointerToFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
       // A template line's range ends with the line, even where the YAML below it belongs to the same field.
       const lineEnd = endOfLine(file.text, offset);
-      const owners = describeLineOwners(snapshot, path, location.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)));
+      const owners = describeLineOwners(
+        snapshot,
+        path,
+        location.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)),
+      );
       return owners === undefined ? [] : [{ ...owners, offset }];
     }),
   );
 }
 
 /**
- * Whether a source is the template line with the field's own key. Other declarations, such as a chart's version, stand for many fields,
- * and a note there would seem to be about the line's own value.
+ * Whether a source is the template line with the field's own key. Other declarations, such as a chart's version, stand
+ * for many fields, and a note there would seem to be about the line's own value.
  */
 function isFieldKeyInTemplate({ role, text }: OpenFile, { key }: FieldSource, pointer: string): boolean {
-  return role.kind === "template" && key !== undefined && pointer.endsWith(appendToPointer("", text.slice(key.start, key.end)));
+  return (
+    role.kind === "template" &&
+    key !== undefined &&
+    pointer.endsWith(appendToPointer("", text.slice(key.start, key.end)))
+  );
 }
 
 function prefixNoteWithOverlay(owners: LocatedFieldOwners, { name }: UnitBuild): LocatedFieldOwners {
   return owners.note === undefined ? owners : { ...owners, note: `${name}: ${owners.note}` };
 }
 
-/** Keeps one entry per source line. A line can set many fields, and one that another field manager owns is preferred. */
-function keepOneOwnersEntryPerLine(lineOwners: readonly LocatedFieldOwners[], text: string): readonly LocatedFieldOwners[] {
+/**
+ * Keeps one entry per source line. A line can set many fields, and one that another field manager owns is preferred.
+ */
+function keepOneOwnersEntryPerLine(
+  lineOwners: readonly LocatedFieldOwners[],
+  text: string,
+): readonly LocatedFieldOwners[] {
   const getPriority = ({ others, isOwn, isRepeated }: LocatedFieldOwners): number =>
     (others.length > 0 ? 4 : 0) + (isOwn ? 0 : 2) + (isRepeated ? 0 : 1);
   const ownersByLineStart = new Map(
-    lineOwners.toSorted((a, b) => getPriority(a) - getPriority(b)).map((owners) => [startOfLine(text, owners.offset), owners]),
+    lineOwners
+      .toSorted((a, b) => getPriority(a) - getPriority(b))
+      .map((owners) => [startOfLine(text, owners.offset), owners]),
   );
   return [...ownersByLineStart.values()].sort((a, b) => a.offset - b.offset);
 }

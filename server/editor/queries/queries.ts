@@ -1,4 +1,7 @@
-/** The editor's queries about open files, with the work done in one module per feature. Each answer is about the newest text. */
+/**
+ * The editor's queries about open files, with the work done in one module per feature. Each answer is about the newest
+ * text.
+ */
 
 import { fileURLToPath } from "node:url";
 import { parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
@@ -34,7 +37,8 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
   const noObject = { problem: noObjectHereMessage };
   return {
     getStatus: (uri) => withFile(uri, undefined, (file) => describeFileStatus(context, file)),
-    menuAt: (uri, offset, findStanding) => withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset, findStanding)),
+    menuAt: (uri, offset, findStanding) =>
+      withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset, findStanding)),
     getLenses: (uri) => withFile(uri, [], (file) => listLenses(context, file)),
     ownersIn: (uri, range) => withFile(uri, [], (file) => listLineOwners(context, file, range)),
     fixesAt: (uri, range) => withFile(uri, [], (file) => listQuickFixes(context, file, range)),
@@ -62,13 +66,19 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
       withObjectAt<string | undefined>(uri, offset, noObjectHereMessage, (object) => {
         const snapshot = analysis.getSnapshot(object);
         const release = snapshot && findHelmReleaseOfObject(snapshot);
-        return release === undefined ? "Helm doesn't apply this object" : releases.readReleaseSecret(object.file.target, release);
+        return release === undefined
+          ? "Helm doesn't apply this object"
+          : releases.readReleaseSecret(object.file.target, release);
       }),
     verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, noObject, verifications.propose),
     verifyAt: (uri, offset, confirmedDryRun) =>
-      withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) => verifications.run(object, confirmedDryRun)),
+      withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) =>
+        verifications.run(object, confirmedDryRun),
+      ),
     async getTarget(uri) {
-      const target = openFiles.get(uri)?.target ?? targets.resolve(uri.startsWith("file:") ? fileURLToPath(uri) : undefined, undefined);
+      const target =
+        openFiles.get(uri)?.target ??
+        targets.resolve(uri.startsWith("file:") ? fileURLToPath(uri) : undefined, undefined);
       return clusters.resolveTarget(target);
     },
   };

@@ -2,7 +2,13 @@
 
 import type { StatusBarState, StatusIcon } from "../../../shared/messages.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
-import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
+import {
+  findMostCommonString,
+  formatCount,
+  formatList,
+  pluralize,
+  toSanitizedLine,
+} from "../../../shared/util/text.ts";
 import {
   appendVerdict,
   applierQuestion,
@@ -20,7 +26,10 @@ import {
 import type { Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 
 export interface PlanStatus extends StatusBarState {
-  /** The status text without the cluster's name, such as "2 apply conflicts". Present only if some of the result is known. */
+  /**
+   * The status text without the cluster's name, such as "2 apply conflicts". Present only if some of the result is
+   * known.
+   */
   readonly verdict?: string;
 }
 
@@ -61,8 +70,11 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
       ? appendVerdict(describeSummary(summary), plans)
       : describeDataLoss(loss).replace(/^./, (first) => first.toLowerCase());
   // An Application that stays OutOfSync gets no tick.
-  const icon = outcome === "unchanged" && describeUnexpectedVerdict(plans) !== "" ? "information" : iconByOutcome[outcome];
-  const leadingObjects = objects.filter(({ action, live }) => action === outcome && live !== undefined && "source" in live);
+  const icon =
+    outcome === "unchanged" && describeUnexpectedVerdict(plans) !== "" ? "information" : iconByOutcome[outcome];
+  const leadingObjects = objects.filter(
+    ({ action, live }) => action === outcome && live !== undefined && "source" in live,
+  );
   const places = listDistinct((leadingObjects.length > 0 ? leadingObjects : objects).map(getPlaceName));
   const appliers = listDistinct(objects.map(({ appliedBy }) => appliedBy));
   // Name a unit's failure in the tooltip, since its diagnostic may be in a file that is not open.
@@ -79,8 +91,10 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
     listVerdictLines(plans),
     detail ?? [],
   ];
-  const obstacle = outcome === "fail" || loss !== undefined ? undefined : findObstacle(objects, outcome === "notChecked");
-  const hasVerdict = obstacle?.text === undefined && (loss !== undefined || outcome !== "notChecked" || counts.unchanged > 0);
+  const obstacle =
+    outcome === "fail" || loss !== undefined ? undefined : findObstacle(objects, outcome === "notChecked");
+  const hasVerdict =
+    obstacle?.text === undefined && (loss !== undefined || outcome !== "notChecked" || counts.unchanged > 0);
   return {
     icon: loss === undefined ? (obstacle?.icon ?? icon) : "dataLoss",
     text: toSanitizedLine(obstacle?.text ?? [verdict, ...(places.length === 1 ? places : [])].join(" · ")),
@@ -98,7 +112,10 @@ function listDistinct(texts: readonly (string | undefined)[]): readonly string[]
  * Finds what keeps objects from being checked, if the user can remove it. Only an undecided applier is reported ahead
  * of a predicted change.
  */
-function findObstacle(objects: readonly PlannedObject[], isMostUrgent: boolean): { icon: StatusIcon; text?: string } | undefined {
+function findObstacle(
+  objects: readonly PlannedObject[],
+  isMostUrgent: boolean,
+): { icon: StatusIcon; text?: string } | undefined {
   if (objects.some(needsApplierChoice)) return { icon: "question", text: applierQuestion };
   if (!isMostUrgent) return undefined;
   if (objects.length > 0 && objects.every(({ notChecked }) => notChecked?.cause === "other-target"))
@@ -110,7 +127,8 @@ function findObstacle(objects: readonly PlannedObject[], isMostUrgent: boolean):
   }
   for (const { live } of uncheckedObjects) {
     if (live?.state === "untrusted") return { icon: "notConnected", text: "workspace not trusted" };
-    if (live?.state === "off") return { icon: "notConnected", ...(live.connect && { text: `not connected · ${live.connect.context}` }) };
+    if (live?.state === "off")
+      return { icon: "notConnected", ...(live.connect && { text: `not connected · ${live.connect.context}` }) };
   }
   const isReading = objects.length > 0 && objects.every(({ live }) => live?.state === "pending");
   return isReading ? { icon: "information", text: "reading the live object" } : undefined;
@@ -136,12 +154,19 @@ export function describeClusterFailure(object: PlannedObject): string | undefine
 /** Describes progress in a long file, whose objects are not all read at once. */
 function describeProgress(objects: readonly PlannedObject[]): string | undefined {
   const checkedCount = objects.filter(({ live }) => live?.state !== "pending").length;
-  return checkedCount === 0 || checkedCount === objects.length ? undefined : `${checkedCount} of ${objects.length} objects checked so far`;
+  return checkedCount === 0 || checkedCount === objects.length
+    ? undefined
+    : `${checkedCount} of ${objects.length} objects checked so far`;
 }
 
-/** Describes the most common reason why objects were not checked, such as "35 objects: connection refused", or else the first gap. */
+/**
+ * Describes the most common reason why objects were not checked, such as "35 objects: connection refused", or else the
+ * first gap.
+ */
 function describeMostCommonReason(plans: readonly Plan[], objects: readonly PlannedObject[]): string | undefined {
-  const { text, count } = findMostCommonString(objects.map(explainMissingResult).filter((reason) => reason !== undefined));
+  const { text, count } = findMostCommonString(
+    objects.map(explainMissingResult).filter((reason) => reason !== undefined),
+  );
   if (count > 0) return pluralize(objects.length, text, `${formatCount(count, "object")}: ${text}`);
   const [gap] = plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut.filter(({ broken }) => broken)]);
   if (gap !== undefined) return `Not checked: ${gap.reason}`;
@@ -152,6 +177,9 @@ function describeMostCommonReason(plans: readonly Plan[], objects: readonly Plan
 function explainMissingResult(object: PlannedObject): string | undefined {
   const { action, live } = object;
   // The status text already says that the cluster is not connected, or that it is being read.
-  if (action === "outOfScope" || live?.state === "pending" || (live?.state === "off" && live.connect !== undefined)) return undefined;
-  return live !== undefined && "message" in live && object.unnamed === undefined ? live.message : explainUncheckedObject(object);
+  if (action === "outOfScope" || live?.state === "pending" || (live?.state === "off" && live.connect !== undefined))
+    return undefined;
+  return live !== undefined && "message" in live && object.unnamed === undefined
+    ? live.message
+    : explainUncheckedObject(object);
 }

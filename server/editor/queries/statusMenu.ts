@@ -1,7 +1,13 @@
 /** The menu of the status bar item. */
 
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
-import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow, StatusMenu } from "../../../shared/messages.ts";
+import type {
+  ApplierChoice,
+  ApplierMenuRow,
+  ClusterMenuRow,
+  NamespaceMenuRow,
+  StatusMenu,
+} from "../../../shared/messages.ts";
 import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -41,14 +47,19 @@ export async function buildStatusMenu(
   const rules = path === undefined ? undefined : sources.files.getRules(path);
   const { live } = snapshot ?? {};
   const readableRelease = snapshot && findHelmReleaseOfObject(snapshot);
-  const release = readableRelease && { name: readableRelease.name, namespace: readableRelease.namespace, isKnown: readableRelease.isKnown };
+  const release = readableRelease && {
+    name: readableRelease.name,
+    namespace: readableRelease.namespace,
+    isKnown: readableRelease.isKnown,
+  };
   const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
   // A shared base or a values file may have no object of its own, but its findings still come from a comparison.
   const liveStates = plans.flatMap(({ objects }) => objects.flatMap((planned) => planned.live ?? []));
   const comparedLive = live ?? liveStates.find((state) => "source" in state) ?? liveStates[0];
   const standing = findStanding?.(plans);
   const cluster = comparedLive === undefined ? await sources.clusters.resolveTarget(target) : undefined;
-  const connectedContext = cluster !== undefined && "connected" in cluster && cluster.connected ? cluster.context : undefined;
+  const connectedContext =
+    cluster !== undefined && "connected" in cluster && cluster.connected ? cluster.context : undefined;
   return {
     ...(icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
     ...((icon === "unreachable" || icon === "notConnected") && { opensAt: "comparedWith" }),
@@ -68,7 +79,11 @@ export async function buildStatusMenu(
       isChosen: target.insteadOf !== undefined,
       ...(snapshot && omitsNamespace(snapshot) && { namespace: buildNamespaceRow(snapshot, target, rules) }),
     },
-    canCheck: isFresh && live.source.from === "cluster" && snapshot?.applier.decided === true && snapshot.applier.with === "server-side",
+    canCheck:
+      isFresh &&
+      live.source.from === "cluster" &&
+      snapshot?.applier.decided === true &&
+      snapshot.applier.with === "server-side",
     hasLive: live?.state === "live" || live?.state === "ownersUnknown",
     canMove: live?.state === "live" && isAppliedClientSide(live.live),
     canConnect: comparedLive?.state === "off" && comparedLive.connect !== undefined,
@@ -134,13 +149,23 @@ function buildAppliedByRow(
   };
 }
 
-/** Finds the comment that names the field manager. That of a rendered object is in the file that declares the object. */
-function findManagerComment(file: OpenFile, build: UnitBuild | undefined, object: LocatedObject): ApplierMenuRow["comment"] {
+/**
+ * Finds the comment that names the field manager. That of a rendered object is in the file that declares the object.
+ */
+function findManagerComment(
+  file: OpenFile,
+  build: UnitBuild | undefined,
+  object: LocatedObject,
+): ApplierMenuRow["comment"] {
   const path = build && locateObjectSource(build, build.file.parts.indexOf(object.yamlDocument)).file;
   const [uri, text] =
-    path === undefined || path === file.path ? [file.uri, file.text] : [toUri(path), build?.rendering.files.get(path) ?? ""];
+    path === undefined || path === file.path
+      ? [file.uri, file.text]
+      : [toUri(path), build?.rendering.files.get(path) ?? ""];
   const offset = text.search(/^#[ \t]*field-manager:/m);
-  return offset < 0 ? undefined : { uri, position: { line: createLineIndex(text).positionAt(offset).line, character: 0 } };
+  return offset < 0
+    ? undefined
+    : { uri, position: { line: createLineIndex(text).positionAt(offset).line, character: 0 } };
 }
 
 /** Whether a namespaced object omits its namespace, so that the user can choose one. */
@@ -148,10 +173,19 @@ function omitsNamespace({ object, kind }: Snapshot): boolean {
   return kind.namespaced && object.namespace === undefined;
 }
 
-function buildNamespaceRow({ live }: Snapshot, { namespace }: ClusterTarget, rules: ResolvedProjectConfig | undefined): NamespaceMenuRow {
+function buildNamespaceRow(
+  { live }: Snapshot,
+  { namespace }: ClusterTarget,
+  rules: ResolvedProjectConfig | undefined,
+): NamespaceMenuRow {
   const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
-  const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
-  return { name: source?.namespace ?? namespace ?? "", text: toSanitizedLine(text), isSetByProjectConfig: rules?.namespace !== undefined };
+  const text =
+    source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
+  return {
+    name: source?.namespace ?? namespace ?? "",
+    text: toSanitizedLine(text),
+    isSetByProjectConfig: rules?.namespace !== undefined,
+  };
 }
 
 /** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
@@ -162,18 +196,35 @@ function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
       : [];
   const liveManagerChoices = entries.map(({ manager, operation }): ApplierChoice => {
     const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
-    return { manager, applyWith, text: toSanitizedLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
+    return {
+      manager,
+      applyWith,
+      text: toSanitizedLine(describeAppliedBy({ manager, with: applyWith })),
+      detail: "seen on the object",
+    };
   });
   const kubectlChoices: readonly ApplierChoice[] = [
-    { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
-    { manager: "kubectl-client-side-apply", applyWith: "client-side", text: "client-side by kubectl", detail: "kubectl apply" },
+    {
+      manager: "kubectl",
+      applyWith: "server-side",
+      text: "server-side as kubectl",
+      detail: "kubectl apply --server-side",
+    },
+    {
+      manager: "kubectl-client-side-apply",
+      applyWith: "client-side",
+      text: "client-side by kubectl",
+      detail: "kubectl apply",
+    },
   ];
   return [...groupBy([...liveManagerChoices, ...kubectlChoices], ({ text }) => text).values()].map(([first]) => first);
 }
 
 function findKubeContext(live: LiveStatus | undefined): Pick<ClusterMenuRow, "context"> {
   if (live?.state === "off" && live.connect !== undefined) return { context: live.connect.context };
-  return live !== undefined && "source" in live && live.source.from === "cluster" ? { context: live.source.context } : {};
+  return live !== undefined && "source" in live && live.source.from === "cluster"
+    ? { context: live.source.context }
+    : {};
 }
 
 /** Names the cluster or saved file. The namespace is left out if the file's overlays may each have their own. */

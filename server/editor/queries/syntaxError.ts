@@ -13,7 +13,10 @@ import type { FileSyntaxError } from "../store/model.ts";
  */
 const appliedRoles: readonly FileRole["kind"][] = ["manifest", "overlayInput", "kustomization"];
 
-export function findSyntaxError({ sources: { documentCache } }: QueryContext, file: OpenFile): FileSyntaxError | undefined {
+export function findSyntaxError(
+  { sources: { documentCache } }: QueryContext,
+  file: OpenFile,
+): FileSyntaxError | undefined {
   if (!appliedRoles.includes(file.role.kind)) return undefined;
   const document = file.parts.find((part) => {
     const { kind, objects } = documentCache.summary(part);
@@ -23,5 +26,7 @@ export function findSyntaxError({ sources: { documentCache } }: QueryContext, fi
   if (document === undefined || error === undefined) return undefined;
   const { line } = createLineIndex(file.text).positionAt(error.range.start);
   const finding = createSyntaxFinding(file.path ?? file.uri, error, line);
-  return finding && { finding, line, documentRange: { start: document.start, end: document.start + document.text.length } };
+  return (
+    finding && { finding, line, documentRange: { start: document.start, end: document.start + document.text.length } }
+  );
 }

@@ -1,4 +1,7 @@
-/** The status of everything that is applied with an open file: its unit or each overlay that may apply it, and what it configures. */
+/**
+ * The status of everything that is applied with an open file: its unit or each overlay that may apply it, and what it
+ * configures.
+ */
 
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
@@ -31,8 +34,10 @@ export function describeFileStatus(context: QueryContext, file: OpenFile): Statu
   const fileStatus = combineUnitStatuses(context, file, units);
   if (fileStatus === undefined) return undefined;
   const { icon, text, tooltip, canMove, verdict } = fileStatus;
-  const isIndexIncomplete = verdict !== undefined && context.builds.listUnits(file).some(({ relation }) => relation === "unindexed");
-  const notes = context.builds.getBuild(file)?.release === undefined ? [] : units.flatMap(({ plan }) => plan.notes ?? []);
+  const isIndexIncomplete =
+    verdict !== undefined && context.builds.listUnits(file).some(({ relation }) => relation === "unindexed");
+  const notes =
+    context.builds.getBuild(file)?.release === undefined ? [] : units.flatMap(({ plan }) => plan.notes ?? []);
   // Skip the note on estimated removals: the tooltip already says that Helm's last release is not read.
   const note = notes.find((text) => text !== estimatedRemovalsNote);
   return {
@@ -62,7 +67,11 @@ const releaseNeededStatus: StatusBarState = {
 };
 
 /** Lists the status of each unit, most urgent first. */
-export function listUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): readonly UnitStatus[] {
+export function listUnitStatuses(
+  context: QueryContext,
+  file: OpenFile,
+  units: readonly PlannedFileUnit[],
+): readonly UnitStatus[] {
   const statuses = units.map((unit) => {
     const status = describePlanStatus([unit.plan], context.sources.pruning.describeDeletions(unit.build?.file ?? file));
     return { ...unit, ...status, label: toSanitizedLine(prefixUnitName(getUnitName(unit.plan), status.text)) };
@@ -70,11 +79,17 @@ export function listUnitStatuses(context: QueryContext, file: OpenFile, units: r
   return statuses.sort((a, b) => rankIcon(a) - rankIcon(b));
 }
 
-function combineUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
+function combineUnitStatuses(
+  context: QueryContext,
+  file: OpenFile,
+  units: readonly PlannedFileUnit[],
+): PlanStatus | undefined {
   const ownUnits = units.filter(isOwnUnit);
   const otherUnits = units.filter((unit) => !isOwnUnit(unit));
   const otherStatuses = listUnitStatuses(context, file, otherUnits);
-  const affectedUnits = otherStatuses.filter(({ icon }) => icon === "dataLoss" || icon === "fails" || icon === "changes");
+  const affectedUnits = otherStatuses.filter(
+    ({ icon }) => icon === "dataLoss" || icon === "fails" || icon === "changes",
+  );
   const unaffectedUnits = otherUnits.filter(({ plan }) => !affectedUnits.some((unit) => unit.plan === plan));
   const ownStatus =
     ownUnits.length > 1
@@ -82,10 +97,14 @@ function combineUnitStatuses(context: QueryContext, file: OpenFile, units: reado
       : describeOwnUnit(context, file, [...ownUnits, ...unaffectedUnits]);
   // What a HelmRelease or Application does to its unit matters more than the change to the resource itself.
   const [urgentUnit, ...furtherUnits] = affectedUnits;
-  const isOwnFirst = ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
+  const isOwnFirst =
+    ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
   if (urgentUnit === undefined || isOwnFirst) return ownStatus;
   const { notChecked } = summarize(units.flatMap(({ plan }) => (plan === urgentUnit.plan ? [] : plan))).counts;
-  const extras = [furtherUnits.length > 0 ? `${furtherUnits.length} more` : [], notChecked > 0 ? `${notChecked} not checked` : []];
+  const extras = [
+    furtherUnits.length > 0 ? `${furtherUnits.length} more` : [],
+    notChecked > 0 ? `${notChecked} not checked` : [],
+  ];
   return {
     ...ownStatus,
     ...urgentUnit,
@@ -98,14 +117,22 @@ function combineUnitStatuses(context: QueryContext, file: OpenFile, units: reado
  * The status of the unit that applies the file, which is the first of `units`. The others neither fail nor change, but
  * remove the tick if they were not checked.
  */
-function describeOwnUnit(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
+function describeOwnUnit(
+  context: QueryContext,
+  file: OpenFile,
+  units: readonly PlannedFileUnit[],
+): PlanStatus | undefined {
   const [ownUnit] = units;
   if (ownUnit === undefined) return undefined;
   const { plan, build } = ownUnit;
-  if (plan.objects.every(({ notChecked }) => notChecked?.cause === "invalid-input") && summarize([plan]).outcome !== "fail") {
+  if (
+    plan.objects.every(({ notChecked }) => notChecked?.cause === "invalid-input") &&
+    summarize([plan]).outcome !== "fail"
+  ) {
     const skipStatus = explainSkippedFile(context, build?.file ?? file);
     // Most YAML files have nothing to do with Kubernetes, and get no status.
-    if (skipStatus !== undefined || (build === undefined && units.length === 1 && plan.objects.length === 0)) return skipStatus;
+    if (skipStatus !== undefined || (build === undefined && units.length === 1 && plan.objects.length === 0))
+      return skipStatus;
   }
   const plans = units.map((unit) => unit.plan);
   const status = describePlanStatus(plans, context.sources.pruning.describeDeletions(build?.file ?? file));
@@ -123,7 +150,9 @@ function combineOverlayStatuses(
   const overlays = listUnitStatuses(context, file, candidates);
   if (overlays.every(({ verdict }) => verdict === undefined)) return explainSkippedFile(context, file);
   const statuses = [...overlays, ...otherStatuses.filter(({ plan }) => summarize([plan]).outcome === "notChecked")];
-  const labels = statuses.slice(0, maxOverlaysInText).map(({ plan, verdict = "not checked" }) => `${plan.unit.name}: ${verdict}`);
+  const labels = statuses
+    .slice(0, maxOverlaysInText)
+    .map(({ plan, verdict = "not checked" }) => `${plan.unit.name}: ${verdict}`);
   const text = toSanitizedLine(
     [...labels, ...(statuses.length > labels.length ? [`${statuses.length - labels.length} more`] : [])].join(" · "),
   );
@@ -137,7 +166,10 @@ function combineOverlayStatuses(
 }
 
 /** Explains why a file that looks like Kubernetes manifests is not checked. */
-function explainSkippedFile({ sources: { documentCache, live }, builds }: QueryContext, file: OpenFile): StatusBarState | undefined {
+function explainSkippedFile(
+  { sources: { documentCache, live }, builds }: QueryContext,
+  file: OpenFile,
+): StatusBarState | undefined {
   const problem = findUnitProblem(builds.listUnits(file));
   const needsOverlayChoice = problem !== undefined && builds.listOverlayPaths(file).length > 1;
   for (const yamlDocument of file.parts) {
@@ -147,7 +179,11 @@ function explainSkippedFile({ sources: { documentCache, live }, builds }: QueryC
       return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
     const [skippedDocument] = listSkippedDocuments({ documentCache, live }, file, yamlDocument, problem);
     if (needsOverlayChoice && skippedDocument !== undefined)
-      return { icon: "question", text: "choose an overlay", tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
+      return {
+        icon: "question",
+        text: "choose an overlay",
+        tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)),
+      };
     if (skippedDocument === undefined || !yamlDocument.text.includes("apiVersion")) continue;
     const tooltip = toSanitizedLine(formatNotChecked(skippedDocument.reason));
     if (file.role.kind === "misconfigured") return { icon: "fails", text: ".field-ownership.yaml is broken", tooltip };
@@ -156,7 +192,9 @@ function explainSkippedFile({ sources: { documentCache, live }, builds }: QueryC
   }
   // A values file contains no objects, so the loop above cannot report why it was not rendered.
   const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";
-  return isUnexplained ? { icon: "information", text: "not checked", tooltip: toSanitizedLine(formatNotChecked(problem)) } : undefined;
+  return isUnexplained
+    ? { icon: "information", text: "not checked", tooltip: toSanitizedLine(formatNotChecked(problem)) }
+    : undefined;
 }
 
 /** Short labels for the status bar. */

@@ -1,4 +1,7 @@
-/** Provides remote source resolvers and tool paths for an editor session, in which settings and workspace trust can change at any time. */
+/**
+ * Provides remote source resolvers and tool paths for an editor session, in which settings and workspace trust can
+ * change at any time.
+ */
 
 import type { Settings } from "../../../shared/settings.ts";
 import { toolPathEnvVariables } from "../../io/files/public.ts";
@@ -12,7 +15,11 @@ import type { Session } from "./model.ts";
 
 export interface EditorRemoteSourcesOptions {
   readonly env: NodeJS.ProcessEnv;
-  readonly getWorkspaceState: () => { readonly settings: Settings; readonly trusted: boolean; readonly roots: readonly string[] };
+  readonly getWorkspaceState: () => {
+    readonly settings: Settings;
+    readonly trusted: boolean;
+    readonly roots: readonly string[];
+  };
   /** Called when a download ends, or when a setting that affects rendering changes. */
   readonly onChange: () => void;
   readonly onConsentNeeded: (host: string) => void;
@@ -53,7 +60,10 @@ export function createEditorRemoteSources(options: EditorRemoteSourcesOptions): 
     for (const name of ["kubectl", "kustomize", "helm"] as const)
       env[toolPathEnvVariables[name]] = settings[`tools.${name}`] || baseEnv[toolPathEnvVariables[name]];
     const previousFingerprint = configFingerprint;
-    configFingerprint = JSON.stringify([roots, Object.entries(settings).filter(([name]) => /^(?:fetch|tools)\./.test(name))]);
+    configFingerprint = JSON.stringify([
+      roots,
+      Object.entries(settings).filter(([name]) => /^(?:fetch|tools)\./.test(name)),
+    ]);
     if (previousFingerprint === undefined || previousFingerprint === configFingerprint) return;
     resetFetcher();
     onChange();

@@ -58,7 +58,10 @@ export interface EditorQueries extends ObjectQueries {
   getFixAll(uri: string, isExplicit: boolean): Promise<FileFix | undefined>;
   /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
   getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
-  /** Simulates the resolutions of a contested field; undefined if it is no longer contested, or while its file is half typed. */
+  /**
+   * Simulates the resolutions of a contested field; undefined if it is no longer contested, or while its file is half
+   * typed.
+   */
   tryField(uri: string, field: ReviewFocus): Promise<TriedField | undefined>;
   compareField(uri: string, field: ReviewFocus): Promise<FieldComparison | undefined>;
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
@@ -69,7 +72,9 @@ export interface EditorQueries extends ObjectQueries {
   verifyPlanAt(uri: string, offset: number): Promise<DryRunProposal>;
   /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
   verifyAt(uri: string, offset: number, confirmedDryRun: PlannedDryRun): Promise<DryRunReport>;
-  /** Returns a live object for display. `offsetOrId` is an offset in the file, or an object ID from an earlier response. */
+  /**
+   * Returns a live object for display. `offsetOrId` is an offset in the file, or an object ID from an earlier response.
+   */
   getLiveObject(uri: string, offsetOrId: number | string, extractForManager?: string): Promise<LiveObjectResponse>;
   /** Previews the migration to server-side apply for the object at an offset. */
   migrationAt(uri: string, offset: number): Promise<BeforeAfterPreview>;

@@ -1,6 +1,7 @@
 /**
- * A finding belongs in one file, and has an echo in those that the user may be looking at instead: the template that prints a value, or
- * the edited file from which an object has gone. An echo is dropped while the finding itself is shown.
+ * A finding belongs in one file, and has an echo in those that the user may be looking at instead: the template that
+ * prints a value, or the edited file from which an object has gone. An echo is dropped while the finding itself is
+ * shown.
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -16,7 +17,9 @@ export async function omitEchoes(
   if (homeFiles.size === 0) return findings;
   const shownFindings = [findings, ...(await Promise.all([...homeFiles].map(listOpenFindings)))].flat();
   const shownIds = new Set(shownFindings.filter(({ homeFile }) => homeFile === undefined).flatMap(listProblemIds));
-  return findings.filter((finding) => finding.homeFile === undefined || !listProblemIds(finding).every((id) => shownIds.has(id)));
+  return findings.filter(
+    (finding) => finding.homeFile === undefined || !listProblemIds(finding).every((id) => shownIds.has(id)),
+  );
 }
 
 /**
@@ -24,5 +27,7 @@ export async function omitEchoes(
  */
 function listProblemIds(finding: FileFinding): readonly string[] {
   const { code, lostObjects = [] } = finding;
-  return lostObjects.length === 0 ? [identifyFinding(finding)] : lostObjects.map((lost) => `${code} ${formatObjectKey(lost)}`);
+  return lostObjects.length === 0
+    ? [identifyFinding(finding)]
+    : lostObjects.map((lost) => `${code} ${formatObjectKey(lost)}`);
 }

@@ -15,7 +15,9 @@ import type { Obstacle } from "./model.ts";
  * chosen for that file, if any.
  */
 export function findPlanObstacle(ownPlans: readonly Plan[], commitPlans: readonly Plan[]): Obstacle | undefined {
-  return findClusterObstacle(ownPlans.flatMap(({ objects }) => objects)) ?? findBuildObstacle([...ownPlans, ...commitPlans]);
+  return (
+    findClusterObstacle(ownPlans.flatMap(({ objects }) => objects)) ?? findBuildObstacle([...ownPlans, ...commitPlans])
+  );
 }
 
 function findClusterObstacle(objects: readonly PlannedObject[]): Obstacle | undefined {
@@ -23,7 +25,8 @@ function findClusterObstacle(objects: readonly PlannedObject[]): Obstacle | unde
   for (const planned of objects) {
     const { live, action } = planned;
     if (action === "outOfScope") continue;
-    if (live?.state === "off" && live.connect !== undefined) return { kind: "notConnected", context: live.connect.context };
+    if (live?.state === "off" && live.connect !== undefined)
+      return { kind: "notConnected", context: live.connect.context };
     const reason = describeClusterFailure(planned);
     if (reason !== undefined) return { kind: "unreachable", reason };
   }
@@ -31,14 +34,23 @@ function findClusterObstacle(objects: readonly PlannedObject[]): Obstacle | unde
 }
 
 function hasCurrentAnswer({ live }: PlannedObject): boolean {
-  return live?.state === "absent" || live?.state === "ownersUnknown" || (live?.state === "live" && live.stale === undefined);
+  return (
+    live?.state === "absent" || live?.state === "ownersUnknown" || (live?.state === "live" && live.stale === undefined)
+  );
 }
 
 /**
  * The causes that mean that a unit does not build. For the other causes, the status menu asks the user for what is
  * missing.
  */
-const buildCauses: readonly Gap["cause"][] = ["tool-missing", "render-failed", "invalid-input", "not-fetched", "unsupported", "too-large"];
+const buildCauses: readonly Gap["cause"][] = [
+  "tool-missing",
+  "render-failed",
+  "invalid-input",
+  "not-fetched",
+  "unsupported",
+  "too-large",
+];
 
 function findBuildObstacle(plans: readonly Plan[]): Obstacle | undefined {
   if (plans.some(({ objects }) => objects.length > 0) || summarize(plans).outcome !== "notChecked") return undefined;
@@ -63,7 +75,8 @@ export function reportSyntaxErrors(comparison: Comparison, isUnsaved: (file: str
       return createSyntaxFinding(file, syntaxError, plan.texts.positionAt(file, syntaxError.range.start).line) ?? [];
     });
     if (findings.length === 0) return plan;
-    const isReported = ({ file }: { readonly file: string }): boolean => findings.some((finding) => finding.file === file);
+    const isReported = ({ file }: { readonly file: string }): boolean =>
+      findings.some((finding) => finding.file === file);
     return {
       ...plan,
       findings: [...plan.findings, ...findings],

@@ -58,7 +58,10 @@ export interface PlanStore {
   /** Returns the plans that stand for a target, with the details that the request asks for. */
   planTarget(request: DetailsRequest): Promise<readonly Plan[]>;
   readText(file: string): Promise<string>;
-  /** Calls the listener when plans of the commit have become outdated or current, and when a file has become saved or unsaved. */
+  /**
+   * Calls the listener when plans of the commit have become outdated or current, and when a file has become saved or
+   * unsaved.
+   */
   onChange(listener: () => void): void;
 }
 
@@ -94,7 +97,8 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
   function announce(): void {
     for (const listener of listeners) listener();
   }
-  const readText = async (file: string): Promise<string> => findOpenText(file) ?? (await readTextFile(file, maxFileBytes));
+  const readText = async (file: string): Promise<string> =>
+    findOpenText(file) ?? (await readTextFile(file, maxFileBytes));
   const check = createWorkspaceCheck({ createService: () => session.createService(), readText, onChange: announce });
   changes?.onChange(announce);
   let latest: PlanSnapshot = { version: 0, changes: noChanges, check: check.get() };
@@ -119,7 +123,8 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
 
   function getSnapshot(): PlanSnapshot {
     const current = { changes: getChanges(), check: check.get() };
-    if (current.changes !== latest.changes || current.check !== latest.check) latest = { ...current, version: latest.version + 1 };
+    if (current.changes !== latest.changes || current.check !== latest.check)
+      latest = { ...current, version: latest.version + 1 };
     return latest;
   }
 
@@ -135,7 +140,8 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
     const isChanged = isOfChanges(snapshot, id);
     const isKept = isChanged || (!followsCluster && isCheckCurrent(snapshot, plan));
     const kept = getOrCompute(detailsByPlan, findCommitPlan(snapshot, id) ?? plan, () => new Map<string, Plan>());
-    const detailed = (isKept ? kept.get(key) : undefined) ?? (await (isChanged ? changes : check)?.planUnit(id, options));
+    const detailed =
+      (isKept ? kept.get(key) : undefined) ?? (await (isChanged ? changes : check)?.planUnit(id, options));
     if (kept.size >= maxKeptDetailsPerUnit) kept.clear();
     if (detailed !== undefined && isKept && getSnapshot().version === snapshot.version) kept.set(key, detailed);
     return detailed === undefined ? [] : [detailed];
@@ -146,13 +152,18 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
     return isOfChanges(snapshot, plan.unit.id) ? plan : ((await check.planUnit(plan.unit.id, {})) ?? plan);
   }
 
-  async function planStanding(snapshot: PlanSnapshot, request: DetailsRequest, filePlans: readonly Plan[]): Promise<readonly Plan[]> {
+  async function planStanding(
+    snapshot: PlanSnapshot,
+    request: DetailsRequest,
+    filePlans: readonly Plan[],
+  ): Promise<readonly Plan[]> {
     const { target, file, selectObjectIds, details, followsCluster = false } = request;
     const standingPlans = selectTargetPlans(snapshot, target, file, filePlans);
     const ownPlans = standingPlans.filter((plan) => filePlans.includes(plan));
     const commitPlans: Plan[] = [];
     for (const plan of standingPlans)
-      if (!ownPlans.includes(plan)) commitPlans.push(target.object === undefined ? await replanIfChecked(snapshot, plan) : plan);
+      if (!ownPlans.includes(plan))
+        commitPlans.push(target.object === undefined ? await replanIfChecked(snapshot, plan) : plan);
     const objectIds = new Set(selectObjectIds([...commitPlans, ...ownPlans]));
     const options: PlanOptions = {
       ...details,
@@ -161,7 +172,9 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
       detailsFor: ({ object }) => objectIds.has(getViewObjectId(object)),
     };
     const key = JSON.stringify([details, ...objectIds]);
-    const detailedPlans = (await Promise.all(commitPlans.map((plan) => addDetails(snapshot, plan, options, key, followsCluster)))).flat();
+    const detailedPlans = (
+      await Promise.all(commitPlans.map((plan) => addDetails(snapshot, plan, options, key, followsCluster)))
+    ).flat();
     const detailedFilePlans = ownPlans.length === 0 ? [] : await session.getPlans(target.uri, options);
     return [
       ...(target.unit === undefined ? selectFilePlans(detailedPlans, file) : detailedPlans),
@@ -191,11 +204,15 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
         summarize(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";
       return keepsLastAnswer ? undefined : { kind: "halfTyped", line: error.line };
     },
-    findPlanObstacle: async (uri, { plans }) => findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), plans),
+    findPlanObstacle: async (uri, { plans }) =>
+      findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), plans),
     async listUnsavedInputs(uri, file, { plans }) {
       const files = unsavedFiles.list();
       if (files.every((other) => other === file)) return files;
-      const inputs = listInputFiles(getSnapshot(), [...plans, ...(await session.getPlans(uri, { objectFindings: false }))]);
+      const inputs = listInputFiles(getSnapshot(), [
+        ...plans,
+        ...(await session.getPlans(uri, { objectFindings: false })),
+      ]);
       return files.filter((other) => other === file || inputs.has(other));
     },
     async readChanges(openFiles) {
@@ -203,7 +220,8 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
       for (const { uri, file } of openFiles) {
         if (getSnapshot().changes.isOutdated || !isKnownToCommit(getSnapshot(), file)) continue;
         const outlines = await session.getPlans(uri, { objectFindings: false });
-        if (outlines.some((plan) => addsFailureToChanges(getSnapshot(), plan))) failingPlans.push(...(await session.getPlans(uri, {})));
+        if (outlines.some((plan) => addsFailureToChanges(getSnapshot(), plan)))
+          failingPlans.push(...(await session.getPlans(uri, {})));
       }
       return addOwnFailures(getSnapshot(), failingPlans);
     },
@@ -226,8 +244,16 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
   };
 }
 
-/** Selects the plans that stand for a target: some of `filePlans`, which are the open file's own, or those of the commit. */
-function selectTargetPlans(snapshot: PlanSnapshot, target: PreviewTarget, file: string, filePlans: readonly Plan[]): readonly Plan[] {
+/**
+ * Selects the plans that stand for a target: some of `filePlans`, which are the open file's own, or those of the
+ * commit.
+ */
+function selectTargetPlans(
+  snapshot: PlanSnapshot,
+  target: PreviewTarget,
+  file: string,
+  filePlans: readonly Plan[],
+): readonly Plan[] {
   if (target.unit === undefined) {
     const { source, plans } = findFileStanding(snapshot, file, filePlans);
     return source === "commit" ? plans : filePlans;
@@ -235,7 +261,11 @@ function selectTargetPlans(snapshot: PlanSnapshot, target: PreviewTarget, file: 
   const commitPlan = findCommitPlan(snapshot, target.unit);
   if (commitPlan === undefined) return filePlans.filter(({ unit }) => unit.id === target.unit);
   // An open file's plan has no base, so it has no diff for an object that was not checked.
-  if (commitPlan.objects.some(({ object, differsFromBase }) => differsFromBase && getViewObjectId(object) === target.object))
+  if (
+    commitPlan.objects.some(
+      ({ object, differsFromBase }) => differsFromBase && getViewObjectId(object) === target.object,
+    )
+  )
     return [commitPlan];
   const ownPlans = filePlans.filter((plan) => findCoveringPlan([commitPlan], plan) !== undefined);
   const doOwnPlansStand = ownPlans.every((plan) => chooseUnitPlan(snapshot, plan) === plan);

@@ -1,10 +1,11 @@
 /**
- * Decides which plan stands for an object, and whether it is current. Nothing outside the store compares the three sources:
+ * Decides which plan stands for an object, and whether it is current. Nothing outside the store compares the three
+ * sources:
  *
  * - The plan of the user's changes stands for the units that they affect.
  * - Check Workspace stands for another unit while it is current, if an open file cannot have the whole answer.
- * - An open file's own plan stands everywhere else. It also stands where it has the same answer, since it knows dry runs and more fixes,
- *   and where it knows of a failure that the commit cannot rule out.
+ * - An open file's own plan stands everywhere else. It also stands where it has the same answer, since it knows dry
+ *   runs and more fixes, and where it knows of a failure that the commit cannot rule out.
  */
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
@@ -31,7 +32,9 @@ const indexPlans = memoize((plans: readonly Plan[]) => {
 const listArrivingIds = memoize(
   (plans: readonly Plan[]) =>
     new Set(
-      plans.flatMap(({ objects }) => objects.flatMap(({ object, handover }) => (handover?.role === "arrives" ? getObjectId(object) : []))),
+      plans.flatMap(({ objects }) =>
+        objects.flatMap(({ object, handover }) => (handover?.role === "arrives" ? getObjectId(object) : [])),
+      ),
     ),
 );
 
@@ -61,12 +64,15 @@ export function findCoveringPlan(plans: readonly Plan[], { unit }: Plan): Plan |
   const { file } = unit.declaredAt;
   const hasManifest = ({ objects }: Plan): boolean => objects.some((planned) => planned.file === file);
   return (
-    indexPlans(plans).byUnitId.get(unit.id) ?? (unit.source.kind === "files" ? listPlansOfFile(plans, file).find(hasManifest) : undefined)
+    indexPlans(plans).byUnitId.get(unit.id) ??
+    (unit.source.kind === "files" ? listPlansOfFile(plans, file).find(hasManifest) : undefined)
   );
 }
 
 export function isCheckCurrent({ check }: PlanSnapshot, { texts }: Plan): boolean {
-  return !check.isOutdated && (check.editedFiles.size === 0 || !texts.files.some((file) => check.editedFiles.has(file)));
+  return (
+    !check.isOutdated && (check.editedFiles.size === 0 || !texts.files.some((file) => check.editedFiles.has(file)))
+  );
 }
 
 /** Whether a plan of the commit may concern a file. If not, the file's own plans are used without comparing them. */
@@ -81,12 +87,16 @@ export function isKnownToCheck({ check }: PlanSnapshot, file: string): boolean {
 /** Chooses between an open file's own plan and the commit's plan of the same unit. */
 export function chooseUnitPlan(snapshot: PlanSnapshot, ownPlan: Plan): Plan {
   const changePlan = findCoveringPlan(listChangePlans(snapshot.changes), ownPlan);
-  if (changePlan !== undefined) return hasSameAnswer(ownPlan, changePlan) || knowsOfFailure(ownPlan, changePlan) ? ownPlan : changePlan;
+  if (changePlan !== undefined)
+    return hasSameAnswer(ownPlan, changePlan) || knowsOfFailure(ownPlan, changePlan) ? ownPlan : changePlan;
   const checkedPlan = findCoveringPlan(snapshot.check.plans, ownPlan);
-  if (checkedPlan === undefined || !isCheckCurrent(snapshot, checkedPlan) || knowsOfFailure(ownPlan, checkedPlan)) return ownPlan;
+  if (checkedPlan === undefined || !isCheckCurrent(snapshot, checkedPlan) || knowsOfFailure(ownPlan, checkedPlan))
+    return ownPlan;
   // Check Workspace does not follow changes in the cluster, so prefer it only if the open file's plan lacks objects or
   // the result depends on other units.
-  return lacksObjects(ownPlan) || dependsOnOtherUnits(checkedPlan, ownPlan, snapshot.check.plans) ? checkedPlan : ownPlan;
+  return lacksObjects(ownPlan) || dependsOnOtherUnits(checkedPlan, ownPlan, snapshot.check.plans)
+    ? checkedPlan
+    : ownPlan;
 }
 
 /** Lists the plans of Check Workspace that replace an open file's own. */
@@ -117,9 +127,14 @@ export function findFileStanding(snapshot: PlanSnapshot, file: string, ownPlans:
   };
 }
 
-/** Lists the files on which the verdict of a file's plans rests. A plain manifest is applied by itself, and rests on no other. */
+/**
+ * Lists the files on which the verdict of a file's plans rests. A plain manifest is applied by itself, and rests on no
+ * other.
+ */
 export function listInputFiles({ changes }: PlanSnapshot, plans: readonly Plan[]): ReadonlySet<string> {
-  const hasOtherUnits = plans.some(({ objects }) => objects.some(({ handover, fate }) => handover !== undefined || fate !== undefined));
+  const hasOtherUnits = plans.some(({ objects }) =>
+    objects.some(({ handover, fate }) => handover !== undefined || fate !== undefined),
+  );
   return new Set(
     [...plans, ...(hasOtherUnits ? listChangePlans(changes) : [])].flatMap(({ unit, texts }) =>
       unit.source.kind === "files" && unit.deployer === undefined
@@ -150,7 +165,12 @@ function hasSameAnswer(ownPlan: Plan, plan: Plan): boolean {
 const describeAnswer = memoize((plan: Plan): string => {
   const changing = plan.objects.filter(({ action }) => action !== "unchanged");
   const answers = changing.map(({ object, action, fate }) => `${getObjectId(object)} ${action} ${fate?.when ?? "now"}`);
-  return JSON.stringify([answers.sort(), plan.findings.filter(isHarm).length, plan.decision?.verdict, summarize([plan]).outcome]);
+  return JSON.stringify([
+    answers.sort(),
+    plan.findings.filter(isHarm).length,
+    plan.decision?.verdict,
+    summarize([plan]).outcome,
+  ]);
 });
 
 function knowsOfFailure(ownPlan: Plan, plan: Plan): boolean {
@@ -167,7 +187,10 @@ function listOwnFailures({ objects }: Plan, plan: Plan): readonly PlannedObject[
   const plannedById = new Map(plan.objects.map((planned) => [getObjectId(planned.object), planned]));
   return failing.filter(({ object, verified }) => {
     const planned = plannedById.get(getObjectId(object));
-    return planned?.action !== "fail" && (planned === undefined || verified?.accepted === false || !decidesObject(plan, planned));
+    return (
+      planned?.action !== "fail" &&
+      (planned === undefined || verified?.accepted === false || !decidesObject(plan, planned))
+    );
   });
 }
 
@@ -177,7 +200,9 @@ export function addsFailureToChanges({ changes }: PlanSnapshot, ownPlan: Plan): 
   return changePlan !== undefined && knowsOfFailure(ownPlan, changePlan);
 }
 
-/** Returns the plan of the user's changes with the failures that only open files know of, such as a rejected dry run. */
+/**
+ * Returns the plan of the user's changes with the failures that only open files know of, such as a rejected dry run.
+ */
 export function addOwnFailures({ changes }: PlanSnapshot, ownPlans: readonly Plan[]): Changes {
   if (ownPlans.length === 0 || changes.isOutdated) return changes;
   function addTo(plan: Plan): Plan {
@@ -185,12 +210,24 @@ export function addOwnFailures({ changes }: PlanSnapshot, ownPlans: readonly Pla
     const failures = coveredPlans.flatMap((ownPlan) => listOwnFailures(ownPlan, plan));
     const failuresById = new Map(failures.map((planned) => [getObjectId(planned.object), planned]));
     if (failuresById.size === 0) return plan;
-    return { ...plan, objects: [...failuresById.values(), ...plan.objects.filter(({ object }) => !failuresById.has(getObjectId(object)))] };
+    return {
+      ...plan,
+      objects: [
+        ...failuresById.values(),
+        ...plan.objects.filter(({ object }) => !failuresById.has(getObjectId(object))),
+      ],
+    };
   }
-  return { ...changes, comparisons: changes.comparisons.map((comparison) => ({ ...comparison, plans: comparison.plans.map(addTo) })) };
+  return {
+    ...changes,
+    comparisons: changes.comparisons.map((comparison) => ({ ...comparison, plans: comparison.plans.map(addTo) })),
+  };
 }
 
-/** The editor reads only some live objects of a large or hidden file, and does not render the units that a file merely declares. */
+/**
+ * The editor reads only some live objects of a large or hidden file, and does not render the units that a file merely
+ * declares.
+ */
 function lacksObjects({ objects }: Plan): boolean {
   return objects.length === 0 || objects.some(({ live }) => live?.state === "pending");
 }
@@ -199,7 +236,11 @@ function dependsOnOtherUnits({ objects, decision }: Plan, ownPlan: Plan, commitP
   return (
     decision?.cause === "waiting" ||
     decision?.cause === "missing-dependency" ||
-    objects.some(({ handover, fate }) => handover !== undefined || fate?.when === "maybe" || fate?.when === "unknown") ||
-    ownPlan.objects.some(({ object, removal }) => removal !== undefined && listArrivingIds(commitPlans).has(getObjectId(object)))
+    objects.some(
+      ({ handover, fate }) => handover !== undefined || fate?.when === "maybe" || fate?.when === "unknown",
+    ) ||
+    ownPlan.objects.some(
+      ({ object, removal }) => removal !== undefined && listArrivingIds(commitPlans).has(getObjectId(object)),
+    )
   );
 }

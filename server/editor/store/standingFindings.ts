@@ -4,7 +4,13 @@ import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import { hasIgnoreComment, removesObject, serverWarning, undeployedFile, unusedFile } from "../../checks/rules/public.ts";
+import {
+  hasIgnoreComment,
+  removesObject,
+  serverWarning,
+  undeployedFile,
+  unusedFile,
+} from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import {
   foldProblems,
@@ -44,14 +50,20 @@ const listPlannedFindings = memoize((plans: readonly Plan[]) =>
   foldProblems(plans).flatMap((plan) => listFindingsForEditor(plan).map((finding) => ({ plan, finding }))),
 );
 
-export function reviseFindings(ownFindings: readonly FileFinding[], plans: readonly Plan[], file: string, text: string): FindingRevision {
+export function reviseFindings(
+  ownFindings: readonly FileFinding[],
+  plans: readonly Plan[],
+  file: string,
+  text: string,
+): FindingRevision {
   const readingPlans = listPlansOfFile(plans, file).filter(
     ({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file,
   );
   const planned = listPlannedFindings(plans);
   const listed = new Set(planned.map(({ finding }) => finding));
   const twinsById = groupBy(listOccurrences(readingPlans), ({ finding }) => identifyInUnit(finding));
-  const isIgnoredAtCause = ({ code, range }: FileFinding): boolean => readingPlans.length > 0 && hasIgnoreComment(text, code, range);
+  const isIgnoredAtCause = ({ code, range }: FileFinding): boolean =>
+    readingPlans.length > 0 && hasIgnoreComment(text, code, range);
   const shown = new Set<PlanFinding>();
   const overruled = new Set<string>();
   for (const own of ownFindings) {
@@ -59,20 +71,28 @@ export function reviseFindings(ownFindings: readonly FileFinding[], plans: reado
     const isNote = own.severity === "information" || own.severity === "hint";
     const same = twins.find(({ finding }) => (isNote || listed.has(finding)) && isSameFinding(own, finding, file));
     if (same !== undefined) shown.add(same.finding);
-    else if (twins.length > 0 || isDecidedByCommit(own, readingPlans) || isIgnoredAtCause(own)) overruled.add(identifyFinding(own));
+    else if (twins.length > 0 || isDecidedByCommit(own, readingPlans) || isIgnoredAtCause(own))
+      overruled.add(identifyFinding(own));
   }
   const keptFindings = ownFindings.filter((own) => !overruled.has(identifyFinding(own)));
   const isSaid = (finding: PlanFinding): boolean =>
     shown.has(finding) ||
     (finding.code === unusedFile.code && keptFindings.some(({ code }) => code === undeployedFile.code)) ||
-    (finding.object === undefined && keptFindings.some(({ range, severity }) => severity === "error" && rangesTouch(range, finding.range)));
-  const added = planned.flatMap(({ plan, finding }) => (finding.file === file && !isSaid(finding) ? toShownFinding(finding, plan) : []));
+    (finding.object === undefined &&
+      keptFindings.some(({ range, severity }) => severity === "error" && rangesTouch(range, finding.range)));
+  const added = planned.flatMap(({ plan, finding }) =>
+    finding.file === file && !isSaid(finding) ? toShownFinding(finding, plan) : [],
+  );
   return { text, added, overruled };
 }
 
 function isSameFinding(own: FileFinding, finding: PlanFinding, file: string): boolean {
   const fields = ["severity", "verdict", "detail", "advice", "isDeferred"] as const;
-  return finding.file === file && rangesTouch(own.range, finding.range) && fields.every((field) => own[field] === finding[field]);
+  return (
+    finding.file === file &&
+    rangesTouch(own.range, finding.range) &&
+    fields.every((field) => own[field] === finding[field])
+  );
 }
 
 /** Whether the commit rules out a finding that its plans do not have. */
@@ -86,7 +106,11 @@ function isDecidedByCommit(own: FileFinding, plans: readonly Plan[]): boolean {
     const planned = plan.objects.find(({ object }) => getObjectId(object) === objectId);
     if (planned === undefined) return own.code === removesObject.code && plan.gaps.length === 0;
     // The commit has the same deletion, and reports it at its cause or at the object's successor.
-    if (own.code === removesObject.code && planned.removal !== undefined && (!losesData(own) || listFindings([plan]).some(losesData)))
+    if (
+      own.code === removesObject.code &&
+      planned.removal !== undefined &&
+      (!losesData(own) || listFindings([plan]).some(losesData))
+    )
       return true;
     return own.severity !== "information" && own.severity !== "hint" && decidesObject(plan, planned);
   };
@@ -96,7 +120,12 @@ function isDecidedByCommit(own: FileFinding, plans: readonly Plan[]): boolean {
 export function toShownFinding({ file, related, ...finding }: PlanFinding, { texts }: Plan): FileFinding {
   const locations = related.map(({ message, file: otherFile, range }) => {
     if (otherFile === file) return { message, range };
-    return { message, range, uri: toUri(otherFile), positionAt: (offset: number) => texts.positionAt(otherFile, offset) };
+    return {
+      message,
+      range,
+      uri: toUri(otherFile),
+      positionAt: (offset: number) => texts.positionAt(otherFile, offset),
+    };
   });
   const { object } = finding;
   return object === undefined
@@ -104,7 +133,10 @@ export function toShownFinding({ file, related, ...finding }: PlanFinding, { tex
     : { ...finding, object, related: locations, document: -1, item: finding.range.start };
 }
 
-/** Moves the added findings along with an edit, so that they do not flicker until the next plan. One that the edit touches is dropped. */
+/**
+ * Moves the added findings along with an edit, so that they do not flicker until the next plan. One that the edit
+ * touches is dropped.
+ */
 export function followEdit(revision: FindingRevision, text: string): FindingRevision {
   const { text: oldText } = revision;
   if (oldText === text || revision.added.length === 0) return revision;
@@ -116,7 +148,9 @@ export function followEdit(revision: FindingRevision, text: string): FindingRevi
     .map((finding) => ({
       ...finding,
       range: move(finding.range),
-      related: finding.related.map((location) => (location.uri === undefined ? { ...location, range: move(location.range) } : location)),
+      related: finding.related.map((location) =>
+        location.uri === undefined ? { ...location, range: move(location.range) } : location,
+      ),
     }));
   return { ...revision, text, added };
 }

@@ -5,10 +5,14 @@ import type { Plan } from "../../unit/types/public.ts";
 import type { PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
 import { chooseUnitPlan, findCommitPlan, findCoveringPlan } from "./standing.ts";
 
-export function listUnitResults(snapshot: PlanSnapshot, openFilePlans: readonly PlanWithOrigin[]): readonly UnitWithPlans[] {
+export function listUnitResults(
+  snapshot: PlanSnapshot,
+  openFilePlans: readonly PlanWithOrigin[],
+): readonly UnitWithPlans[] {
   const resultsByUnitId = new Map<string, UnitWithPlans>();
   function addCommitPlan(plan: Plan): void {
-    if (!resultsByUnitId.has(plan.unit.id)) resultsByUnitId.set(plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] });
+    if (!resultsByUnitId.has(plan.unit.id))
+      resultsByUnitId.set(plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] });
   }
   for (const plan of snapshot.check.plans) addCommitPlan(findCommitPlan(snapshot, plan.unit.id) ?? plan);
   const renderedPlans = openFilePlans.flatMap(({ plan }) => (plan.unit.source.kind === "files" ? [] : plan));
@@ -27,11 +31,19 @@ export function listUnitResults(snapshot: PlanSnapshot, openFilePlans: readonly 
     const replacesUnit = unit.id === plan.unit.id && plan.unit.source.kind !== "files" && !plan.isPartial;
     const keptPlans = replacesUnit
       ? []
-      : existingPlans.map((existingPlan) => ({ ...existingPlan, plan: removeSupersededPlanEntries(existingPlan.plan, plan) }));
-    const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || checkedPlan === undefined || replacesUnit);
+      : existingPlans.map((existingPlan) => ({
+          ...existingPlan,
+          plan: removeSupersededPlanEntries(existingPlan.plan, plan),
+        }));
+    const gaps = plan.gaps.filter(
+      ({ isOutsideOpenFile }) => !isOutsideOpenFile || checkedPlan === undefined || replacesUnit,
+    );
     resultsByUnitId.set(unit.id, {
       unit,
-      sourcedPlans: [...keptPlans, gaps.length === plan.gaps.length ? openFilePlan : { ...openFilePlan, plan: { ...plan, gaps } }],
+      sourcedPlans: [
+        ...keptPlans,
+        gaps.length === plan.gaps.length ? openFilePlan : { ...openFilePlan, plan: { ...plan, gaps } },
+      ],
     });
   }
   return [...resultsByUnitId.values()];
@@ -39,11 +51,14 @@ export function listUnitResults(snapshot: PlanSnapshot, openFilePlans: readonly 
 
 function removeSupersededPlanEntries(olderPlan: Plan, newerPlan: Plan): Plan {
   const file = newerPlan.unit.source.kind === "files" ? newerPlan.unit.declaredAt.file : undefined;
-  const supersedingObjects = file === undefined ? newerPlan.objects : newerPlan.objects.filter(({ action }) => action === "delete");
+  const supersedingObjects =
+    file === undefined ? newerPlan.objects : newerPlan.objects.filter(({ action }) => action === "delete");
   const supersededIds = new Set(supersedingObjects.map(({ object }) => getViewObjectId(object)));
   return {
     ...olderPlan,
-    objects: olderPlan.objects.filter((entry) => entry.file !== file && !supersededIds.has(getViewObjectId(entry.object))),
+    objects: olderPlan.objects.filter(
+      (entry) => entry.file !== file && !supersededIds.has(getViewObjectId(entry.object)),
+    ),
     findings: file === undefined ? [] : olderPlan.findings.filter((finding) => finding.file !== file),
     gaps: olderPlan.gaps.filter(
       (gap) => gap.file !== file && !newerPlan.gaps.some(({ reason }) => reason === gap.reason && file === undefined),

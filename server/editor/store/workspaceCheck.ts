@@ -13,7 +13,10 @@ export interface WorkspaceCheck {
   get(): CheckResult;
   /** Plans the units of these files, in place of the last check. Each plan is in the result as soon as it is made. */
   run(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]>;
-  /** Runs an outdated check again, since an edit of one unit can change what happens to others. Only outdated units are rendered. */
+  /**
+   * Runs an outdated check again, since an edit of one unit can change what happens to others. Only outdated units are
+   * rendered.
+   */
   refresh(): Promise<void>;
   /** Plans one unit of the check with details, as part of the same commit. */
   planUnit(unitId: string, options: PlanOptions): Promise<Plan | undefined>;
@@ -40,7 +43,10 @@ type Reuse = Parameters<OwnershipService["analyze"]>[2];
 const emptyResult: CheckResult = { plans: [], editedFiles: new Set(), isOutdated: false };
 
 export function createWorkspaceCheck({ createService, readText, onChange }: CheckSources): WorkspaceCheck {
-  let inputs: { readonly files: readonly string[]; cache: PredictionCache } = { files: [], cache: createPredictionCache() };
+  let inputs: { readonly files: readonly string[]; cache: PredictionCache } = {
+    files: [],
+    cache: createPredictionCache(),
+  };
   let result = emptyResult;
   let pendingRefresh: Promise<unknown> = Promise.resolve();
   /** Counts the changes that have outdated the result, so that one during a refresh is not lost. */
@@ -119,7 +125,8 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
   }
 
   function onDiskChange(files: readonly string[]): void {
-    if (inputs.cache.invalidate(files) || files.some((file) => listPlansOfFile(result.plans, file).length > 0)) markOutdated();
+    if (inputs.cache.invalidate(files) || files.some((file) => listPlansOfFile(result.plans, file).length > 0))
+      markOutdated();
   }
 
   function markOutdated(): void {

@@ -1,6 +1,6 @@
 /**
- * Builds the lower levels of the Changes view: an object's field managers and the fields that each owns, whether or not the
- * source files set them.
+ * Builds the lower levels of the Changes view: an object's field managers and the fields that each owns, whether or not
+ * the source files set them.
  */
 
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
@@ -9,31 +9,52 @@ import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
-import { describeWriteMethod, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
+import {
+  describeWriteMethod,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../shared/ownership/wording/words.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
-import { isTooLargeToPrint, listFieldOwners, type OwnedField, replaceMaskedSecretValues } from "../../checks/printers/public.ts";
+import {
+  isTooLargeToPrint,
+  listFieldOwners,
+  type OwnedField,
+  replaceMaskedSecretValues,
+} from "../../checks/printers/public.ts";
 import { makeIdsUnique, toFileLocation } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import { createNote } from "./unitTree.ts";
 
 const maxFieldsPerManager = 500;
 
-export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, target: PreviewTarget): readonly OwnershipTreeNode[] {
+export function buildManagerTree(
+  plan: Plan,
+  plannedObject: PlannedObject,
+  target: PreviewTarget,
+): readonly OwnershipTreeNode[] {
   const { states, applier } = plannedObject;
   if (states?.before === undefined) return [createNote("note", "The live object is not available")];
   if (isTooLargeToPrint(states.before.object)) return [createNote("note", "The live object is too large to list")];
-  const fieldsByManager = new Map<ManagedFieldsEntry, OwnedField[]>(states.before.managedFields.map((entry) => [entry, []]));
+  const fieldsByManager = new Map<ManagedFieldsEntry, OwnedField[]>(
+    states.before.managedFields.map((entry) => [entry, []]),
+  );
   for (const ownedField of listFieldOwners(states.before, states.type)) {
     for (const entry of ownedField.managers) fieldsByManager.get(entry)?.push(ownedField);
   }
   const managerNodes = [...fieldsByManager].map(([entry, fields]): OwnershipTreeNode => {
     const isApplier = applier !== undefined && isEntryOfApplier({ applier, names: states.names }, entry);
     const managerId = toSanitizedLine(`${entry.manager} (${describeWriteMethod(entry)})`);
-    const children = fields.slice(0, maxFieldsPerManager).map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
+    const children = fields
+      .slice(0, maxFieldsPerManager)
+      .map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
     if (fields.length > maxFieldsPerManager)
-      children.push({ ...createNote("note", `${fields.length - maxFieldsPerManager} more in the live object`), target, livePath: [] });
+      children.push({
+        ...createNote("note", `${fields.length - maxFieldsPerManager} more in the live object`),
+        target,
+        livePath: [],
+      });
     const errorCount = isApplier ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
     return {
       id: managerId,
@@ -51,7 +72,9 @@ export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, targe
       children: makeIdsUnique(children),
     };
   });
-  return managerNodes.length === 0 ? [createNote("note", "The live object has no managedFields")] : makeIdsUnique(managerNodes);
+  return managerNodes.length === 0
+    ? [createNote("note", "The live object has no managedFields")]
+    : makeIdsUnique(managerNodes);
 }
 
 function buildFieldNode(
@@ -63,16 +86,24 @@ function buildFieldNode(
   const error = findings.find((finding) => finding.severity === "error" && equalPaths(finding.path, path));
   const isSecretData = object.kind === "Secret" && isAtOrBelow(path, fieldPath("data"));
   const sourceLocation =
-    states?.locate(path) ?? (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ?? error;
-  const valueText = equalPaths(path, lastAppliedPath) ? "{…}" : toSanitizedLine(formatShortValue(replaceMaskedSecretValues(value), 60));
+    states?.locate(path) ??
+    (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ??
+    error;
+  const valueText = equalPaths(path, lastAppliedPath)
+    ? "{…}"
+    : toSanitizedLine(formatShortValue(replaceMaskedSecretValues(value), 60));
   const fullPath = toSanitizedLine(printPath(path));
   return {
     id: fullPath,
     kind: "field",
     label: toSanitizedLine(formatShortFieldPath(path)),
     description: sourceLocation === undefined ? `not in the file · ${valueText}` : valueText,
-    tooltip: [`${fullPath}: live ${valueText}`, ...(error === undefined ? [] : [toSanitizedLine(error.message)])].join("\n"),
+    tooltip: [`${fullPath}: live ${valueText}`, ...(error === undefined ? [] : [toSanitizedLine(error.message)])].join(
+      "\n",
+    ),
     ...(error && { outcome: "fail" }),
-    ...(sourceLocation === undefined ? { target, livePath: serializePath(path) } : { source: toFileLocation(plan, sourceLocation) }),
+    ...(sourceLocation === undefined
+      ? { target, livePath: serializePath(path) }
+      : { source: toFileLocation(plan, sourceLocation) }),
   };
 }

@@ -20,11 +20,19 @@ function describeObstacle(obstacle: Obstacle): string {
   }
 }
 
-export function applyObstacleToLenses(lenses: readonly LocatedLens[], obstacle: Obstacle | undefined): readonly LocatedLens[] {
+export function applyObstacleToLenses(
+  lenses: readonly LocatedLens[],
+  obstacle: Obstacle | undefined,
+): readonly LocatedLens[] {
   if (obstacle === undefined) return lenses;
   const reason = describeObstacle(obstacle);
-  const isHarmful = ({ isFailure, isDestructive }: LocatedLens): boolean => isFailure === true || isDestructive === true;
-  const replace = ({ range }: Pick<LocatedLens, "range">): LocatedLens => ({ range, title: formatNotChecked(reason), opens: "menu" });
+  const isHarmful = ({ isFailure, isDestructive }: LocatedLens): boolean =>
+    isFailure === true || isDestructive === true;
+  const replace = ({ range }: Pick<LocatedLens, "range">): LocatedLens => ({
+    range,
+    title: formatNotChecked(reason),
+    opens: "menu",
+  });
   if (obstacle.kind === "syntax") {
     const { start, end } = obstacle.documentRange;
     const isInDocument = ({ range }: LocatedLens): boolean => containsOffset({ start, end: end - 1 }, range.start);
@@ -38,13 +46,19 @@ export function applyObstacleToLenses(lenses: readonly LocatedLens[], obstacle: 
 }
 
 /** `isDestructive`: the status says that objects are deleted or replaced. */
-export function applyObstacleToStatus(status: StatusBarState, obstacle: Obstacle | undefined, isDestructive: boolean): StatusBarState {
+export function applyObstacleToStatus(
+  status: StatusBarState,
+  obstacle: Obstacle | undefined,
+  isDestructive: boolean,
+): StatusBarState {
   if (obstacle === undefined) return status;
   const reason = toSanitizedLine(describeObstacle(obstacle));
   if (obstacle.kind === "syntax")
     return { icon: "fails", text: `apply will fail: ${reason}`, tooltip: toSanitizedLine(obstacle.finding.message) };
-  if (isDestructive || ["fails", "dataLoss", "question", "unreachable", "notConnected"].includes(status.icon)) return status;
-  if (obstacle.kind === "build" || obstacle.kind === "halfTyped") return { ...status, icon: "information", text: `not checked: ${reason}` };
+  if (isDestructive || ["fails", "dataLoss", "question", "unreachable", "notConnected"].includes(status.icon))
+    return status;
+  if (obstacle.kind === "build" || obstacle.kind === "halfTyped")
+    return { ...status, icon: "information", text: `not checked: ${reason}` };
   const text = obstacle.kind === "notConnected" ? toSanitizedLine(`not connected · ${obstacle.context}`) : reason;
   return { ...status, icon: obstacle.kind, text };
 }

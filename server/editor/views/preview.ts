@@ -24,7 +24,10 @@ import {
 import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import { isComparedWithBase } from "./unitTree.ts";
 
-/** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
+/**
+ * The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from
+ * the tree view.
+ */
 const maxPreviewDiffs = 100;
 const maxProblemsPerDiff = 100;
 
@@ -35,18 +38,27 @@ export interface PreviewedObject {
 }
 
 /** Selects the objects to preview: the requested one, or else all that fail or change, failures first. */
-export function selectPreviewObjects(plans: readonly Plan[], { object, shown = [] }: PreviewApplyParams): readonly PreviewedObject[] {
+export function selectPreviewObjects(
+  plans: readonly Plan[],
+  { object, shown = [] }: PreviewApplyParams,
+): readonly PreviewedObject[] {
   const allObjects = makeIdsUnique(
-    plans.flatMap((plan) => plan.objects.map((planned) => ({ id: `${plan.unit.id} ${getViewObjectId(planned.object)}`, plan, planned }))),
+    plans.flatMap((plan) =>
+      plan.objects.map((planned) => ({ id: `${plan.unit.id} ${getViewObjectId(planned.object)}`, plan, planned })),
+    ),
   );
-  if (object !== undefined) return allObjects.filter(({ planned }) => getViewObjectId(planned.object) === object).slice(0, maxPreviewDiffs);
+  if (object !== undefined)
+    return allObjects.filter(({ planned }) => getViewObjectId(planned.object) === object).slice(0, maxPreviewDiffs);
   const selectedObjects = allObjects.filter(
     ({ id, planned: { action } }) => (action !== "unchanged" && action !== "notChecked") || shown.includes(id),
   );
-  if (selectedObjects.length === 0) return allObjects.filter(({ planned }) => planned.action === "unchanged").slice(0, 1);
+  if (selectedObjects.length === 0)
+    return allObjects.filter(({ planned }) => planned.action === "unchanged").slice(0, 1);
   // Objects that are already shown keep their order and come first.
   const getSortRank = ({ id, planned }: PreviewedObject): number =>
-    shown.includes(id) ? shown.indexOf(id) - shown.length : Number(planned.action !== "fail") + Number(planned.action !== "delete") / 2;
+    shown.includes(id)
+      ? shown.indexOf(id) - shown.length
+      : Number(planned.action !== "fail") + Number(planned.action !== "delete") / 2;
   return selectedObjects.sort((a, b) => getSortRank(a) - getSortRank(b)).slice(0, maxPreviewDiffs);
 }
 
@@ -66,7 +78,11 @@ export function buildPreview(
   const diffs = selectedObjects.map((previewedObject) =>
     buildObjectDiff(previewedObject, plans, previewedObject === firstObject ? overview : [], getOffers),
   );
-  return { title: toSanitizedLine(target.object === undefined ? unitNames : formatObjectTitle(firstObject.planned)), target, diffs };
+  return {
+    title: toSanitizedLine(target.object === undefined ? unitNames : formatObjectTitle(firstObject.planned)),
+    target,
+    diffs,
+  };
 }
 
 function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean): LiveObjectUnavailable {
@@ -77,19 +93,28 @@ function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean)
   if (failure !== undefined) return { problem: toSanitizedLine(failure.message) };
   const reason = (objects[0]?.notChecked ?? plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut])[0])?.reason;
   if (reason !== undefined) return { problem: toSanitizedLine(`Not checked: ${reason}`) };
-  return { problem: isForSingleObject ? "This object is no longer in the source" : "There is no Kubernetes object to preview here" };
+  return {
+    problem: isForSingleObject
+      ? "This object is no longer in the source"
+      : "There is no Kubernetes object to preview here",
+  };
 }
 
 function summarizeUnitActions(plans: readonly Plan[], unitNames: string, shownCount: number): readonly string[] {
   const countsByAction = countActions(plans);
   const totalCount = Object.values(countsByAction).reduce((sum, count) => sum + count, 0);
   const omittedCount = totalCount - countsByAction.unchanged - countsByAction.notChecked - shownCount;
-  const [gap] = plans.flatMap(({ gaps, objects }) => [...gaps, ...objects.flatMap(({ notChecked }) => notChecked ?? [])]);
+  const [gap] = plans.flatMap(({ gaps, objects }) => [
+    ...gaps,
+    ...objects.flatMap(({ notChecked }) => notChecked ?? []),
+  ]);
   const scopeLabel = plans.some(({ isPartial }) => isPartial) ? `${unitNames} (this file's objects)` : unitNames;
   if (totalCount === 1) return [];
   return [
     `${scopeLabel}: ${formatActionCounts(countsByAction)}${gap === undefined ? "" : ` (${gap.reason})`}`,
-    ...(omittedCount > 0 ? [`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Changes view`] : []),
+    ...(omittedCount > 0
+      ? [`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Changes view`]
+      : []),
   ];
 }
 
@@ -103,7 +128,9 @@ function buildObjectDiff(
   overview: readonly string[],
   getOffers: OfferFinder,
 ): ObjectDiff {
-  const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblemsPerDiff);
+  const findings = planned.findings
+    .filter(({ severity }) => severity === "error" || severity === "warning")
+    .slice(0, maxProblemsPerDiff);
   const unitName = getUnitName(plan);
   const isLoss = planned.action === "delete" || planned.action === "replace";
   // For a created, deleted or replaced object, the overview already names the unit.
@@ -129,7 +156,9 @@ function buildObjectDiff(
       line: commentLines[index] ?? 0,
       message: toSanitizedLine(finding.message),
       source: toFileLocation(plan, finding),
-      ...(finding.contested && { contested: { unitName: finding.unitName, field: finding.contested.id, offers: getOffers(finding) } }),
+      ...(finding.contested && {
+        contested: { unitName: finding.unitName, field: finding.contested.id, offers: getOffers(finding) },
+      }),
     }),
   );
   return { id, title: formatObjectTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
@@ -137,7 +166,8 @@ function buildObjectDiff(
 
 function describeLeftSide(planned: PlannedObject): string {
   const { action, live, states } = planned;
-  if (states?.areRenderings) return states.before === undefined ? "Not in the base revision" : "As the base revision renders it";
+  if (states?.areRenderings)
+    return states.before === undefined ? "Not in the base revision" : "As the base revision renders it";
   const place = getPlaceName(planned);
   // A CRD from a chart's crds/ is planned without a live state.
   const isAbsent = action === "create" || live?.state === "absent";
@@ -145,7 +175,10 @@ function describeLeftSide(planned: PlannedObject): string {
   return `${isAbsent ? "Does not exist yet" : "Live"}${place ? ` (${place})` : ""}`;
 }
 
-/** Splits a text that ends in the API server's message. The server lists a manager's conflicts as `- .path`, and they stay on its line. */
+/**
+ * Splits a text that ends in the API server's message. The server lists a manager's conflicts as `- .path`, and they
+ * stay on its line.
+ */
 function splitServerMessage(text: string): readonly string[] {
   return text.split(/\n(?!- )/);
 }
@@ -159,7 +192,10 @@ function reconcileWithDryRun(predictedText: string, { action, verdict, verified 
   return action === "fail" ? `✖ ${predictedText}` : predictedText;
 }
 
-/** The diff comment for a finding. A conflict names only the managers, because the diff already shows the field and both values. */
+/**
+ * The diff comment for a finding. A conflict names only the managers, because the diff already shows the field and both
+ * values.
+ */
 function formatFindingAsDiffComment(finding: ObjectFinding<PlanFinding>, { states }: PlannedObject): string {
   if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
     return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
@@ -173,12 +209,17 @@ function chooseDiffRightSide({ action, verdict, verified, differsFromBase, state
   const states: ObjectBeforeAndAfter = plannedStates ?? { before: undefined, after: undefined, type: deducedType };
   const { before, type } = states;
   if (verified?.object !== undefined)
-    return { states: { before, after: { object: verified.object }, type }, caption: "After the apply, as the dry run returned it" };
+    return {
+      states: { before, after: { object: verified.object }, type },
+      caption: "After the apply, as the dry run returned it",
+    };
   if (action === "delete") return { states, caption: "Deleted" };
   if (differsFromBase && plannedStates?.after !== undefined)
     return {
       states,
-      caption: plannedStates.areRenderings ? "As your files render it. The result is unknown" : "A possible result of the apply",
+      caption: plannedStates.areRenderings
+        ? "As your files render it. The result is unknown"
+        : "A possible result of the apply",
     };
   // Show the live object on both sides, because an empty right side would look like a deletion.
   if (action === "notChecked" || states.after === undefined)

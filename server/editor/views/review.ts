@@ -3,7 +3,13 @@
 import { labelIntent } from "../../../shared/intents.ts";
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
-import { keepChoice, type Review, type ReviewProblem, type ReviewRow, removeChoice } from "../../../shared/protocol/review.ts";
+import {
+  keepChoice,
+  type Review,
+  type ReviewProblem,
+  type ReviewRow,
+  removeChoice,
+} from "../../../shared/protocol/review.ts";
 import { capitalize, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
 import { describeAuthor, describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
@@ -44,7 +50,12 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
   const { dispute, contested, fields = [finding.path] } = finding;
   const choices = dispute.resolutions.map(({ intent, isRecommended }) => {
     const label = labelIntent(intent);
-    return { id: intent, label, title: contested?.offers.find((offer) => offer.intent === intent)?.title ?? label, isRecommended };
+    return {
+      id: intent,
+      label,
+      title: contested?.offers.find((offer) => offer.intent === intent)?.title ?? label,
+      isRecommended,
+    };
   });
   const name = formatList(fields.map(formatShortFieldPath));
   return {
@@ -75,7 +86,9 @@ function withoutLongName(text: string, name: string): string {
 /** Says what each choice does while none is chosen, and what the recommended one does while another is. */
 function describeOtherChoices(choices: ReviewRow["choices"], chosen: string | undefined): readonly string[] {
   if (chosen === undefined) return choices.map(({ title }) => title);
-  return choices.filter(({ id, isRecommended }) => isRecommended && id !== chosen).map(({ title }) => `Recommended instead: ${title}`);
+  return choices
+    .filter(({ id, isRecommended }) => isRecommended && id !== chosen)
+    .map(({ title }) => `Recommended instead: ${title}`);
 }
 
 function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {
@@ -87,7 +100,9 @@ function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): re
     const commandPreviews = chosen.commands.flatMap(({ preview = [] }) => preview);
     return [...edits, ...commandPreviews, ...describeCaveats(chosen).map(capitalize)];
   }
-  const remarks = [...dispute.failures].map(([intent, reason]) => `"${labelIntent(intent)}" is not possible: ${reason}`);
+  const remarks = [...dispute.failures].map(
+    ([intent, reason]) => `"${labelIntent(intent)}" is not possible: ${reason}`,
+  );
   const lead = dispute.resolutions.length === 0 ? advice : describeKnownAuthor(dispute);
   return lead === undefined ? remarks : [lead, ...remarks];
 }
@@ -131,7 +146,8 @@ function sanitizeRow(row: ReviewRow): ReviewRow {
 function listConsequences({ preview, fields, problems, verdict }: UnownedFieldRemoval): readonly string[] {
   const lines = [...summarizeEffects(preview?.effects ?? [])];
   if (lines.length === 0 && verdict?.outcome === "succeeds") lines.push("No live value changes");
-  if (fields.some(({ state, lack }) => state === "ticked" && lack !== undefined)) lines.push(describeWhatNewClusterLacks(fields));
+  if (fields.some(({ state, lack }) => state === "ticked" && lack !== undefined))
+    lines.push(describeWhatNewClusterLacks(fields));
   return [...lines, ...problems.slice(0, 1)];
 }
 

@@ -30,11 +30,14 @@ export function listReviewSteps(
     const scope = unitName === undefined && applyLine === undefined ? " (this file only)" : "";
     const text = capitalize(options.map(describeOptionStep).join(", and ")) + scope;
     const addition = options.map((option) => option.arguments.join(" ") || option.text).join(" ");
-    steps.push(applyLine === undefined ? { kind: "option", text, line: addition } : { kind: "command", text, line: applyLine });
+    steps.push(
+      applyLine === undefined ? { kind: "option", text, line: addition } : { kind: "command", text, line: applyLine },
+    );
   } else if (commands.length > 0 && verdict?.outcome !== "fails") {
     steps.push({ kind: "instruction", text: "Apply as usual" });
   }
   for (const { undoLine } of lines)
-    if (undoLine !== undefined) steps.push({ kind: "undo", text: "To undo the command before the apply", line: undoLine });
+    if (undoLine !== undefined)
+      steps.push({ kind: "undo", text: "To undo the command before the apply", line: undoLine });
   return steps.map((step) => ({ ...step, text: toSanitizedLine(step.text) }));
 }

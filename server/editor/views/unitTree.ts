@@ -88,7 +88,13 @@ export function hasManagers(plan: Plan, { live, action }: PlannedObject): boolea
 }
 
 export function createNote(id: string, label: string, properties: Partial<OwnershipTreeNode> = {}): OwnershipTreeNode {
-  return { id, kind: "note", label: toSanitizedLine(label), ...properties, description: toSanitizedLine(properties.description ?? "") };
+  return {
+    id,
+    kind: "note",
+    label: toSanitizedLine(label),
+    ...properties,
+    description: toSanitizedLine(properties.description ?? ""),
+  };
 }
 
 function buildUnitFailureNodes(plan: Plan): readonly OwnershipTreeNode[] {
@@ -130,7 +136,10 @@ const editorStepsByFlag: ReadonlyMap<string, string> = new Map([
   ["--context", 'Click the status bar and choose that context under "Compared with"'],
 ]);
 
-/** Rewords a next step that asks for one of our flags, which the editor lacks. A whole command to run in a terminal stays as it is. */
+/**
+ * Rewords a next step that asks for one of our flags, which the editor lacks. A whole command to run in a terminal
+ * stays as it is.
+ */
 export function toEditorNextStep(nextStep: string | undefined): string | undefined {
   if (nextStep === undefined || nextStep.includes("kubectl ownership ")) return nextStep;
   return nextStep.split(/[ ,]/).flatMap((word) => editorStepsByFlag.get(word) ?? [])[0] ?? nextStep;

@@ -15,10 +15,12 @@ interface WaitingRequest<Request, Result> {
 }
 
 /**
- * Runs one batch at a time, and collects the requests that arrive meanwhile into the next. If a batch fails, its requests run separately,
- * so that each gets the answer or error that it would get alone.
+ * Runs one batch at a time, and collects the requests that arrive meanwhile into the next. If a batch fails, its
+ * requests run separately, so that each gets the answer or error that it would get alone.
  */
-export function createBatchQueue<Request, Result>(options: BatchOptions<Request, Result>): (request: Request) => Promise<Result> {
+export function createBatchQueue<Request, Result>(
+  options: BatchOptions<Request, Result>,
+): (request: Request) => Promise<Result> {
   const { runAlone, runTogether, maxBatchSize } = options;
   const waiting: WaitingRequest<Request, Result>[] = [];
   let isRunning = false;
@@ -28,7 +30,8 @@ export function createBatchQueue<Request, Result>(options: BatchOptions<Request,
     while (waiting.length > 0) {
       await setImmediate();
       const batch = waiting.splice(0, maxBatchSize);
-      const results = batch.length > 1 ? await runTogether(batch.map(({ request }) => request)).catch(() => undefined) : undefined;
+      const results =
+        batch.length > 1 ? await runTogether(batch.map(({ request }) => request)).catch(() => undefined) : undefined;
       const answers = batch.map(({ request, resolve }, index) => {
         const answer = results === undefined ? runAlone(request) : (results[index] as Result);
         resolve(answer);

@@ -1,8 +1,9 @@
 /**
- * A pull-based incremental computation graph, like salsa in rust-analyzer. Inputs are set; a derived value is computed on demand,
- * and again only after one of its dependencies changed. There are no subscriptions, so unused values cost nothing and can be
- * garbage-collected.
- * A derived value may read inputs and other derived values, but must not set inputs or await. It is cached, so keep it small.
+ * A pull-based incremental computation graph, like salsa in rust-analyzer. Inputs are set; a derived value is computed
+ * on demand, and again only after one of its dependencies changed. There are no subscriptions, so unused values cost
+ * nothing and can be garbage-collected.
+ * A derived value may read inputs and other derived values, but must not set inputs or await. It is cached, so keep it
+ * small.
  */
 
 export interface GraphInput<T> {
@@ -17,7 +18,10 @@ export interface Derived<T> {
   isFresh(): boolean;
 }
 
-/** Tracks state outside the graph, such as the disk. Call `trackRead` on access and `markChanged` when it may have changed. */
+/**
+ * Tracks state outside the graph, such as the disk. Call `trackRead` on access and `markChanged` when it may have
+ * changed.
+ */
 export interface ExternalInput {
   trackRead(): void;
   markChanged(): void;
@@ -35,16 +39,21 @@ export type EqualityCheck<T> = (oldValue: T, newValue: T) => boolean;
 
 export interface IncrementalGraph {
   /**
-   * Creates an input. Set `isVolatile` if it changes on every keystroke: values that depend on no volatile input skip revalidation during
-   * typing.
+   * Creates an input. Set `isVolatile` if it changes on every keystroke: values that depend on no volatile input skip
+   * revalidation during typing.
    */
   input<T>(initialValue: T, isSame?: EqualityCheck<T>, isVolatile?: boolean): GraphInput<T>;
   createExternalInput(): ExternalInput;
-  /** Creates a table of inputs. Looking up a missing key allocates nothing, since every keystroke may look up a different name. */
+  /**
+   * Creates a table of inputs. Looking up a missing key allocates nothing, since every keystroke may look up a
+   * different name.
+   */
   createInputTable<T>(isSame?: EqualityCheck<T>): InputTable<T>;
   /** Creates a lazily computed, cached value. `compute` receives the previous value. */
   derived<T>(compute: (previousValue: T | undefined) => T, isSame?: EqualityCheck<T>): Derived<T>;
-  /** Calls the listener whenever an input changes. It should schedule work, not do it. Returns an unsubscribe function. */
+  /**
+   * Calls the listener whenever an input changes. It should schedule work, not do it. Returns an unsubscribe function.
+   */
   onChange(listener: () => void): () => void;
 }
 

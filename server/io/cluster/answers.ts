@@ -12,8 +12,8 @@ import type { ApiServerRoute } from "./transport/route.ts";
 const maxMessageLength = 4_000;
 
 /**
- * Converts an HTTP response and its body to an `ApiAnswer`. `serverName` identifies the server and its kubeconfig cluster entry in
- * messages.
+ * Converts an HTTP response and its body to an `ApiAnswer`. `serverName` identifies the server and its kubeconfig
+ * cluster entry in messages.
  */
 export function parseApiResponse(
   response: Pick<IncomingMessage, "statusCode" | "headers">,
@@ -24,7 +24,8 @@ export function parseApiResponse(
 ): ApiAnswer {
   const status = response.statusCode ?? 0;
   const isSuccess = status >= 200 && status < 300;
-  const { value, problem } = isSuccess && parseBody !== undefined ? parseBody(text, maxValues) : parseJson(text, "copies", maxValues);
+  const { value, problem } =
+    isSuccess && parseBody !== undefined ? parseBody(text, maxValues) : parseJson(text, "copies", maxValues);
   if (problem === tooManyValuesMessage)
     return { state: "unreachable", message: `${serverName} sent more than ${maxValues} values`, status };
   if (isSuccess) {
@@ -37,8 +38,10 @@ export function parseApiResponse(
     const message = `${serverName} does not accept the credentials (401${serverMessage ? ` ${serverMessage}` : ""}): they are wrong, expired or of another cluster`;
     return { state: "signedOut", message, ...failureFields };
   }
-  if (status === 403) return { state: "denied", message: serverMessage ?? `${serverName} answered HTTP 403`, ...failureFields };
-  if (status === 404) return { state: "notFound", name: stringAt(value, "details", "name"), message: serverMessage ?? "HTTP 404" };
+  if (status === 403)
+    return { state: "denied", message: serverMessage ?? `${serverName} answered HTTP 403`, ...failureFields };
+  if (status === 404)
+    return { state: "notFound", name: stringAt(value, "details", "name"), message: serverMessage ?? "HTTP 404" };
   const redactedMessage = `${serverName} answered HTTP ${status}`;
   return {
     state: "unreachable",
@@ -56,11 +59,16 @@ function readWarnings(header: string | undefined): { readonly warnings?: readonl
       .toString()
       .matchAll(/(?:^|, )299 - "((?:[^"\\]|\\.)*)"/g),
   ].map(([, text = ""]) => text);
-  return { warnings: [...new Set(texts)].slice(0, 20).map((text) => text.replace(/\\(.)/g, "$1").slice(0, maxMessageLength)) };
+  return {
+    warnings: [...new Set(texts)].slice(0, 20).map((text) => text.replace(/\\(.)/g, "$1").slice(0, maxMessageLength)),
+  };
 }
 
 /** Returns the `Retry-After` delay of a 429 or 5xx response, capped at ten minutes; undefined if there is none. */
-export function readRetryAfterMs({ headers, statusCode = 0 }: Pick<IncomingMessage, "statusCode" | "headers">): number | undefined {
+export function readRetryAfterMs({
+  headers,
+  statusCode = 0,
+}: Pick<IncomingMessage, "statusCode" | "headers">): number | undefined {
   const seconds = headers["retry-after"];
   if ((statusCode !== 429 && statusCode < 500) || seconds === undefined || !/^\d{1,9}$/.test(seconds)) return undefined;
   return Math.min(Number(seconds), 600) * 1000;
@@ -76,7 +84,9 @@ function describeNonJson({ headers }: Pick<IncomingMessage, "headers">): string 
 /** Extracts a plain-text error, as sent by load balancers and Go's HTTP server. */
 function extractPlainError({ headers }: Pick<IncomingMessage, "headers">, text: string): string | undefined {
   const line = text.trim();
-  return headers["content-type"]?.startsWith("text/plain") && line !== "" && line.length < 200 && !line.includes("\n") ? line : undefined;
+  return headers["content-type"]?.startsWith("text/plain") && line !== "" && line.length < 200 && !line.includes("\n")
+    ? line
+    : undefined;
 }
 
 /** Describes a response that came from a sign-in page or proxy instead of the API server. */
@@ -109,7 +119,10 @@ function unwrapCause(error: unknown): NodeError {
   return error as NodeError;
 }
 
-/** Describes a proxy failure; undefined if the error concerns the server. `socks` errors can only be recognized by their message. */
+/**
+ * Describes a proxy failure; undefined if the error concerns the server. `socks` errors can only be recognized by their
+ * message.
+ */
 function describeProxyError(error: NodeError, { host }: URL): string | undefined {
   if (error instanceof ProxyTunnelRefusedError) {
     const { status } = error;
@@ -117,7 +130,9 @@ function describeProxyError(error: NodeError, { host }: URL): string | undefined
     return `the proxy ${host} answered ${status} ${STATUS_CODES[status] ?? ""}${advice}`;
   }
   const { code = "", message = "" } = error;
-  const matchingEntry = proxyErrorDescriptions.find(([errorPattern]) => code === errorPattern || message.includes(errorPattern));
+  const matchingEntry = proxyErrorDescriptions.find(
+    ([errorPattern]) => code === errorPattern || message.includes(errorPattern),
+  );
   return matchingEntry && `the proxy ${host} ${matchingEntry[1]}`;
 }
 

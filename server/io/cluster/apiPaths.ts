@@ -1,13 +1,15 @@
 /**
  * Builds API paths from untrusted names in manifests, kubeconfigs and discovery responses.
- * Invariant: every segment is validated here, so that no name can redirect an authenticated request to another API path.
- * Counterpart in Go: apimachinery api/validation/path, runtime/schema.ParseGroupVersion.
+ * Invariant: every segment is validated here, so that no name can redirect an authenticated request to another API
+ * path. Counterpart in Go: apimachinery api/validation/path, runtime/schema.ParseGroupVersion.
  */
 
 /** `VERSION` of the core group or `GROUP/VERSION`, and nothing else. */
 export function isGroupVersion(text: string): boolean {
   return (
-    text.length <= 320 && /^(?:[a-z0-9](?:[-.a-z0-9]*[a-z0-9])?\/)?[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/.test(text) && !text.includes("..")
+    text.length <= 320 &&
+    /^(?:[a-z0-9](?:[-.a-z0-9]*[a-z0-9])?\/)?[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/.test(text) &&
+    !text.includes("..")
   );
 }
 

@@ -1,6 +1,8 @@
 /**
- * Estimates what a user may list from the RBAC roles that are bound to them, by reading only: an access review would be a POST.
- * The estimate chooses which requests are worth sending. It misses roles that are bound to groups, and other authorizers.
+ * Estimates what a user may list from the RBAC roles that are bound to them, by reading only: an access review would be
+ * a POST.
+ * The estimate chooses which requests are worth sending. It misses roles that are bound to groups, and other
+ * authorizers.
  */
 
 import { listAt, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -18,7 +20,10 @@ const rbacApiVersion = "rbac.authorization.k8s.io/v1";
 const maxRolesPerScope = 20;
 
 /** `refusalMessage` is the API server's answer to a forbidden request, which names the user. */
-export function createBoundRoleReader(connection: Pick<ApiServerConnection, "get">, refusalMessage: string): BoundRoleReader {
+export function createBoundRoleReader(
+  connection: Pick<ApiServerConnection, "get">,
+  refusalMessage: string,
+): BoundRoleReader {
   const user = /User "([^"]{1,500})" cannot /.exec(refusalMessage)?.[1];
   const rulesByNamespace = new Map<string | undefined, Promise<readonly Value[] | undefined>>();
   // The rules are shared by all searches, so none of them may cancel the requests. The connection limits their time.
@@ -38,7 +43,13 @@ export function createBoundRoleReader(connection: Pick<ApiServerConnection, "get
   async function readRules(namespace: string | undefined): Promise<readonly Value[] | undefined> {
     if (user === undefined || isRefused) return undefined;
     const kind = namespace === undefined ? "ClusterRoleBinding" : "RoleBinding";
-    const resource = { apiVersion: rbacApiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: "", isWhole: true } as const;
+    const resource = {
+      apiVersion: rbacApiVersion,
+      kind,
+      plural: `${kind.toLowerCase()}s`,
+      usualNamespace: "",
+      isWhole: true,
+    } as const;
     const bindings = await listObjects(connection, resource, namespace, signal);
     if ("problem" in bindings) {
       isRefused ||= bindings.isDenied === true;
@@ -48,7 +59,8 @@ export function createBoundRoleReader(connection: Pick<ApiServerConnection, "get
       listAt(binding, "subjects").some((subject) => namesUser(subject, user, namespace)),
     );
     let rules: readonly Value[] = [];
-    for (const binding of ownBindings.slice(0, maxRolesPerScope)) rules = rules.concat(await readRoleRules(binding, namespace));
+    for (const binding of ownBindings.slice(0, maxRolesPerScope))
+      rules = rules.concat(await readRoleRules(binding, namespace));
     return rules;
   }
 
@@ -57,7 +69,8 @@ export function createBoundRoleReader(connection: Pick<ApiServerConnection, "get
   }
 
   return async (kind, namespace) => {
-    const isAllowedBy = (rules: readonly Value[] | undefined): boolean => rules?.some((rule) => ruleAllowsList(rule, kind)) === true;
+    const isAllowedBy = (rules: readonly Value[] | undefined): boolean =>
+      rules?.some((rule) => ruleAllowsList(rule, kind)) === true;
     const clusterRules = await getRules(undefined);
     if (clusterRules === undefined) return undefined;
     return isAllowedBy(clusterRules) || (namespace !== undefined && isAllowedBy(await getRules(namespace)));
@@ -65,7 +78,9 @@ export function createBoundRoleReader(connection: Pick<ApiServerConnection, "get
 }
 
 function namesUser(subject: Value, user: string, bindingNamespace: string | undefined): boolean {
-  const [kind, name = "", namespace = bindingNamespace] = ["kind", "name", "namespace"].map((key) => stringAt(subject, key));
+  const [kind, name = "", namespace = bindingNamespace] = ["kind", "name", "namespace"].map((key) =>
+    stringAt(subject, key),
+  );
   if (kind === "ServiceAccount") return user === `system:serviceaccount:${namespace}:${name}`;
   if (kind === "User") return user === name;
   // A service account's groups follow from its name.
@@ -73,7 +88,8 @@ function namesUser(subject: Value, user: string, bindingNamespace: string | unde
 }
 
 function ruleAllowsList(rule: Value, { apiVersion, resource }: ListableKind): boolean {
-  const includes = (field: string, value: string): boolean => stringsAt(rule, field).some((item) => item === "*" || item === value);
+  const includes = (field: string, value: string): boolean =>
+    stringsAt(rule, field).some((item) => item === "*" || item === value);
   return (
     includes("verbs", "list") &&
     includes("apiGroups", getApiGroup(apiVersion)) &&

@@ -27,7 +27,10 @@ export function createCapabilityReader(
   }
 
   return async (signal) => {
-    const [version, apiVersions] = await Promise.all([versionCache.get("", signal, readVersion), discovery.listApiVersions(signal)]);
+    const [version, apiVersions] = await Promise.all([
+      versionCache.get("", signal, readVersion),
+      discovery.listApiVersions(signal),
+    ]);
     return { ...version, ...(apiVersions !== undefined && { apiVersions }) };
   };
 }

@@ -1,4 +1,7 @@
-/** Implements the `Cluster` interface: one connection per cluster and user, read-only, returning failures as states instead of throwing. */
+/**
+ * Implements the `Cluster` interface: one connection per cluster and user, read-only, returning failures as states
+ * instead of throwing.
+ */
 
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { createSemaphore, type Semaphore } from "../async/semaphore.ts";
@@ -97,12 +100,17 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     return "problem" in client ? onProblem(client.problem) : read(client.value);
   }
 
-  /** Resolves an object's REST path and the client for its cluster. On failure, returns a `ObjectReadResult` that says why. */
+  /**
+   * Resolves an object's REST path and the client for its cluster. On failure, returns a `ObjectReadResult` that says
+   * why.
+   */
   async function locateObject(
     target: ClusterTarget,
     key: ObjectKey,
     signal: AbortSignal,
-  ): Promise<{ readonly location: RestLocation; readonly client: ClusterClient } | { readonly answer: ObjectReadResult }> {
+  ): Promise<
+    { readonly location: RestLocation; readonly client: ClusterClient } | { readonly answer: ObjectReadResult }
+  > {
     const client = getClient(target);
     if ("problem" in client) return { answer: toOffAnswer(client.problem) };
     const location = await resolveRestLocation(client.value.discovery, client.value.context, key, signal);
@@ -114,7 +122,15 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     listContexts: (kubeconfig) => kubeconfigs.listContexts(kubeconfig),
     get: (target, key, signal) =>
       withClient(target, toOffAnswer, async ({ connectionKey, context, discovery, liveObjectReader }) => {
-        const readKey = [connectionKey, context.context, context.namespace, key.apiVersion, key.kind, key.namespace, key.name].join("\n");
+        const readKey = [
+          connectionKey,
+          context.context,
+          context.namespace,
+          key.apiVersion,
+          key.kind,
+          key.namespace,
+          key.name,
+        ].join("\n");
         const answer = await inFlightReads.get(readKey, signal, async (flightSignal) => {
           const location = await resolveRestLocation(discovery, context, key, flightSignal);
           return "answer" in location ? location.answer : liveObjectReader.get(location, flightSignal);
@@ -131,7 +147,8 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       watchControllers.add(watchController);
       void locateObject(target, key, watchController.signal).then((locateResult) => {
         if (watchController.signal.aborted) return;
-        if ("location" in locateResult) locateResult.client.watch(locateResult.location, listener, watchController.signal);
+        if ("location" in locateResult)
+          locateResult.client.watch(locateResult.location, listener, watchController.signal);
         else listener.onEnded();
       });
       return () => {
@@ -139,9 +156,12 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
         watchController.abort();
       };
     },
-    kind: (target, apiVersion, kind, signal) => withClient(target, toUnknown, (client) => findKind(client, apiVersion, kind, signal)),
-    findKindByName: (target, name, signal) => withClient(target, toUnknown, ({ discovery }) => discovery.findKindByName(name, signal)),
-    getCapabilities: async (target, signal) => (await withClient(target, toUnknown, (client) => client.readCapabilities(signal))) ?? {},
+    kind: (target, apiVersion, kind, signal) =>
+      withClient(target, toUnknown, (client) => findKind(client, apiVersion, kind, signal)),
+    findKindByName: (target, name, signal) =>
+      withClient(target, toUnknown, ({ discovery }) => discovery.findKindByName(name, signal)),
+    getCapabilities: async (target, signal) =>
+      (await withClient(target, toUnknown, (client) => client.readCapabilities(signal))) ?? {},
     async dryRun(target, key, request, signal) {
       const locateResult = await locateObject(target, key, signal);
       if ("location" in locateResult) return locateResult.client.sendDryRun(locateResult.location, request, signal);
@@ -157,11 +177,14 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       )) ?? [],
     findReleaseObjects: (target, release, search, signal) =>
       withClient(target, toProblem, ({ releaseObjectFinder }) => releaseObjectFinder.find(release, search, signal)),
-    hasRelease: (target, release, signal) => withClient(target, toUnknown, (client) => client.releaseExistence.exists(release, signal)),
+    hasRelease: (target, release, signal) =>
+      withClient(target, toUnknown, (client) => client.releaseExistence.exists(release, signal)),
     listReleaseRevisions: (target, release, signal) =>
       withClient(target, toUnknown, (client) => client.releaseExistence.listRevisions(release, signal)),
     readStoredRelease: (target, release, signal) =>
-      withClient(target, toProblem, ({ connection }) => readStoredRelease(connection, release, options.limits.body, signal)),
+      withClient(target, toProblem, ({ connection }) =>
+        readStoredRelease(connection, release, options.limits.body, signal),
+      ),
     openSurvey(target) {
       const client = getClient(target);
       if ("problem" in client) return client;
@@ -235,18 +258,29 @@ function getConnectionKey({ identity, cluster, user }: PinnedClusterTarget): str
   return `${identity}\n${cluster.identity}\n${user?.identity ?? ""}`;
 }
 
-/** The verbs assumed for built-in kinds. Those kinds skip discovery, since their REST paths are the same on every server. */
+/**
+ * The verbs assumed for built-in kinds. Those kinds skip discovery, since their REST paths are the same on every
+ * server.
+ */
 const allVerbs = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-/** Looks up a kind's REST resource and schema. Returns undefined if the server doesn't know the kind or is unavailable. */
-async function findKind(client: ClusterClient, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined> {
+/**
+ * Looks up a kind's REST resource and schema. Returns undefined if the server doesn't know the kind or is unavailable.
+ */
+async function findKind(
+  client: ClusterClient,
+  apiVersion: string,
+  kind: string,
+  signal: AbortSignal,
+): Promise<ClusterKind | undefined> {
   const bundledKind = findBundledKind(apiVersion, kind);
   const [resourceLookup, type] = await Promise.all([
     bundledKind === undefined ? client.discovery.findResource(apiVersion, kind, signal) : undefined,
     client.openApi.getSchemaType(apiVersion, kind, signal),
   ]);
   if (type === "unknown") return undefined;
-  if (bundledKind === undefined) return resourceLookup?.state === "found" ? { ...resourceLookup.resource, type } : undefined;
+  if (bundledKind === undefined)
+    return resourceLookup?.state === "found" ? { ...resourceLookup.resource, type } : undefined;
   const { resource, namespaced, subresources } = bundledKind;
   return { resource, namespaced, subresources, verbs: allVerbs, type };
 }

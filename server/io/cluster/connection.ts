@@ -1,7 +1,7 @@
 /**
- * A connection to one cluster as one user. Requests return parsed JSON or a failure state; at most four run at once, excluding
- * watches. After a connection failure or Retry-After, requests fail fast for a while, so that each object doesn't wait for its
- * own timeout.
+ * A connection to one cluster as one user. Requests return parsed JSON or a failure state; at most four run at once,
+ * excluding watches. After a connection failure or Retry-After, requests fail fast for a while, so that each object
+ * doesn't wait for its own timeout.
  * It cannot write: the only requests besides GET are a dry-run PATCH and a SelfSubjectAccessReview.
  */
 
@@ -53,11 +53,14 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
   /** Returns the cached failure during backoff. Credentials other than the rejected ones get a new attempt. */
   function getActiveFailure(credentials: RequestCredentials): RequestFailure | undefined {
     const retryAfterMs = backoff.remainingMs();
-    if (retryAfterMs === 0 || (lastFailure?.state === "signedOut" && credentials !== rejectedCredentials)) return undefined;
+    if (retryAfterMs === 0 || (lastFailure?.state === "signedOut" && credentials !== rejectedCredentials))
+      return undefined;
     return lastFailure && { ...lastFailure, retryAfterMs };
   }
 
-  /** Sends a request, follows redirects, honours `Retry-After` for up to `retryMs`, and renews refused credentials once. */
+  /**
+   * Sends a request, follows redirects, honours `Retry-After` for up to `retryMs`, and renews refused credentials once.
+   */
   async function openResponse(
     request: ApiRequest,
     encoding: string,
@@ -76,7 +79,13 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
       if ("state" in credentials) return credentials;
       const cachedFailure = getActiveFailure(credentials);
       if (cachedFailure !== undefined) return cachedFailure;
-      const headers = { ...userAgent, Accept: accept, "Accept-Encoding": encoding, ...contentTypeHeader, ...credentials.headers };
+      const headers = {
+        ...userAgent,
+        Accept: accept,
+        "Accept-Encoding": encoding,
+        ...contentTypeHeader,
+        ...credentials.headers,
+      };
       const response = await sendRequest({ method, url, body, ...credentials, headers }, signal);
       if (repeats >= maxRetriesAndRedirects) return { response, credentials };
       const redirectUrl = findSafeRedirectUrl(response, url, request);
@@ -92,7 +101,10 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     }
   }
 
-  /** Starts a backoff if the server rejects the credentials or asks for one (HTTP 429 or `Retry-After`), and otherwise ends it. */
+  /**
+   * Starts a backoff if the server rejects the credentials or asks for one (HTTP 429 or `Retry-After`), and otherwise
+   * ends it.
+   */
   function updateHealth(answer: ApiAnswer, { response, credentials }: OpenResponse): ApiAnswer {
     consecutiveTimeouts = 0;
     if (answer.state === "signedOut") {
@@ -108,8 +120,14 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
 
   function recordConnectionFailure(error: unknown, isTimeout: boolean, timeoutMs: number): RequestFailure {
     if (!isTimeout)
-      return startBackoff({ state: "unreachable", message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}` });
-    const failure: RequestFailure = { state: "slow", message: `${serverName} did not answer within ${timeoutMs / 1000} s` };
+      return startBackoff({
+        state: "unreachable",
+        message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}`,
+      });
+    const failure: RequestFailure = {
+      state: "slow",
+      message: `${serverName} did not answer within ${timeoutMs / 1000} s`,
+    };
     // A single timeout may be specific to the requested object, so only the second in a row starts a backoff.
     return ++consecutiveTimeouts > 1 ? startBackoff(failure) : failure;
   }
@@ -117,19 +135,25 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
   /** A truncated or oversized body fails only this request and starts no backoff. */
   function toBrokenResponseFailure(error: unknown): RequestFailure {
     const reason =
-      error instanceof ResponseTooLargeError ? error.message : `the answer broke off (${describeNetworkError(error, endpoint)})`;
+      error instanceof ResponseTooLargeError
+        ? error.message
+        : `the answer broke off (${describeNetworkError(error, endpoint)})`;
     return { state: "unreachable", message: `${serverName}: ${reason}` };
   }
 
   async function send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites(request);
     const { responseTimeoutMs: timeoutMs, signInTimeoutMs = timeoutMs } = limits;
-    // Wait for the exec credential plugin before taking a request slot. The credentials may be replaced by the time a slot is free.
+    // Wait for the exec credential plugin before taking a request slot. The credentials may be replaced by the time a
+    // slot is free.
     const signInTimeout = AbortSignal.timeout(signInTimeoutMs);
     const credentials = await raceAbort(endpoint.getCredentials(), AbortSignal.any([signal, signInTimeout]));
     if (signal.aborted) return abortedFailure;
     if (credentials === undefined)
-      return { state: "slow", message: `${serverName} was not asked within ${signInTimeoutMs / 1000} s: ${endpoint.signInDelayReason}` };
+      return {
+        state: "slow",
+        message: `${serverName} was not asked within ${signInTimeoutMs / 1000} s: ${endpoint.signInDelayReason}`,
+      };
     if ("state" in credentials) return credentials;
     const releaseSlot = await requestSlots.acquire(signal);
     if (releaseSlot === undefined) return abortedFailure;
@@ -144,7 +168,10 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
       openedResponse = answer;
       const sizeLimit = request.answers === "object" ? limits.object : limits.body;
       const text = await readBody(openedResponse.response, sizeLimit.bytes);
-      return updateHealth(parseApiResponse(openedResponse.response, text, serverName, sizeLimit.values, request.parse), openedResponse);
+      return updateHealth(
+        parseApiResponse(openedResponse.response, text, serverName, sizeLimit.values, request.parse),
+        openedResponse,
+      );
     } catch (error) {
       if (signal.aborted) return abortedFailure;
       return openedResponse === undefined || timeoutSignal.aborted
@@ -164,7 +191,10 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     try {
       const credentials = await raceAbort(endpoint.getCredentials(), stopSignal);
       if (credentials === undefined) throw stopSignal.reason;
-      const answer = "state" in credentials ? credentials : await raceAbort(openResponse({ path }, "identity", stopSignal), stopSignal);
+      const answer =
+        "state" in credentials
+          ? credentials
+          : await raceAbort(openResponse({ path }, "identity", stopSignal), stopSignal);
       if (answer === undefined) throw stopSignal.reason;
       if ("state" in answer) return answer;
       const { response } = answer;
@@ -184,7 +214,8 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
       return { state: "ok", body: null };
     } catch (error) {
       if (signal.aborted) return abortedFailure;
-      if (openedResponse === undefined) return recordConnectionFailure(error, idleController.signal.aborted, limits.responseTimeoutMs);
+      if (openedResponse === undefined)
+        return recordConnectionFailure(error, idleController.signal.aborted, limits.responseTimeoutMs);
       if (!idleController.signal.aborted) return toBrokenResponseFailure(error);
       return { state: "slow", message: `${serverName} said nothing for ${limits.watchIdleMs / 1000} s` };
     } finally {
@@ -206,8 +237,8 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
 }
 
 /**
- * Returns the URL of a redirect that is safe to follow. It must have the same origin, to protect the credentials, and must not turn a dry
- * run into a different request.
+ * Returns the URL of a redirect that is safe to follow. It must have the same origin, to protect the credentials, and
+ * must not turn a dry run into a different request.
  */
 function findSafeRedirectUrl(
   { statusCode = 0, headers }: IncomingMessage,
@@ -215,10 +246,16 @@ function findSafeRedirectUrl(
   { method = "GET", path }: ApiRequest,
 ): URL | undefined {
   const redirectCodes = method === "GET" ? [301, 302, 303, 307, 308] : [307, 308];
-  if (!redirectCodes.includes(statusCode) || headers.location === undefined || !URL.canParse(headers.location, requestUrl.href))
+  if (
+    !redirectCodes.includes(statusCode) ||
+    headers.location === undefined ||
+    !URL.canParse(headers.location, requestUrl.href)
+  )
     return undefined;
   const redirectUrl = new URL(headers.location, requestUrl);
-  if (redirectUrl.origin !== requestUrl.origin || redirectUrl.username !== "" || redirectUrl.password !== "") return undefined;
-  const isSameRequest = redirectUrl.search === requestUrl.search && redirectUrl.pathname.endsWith(new URL(path, requestUrl).pathname);
+  if (redirectUrl.origin !== requestUrl.origin || redirectUrl.username !== "" || redirectUrl.password !== "")
+    return undefined;
+  const isSameRequest =
+    redirectUrl.search === requestUrl.search && redirectUrl.pathname.endsWith(new URL(path, requestUrl).pathname);
   return method === "GET" || isSameRequest ? redirectUrl : undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * Sends the only PATCH in the product: a server-side apply with `dryRun=All`.
- * Invariant: it is sent only after the server confirms dry-run support and our permission, because a server that ignores the
- * parameter would store the object.
+ * Invariant: it is sent only after the server confirms dry-run support and our permission, because a server that
+ * ignores the parameter would store the object.
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fromPlainJson, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -15,13 +15,22 @@ import { getObjectPath, type RestLocation } from "./restLocation.ts";
 import type { OpenApiClient } from "./schemas/openapi.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
-export type DryRunSender = (location: RestLocation, request: DryRunRequest, signal: AbortSignal) => Promise<DryRunAnswer>;
+export type DryRunSender = (
+  location: RestLocation,
+  request: DryRunRequest,
+  signal: AbortSignal,
+) => Promise<DryRunAnswer>;
 
-/** How long a successful SelfSubjectAccessReview is cached. Permissions seldom change, and file saves come in bursts. */
+/**
+ * How long a successful SelfSubjectAccessReview is cached. Permissions seldom change, and file saves come in bursts.
+ */
 const accessTtlMs = 60_000;
 const maxCachedAccessReviews = 100;
 
-export function createDryRunSender(connection: ApiServerConnection, openApi: Pick<OpenApiClient, "supportsDryRun">): DryRunSender {
+export function createDryRunSender(
+  connection: ApiServerConnection,
+  openApi: Pick<OpenApiClient, "supportsDryRun">,
+): DryRunSender {
   const accessCache: SingleFlightCache<"allowed" | ApiAnswer> = createSingleFlightCache(
     (result) => (result === "allowed" ? accessTtlMs : 0),
     maxCachedAccessReviews,
@@ -35,7 +44,10 @@ export function createDryRunSender(connection: ApiServerConnection, openApi: Pic
     return response.state === "ok" && valueAt(response.body, "status", "allowed") === true ? "allowed" : response;
   }
 
-  /** Checks that the server supports dry runs and that the user has permission. Returns the reason not to send the request, if any. */
+  /**
+   * Checks that the server supports dry runs and that the user has permission. Returns the reason not to send the
+   * request, if any.
+   */
   async function findReasonNotToSend(
     location: RestLocation,
     request: DryRunRequest,
@@ -46,12 +58,17 @@ export function createDryRunSender(connection: ApiServerConnection, openApi: Pic
     if (dryRunSupport !== true) return { state: "off", message: describeUnsupportedDryRun(location) };
     for (const verb of request.createsObject ? ["patch", "create"] : ["patch"]) {
       const reviewJson = printJson(buildAccessReview(location, verb));
-      const accessResult = await accessCache.get(reviewJson, signal, (flightSignal) => reviewAccess(reviewJson, flightSignal));
+      const accessResult = await accessCache.get(reviewJson, signal, (flightSignal) =>
+        reviewAccess(reviewJson, flightSignal),
+      );
       if (accessResult === "allowed") continue;
       if (accessResult === undefined) return abortedFailure;
       if (accessResult.state === "notFound") return { state: "unreachable", message: accessResult.message };
       if (accessResult.state !== "ok") return accessResult;
-      return { state: "denied", message: `A dry run needs the right to ${verb} ${describeObject(location)}: nothing was sent` };
+      return {
+        state: "denied",
+        message: `A dry run needs the right to ${verb} ${describeObject(location)}: nothing was sent`,
+      };
     }
     return undefined;
   }
@@ -60,7 +77,12 @@ export function createDryRunSender(connection: ApiServerConnection, openApi: Pic
     const refusal = await findReasonNotToSend(location, request, signal);
     if (refusal !== undefined) return refusal;
     const { manager, force, object } = request;
-    const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
+    const query = new URLSearchParams({
+      dryRun: "All",
+      fieldManager: manager,
+      force: String(force),
+      fieldValidation: "Strict",
+    });
     const path = `${getObjectPath(location)}?${query}`;
     const patch = { body: printJson(object), contentType: "application/apply-patch+yaml" };
     return toDryRunAnswer(await connection.send({ method: "PATCH", path, ...patch, answers: "object" }, signal));
@@ -101,8 +123,19 @@ function describeUnsupportedDryRun({ resource }: RestLocation): string {
 
 function buildAccessReview({ key, resource, source }: RestLocation, verb: string): Value {
   const [version = "", group = ""] = key.apiVersion.split("/").reverse();
-  const resourceAttributes = { group, version, resource, namespace: source.namespace ?? "", name: verb === "create" ? "" : key.name, verb };
-  return fromPlainJson({ apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec: { resourceAttributes } });
+  const resourceAttributes = {
+    group,
+    version,
+    resource,
+    namespace: source.namespace ?? "",
+    name: verb === "create" ? "" : key.name,
+    verb,
+  };
+  return fromPlainJson({
+    apiVersion: "authorization.k8s.io/v1",
+    kind: "SelfSubjectAccessReview",
+    spec: { resourceAttributes },
+  });
 }
 
 function describeObject({ key, resource, source }: RestLocation): string {

@@ -1,6 +1,7 @@
 /**
- * Keeps a search of all kinds from filling the audit log with refused requests. After the first refusal, it sends only the lists that the
- * user's roles allow. If the roles cannot be read, it tries until three lists were refused cluster-wide, and three in each namespace.
+ * Keeps a search of all kinds from filling the audit log with refused requests. After the first refusal, it sends only
+ * the lists that the user's roles allow. If the roles cannot be read, it tries until three lists were refused
+ * cluster-wide, and three in each namespace.
  */
 import { setMaxListeners } from "node:events";
 import { getOrCompute } from "../../../shared/util/collections.ts";

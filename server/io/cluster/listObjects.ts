@@ -14,7 +14,8 @@ export async function listObjects(
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<ObjectList> {
-  if (namespace !== undefined && !isValidPathSegment(namespace)) return { problem: "the namespace is not a valid name" };
+  if (namespace !== undefined && !isValidPathSegment(namespace))
+    return { problem: "the namespace is not a valid name" };
   const namespacePrefix = namespace === undefined ? "" : `namespaces/${encodeURIComponent(namespace)}/`;
   const objects: Value[] = [];
   let continueToken = "";

@@ -1,13 +1,21 @@
 /**
  * Reads live objects. Requests made within one tick are batched: many from one collection use LIST, the rest use GET.
- * Invariants: at most four concurrent requests, newest first; Secrets are never listed, since that would read unrelated ones.
+ * Invariants: at most four concurrent requests, newest first; Secrets are never listed, since that would read unrelated
+ * ones.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { createSemaphore } from "../async/semaphore.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import type { ApiAnswer } from "./model.ts";
 import type { ObjectReadResult } from "./ports.ts";
-import { abortedAnswer, getObjectPath, groupByCollection, type RestLocation, toClusterAnswer, toLiveAnswer } from "./restLocation.ts";
+import {
+  abortedAnswer,
+  getObjectPath,
+  groupByCollection,
+  type RestLocation,
+  toClusterAnswer,
+  toLiveAnswer,
+} from "./restLocation.ts";
 
 export interface LiveObjectReader {
   get(location: RestLocation, signal: AbortSignal): Promise<ObjectReadResult>;
@@ -83,7 +91,11 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
       pendingRead.isStarted = true;
       if (pendingRead.signal.aborted) return finishRead(pendingRead, abortedAnswer);
       const { probes, probeCount } = batch;
-      if (probeCount > 0 && probes.length === probeCount && (await Promise.all(probes)).every(({ state }) => state === "denied"))
+      if (
+        probeCount > 0 &&
+        probes.length === probeCount &&
+        (await Promise.all(probes)).every(({ state }) => state === "denied")
+      )
         return finishRead(pendingRead, toUnrequestedAnswer(pendingRead.location));
       const request = batch.finalFailure
         ? Promise.resolve(batch.finalFailure)
@@ -123,7 +135,10 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
     };
   }
 
-  async function resolveReadsByListing(collection: string, readsByName: ReadonlyMap<string, PendingRead>): Promise<ListResult> {
+  async function resolveReadsByListing(
+    collection: string,
+    readsByName: ReadonlyMap<string, PendingRead>,
+  ): Promise<ListResult> {
     const onFound = (name: string, item: Value): void => {
       const pendingRead = readsByName.get(name);
       if (pendingRead === undefined) return;
@@ -133,8 +148,10 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
     const signal = abortWhenAllAbort([...readsByName.values()].map((read) => read.signal));
     const listResult = await findObjectsByListing(connection, collection, new Set(readsByName.keys()), onFound, signal);
     if (listResult.resourceVersion !== undefined) listVersionByCollection.set(collection, listResult.resourceVersion);
-    else if (listResult.failure === "denied") deniedUntilByCollection.set(collection, performance.now() + listDeniedTtlMs);
-    if (listResult.isComplete) for (const read of readsByName.values()) finishRead(read, { state: "absent", source: read.location.source });
+    else if (listResult.failure === "denied")
+      deniedUntilByCollection.set(collection, performance.now() + listDeniedTtlMs);
+    if (listResult.isComplete)
+      for (const read of readsByName.values()) finishRead(read, { state: "absent", source: read.location.source });
     return listResult;
   }
 
@@ -164,7 +181,8 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
       }),
     prioritize(location) {
       const pendingRead = pendingReadsByPath.get(getObjectPath(location));
-      if (pendingRead !== undefined && !unscheduledReads.includes(pendingRead)) enqueueJobs(createGetJobs([pendingRead]));
+      if (pendingRead !== undefined && !unscheduledReads.includes(pendingRead))
+        enqueueJobs(createGetJobs([pendingRead]));
     },
     getListResourceVersion: (collection) => listVersionByCollection.get(collection),
   };
@@ -177,7 +195,8 @@ function toUnrequestedAnswer({ resource, source }: RestLocation): ObjectReadResu
 
 /** Records a response. One object can fail on its own, so the batch gives up only if no request was answered. */
 function recordResponse(batch: GetRequestBatch, response: ApiAnswer): void {
-  if (response.state !== "unreachable" && response.state !== "slow") [batch.hasResponse, batch.finalFailure] = [true, undefined];
+  if (response.state !== "unreachable" && response.state !== "slow")
+    [batch.hasResponse, batch.finalFailure] = [true, undefined];
   else if (++batch.failureCount >= maxBatchFailures && !batch.hasResponse) batch.finalFailure = response;
 }
 
@@ -212,8 +231,8 @@ const listedObjectsPerGet = 4;
 const extraPagesAllowed = 2;
 
 /**
- * Pages through a collection, removing each found name from `missingNames`. Stops when all are found or when individual GETs would be
- * cheaper than the remaining pages.
+ * Pages through a collection, removing each found name from `missingNames`. Stops when all are found or when individual
+ * GETs would be cheaper than the remaining pages.
  * Counterpart in Go: client-go pager.
  */
 async function findObjectsByListing(
@@ -257,7 +276,8 @@ async function findObjectsByListing(
       typeof remainingItemCount === "number"
         ? remainingItemCount > listedObjectsPerGet * missingNames.size
         : listedCount > listedObjectsPerGet * wantedCount;
-    if (missingNames.size === 0 || areGetsCheaper || pageCount > maxPages) return { isComplete: false, resourceVersion };
+    if (missingNames.size === 0 || areGetsCheaper || pageCount > maxPages)
+      return { isComplete: false, resourceVersion };
     pageSize = maxPageSize;
   }
 }

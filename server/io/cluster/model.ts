@@ -23,7 +23,9 @@ export type BodyParser = (text: string, maxValues: number) => ParsedJson;
 /** A response body or a failure state. */
 export type ApiAnswer =
   | { readonly state: "ok"; readonly body: Value; readonly warnings?: readonly string[] }
-  /** `name` is the object that the server reports missing; undefined if the server doesn't know the request path at all. */
+  /**
+   * `name` is the object that the server reports missing; undefined if the server doesn't know the request path at all.
+   */
   | { readonly state: "notFound"; readonly name: string | undefined; readonly message: string }
   | RequestFailure;
 
@@ -33,7 +35,10 @@ export type UnsuccessfulAnswer = Exclude<ApiAnswer, { readonly state: "ok" }>;
 export interface RequestFailure {
   readonly state: "denied" | "signedOut" | "unreachable" | "slow";
   readonly message: string;
-  /** Stands for `message` in an error about a Secret. Set if `message` has text from the server that may quote the object. */
+  /**
+   * Stands for `message` in an error about a Secret. Set if `message` has text from the server that may quote the
+   * object.
+   */
   readonly redactedMessage?: string;
   /** The HTTP status code; absent if the server did not respond. */
   readonly status?: number;
@@ -58,7 +63,10 @@ export type ValueOrErrorMessage<T> = { readonly value: T } | { readonly problem:
 export interface RequestLimits {
   /** How long a response may take, retries included. */
   readonly responseTimeoutMs: number;
-  /** How long a request waits for the exec plugin. Defaults to `responseTimeoutMs`; the plugin keeps running for later requests. */
+  /**
+   * How long a request waits for the exec plugin. Defaults to `responseTimeoutMs`; the plugin keeps running for later
+   * requests.
+   */
   readonly signInTimeoutMs?: number;
   /** How long a request may wait in total for `Retry-After`. */
   readonly retryBudgetMs: number;
@@ -98,9 +106,14 @@ export const defaultLimits: RequestLimits = {
 };
 
 /**
- * Returns the limits for the CLI. Unlike the editor, which retries later, a command has one attempt, so it waits out sign-ins and
- * throttling.
+ * Returns the limits for the CLI. Unlike the editor, which retries later, a command has one attempt, so it waits out
+ * sign-ins and throttling.
  */
 export function createCliRequestLimits(responseTimeoutMs: number = defaultLimits.responseTimeoutMs): RequestLimits {
-  return { ...defaultLimits, responseTimeoutMs, retryBudgetMs: responseTimeoutMs, signInTimeoutMs: 2 * defaultLimits.pluginTimeoutMs };
+  return {
+    ...defaultLimits,
+    responseTimeoutMs,
+    retryBudgetMs: responseTimeoutMs,
+    signInTimeoutMs: 2 * defaultLimits.pluginTimeoutMs,
+  };
 }

@@ -52,8 +52,8 @@ export interface ClusterTarget {
   /** Set if the kubeconfig or context was chosen by workspace files rather than by the user. */
   readonly chosenBy?: WorkspaceClusterChoice;
   /**
-   * The context that the user overrode in the editor ("" for the current one). If set, objects saved to disk are not used in place of the
-   * cluster.
+   * The context that the user overrode in the editor ("" for the current one). If set, objects saved to disk are not
+   * used in place of the cluster.
    */
   readonly insteadOf?: string;
   /** The identity that the user approved. No request is sent if the kubeconfig no longer matches it. */
@@ -96,7 +96,9 @@ export interface ConnectionDetails {
   /** False if TLS verification is off, so that the server could be impersonated. */
   readonly checksCertificate: boolean;
   /** The credential plugin, with the names of the environment variables that the kubeconfig sets for it. */
-  readonly runs: { readonly program: string; readonly args: readonly string[]; readonly env: readonly string[] } | undefined;
+  readonly runs:
+    | { readonly program: string; readonly args: readonly string[]; readonly env: readonly string[] }
+    | undefined;
   /** Files of certificates, keys and tokens. */
   readonly reads: readonly string[];
   /** The kubeconfig files that define the target. */
@@ -111,7 +113,10 @@ export interface WatchListener {
   onFreshnessChange(isFresh: boolean): void;
   /** Called when the watch is refused or ends permanently. A later attempt may succeed. */
   onEnded(): void;
-  /** Set by a listener that needs every version of the object. A broken watch then resumes where it stopped, if the server allows. */
+  /**
+   * Set by a listener that needs every version of the object. A broken watch then resumes where it stopped, if the
+   * server allows.
+   */
   readonly history?: WatchHistoryListener;
 }
 
@@ -138,7 +143,10 @@ export interface DryRunRequest {
 /** The result of a dry run. `denied`: the user lacks permission, and the object was not sent. */
 export type DryRunAnswer =
   | { readonly state: "answered"; readonly outcome: DryRunOutcome }
-  | { readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "off"; readonly message: string };
+  | {
+      readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "off";
+      readonly message: string;
+    };
 
 /** The cluster facts that a Helm chart reads from `.HelmCapabilities`. An absent property is unknown. */
 export interface HelmCapabilities {
@@ -168,8 +176,8 @@ export interface ReleaseQuery extends HelmRelease {
 }
 
 /**
- * Why a release's objects are searched for. `existence` stops at the first one. `prefetch` only fills the cache while the chart is rendered.
- * Both give up early under a limited role.
+ * Why a release's objects are searched for. `existence` stops at the first one. `prefetch` only fills the cache while
+ * the chart is rendered. Both give up early under a limited role.
  */
 export type ReleaseSearch =
   | { readonly purpose: "deletions"; readonly renderedKeys: readonly ObjectKey[] }
@@ -231,55 +239,89 @@ export interface MetadataQuery {
   readonly labelSelector: string | undefined;
 }
 
-/** Why a list is incomplete. Only the message of `invalid-selector` has text of the server, which could otherwise quote an object. */
+/**
+ * Why a list is incomplete. Only the message of `invalid-selector` has text of the server, which could otherwise quote
+ * an object.
+ */
 export interface MetadataListFailure {
   readonly cause: "not-permitted" | "unreachable" | "too-large" | "invalid-selector";
   readonly message: string;
 }
 
-/** Takes one page of objects, which have only metadata, and empty values in their annotations. A failure ends the list. */
+/**
+ * Takes one page of objects, which have only metadata, and empty values in their annotations. A failure ends the list.
+ */
 export type MetadataPageHandler = (objects: readonly Value[]) => MetadataListFailure | undefined;
 
 /** Reads the metadata of whole kinds. Nothing is cached. */
 export interface ClusterSurvey {
   discover(signal: AbortSignal): Promise<ServedApis | { readonly problem: string }>;
   /** Resolves to undefined only if every page was handled. */
-  listMetadata(query: MetadataQuery, onPage: MetadataPageHandler, signal: AbortSignal): Promise<MetadataListFailure | undefined>;
+  listMetadata(
+    query: MetadataQuery,
+    onPage: MetadataPageHandler,
+    signal: AbortSignal,
+  ): Promise<MetadataListFailure | undefined>;
 }
 
 export interface Cluster {
   /** Resolves a target from the kubeconfig alone, without sending a request or running a program. */
   describe(target: ClusterTarget): TargetDescription;
-  /** Lists context names alphabetically; undefined selects the default kubeconfig. Sends no request and runs no program. */
+  /**
+   * Lists context names alphabetically; undefined selects the default kubeconfig. Sends no request and runs no program.
+   */
   listContexts(kubeconfig: string | undefined): readonly string[];
   /**
-   * Reads an object. Concurrent reads of it share one request, and many reads of one collection within a tick use LIST. At most 4
-   * requests run at once, newest first.
+   * Reads an object. Concurrent reads of it share one request, and many reads of one collection within a tick use LIST.
+   * At most 4 requests run at once, newest first.
    */
   get(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<ObjectReadResult>;
   /** Moves a pending read to the front of the queue. */
   prioritize(target: ClusterTarget, key: ObjectKey): void;
   /** Watches an object, if permitted, until the returned function is called. At most 32 watches run at once. */
   watch(target: ClusterTarget, key: ObjectKey, listener: WatchListener): () => void;
-  /** Returns a kind's scope, subresources and schema; undefined if the cluster doesn't know the kind or is unavailable. */
+  /**
+   * Returns a kind's scope, subresources and schema; undefined if the cluster doesn't know the kind or is unavailable.
+   */
   kind(target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined>;
-  /** Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no match. */
+  /**
+   * Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no
+   * match.
+   */
   findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<ApiVersionKind | undefined>;
   /** Returns the server's version and API versions for Helm; empty if the cluster is unavailable. */
   getCapabilities(target: ClusterTarget, signal: AbortSignal): Promise<HelmCapabilities>;
   /** Sends a dry-run apply. Call only at the user's request. */
   dryRun(target: ClusterTarget, key: ObjectKey, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
-  /** Lists the releases of all namespaces, or else of the target's, from the metadata of the most common kinds. None after a failure. */
+  /**
+   * Lists the releases of all namespaces, or else of the target's, from the metadata of the most common kinds. None
+   * after a failure.
+   */
   listHelmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly InstalledRelease[]>;
   /** Finds the live objects of a Helm release by listing metadata only. */
-  findReleaseObjects(target: ClusterTarget, release: HelmRelease, search: ReleaseSearch, signal: AbortSignal): Promise<ReleaseObjects>;
+  findReleaseObjects(
+    target: ClusterTarget,
+    release: HelmRelease,
+    search: ReleaseSearch,
+    signal: AbortSignal,
+  ): Promise<ReleaseObjects>;
   /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
   hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
-  /** Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if its Secrets cannot be listed. */
-  listReleaseRevisions(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<readonly ReleaseRevision[] | undefined>;
+  /**
+   * Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if its Secrets cannot be
+   * listed.
+   */
+  listReleaseRevisions(
+    target: ClusterTarget,
+    release: HelmRelease,
+    signal: AbortSignal,
+  ): Promise<readonly ReleaseRevision[] | undefined>;
   /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
   readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<StoredReleaseResult>;
-  /** Lists the metadata and spec of a resource's objects in `namespace`, or else in all. A resource that is not served has none. */
+  /**
+   * Lists the metadata and spec of a resource's objects in `namespace`, or else in all. A resource that is not served
+   * has none.
+   */
   listObjects(
     target: ClusterTarget,
     resource: ListableCustomResource,

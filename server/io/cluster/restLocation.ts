@@ -36,7 +36,9 @@ export async function resolveRestLocation(
   const { apiVersion, kind } = key;
   const bundledKind = findBundledKind(apiVersion, kind);
   const resourceLookup =
-    bundledKind === undefined ? await discovery.findResource(apiVersion, kind, signal) : { state: "found" as const, resource: bundledKind };
+    bundledKind === undefined
+      ? await discovery.findResource(apiVersion, kind, signal)
+      : { state: "found" as const, resource: bundledKind };
   if (resourceLookup === undefined) return { answer: abortedAnswer };
   const isNamespaced = resourceLookup.state !== "found" || resourceLookup.resource.namespaced;
   const source = {
@@ -47,11 +49,15 @@ export async function resolveRestLocation(
   };
   if (resourceLookup.state !== "found") {
     const { message } = resourceLookup;
-    return { answer: { state: resourceLookup.state === "notFound" ? "noSuchKind" : resourceLookup.state, source, message } };
+    return {
+      answer: { state: resourceLookup.state === "notFound" ? "noSuchKind" : resourceLookup.state, source, message },
+    };
   }
   const invalidName = [source.namespace, key.name].find((name) => name !== undefined && !isValidPathSegment(name));
   if (invalidName !== undefined)
-    return { answer: { state: "off", message: `${JSON.stringify(invalidName.slice(0, 60))} can't be a name in a cluster` } };
+    return {
+      answer: { state: "off", message: `${JSON.stringify(invalidName.slice(0, 60))} can't be a name in a cluster` },
+    };
   const namespacePath = source.namespace === undefined ? "" : `/namespaces/${encodeURIComponent(source.namespace)}`;
   const { resource } = resourceLookup.resource;
   return { key, resource, source, collectionPath: `${toGroupVersionPath(apiVersion)}${namespacePath}/${resource}` };
@@ -78,7 +84,11 @@ export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, 
     stringAt(object, "kind") === key.kind &&
     stringAt(object, "metadata", "name") === key.name;
   if (!isRequested)
-    return { state: "unreachable", source, message: `The server answered with another object than ${key.kind} "${key.name}"` };
+    return {
+      state: "unreachable",
+      source,
+      message: `The server answered with another object than ${key.kind} "${key.name}"`,
+    };
   if (listAt(object, "metadata", "managedFields").length > maxManagedFieldsEntries) {
     const message = `The server names more than ${maxManagedFieldsEntries} managers of ${key.kind} "${key.name}"`;
     return { state: "unreachable", source, message };
@@ -97,7 +107,9 @@ function describeDenial(message: string, { key, resource, source }: RestLocation
 export const abortedAnswer: ObjectReadResult = { state: "off", message: "No longer asked for" };
 
 /** Groups items by kind and namespace, preserving order. */
-export function groupByCollection<T extends { readonly location: RestLocation }>(items: readonly T[]): readonly (readonly [T, ...T[]])[] {
+export function groupByCollection<T extends { readonly location: RestLocation }>(
+  items: readonly T[],
+): readonly (readonly [T, ...T[]])[] {
   return [...groupBy(items, ({ location }) => `${location.collectionPath} ${location.key.kind}`).values()];
 }
 

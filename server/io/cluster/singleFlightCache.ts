@@ -1,6 +1,6 @@
 /**
- * A TTL cache in which concurrent callers share one request per key. The request is aborted when its last caller leaves. Failures
- * get a shorter TTL so that they are retried.
+ * A TTL cache in which concurrent callers share one request per key. The request is aborted when its last caller
+ * leaves. Failures get a shorter TTL so that they are retried.
  */
 import { setMaxListeners } from "node:events";
 import { LRUCache } from "../caching/lruCache.ts";
@@ -23,7 +23,9 @@ interface InFlightRequest<T> {
 
 /** Creates a cache of at most `maxEntries` values. `getTtlMs` returns how long a given value is kept. */
 export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEntries: number): SingleFlightCache<T> {
-  const cache = new LRUCache<string, { readonly key: string; readonly value: T; readonly expiresAt: number }>({ max: maxEntries });
+  const cache = new LRUCache<string, { readonly key: string; readonly value: T; readonly expiresAt: number }>({
+    max: maxEntries,
+  });
   const inFlightByKey = new Map<string, InFlightRequest<T>>();
 
   function startRequest(key: string, request: (signal: AbortSignal) => Promise<T>): InFlightRequest<T> {
@@ -59,8 +61,8 @@ export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEn
       if (signal.aborted) return undefined;
       const inFlightRequest = inFlightByKey.get(key) ?? startRequest(key, request);
       inFlightRequest.waiterCount++;
-      // Lift the listener limit: one signal may wait on a request for every kind in a cluster, and Node 20 warns of a leak above ten
-      // listeners.
+      // Lift the listener limit: one signal may wait on a request for every kind in a cluster, and Node 20 warns of a
+      // leak above ten listeners.
       setMaxListeners(0, signal);
       return new Promise((resolve, reject) => {
         const onAbort = (): void => {

@@ -1,7 +1,7 @@
 /**
  * Keeps objects current with one watch per object, or one per collection that was listed.
- * Invariants: watches never exceed the available slots; Secrets are only watched by name; a forbidden watch is not retried for a
- * while.
+ * Invariants: watches never exceed the available slots; Secrets are only watched by name; a forbidden watch is not
+ * retried for a while.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { Semaphore } from "../async/semaphore.ts";
@@ -22,7 +22,8 @@ interface WatchRequest {
 
 const watchDeniedTtlMs = 300_000;
 /**
- * A watch begins with an event if the object exists. If none arrives within this time, the object is reread to see whether it was deleted.
+ * A watch begins with an event if the object exists. If none arrives within this time, the object is reread to see
+ * whether it was deleted.
  */
 const firstEventTimeoutMs = 2_000;
 /** How long a collection's other watches wait for the first one to show whether watching is permitted. */
@@ -30,7 +31,12 @@ const permissionProbeMs = 1_000;
 /** How long a watch may wait for a slot before the log says that its objects are polled. */
 const slotPatienceMs = 2_000;
 
-export function createWatcher(connection: ApiServerConnection, liveObjects: LiveObjectReader, watchSlots: Semaphore, log?: Log): Watcher {
+export function createWatcher(
+  connection: ApiServerConnection,
+  liveObjects: LiveObjectReader,
+  watchSlots: Semaphore,
+  log?: Log,
+): Watcher {
   const deniedUntilByCollection = new Map<string, number>();
   const loggedReasonByCollection = new Map<string, string>();
   let queuedWatches: WatchRequest[] = [];
@@ -57,7 +63,8 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
     for (const watches of groupByCollection(activeWatches.filter(mayWatch))) {
       const { key, collectionPath } = watches[0].location;
       const isListed = liveObjects.getListResourceVersion(collectionPath) !== undefined;
-      if (isListed && watches.length >= minObjectsForList && key.kind !== "Secret") void runWatchStream(watches, collectionPath, true);
+      if (isListed && watches.length >= minObjectsForList && key.kind !== "Secret")
+        void runWatchStream(watches, collectionPath, true);
       else void watchIndividually(watches, collectionPath);
     }
   }
@@ -99,7 +106,10 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
         if (activeWatches.size === 0) stopController.abort();
       });
     }
-    const slotTimer = setTimeout(() => logPolling(collection, "too many objects are watched already"), slotPatienceMs).unref();
+    const slotTimer = setTimeout(
+      () => logPolling(collection, "too many objects are watched already"),
+      slotPatienceMs,
+    ).unref();
     const releaseSlot = await watchSlots.acquire(stopController.signal);
     clearTimeout(slotTimer);
     if (releaseSlot === undefined) return onResponse();
@@ -178,7 +188,10 @@ function notifyListeners(watches: Iterable<WatchRequest>, name: string, object: 
   }
 }
 
-/** A cheap check whether an event may concern a watched object. Most events in a busy namespace don't and need no parsing. */
+/**
+ * A cheap check whether an event may concern a watched object. Most events in a busy namespace don't and need no
+ * parsing.
+ */
 function mayMentionWatchedObject(line: string, watches: Iterable<WatchRequest>): boolean {
   const namesInEvent = new Set(Array.from(line.matchAll(/"name":"([^"]*)"/g), ([, name]) => name));
   for (const { location } of watches) if (namesInEvent.has(location.key.name)) return true;

@@ -14,7 +14,10 @@ export interface ReleaseEntry {
   readonly chart: string;
   readonly remote?: ChartReference & { readonly version?: string; readonly range: Range };
   readonly values: readonly string[];
-  /** The file whose settings the release takes: the `.field-ownership.yaml` entries whose path matches it apply to the release. */
+  /**
+   * The file whose settings the release takes: the `.field-ownership.yaml` entries whose path matches it apply to the
+   * release.
+   */
   readonly anchor: string;
 }
 
@@ -24,13 +27,18 @@ interface ChartReference {
 }
 
 /**
- * Parses a remote chart reference: "repo/name", "oci://host/path/name" or "https://host/path/name". Returns undefined for a local chart; as
- * in Helm, an existing path takes precedence.
+ * Parses a remote chart reference: "repo/name", "oci://host/path/name" or "https://host/path/name". Returns undefined
+ * for a local chart; as in Helm, an existing path takes precedence.
  */
-export function parseChartReference(reference: string, folder: string): (ChartReference & { readonly version?: string }) | undefined {
+export function parseChartReference(
+  reference: string,
+  folder: string,
+): (ChartReference & { readonly version?: string }) | undefined {
   const isUrl = /^[a-z][a-z0-9+.-]+:\/\//i.test(reference);
   const isRepoAndName =
-    /^\w[\w.-]*\/\w[\w.-]*$/.test(reference) && !reference.endsWith(".tgz") && !pathExistsSync(path.resolve(folder, reference));
+    /^\w[\w.-]*\/\w[\w.-]*$/.test(reference) &&
+    !reference.endsWith(".tgz") &&
+    !pathExistsSync(path.resolve(folder, reference));
   if (!isUrl && !isRepoAndName) return undefined;
   const lastSlashIndex = reference.lastIndexOf("/");
   const name = reference.slice(lastSlashIndex + 1);
@@ -38,7 +46,10 @@ export function parseChartReference(reference: string, folder: string): (ChartRe
   return { repository: reference.slice(0, lastSlashIndex), chart, ...(version !== undefined && { version }) };
 }
 
-/** Lists the releases that the entries of a `.field-ownership.yaml` configure. `folder` is the folder that contains that file. */
+/**
+ * Lists the releases that the entries of a `.field-ownership.yaml` configure. `folder` is the folder that contains that
+ * file.
+ */
 export function listReleaseEntries(rules: readonly PathRule[], folder: string): readonly ReleaseEntry[] {
   return rules.flatMap(({ path: pattern, release, chart, values }, index): readonly ReleaseEntry[] => {
     const relativePattern = pattern.replace(/^\//, "");
@@ -47,7 +58,15 @@ export function listReleaseEntries(rules: readonly PathRule[], folder: string): 
     if (chart === undefined)
       return release === undefined
         ? []
-        : [{ index, name: release, chart: globBaseFolder, values: valuesFiles ?? [], anchor: path.join(globBaseFolder, "Chart.yaml") }];
+        : [
+            {
+              index,
+              name: release,
+              chart: globBaseFolder,
+              values: valuesFiles ?? [],
+              anchor: path.join(globBaseFolder, "Chart.yaml"),
+            },
+          ];
     const entryFiles = /[*?{]|\/$/.test(relativePattern) ? [] : [path.resolve(folder, relativePattern)];
     const { reference, ...chartOptions } = chart;
     const remote = parseChartReference(reference, folder);
@@ -65,8 +84,8 @@ export function listReleaseEntries(rules: readonly PathRule[], folder: string): 
 }
 
 /**
- * Selects the releases that a file affects. A values file affects the releases that list it; any other file of a chart affects all releases
- * of that chart.
+ * Selects the releases that a file affects. A values file affects the releases that list it; any other file of a chart
+ * affects all releases of that chart.
  */
 export function selectReleasesUsingFile<T extends Pick<ReleaseEntry, "chart" | "values">>(
   releases: readonly T[],
@@ -77,6 +96,9 @@ export function selectReleasesUsingFile<T extends Pick<ReleaseEntry, "chart" | "
     if (chart === "" || !isWithin(file, chart)) return false;
     const pathInChart = path.relative(chart, file).replaceAll("\\", "/");
     if (pathInChart === "values.yaml" || /^(?:templates|charts|crds)\//.test(pathInChart)) return true;
-    return !(pathInChart.includes("values") && /\.ya?ml$/.test(pathInChart)) && !releases.some((release) => release.values.includes(file));
+    return (
+      !(pathInChart.includes("values") && /\.ya?ml$/.test(pathInChart)) &&
+      !releases.some((release) => release.values.includes(file))
+    );
   });
 }

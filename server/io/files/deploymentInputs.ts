@@ -1,8 +1,12 @@
-/** Decides whether a file that no known unit reads could be deployed all the same, by a script or from another repository. */
+/**
+ * Decides whether a file that no known unit reads could be deployed all the same, by a script or from another
+ * repository.
+ */
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 
-const inputNamePattern = /\.(?:ya?ml|json|tpl|gotmpl|jsonnet|libsonnet|cue|tgz)$|\.ya?ml\.(?:j2|jinja2?|tmpl|template)$|^Kustomization$/;
+const inputNamePattern =
+  /\.(?:ya?ml|json|tpl|gotmpl|jsonnet|libsonnet|cue|tgz)$|\.ya?ml\.(?:j2|jinja2?|tmpl|template)$|^Kustomization$/;
 /** The folders of CI systems, editors, dependencies and documentation. */
 const unrelatedFolderPattern =
   /^(?:\.(?:github|gitlab|gitea|forgejo|circleci|buildkite|woodpecker|vscode|devcontainer|idea)|node_modules|docs?|documentation)$/;
@@ -14,7 +18,17 @@ const otherToolFolderPattern =
 const toolNames = [
   ...["action", "azure-pipelines", "bitbucket-pipelines", "buildspec", "cloudbuild", "codecov", "crowdin", "ct", "cr"],
   ...["compose", "docker-compose", "galaxy", "lefthook", "mkdocs", "openapi", "swagger", "taskfile"],
-  ...["artifacthub-repo", "artifacthub-pkg", "buf", "goreleaser", "pnpm-lock", "pnpm-workspace", "pubspec", "renovate", "_config"],
+  ...[
+    "artifacthub-repo",
+    "artifacthub-pkg",
+    "buf",
+    "goreleaser",
+    "pnpm-lock",
+    "pnpm-workspace",
+    "pubspec",
+    "renovate",
+    "_config",
+  ],
 ];
 /** The top-level keys of pipelines, API descriptions, task runners and chart tests. */
 const otherToolKeyPattern = /^(?:openapi|swagger|asyncapi|stages|site_name|suite|runs):|^- (?:hosts|import_playbook):/m;
@@ -25,7 +39,10 @@ export function hasDeploymentInputName(name: string): boolean {
   return inputNamePattern.test(folders.pop() ?? "") && !folders.some((folder) => unrelatedFolderPattern.test(folder));
 }
 
-/** Whether the path is one that documentation has by convention. Other Markdown may be content to serve, and Helm renders all of `templates`. */
+/**
+ * Whether the path is one that documentation has by convention. Other Markdown may be content to serve, and Helm
+ * renders all of `templates`.
+ */
 export function hasDocumentationName(name: string): boolean {
   return documentationPattern.test(name) && !name.split("/").includes("templates");
 }

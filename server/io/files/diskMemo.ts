@@ -1,6 +1,6 @@
 /**
- * Remembers what the disk has answered during one plan of the command line. The inputs, the indexes and the builds read the same files,
- * and so does a base revision for each file that the change leaves alone.
+ * Remembers what the disk has answered during one plan of the command line. The inputs, the indexes and the builds read
+ * the same files, and so does a base revision for each file that the change leaves alone.
  */
 import type { Dirent, Stats } from "node:fs";
 
@@ -8,7 +8,10 @@ export interface DiskMemo {
   /** Undefined for a missing path. Symbolic links are not followed. */
   readonly stats: Map<string, Stats | undefined>;
   readonly listings: Map<string, readonly Dirent[]>;
-  /** The texts of small regular files in folders that were listed, which rules out temporary files and those that a link leads to. */
+  /**
+   * The texts of small regular files in folders that were listed, which rules out temporary files and those that a link
+   * leads to.
+   */
   readonly texts: Map<string, string>;
   remainingLength: number;
 }
@@ -18,13 +21,19 @@ let current: { readonly memo: DiskMemo; readonly changingFolder: string } | unde
 
 /** Takes the disk as unchanging, except below `changingFolder`, and returns the function that ends this. */
 export function rememberDiskReads(changingFolder: string): () => void {
-  current = { changingFolder, memo: { stats: new Map(), listings: new Map(), texts: new Map(), remainingLength: maxTotalLength } };
+  current = {
+    changingFolder,
+    memo: { stats: new Map(), listings: new Map(), texts: new Map(), remainingLength: maxTotalLength },
+  };
   return () => {
     current = undefined;
   };
 }
 
-/** Undefined if the path must be read from the disk each time. A folder around the changing one gains an entry when that is created. */
+/**
+ * Undefined if the path must be read from the disk each time. A folder around the changing one gains an entry when that
+ * is created.
+ */
 export function findDiskMemo(file: string): DiskMemo | undefined {
   return current === undefined || file.startsWith(current.changingFolder) || current.changingFolder.startsWith(file)
     ? undefined

@@ -1,4 +1,7 @@
-/** The system calls that read a file. They use descriptors, because a FileHandle of fs/promises costs more than reading a small file. */
+/**
+ * The system calls that read a file. They use descriptors, because a FileHandle of fs/promises costs more than reading
+ * a small file.
+ */
 import fs, { type Stats } from "node:fs";
 import { promisify } from "node:util";
 
@@ -39,7 +42,10 @@ export function readFileSync(file: string, maxBytes: number): Buffer {
   }
 }
 
-/** Reads a file that is known to be regular. Undefined unless it is small, readable, and UTF-8 that encodes to the same bytes again. */
+/**
+ * Reads a file that is known to be regular. Undefined unless it is small, readable, and UTF-8 that encodes to the same
+ * bytes again.
+ */
 export function readSmallTextSync(file: string): string | undefined {
   let descriptor: number | undefined;
   try {

@@ -6,7 +6,14 @@ import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { isSameJson } from "../caching/graph.ts";
-import { findGlobProblem, type GlobScope, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
+import {
+  findGlobProblem,
+  type GlobScope,
+  getDisplayName,
+  isWithin,
+  listFolderAndAncestors,
+  matchesAnyGlob,
+} from "./findFiles.ts";
 import { type AppliedFolder, createAppliedFolderFinder, findChartDeclarations } from "./index/appliedFolders.ts";
 import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./index/customKinds.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader } from "./index/declarations.ts";
@@ -17,8 +24,19 @@ import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from ".
 import { createParsedFileCache } from "./parsedFiles.ts";
 import { toAbsolutePath } from "./paths.ts";
 import { createProjectConfigs, type ProjectConfigs, projectConfigName } from "./projectConfig.ts";
-import { limitExceededCode, listPossiblePaths, readTextFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
-import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
+import {
+  limitExceededCode,
+  listPossiblePaths,
+  readTextFile,
+  resolveRealPath,
+  type UnreadableFileHandler,
+} from "./regularFile.ts";
+import {
+  createSavedLiveObjectIndex,
+  type SavedLiveObject,
+  type SavedLiveObjectIndex,
+  type SavedLiveObjectQuery,
+} from "./savedObjects.ts";
 
 /** How a file is used, which decides whether it is compared directly with live objects. */
 export type FileRole =
@@ -28,11 +46,17 @@ export type FileRole =
   | { readonly kind: "overlayInput"; readonly consumedBy: string }
   /** The file's `.field-ownership.yaml` is invalid, so its target cluster is unknown. */
   | { readonly kind: "misconfigured"; readonly problem: string }
-  /** The entry for the file is commented out in the kustomization `disabledIn`. Only open files of the editor have this role. */
+  /**
+   * The entry for the file is commented out in the kustomization `disabledIn`. Only open files of the editor have this
+   * role.
+   */
   | { readonly kind: "disabled"; readonly disabledIn: string }
   /** The surrounding files have not been scanned yet. */
   | { readonly kind: "unread" }
-  /** `rules`: a `.field-ownership.yaml`. `template`: a Helm chart template. `expectation`: a KUTTL or Chainsaw test assertion. */
+  /**
+   * `rules`: a `.field-ownership.yaml`. `template`: a Helm chart template. `expectation`: a KUTTL or Chainsaw test
+   * assertion.
+   */
   | { readonly kind: "kustomization" | "values" | "chart" | "template" | "expectation" | "savedLive" | "rules" };
 
 /** Whether the file is a chart's Chart.yaml, values file or template. */
@@ -62,9 +86,15 @@ export interface WorkspaceFilesOptions {
 
 export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   configure(options: Partial<WorkspaceFilesOptions>): void;
-  /** Lets these texts stand in for their files at the next refreshes, which look at the disk again even if it is assumed not to change. */
+  /**
+   * Lets these texts stand in for their files at the next refreshes, which look at the disk again even if it is assumed
+   * not to change.
+   */
   setUnsavedTexts(texts: ReadonlyMap<string, string>, touchedFiles: readonly string[]): void;
-  /** Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object changed. */
+  /**
+   * Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object
+   * changed.
+   */
   refresh(manifestFiles?: readonly string[]): Promise<boolean>;
   /** Whether the last `refresh` loaded the context of this folder's files. */
   hasLoaded(folder: string): boolean;
@@ -78,7 +108,10 @@ export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Looks up a kind in the explicitly passed CRDs. */
   findKindInExplicitCrds(apiVersion: string, kind: string): CustomKind | undefined;
-  /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they, or `findFirstUnindexedPath`, may have changed. */
+  /**
+   * Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they, or `findFirstUnindexedPath`,
+   * may have changed.
+   */
   refreshRepositoryIndex(changedFiles?: readonly string[]): Promise<boolean>;
   /** Whether a deployer substitutes `${…}` variables in the file. Also true until the repository has been indexed. */
   mayHaveSubstitutedVariables(file: string): boolean;
@@ -128,7 +161,10 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       if (mayHideDeclarations(file, code)) gaps.add(file, code);
       onUnread(file, code);
     };
-  /** Whether a failed read may hide an overlay or a deployer. A forbidden folder does not: it is typically a container's volume. */
+  /**
+   * Whether a failed read may hide an overlay or a deployer. A forbidden folder does not: it is typically a container's
+   * volume.
+   */
   const mayHideDeclarations = (file: string, code: string): boolean => {
     if (code === limitExceededCode) return true;
     if (isSavedLive(file) || !getRepositoryRoots().some((root) => isWithin(file, root))) return false;
@@ -139,7 +175,11 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   let areKustomizationsCurrent = true;
   const getUnsavedText = (file: string): string | undefined => unsavedTexts.get(file);
   const isDiskUnchanged = (): boolean => isDiskFixed && areKustomizationsCurrent;
-  const kustomizations = createKustomizationIndex(createUnreadableRecorder(kustomizationGaps), isDiskUnchanged, getUnsavedText);
+  const kustomizations = createKustomizationIndex(
+    createUnreadableRecorder(kustomizationGaps),
+    isDiskUnchanged,
+    getUnsavedText,
+  );
   const customKinds = createWorkspaceCrdIndex(onUnread, getUnsavedText);
   const explicitKindCache = new Map<string, CustomKind | undefined>();
   const listLiveGlobs = (): readonly string[] => options.liveGlobs.slice(0, maxSavedObjectGlobs);
@@ -156,11 +196,17 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     getUnsavedText,
   });
   const projectConfigs = createProjectConfigs(onUnread, () => getRepositoryRoots());
-  const chartFiles = createParsedFileCache({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
+  const chartFiles = createParsedFileCache({
+    parse: () => true,
+    maxBytes: 1024 * 1024,
+    maxTotalBytes: 64 * 1024 * 1024,
+    onUnread,
+  });
   /** The folders whose context has been loaded. */
   let loadedFolders: ReadonlySet<string> = new Set();
   const getRepositoryRoots = (): readonly string[] => options.repositoryRoots ?? options.roots;
-  const getConfiningRoots = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
+  const getConfiningRoots = (): readonly string[] | undefined =>
+    options.trusted === false ? options.roots : undefined;
   /** The allowed folders, including their symlink-resolved paths. */
   const resolveAllowedRoots = async (): Promise<readonly string[] | undefined> => {
     const realRoots = getConfiningRoots()?.map((root) => resolveRealPath(root).catch(() => root));
@@ -178,12 +224,13 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   const listNewNamespaceNames = (file: string): readonly string[] => [
     ...kustomizations.listImposedNamespaces(file),
     ...listDeclarations(file).flatMap(
-      ({ value }) => stringAt(value, "spec", "targetNamespace") ?? stringAt(value, "spec", "source", "kustomize", "namespace") ?? [],
+      ({ value }) =>
+        stringAt(value, "spec", "targetNamespace") ?? stringAt(value, "spec", "source", "kustomize", "namespace") ?? [],
     ),
   ];
   /**
-   * Finds the kustomization or deployer file that modifies `file` before it is applied, or takes it as input. A deployer object that is
-   * itself modified also counts, since it may then change anything.
+   * Finds the kustomization or deployer file that modifies `file` before it is applied, or takes it as input. A
+   * deployer object that is itself modified also counts, since it may then change anything.
    */
   const findModifyingFile = (file: string, seenDeclarations = new Set<ApplyDeclaration>()): string | undefined => {
     const usage = kustomizations.findUsage(file);
@@ -191,7 +238,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     for (const declaration of listDeclarations(file)) {
       if (seenDeclarations.has(declaration)) continue;
       seenDeclarations.add(declaration);
-      if (declaration.changes !== "nothing" || findModifyingFile(declaration.file, seenDeclarations) !== undefined) return declaration.file;
+      if (declaration.changes !== "nothing" || findModifyingFile(declaration.file, seenDeclarations) !== undefined)
+        return declaration.file;
     }
     return undefined;
   };
@@ -201,21 +249,29 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     if (isSavedLive(absolutePath)) return { kind: "savedLive" };
     if (path.basename(absolutePath) === projectConfigName) return { kind: "rules" };
     if (kustomizationNames.includes(path.basename(absolutePath))) return { kind: "kustomization" };
-    if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolutePath))) return { kind: "expectation" };
+    if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolutePath)))
+      return { kind: "expectation" };
     if (!loadedFolders.has(path.dirname(absolutePath))) return { kind: "unread" };
     const chartRole = findRoleInChart(absolutePath, (folder) => chartFiles.get(getChartFile(folder)) === true);
     if (chartRole !== undefined) return { kind: chartRole };
     const modifyingFile = findModifyingFile(absolutePath);
-    if (modifyingFile !== undefined) return { kind: "overlayInput", consumedBy: getDisplayName(modifyingFile, options.roots) };
+    if (modifyingFile !== undefined)
+      return { kind: "overlayInput", consumedBy: getDisplayName(modifyingFile, options.roots) };
     const problem = projectConfigs.getRules(absolutePath)?.error;
     if (problem !== undefined) return { kind: "misconfigured", problem };
     const usage = kustomizations.findUsage(absolutePath);
     // A one-off run decides this when it selects units, where it knows whether the user named the file.
-    const disabler = isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
+    const disabler =
+      isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
     if (disabler !== undefined) return { kind: "disabled", disabledIn: getDisplayName(disabler, options.roots) };
     const undeployed =
-      listDeclarations(absolutePath).length === 0 && explainUndeployedFile(absolutePath, usage !== undefined, index, getRepositoryRoots());
-    return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }), ...(undeployed && { undeployed }) };
+      listDeclarations(absolutePath).length === 0 &&
+      explainUndeployedFile(absolutePath, usage !== undefined, index, getRepositoryRoots());
+    return {
+      kind: "manifest",
+      ...(usage !== undefined && { listedBy: usage.kustomization }),
+      ...(undeployed && { undeployed }),
+    };
   }
 
   return {
@@ -228,12 +284,17 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     },
     setUnsavedTexts(texts, touchedFiles) {
       unsavedTexts = texts;
-      if (touchedFiles.some((file) => kustomizationNames.includes(path.basename(file)))) areKustomizationsCurrent = false;
+      if (touchedFiles.some((file) => kustomizationNames.includes(path.basename(file))))
+        areKustomizationsCurrent = false;
     },
     async refresh(manifestFiles = []) {
       const files = new Set(manifestFiles.map(toAbsolutePath));
       const allowedRoots = await resolveAllowedRoots();
-      const hasSavedChanged = await savedObjects.refresh({ globs: listLiveGlobs(), roots: options.roots, allowedRoots });
+      const hasSavedChanged = await savedObjects.refresh({
+        globs: listLiveGlobs(),
+        roots: options.roots,
+        allowedRoots,
+      });
       const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
       const hasDeployers = index.listUnrenderedDeclarations().length > 0;
       const hasReadKustomizations = await kustomizationGaps.rescan(
@@ -245,7 +306,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       // Also load the configuration for the files of the deployer objects that apply these files, transitively.
       for (const file of index.listFilesNeedingRendering()) files.add(file);
       for (const file of hasDeployers ? files : [])
-        for (const declaration of [...listDeclarations(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
+        for (const declaration of [...listDeclarations(file), ...findChartDeclarations(file, index)])
+          files.add(declaration.file);
       const folders = collectFolders();
       await chartFiles.refresh([...folders].flatMap(listPossibleChartFiles), allowedRoots);
       await projectConfigs.refresh(folders, allowedRoots);
@@ -257,13 +319,15 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     findSavedMentioning: savedObjects.findObjectsContaining,
     findSavedLiveObject: (query) => savedObjects.find(query),
     refreshCustomKinds: async (changedFiles) =>
-      options.definitions === undefined && customKinds.refresh(options.roots, await resolveAllowedRoots(), changedFiles),
+      options.definitions === undefined &&
+      customKinds.refresh(options.roots, await resolveAllowedRoots(), changedFiles),
     scansRepositoryForCrds: () => options.definitions === undefined && options.repositoryRoots === undefined,
     findCustomKind: (apiVersion, kind) => customKinds.findCustomKind(apiVersion, kind),
     findKindInExplicitCrds(apiVersion, kind) {
       if (options.definitions === undefined) return undefined;
       const kindKey = `${apiVersion} ${kind}`;
-      if (!explicitKindCache.has(kindKey)) explicitKindCache.set(kindKey, findKindInCrds(options.definitions, apiVersion, kind));
+      if (!explicitKindCache.has(kindKey))
+        explicitKindCache.set(kindKey, findKindInCrds(options.definitions, apiVersion, kind));
       return explicitKindCache.get(kindKey);
     },
     async refreshRepositoryIndex(changedFiles) {
@@ -304,7 +368,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     getRole: (file) => getOrCompute(caches.roles, file, () => findRole(file)),
     async isSaved(file, text) {
       const content = readTextFile(path.resolve(file), 4 * text.length + 3);
-      const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250));
+      const timeout = new Promise<undefined>((resolve) =>
+        setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250),
+      );
       return (await Promise.race([content.catch(() => undefined), timeout])) === text;
     },
     listGlobProblems: () => listGlobProblems(getSavedLiveScope()),
@@ -315,7 +381,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
 const listGlobProblems = memoize(({ globs, roots, allowedRoots }: GlobScope): readonly string[] =>
   globs.flatMap((glob) => {
     const reason = findGlobProblem(glob, roots, allowedRoots);
-    return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
+    return reason === undefined
+      ? []
+      : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
   }),
 );
 
@@ -323,23 +391,30 @@ function isIndexedFileName(file: string): boolean {
   return /\.(?:ya?ml|gotmpl)$/.test(file) || kustomizationNames.includes(path.basename(file));
 }
 
-function findRoleInChart(file: string, isChart: (folder: string) => boolean): "values" | "chart" | "template" | undefined {
+function findRoleInChart(
+  file: string,
+  isChart: (folder: string) => boolean,
+): "values" | "chart" | "template" | undefined {
   const folder = path.dirname(file);
   const name = path.basename(file);
   if (name === "Chart.yaml") return "chart";
   if (/^values\b.*\.ya?ml$/.test(name) && isChart(folder)) return "values";
-  return listTemplateFoldersAbove(folder).some((templatesFolder) => isChart(path.dirname(templatesFolder))) ? "template" : undefined;
+  return listTemplateFoldersAbove(folder).some((templatesFolder) => isChart(path.dirname(templatesFolder)))
+    ? "template"
+    : undefined;
 }
 
 /** Lists the possible locations of the Chart.yaml for a file in this folder. */
 function listPossibleChartFiles(folder: string): readonly string[] {
-  return [folder, ...listTemplateFoldersAbove(folder).map((templatesFolder) => path.dirname(templatesFolder))].flatMap((chartFolder) =>
-    listPossiblePaths(chartFolder, ["Chart.yaml"]),
+  return [folder, ...listTemplateFoldersAbove(folder).map((templatesFolder) => path.dirname(templatesFolder))].flatMap(
+    (chartFolder) => listPossiblePaths(chartFolder, ["Chart.yaml"]),
   );
 }
 
 function listTemplateFoldersAbove(folder: string): readonly string[] {
-  return folder.includes("templates") ? listFolderAndAncestors(folder).filter((ancestor) => path.basename(ancestor) === "templates") : [];
+  return folder.includes("templates")
+    ? listFolderAndAncestors(folder).filter((ancestor) => path.basename(ancestor) === "templates")
+    : [];
 }
 
 function getChartFile(folder: string): string {

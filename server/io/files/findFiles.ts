@@ -1,4 +1,7 @@
-/** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
+/**
+ * Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is
+ * bounded in size.
+ */
 
 import path from "node:path";
 import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../../shared/manifest/glob.ts";
@@ -54,10 +57,15 @@ export function isInSearchScope(file: string, scope: GlobScope): boolean {
 }
 
 /**
- * Explains why a glob is not searched, as a phrase to print after the glob. Network paths are never read, since Windows would send the
- * user's credentials to that host. `allowedRoots` are the folders to which an untrusted workspace is confined.
+ * Explains why a glob is not searched, as a phrase to print after the glob. Network paths are never read, since Windows
+ * would send the user's credentials to that host. `allowedRoots` are the folders to which an untrusted workspace is
+ * confined.
  */
-export function findGlobProblem(glob: string, roots: readonly string[], allowedRoots: readonly string[] | undefined): string | undefined {
+export function findGlobProblem(
+  glob: string,
+  roots: readonly string[],
+  allowedRoots: readonly string[] | undefined,
+): string | undefined {
   const problem = findGlobLimitError(glob);
   if (problem !== undefined) return problem;
   if (toSlashes(glob).startsWith("//")) return "is a network path, which is never read";
@@ -67,12 +75,16 @@ export function findGlobProblem(glob: string, roots: readonly string[], allowedR
 }
 
 function resolveAllowedGlobs({ globs, roots, allowedRoots }: GlobScope): readonly string[] {
-  return globs.flatMap((glob) => (findGlobProblem(glob, roots, allowedRoots) === undefined ? resolveGlob(glob, roots) : []));
+  return globs.flatMap((glob) =>
+    findGlobProblem(glob, roots, allowedRoots) === undefined ? resolveGlob(glob, roots) : [],
+  );
 }
 
 function resolveGlob(glob: string, roots: readonly string[]): readonly string[] {
   const slashGlob = toSlashes(glob);
-  const absoluteGlobs = path.isAbsolute(glob) ? [slashGlob] : roots.map((root) => `${toSlashes(path.resolve(root))}/${slashGlob}`);
+  const absoluteGlobs = path.isAbsolute(glob)
+    ? [slashGlob]
+    : roots.map((root) => `${toSlashes(path.resolve(root))}/${slashGlob}`);
   // If the workspace itself is on a network path, restore the leading double slash that normalization removes.
   return absoluteGlobs.map((absoluteGlob) =>
     absoluteGlob.startsWith("//") ? `/${path.posix.normalize(absoluteGlob)}` : path.posix.normalize(absoluteGlob),
@@ -88,7 +100,8 @@ async function walkGlob(
   const files: string[] = [];
   const pendingFolders = [getGlobBaseFolder(glob)];
   let entryCount = 0;
-  if (allowedRoots !== undefined && !(await resolvesInside(getGlobBaseFolder(glob), allowedRoots).catch(() => false))) return [];
+  if (allowedRoots !== undefined && !(await resolvesInside(getGlobBaseFolder(glob), allowedRoots).catch(() => false)))
+    return [];
   for (let folder = pendingFolders.pop(); folder !== undefined; folder = pendingFolders.pop()) {
     if (entryCount >= maxDirectoryEntries) {
       onUnread(getGlobBaseFolder(glob), limitExceededCode);
@@ -104,7 +117,8 @@ async function walkGlob(
       entryCount++;
       const entryPath = prefix + entry.name;
       if (entry.isDirectory()) {
-        if (!skippedFolderNames.has(entry.name) && !skippedFolders?.has(toAbsolutePath(entryPath))) pendingFolders.push(entryPath);
+        if (!skippedFolderNames.has(entry.name) && !skippedFolders?.has(toAbsolutePath(entryPath)))
+          pendingFolders.push(entryPath);
       } else if (pattern.test(entryPath)) files.push(toAbsolutePath(entryPath));
     }
   }
@@ -137,20 +151,23 @@ export function listFolderAndAncestors(folder: string): readonly string[] {
   const cachedFolders = ancestorsByFolder.get(folder);
   if (cachedFolders !== undefined) return cachedFolders;
   const folders = [folder];
-  for (let parent = path.dirname(folder); parent !== folders.at(-1); parent = path.dirname(parent)) folders.push(parent);
+  for (let parent = path.dirname(folder); parent !== folders.at(-1); parent = path.dirname(parent))
+    folders.push(parent);
   if (ancestorsByFolder.size >= maxAncestorLists) ancestorsByFolder.clear();
   ancestorsByFolder.set(folder, folders);
   return folders;
 }
 
 /**
- * Caches ancestor lists: a file's ancestors are requested about a dozen times in a row, and new strings would be hashed again for every map
- * lookup.
+ * Caches ancestor lists: a file's ancestors are requested about a dozen times in a row, and new strings would be hashed
+ * again for every map lookup.
  */
 const ancestorsByFolder = new Map<string, readonly string[]>();
 const maxAncestorLists = 256;
 
-/** Counts the folder levels from `file` up to the first folder that contains `otherFile`, to rank files by proximity. */
+/**
+ * Counts the folder levels from `file` up to the first folder that contains `otherFile`, to rank files by proximity.
+ */
 export function countLevelsToCommonFolder(file: string, otherFile: string): number {
   return listFolderAndAncestors(path.dirname(file)).findIndex((folder) => isWithin(otherFile, folder));
 }

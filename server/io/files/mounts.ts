@@ -1,6 +1,7 @@
 /**
- * Folders that exist only in this process: a working tree in which some paths are replaced, to show another Git revision. The readers of
- * `regularFile.ts` look here first, so the index and the renderers read such a folder like any other, and none of it is written to disk.
+ * Folders that exist only in this process: a working tree in which some paths are replaced, to show another Git
+ * revision. The readers of `regularFile.ts` look here first, so the index and the renderers read such a folder like any
+ * other, and none of it is written to disk.
  */
 import path from "node:path";
 import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
@@ -20,7 +21,10 @@ export interface Mount {
   /** The working tree, and its path with symbolic links resolved. */
   readonly root: string;
   readonly realRoot: string;
-  /** The entries by relative path with forward slashes. Links must be listed even if unchanged, since they may lead to a replaced path. */
+  /**
+   * The entries by relative path with forward slashes. Links must be listed even if unchanged, since they may lead to a
+   * replaced path.
+   */
   readonly entries: ReadonlyMap<string, MountEntry>;
 }
 
@@ -62,19 +66,34 @@ export function addMount(mount: Mount): () => void {
   };
 }
 
-/** Resolves a path inside a mount. Returns an error code if it does not exist there, and undefined for a path outside all mounts. */
+/**
+ * Resolves a path inside a mount. Returns an error code if it does not exist there, and undefined for a path outside
+ * all mounts.
+ */
 export function findMountedPath(file: string): MountedPath | string | undefined {
   const mount = mounts.find(({ folder }) => startsWithFolder(file, folder));
   if (mount === undefined) return undefined;
-  if (!isBesideEntries(mount, file)) return getOrCompute(mount.resolvedPaths, file, () => resolveMountedPath(mount, file));
-  return { mount, realPath: file, diskPath: mount.root + file.slice(mount.folder.length), entry: undefined, children: noChildren };
+  if (!isBesideEntries(mount, file))
+    return getOrCompute(mount.resolvedPaths, file, () => resolveMountedPath(mount, file));
+  return {
+    mount,
+    realPath: file,
+    diskPath: mount.root + file.slice(mount.folder.length),
+    entry: undefined,
+    children: noChildren,
+  };
 }
 
-/** Returns the path on disk that a path stands for; undefined if a revision has something of its own there, or a link on the way. */
+/**
+ * Returns the path on disk that a path stands for; undefined if a revision has something of its own there, or a link on
+ * the way.
+ */
 export function findUnchangedDiskPath(file: string): string | undefined {
   const mounted = findMountedPath(file);
   if (mounted === undefined) return file;
-  return typeof mounted === "object" && mounted.entry === undefined && mounted.realPath === file ? mounted.diskPath : undefined;
+  return typeof mounted === "object" && mounted.entry === undefined && mounted.realPath === file
+    ? mounted.diskPath
+    : undefined;
 }
 
 /** Whether a path leads into a part of the working tree in which the mount replaces nothing, as almost all do. */
@@ -147,7 +166,10 @@ export function toWorkingTreePath({ folder, root }: Pick<Mount, "folder" | "root
   return startsWithFolder(file, folder) ? root + file.slice(folder.length) : file;
 }
 
-/** Returns the working tree whose revision a mount shows, or `root` itself if that is no mount. Programs can only run in the former. */
+/**
+ * Returns the working tree whose revision a mount shows, or `root` itself if that is no mount. Programs can only run in
+ * the former.
+ */
 export function findWorkingTree(root: string): string {
   return mounts.reduce((folder, mount) => toWorkingTreePath(mount, folder), root);
 }

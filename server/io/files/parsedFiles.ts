@@ -19,11 +19,14 @@ import {
 
 export interface ParsedFileCache<T> {
   /**
-   * Rereads the listed files that changed and evicts files not listed. Returns true if anything changed. A file that resolves outside
-   * `allowedRoots` is treated as missing.
+   * Rereads the listed files that changed and evicts files not listed. Returns true if anything changed. A file that
+   * resolves outside `allowedRoots` is treated as missing.
    */
   refresh(files: Iterable<string>, allowedRoots?: readonly string[]): Promise<boolean>;
-  /** Like `refresh`, for at most `maxFiles` files that match the scope. If `changedFiles` is given, only those are checked. */
+  /**
+   * Like `refresh`, for at most `maxFiles` files that match the scope. If `changedFiles` is given, only those are
+   * checked.
+   */
   refreshByGlobs(scope: GlobScope, maxFiles: number, changedFiles?: readonly string[]): Promise<boolean>;
   /** Returns a file's parsed content; undefined if the file is missing. */
   get(file: string): T | undefined;
@@ -58,8 +61,9 @@ export interface ParsedFileCacheOptions<T> {
 }
 
 /**
- * The parses that the caches of a working tree and of its revisions share. Their key is the file's stats, which are one object for all of
- * them while the disk's answers are remembered (see `diskMemo.ts`) and the revision has not replaced the file.
+ * The parses that the caches of a working tree and of its revisions share. Their key is the file's stats, which are one
+ * object for all of them while the disk's answers are remembered (see `diskMemo.ts`) and the revision has not replaced
+ * the file.
  */
 export type SharedParses<T> = WeakMap<FileStats, ParsedFile<T>>;
 
@@ -92,7 +96,10 @@ export function createParsedFileCache<T>({
 
   function findKnownParse(file: string, stats: FileStats): ParsedFile<T> | undefined {
     const cachedFile = cache.get(file);
-    return getSharedParses?.().get(stats) ?? (cachedFile && cachedFile.fingerprint === getFingerprint(stats) ? cachedFile : undefined);
+    return (
+      getSharedParses?.().get(stats) ??
+      (cachedFile && cachedFile.fingerprint === getFingerprint(stats) ? cachedFile : undefined)
+    );
   }
 
   function parseSavedFile(file: string, stats: FileStats, text: string): ParsedFile<T> {
@@ -103,7 +110,8 @@ export function createParsedFileCache<T>({
 
   /** Does the work of `readAndParse` for an ordinary small file of the command line. Undefined for any other. */
   function parseWithoutWaiting(file: string, byteLimit: number): ParsedFile<T> | undefined {
-    if (!allowsBlocking() || getUnsavedText?.(file) !== undefined || (!isKnownToBeAllowed(file) && isConfined(file))) return undefined;
+    if (!allowsBlocking() || getUnsavedText?.(file) !== undefined || (!isKnownToBeAllowed(file) && isConfined(file)))
+      return undefined;
     const stats = statFileWithoutWaiting(file);
     if (stats === undefined || stats.size > byteLimit) return undefined;
     const knownParse = findKnownParse(file, stats);
@@ -127,7 +135,12 @@ export function createParsedFileCache<T>({
       if (stats === undefined) return undefined;
       const refusal = isConfined(file) ? await findInputRefusal(file, isUserSupplied) : undefined;
       if (refusal !== undefined)
-        return { fingerprint: refusal.cause, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue?.(refusal.message, file) };
+        return {
+          fingerprint: refusal.cause,
+          size: 0,
+          modifiedAt: 0,
+          parsedContent: createUnreadableValue?.(refusal.message, file),
+        };
       const unsavedText = getUnsavedText?.(file);
       if (unsavedText !== undefined)
         return cachedFile?.fingerprint === unsavedText ? cachedFile : parseFile(file, stats, unsavedText, unsavedText);
@@ -168,17 +181,30 @@ export function createParsedFileCache<T>({
       await setImmediate();
       lastTurnAt = performance.now();
     }
-    /** The files that need waiting for. They are read before the next one that does not, so that the cache keeps the order. */
+    /**
+     * The files that need waiting for. They are read before the next one that does not, so that the cache keeps the
+     * order.
+     */
     const pendingFiles: string[] = [];
     async function readPendingFiles(): Promise<void> {
-      for await (const { file, first } of mapConcurrently(pendingFiles.splice(0), maxConcurrentReads, readWithinBudget)) {
+      for await (const { file, first } of mapConcurrently(
+        pendingFiles.splice(0),
+        maxConcurrentReads,
+        readWithinBudget,
+      )) {
         // Files that were read concurrently may have used up the budget.
-        add(file, first !== undefined && first.size > remainingBytes ? await readAndParse(file, allowedRoots, remainingBytes) : first);
+        add(
+          file,
+          first !== undefined && first.size > remainingBytes
+            ? await readAndParse(file, allowedRoots, remainingBytes)
+            : first,
+        );
         if (first !== undefined && isTurnDue()) await giveTurn();
       }
     }
     for (const file of files) {
-      const parsedFile = allowedRoots === undefined ? parseWithoutWaiting(file, Math.min(maxBytes, remainingBytes)) : undefined;
+      const parsedFile =
+        allowedRoots === undefined ? parseWithoutWaiting(file, Math.min(maxBytes, remainingBytes)) : undefined;
       if (parsedFile !== undefined && pendingFiles.length > 0) await readPendingFiles();
       if (parsedFile !== undefined && parsedFile.size <= remainingBytes) add(file, parsedFile);
       // Most candidates for an optional file, such as a Chart.yaml in each folder, do not exist.
@@ -188,14 +214,16 @@ export function createParsedFileCache<T>({
     await readPendingFiles();
     const previousCache = cache;
     cache = nextCache;
-    const hasChanged = (file: string): boolean => previousCache.get(file)?.parsedContent !== nextCache.get(file)?.parsedContent;
+    const hasChanged = (file: string): boolean =>
+      previousCache.get(file)?.parsedContent !== nextCache.get(file)?.parsedContent;
     return [...nextCache.keys()].some(hasChanged) || [...previousCache.keys()].some(hasChanged);
   }
 
   return {
     refresh: (files, allowedRoots) => rebuildCache(files, allowedRoots, new Map()),
     async refreshByGlobs(scope, maxFiles, changedFiles) {
-      const files = changedFiles?.filter((file) => isInSearchScope(file, scope)) ?? (await findMatchingFiles(scope, onUnread));
+      const files =
+        changedFiles?.filter((file) => isInSearchScope(file, scope)) ?? (await findMatchingFiles(scope, onUnread));
       if (changedFiles !== undefined && files.length === 0) return false;
       const unchangedFiles = new Map(changedFiles === undefined ? [] : cache);
       for (const file of files) unchangedFiles.delete(file);

@@ -1,6 +1,7 @@
 /**
- * Shortcuts for Node's path functions, for paths that are already normal. A run passes each of thousands of paths through them dozens of
- * times. A path that comes back as the same string also keeps its hash for the next lookup in a map.
+ * Shortcuts for Node's path functions, for paths that are already normal. A run passes each of thousands of paths
+ * through them dozens of times. A path that comes back as the same string also keeps its hash for the next lookup in a
+ * map.
  */
 import path from "node:path";
 
@@ -18,7 +19,9 @@ export function toAbsolutePath(file: string): string {
 
 /** `path.join` of a folder and the name of one of its entries. */
 export function joinName(folder: string, name: string): string {
-  return isNormalAbsolutePath(folder) && name !== "" && name !== "." && name !== ".." ? `${folder}/${name}` : path.join(folder, name);
+  return isNormalAbsolutePath(folder) && name !== "" && name !== "." && name !== ".."
+    ? `${folder}/${name}`
+    : path.join(folder, name);
 }
 
 /** `path.relative`. */

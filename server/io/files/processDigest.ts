@@ -1,5 +1,6 @@
 /**
- * Hashes Secret values with an HMAC whose random key never leaves the process, so masked values can be compared only within this process.
+ * Hashes Secret values with an HMAC whose random key never leaves the process, so masked values can be compared only
+ * within this process.
  */
 import { createHmac, randomBytes } from "node:crypto";
 

@@ -1,13 +1,18 @@
 /**
- * Resolves a file's project config: only the nearest `.field-ownership.yaml` up to the workspace folder applies. All matching
- * rules are merged key by key, later ones winning. A rule that names a manager resets the apply options; severities, ignores, names,
- * `outOfScope` and `dataKinds` accumulate.
+ * Resolves a file's project config: only the nearest `.field-ownership.yaml` up to the workspace folder applies. All
+ * matching rules are merged key by key, later ones winning. A rule that names a manager resets the apply options;
+ * severities, ignores, names, `outOfScope` and `dataKinds` accumulate.
  */
 
 import path from "node:path";
 import { type Glob, parseGlob } from "../../../shared/manifest/glob.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
-import { type ParsedPathRules, type PathRule, type ProjectConfigProblem, parsePathRules } from "../../../shared/manifest/pathRules.ts";
+import {
+  type ParsedPathRules,
+  type PathRule,
+  type ProjectConfigProblem,
+  parsePathRules,
+} from "../../../shared/manifest/pathRules.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { listReleaseEntries, type ReleaseEntry, selectReleasesUsingFile } from "./configuredReleases.ts";
 import { getDisplayName, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
@@ -33,11 +38,20 @@ export interface ResolvedProjectConfig extends Omit<PathRule, "path"> {
 export interface ProjectConfigs {
   /** Loads the configs in these folders and their ancestors. */
   refresh(folders: Iterable<string>, allowedRoots: readonly string[] | undefined): Promise<unknown>;
-  /** Returns the `.field-ownership.yaml` settings for a file. The search stops at the repository roots; a file outside them has no rules. */
+  /**
+   * Returns the `.field-ownership.yaml` settings for a file. The search stops at the repository roots; a file outside
+   * them has no rules.
+   */
   getRules(file: string): ResolvedProjectConfig | undefined;
-  /** Lists the releases in `.field-ownership.yaml` that use this chart file or values file, in the order of their entries. */
+  /**
+   * Lists the releases in `.field-ownership.yaml` that use this chart file or values file, in the order of their
+   * entries.
+   */
   listConfiguredReleases(file: string): readonly ConfiguredRelease[];
-  /** Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. Empty for any other file. */
+  /**
+   * Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. Empty for any
+   * other file.
+   */
   listRemoteReleasesIn(file: string): readonly ConfiguredRelease[];
 }
 
@@ -56,7 +70,10 @@ interface ProjectConfig extends ParsedPathRules {
 const maxBytes = 1024 * 1024;
 const maxTotalBytes = 64 * 1024 * 1024;
 
-export function createProjectConfigs(onUnread: UnreadableFileHandler, getRepositoryRoots: () => readonly string[]): ProjectConfigs {
+export function createProjectConfigs(
+  onUnread: UnreadableFileHandler,
+  getRepositoryRoots: () => readonly string[],
+): ProjectConfigs {
   const configFiles = createParsedFileCache({
     parse: parseProjectConfig,
     maxBytes,
@@ -82,7 +99,9 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler, getReposit
 
   return {
     refresh(folders, allowedRoots) {
-      const candidateFolders = new Set([...folders].flatMap((folder) => listCandidateFolders(folder, getRootSet(getRepositoryRoots()))));
+      const candidateFolders = new Set(
+        [...folders].flatMap((folder) => listCandidateFolders(folder, getRootSet(getRepositoryRoots()))),
+      );
       const files = [...candidateFolders].flatMap((folder) => listPossiblePaths(folder, [projectConfigName]));
       return configFiles.refresh(files, allowedRoots);
     },
@@ -93,11 +112,16 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler, getReposit
       // A values file takes the rules of its release, including the cluster and namespace.
       const release = listConfiguredReleases(file).findLast(({ values }) => values.includes(file));
       if (release !== undefined) return release.rules;
-      return { ...describeConfig(config, getRepositoryRoots()), ...mergeConfigEntries(config, createEntryMatcher(config, file)) };
+      return {
+        ...describeConfig(config, getRepositoryRoots()),
+        ...mergeConfigEntries(config, createEntryMatcher(config, file)),
+      };
     },
     listConfiguredReleases,
     listRemoteReleasesIn: (file) =>
-      listNearestConfigReleases(file).filter(({ remote, rules }) => remote !== undefined && rules.file === path.resolve(file)),
+      listNearestConfigReleases(file).filter(
+        ({ remote, rules }) => remote !== undefined && rules.file === path.resolve(file),
+      ),
   };
 }
 
@@ -113,7 +137,8 @@ function listReleases(config: ProjectConfig, repositoryRoots: readonly string[])
   const releasesByIdentity = new Map<string, ConfiguredRelease>();
   for (const entry of entries) {
     const matchesAnchor = createEntryMatcher(config, entry.anchor);
-    // Skip later entries that define other releases of the same chart: their paths match too, but they configure only their own release.
+    // Skip later entries that define other releases of the same chart: their paths match too, but they configure only
+    // their own release.
     const appliesToRelease = (index: number): boolean =>
       index === entry.index || (!(index > entry.index && releaseIndexes.has(index)) && matchesAnchor(index));
     const rules = { ...description, ...mergeConfigEntries(config, appliesToRelease) };
@@ -149,14 +174,24 @@ function parseProjectConfig(text: string, file: string): ProjectConfig {
 }
 
 /**
- * An unreadable config could name any cluster, so it is reported as an error and the files that it covers are not compared with a cluster.
+ * An unreadable config could name any cluster, so it is reported as an error and the files that it covers are not
+ * compared with a cluster.
  */
 function createUnreadableConfig(reason: string, file: string): ProjectConfig {
   const message = `it cannot be read (${reason})`;
-  return { file, text: "", rules: [], pathGlobs: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
+  return {
+    file,
+    text: "",
+    rules: [],
+    pathGlobs: [],
+    problems: [{ severity: "error", message, range: { start: 0, end: 0 } }],
+  };
 }
 
-function describeConfig({ file, text, problems }: ProjectConfig, repositoryRoots: readonly string[]): ResolvedProjectConfig {
+function describeConfig(
+  { file, text, problems }: ProjectConfig,
+  repositoryRoots: readonly string[],
+): ResolvedProjectConfig {
   const displayName = getDisplayName(file, repositoryRoots);
   const lineIndex = createLineIndex(problems.length === 0 ? "" : text);
   const formatProblems = (wantedSeverity: ProjectConfigProblem["severity"]): string[] =>
@@ -167,16 +202,25 @@ function describeConfig({ file, text, problems }: ProjectConfig, repositoryRoots
   return { file, ...(error !== undefined && { error }), warnings: formatProblems("warning") };
 }
 
-function mergeConfigEntries({ rules }: ProjectConfig, isEntryApplicable: (index: number) => boolean): Partial<ResolvedProjectConfig> {
+function mergeConfigEntries(
+  { rules }: ProjectConfig,
+  isEntryApplicable: (index: number) => boolean,
+): Partial<ResolvedProjectConfig> {
   let mergedRules: Partial<ResolvedProjectConfig> = {};
   for (const [index, { path: pattern, ...rule }] of rules.entries()) {
     if (!isEntryApplicable(index)) continue;
     const { applyWith: _with, force: _force, ...withoutApplyOptions } = mergedRules;
     const accumulatedFields = {
-      ...((mergedRules.severities || rule.severities) && { severities: { ...mergedRules.severities, ...rule.severities } }),
-      ...((mergedRules.ignores || rule.ignores) && { ignores: [...(mergedRules.ignores ?? []), ...(rule.ignores ?? [])] }),
+      ...((mergedRules.severities || rule.severities) && {
+        severities: { ...mergedRules.severities, ...rule.severities },
+      }),
+      ...((mergedRules.ignores || rule.ignores) && {
+        ignores: [...(mergedRules.ignores ?? []), ...(rule.ignores ?? [])],
+      }),
       ...((mergedRules.aliases || rule.aliases) && { aliases: { ...mergedRules.aliases, ...rule.aliases } }),
-      ...((mergedRules.outOfScope || rule.outOfScope) && { outOfScope: [...(mergedRules.outOfScope ?? []), ...(rule.outOfScope ?? [])] }),
+      ...((mergedRules.outOfScope || rule.outOfScope) && {
+        outOfScope: [...(mergedRules.outOfScope ?? []), ...(rule.outOfScope ?? [])],
+      }),
       ...((mergedRules.dataKinds || rule.dataKinds) && { dataKinds: { ...mergedRules.dataKinds, ...rule.dataKinds } }),
       ...((mergedRules.roles || rule.roles) && { roles: { ...mergedRules.roles, ...rule.roles } }),
       ...((mergedRules.us || rule.us) && { us: [...(mergedRules.us ?? []), ...(rule.us ?? [])] }),

@@ -9,9 +9,20 @@
  */
 
 export { parseChartReference, selectReleasesUsingFile } from "./configuredReleases.ts";
-export { couldBeDeploymentInput, hasDeploymentInputName, hasDocumentationName, hasHiddenInputName } from "./deploymentInputs.ts";
+export {
+  couldBeDeploymentInput,
+  hasDeploymentInputName,
+  hasDocumentationName,
+  hasHiddenInputName,
+} from "./deploymentInputs.ts";
 export { rememberDiskReads } from "./diskMemo.ts";
-export { createWorkspaceFiles, type FileRole, isChartRole, type WorkspaceFiles, type WorkspaceFilesOptions } from "./files.ts";
+export {
+  createWorkspaceFiles,
+  type FileRole,
+  isChartRole,
+  type WorkspaceFiles,
+  type WorkspaceFilesOptions,
+} from "./files.ts";
 export {
   countLevelsToCommonFolder,
   createRepositoryRootFinder,
@@ -65,9 +76,26 @@ export { isInputName, manifestExtensions } from "./inputNames.ts";
 export { type Mount, toMountPath, toWorkingTreePath } from "./mounts.ts";
 export { joinName } from "./paths.ts";
 export { findProgramOutsideRoots, removeWorkspaceFromPath } from "./programs/findProgram.ts";
-export { findTool, type Tool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "./programs/findTool.ts";
-export { createFailedStartResult, hasSucceeded, type ProgramOptions, type ProgramResult, runProgram } from "./programs/runProgram.ts";
-export { type ConfiguredRelease, createProjectConfigs, projectConfigName, type ResolvedProjectConfig } from "./projectConfig.ts";
+export {
+  findTool,
+  type Tool,
+  type ToolName,
+  type ToolSearchOptions,
+  toolPathEnvVariables,
+} from "./programs/findTool.ts";
+export {
+  createFailedStartResult,
+  hasSucceeded,
+  type ProgramOptions,
+  type ProgramResult,
+  runProgram,
+} from "./programs/runProgram.ts";
+export {
+  type ConfiguredRelease,
+  createProjectConfigs,
+  projectConfigName,
+  type ResolvedProjectConfig,
+} from "./projectConfig.ts";
 export {
   confineReads,
   findConfinedRoot,

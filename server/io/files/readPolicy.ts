@@ -1,10 +1,12 @@
 /**
  * Decides what a build may read, for every renderer and for plain folders:
  * - Nothing in `.git`, and nothing outside of the repository, whichever links lead there.
- * - No file that Git ignores, if the deployer gets its files from Git or the run compares revisions. Downloaded charts are exempt.
+ * - No file that Git ignores, if the deployer gets its files from Git or the run compares revisions. Downloaded charts
+ *   are exempt.
  *
- * A run that compares revisions may check a stranger's pull request in a checkout that holds credentials. It confines its repository for
- * the whole process, as a mount is visible to the whole process, so that no reader can miss that by lacking an option.
+ * A run that compares revisions may check a stranger's pull request in a checkout that holds credentials. It confines
+ * its repository for the whole process, as a mount is visible to the whole process, so that no reader can miss that by
+ * lacking an option.
  */
 
 import { readlink } from "node:fs/promises";
@@ -20,8 +22,8 @@ import { findStats, getErrorCode, resolveRealPath, withDiskTimeout } from "./reg
 export interface GitSource {
   readonly tool: string;
   /**
-   * `clone`: it has a `.git` of its own, and rejects every link that leaves it. `archive`: it has neither `.git` nor links, which fails
-   * only a build that names them.
+   * `clone`: it has a `.git` of its own, and rejects every link that leaves it. `archive`: it has neither `.git` nor
+   * links, which fails only a build that names them.
    */
   readonly form: "clone" | "archive";
   /** Set if the deployer is configured to accept links that leave its clone. */
@@ -60,7 +62,10 @@ interface ConfinedRepository {
 
 interface Confinement extends ConfinedRepository {
   readonly isIgnored: IsIgnored;
-  /** The paths in the working tree that are not ignored and pass through no link. Both revisions ask about each of them several times. */
+  /**
+   * The paths in the working tree that are not ignored and pass through no link. Both revisions ask about each of them
+   * several times.
+   */
   readonly plainPaths: Set<string>;
 }
 
@@ -82,8 +87,15 @@ function findConfinement(target: string): Confinement | undefined {
   return confinements.find(({ root }) => isWithin(findWorkingTree(target), root));
 }
 
-/** Leaves out the files of a repository or revision that Git ignores. `isIgnored` is asked unless the repository is confined. */
-export async function omitIgnored(files: readonly string[], root: string, isIgnored: IsIgnored): Promise<readonly string[]> {
+/**
+ * Leaves out the files of a repository or revision that Git ignores. `isIgnored` is asked unless the repository is
+ * confined.
+ */
+export async function omitIgnored(
+  files: readonly string[],
+  root: string,
+  isIgnored: IsIgnored,
+): Promise<readonly string[]> {
   const lookup = findConfinement(root)?.isIgnored ?? isIgnored;
   const ignoredFlags = await Promise.all(files.map((file) => isIgnoredIn(root, toRelativePath(root, file), lookup)));
   return files.filter((_, index) => !ignoredFlags[index]);
@@ -140,7 +152,8 @@ export async function findReadRefusal(file: string, scope: ReadScope): Promise<R
   if (scope.isUserSupplied && name === realName) return undefined;
   const segments = realName.split(path.sep);
   if (scope.isChartArchive && segments.at(-2) === "charts" && realName.endsWith(".tgz")) return undefined;
-  // Helm unpacks into charts/NAME, and kustomize into charts/NAME-VERSION/NAME. A pull request cannot supply an ignored Chart.yaml.
+  // Helm unpacks into charts/NAME, and kustomize into charts/NAME-VERSION/NAME. A pull request cannot supply an ignored
+  // Chart.yaml.
   for (const length of segments.flatMap((segment, index) => (segment === "charts" ? [index + 2, index + 3] : []))) {
     const chartFile = path.join(...segments.slice(0, length), "Chart.yaml");
     if ((await isNameIgnored(chartFile)) && (await findStats(path.join(realRoot, chartFile)))) return undefined;
@@ -150,20 +163,23 @@ export async function findReadRefusal(file: string, scope: ReadScope): Promise<R
 
 /** Whether the deployer's copy of the repository is known to lack a file that the working tree has. */
 export async function isLackedByDeployer(file: string, scope: ReadScope): Promise<boolean> {
-  const refusal = scope.gitSource && (await findReadRefusal(file, { ...scope, isOptional: true }).catch(() => undefined));
+  const refusal =
+    scope.gitSource && (await findReadRefusal(file, { ...scope, isOptional: true }).catch(() => undefined));
   return refusal?.effect === "lacks";
 }
 
 /**
- * Like `findReadRefusal`, for a file that is read for its own sake, such as a plain manifest. Unless the run compares revisions, only
- * `.git` is refused, since kubectl follows links and reads ignored files.
+ * Like `findReadRefusal`, for a file that is read for its own sake, such as a plain manifest. Unless the run compares
+ * revisions, only `.git` is refused, since kubectl follows links and reads ignored files.
  */
 export async function findInputRefusal(file: string, isUserSupplied = false): Promise<ReadRefusal | undefined> {
   if (isKnownToBeAllowed(file)) return undefined;
   const confinedRoot = findConfinedRoot(file);
   if (confinedRoot !== undefined) return findReadRefusal(file, { root: confinedRoot, isUserSupplied });
   if (!gitFolderPattern.test(await resolveRealPath(file).catch(() => file))) return undefined;
-  const refusal = await findReadRefusal(file, { root: findRepositoryRoot(path.dirname(file)) ?? path.parse(file).root });
+  const refusal = await findReadRefusal(file, {
+    root: findRepositoryRoot(path.dirname(file)) ?? path.parse(file).root,
+  });
   return refusal?.cause === "git" ? refusal : undefined;
 }
 
@@ -174,10 +190,16 @@ async function isIgnoredIn(root: string, name: string, isIgnored: IsIgnored | un
   return (typeof mounted !== "object" || mounted.entry === undefined) && isIgnored(findWorkingTree(root), name);
 }
 
-/** Resolves the links in a path that may not exist: an unsaved file, or a link whose target only another machine has. */
+/**
+ * Resolves the links in a path that may not exist: an unsaved file, or a link whose target only another machine has.
+ */
 async function resolveEvenIfMissing(file: string, linkCount = 0): Promise<string> {
   let missingPath = file;
-  for (let [candidate, previous] = [file, ""]; candidate !== previous; [candidate, previous] = [path.dirname(candidate), candidate]) {
+  for (
+    let [candidate, previous] = [file, ""];
+    candidate !== previous;
+    [candidate, previous] = [path.dirname(candidate), candidate]
+  ) {
     // After any other error, such as a real path that is too long, opening the file may still succeed.
     const realPath = await resolveRealPath(candidate).catch((error: unknown) =>
       ["ENOENT", "ENOTDIR"].includes(getErrorCode(error)) ? undefined : Promise.reject(error),
@@ -185,8 +207,15 @@ async function resolveEvenIfMissing(file: string, linkCount = 0): Promise<string
     if (realPath === undefined) missingPath = candidate;
     else if (candidate === file) return realPath;
     else {
-      const target = linkCount < maxDanglingLinks ? await withDiskTimeout(() => readlink(missingPath)).catch(() => undefined) : undefined;
-      const resolvedPath = path.resolve(realPath, target ?? path.basename(missingPath), path.relative(missingPath, file));
+      const target =
+        linkCount < maxDanglingLinks
+          ? await withDiskTimeout(() => readlink(missingPath)).catch(() => undefined)
+          : undefined;
+      const resolvedPath = path.resolve(
+        realPath,
+        target ?? path.basename(missingPath),
+        path.relative(missingPath, file),
+      );
       return target === undefined ? resolvedPath : resolveEvenIfMissing(resolvedPath, linkCount + 1);
     }
   }
@@ -198,9 +227,11 @@ async function describeRefusal(cause: ReadRefusal["cause"], file: string, scope:
   // Without a `.git`, the real root may lie above the folder that we take for it.
   const effect = (await findStats(path.join(root, ".git"))) && predictEffect(cause, scope);
   const name = toSlashes(path.relative(root, file));
-  if (cause === "git") return { cause, effect, message: `${name} leads into .git, which is never read`, nextStep: "Remove the reference" };
+  if (cause === "git")
+    return { cause, effect, message: `${name} leads into .git, which is never read`, nextStep: "Remove the reference" };
   if (cause !== "ignored") {
-    const nextStep = cause === "link" ? "Replace the link with a file in the repository" : "Move the file into the repository";
+    const nextStep =
+      cause === "link" ? "Replace the link with a file in the repository" : "Move the file into the repository";
     return { cause, effect, message: `${path.basename(file)} lies outside of the repository`, nextStep };
   }
   const [consequence, alternative] = effect
@@ -215,7 +246,9 @@ async function describeRefusal(cause: ReadRefusal["cause"], file: string, scope:
 }
 
 function predictEffect(cause: ReadRefusal["cause"], { gitSource, isOptional }: ReadScope): ReadRefusal["effect"] {
-  if (gitSource === undefined || cause === "outside" || (cause === "ignored" && gitSource.isIgnored === undefined)) return undefined;
-  if (gitSource.form === "clone" && cause !== "ignored") return cause === "link" && !gitSource.allowsLinksOut ? "fails" : undefined;
+  if (gitSource === undefined || cause === "outside" || (cause === "ignored" && gitSource.isIgnored === undefined))
+    return undefined;
+  if (gitSource.form === "clone" && cause !== "ignored")
+    return cause === "link" && !gitSource.allowsLinksOut ? "fails" : undefined;
   return isOptional ? "lacks" : "fails";
 }

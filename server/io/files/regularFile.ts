@@ -1,7 +1,8 @@
 /**
- * Reads regular files safely, with size and time limits: a path may lead to a device, a pipe, a folder, an endless file or a hung
- * disk. Errors carry Node's codes, plus `ENOTFILE` (not a regular file), `EFBIG` (too large) and `ETIMEDOUT` (unresponsive disk).
- * Workspace files must be reached through this module, since a path may also lie in a mount (see `mounts.ts`).
+ * Reads regular files safely, with size and time limits: a path may lead to a device, a pipe, a folder, an endless file
+ * or a hung disk. Errors carry Node's codes, plus `ENOTFILE` (not a regular file), `EFBIG` (too large) and `ETIMEDOUT`
+ * (unresponsive disk). Workspace files must be reached through this module, since a path may also lie in a mount (see
+ * `mounts.ts`).
  */
 
 import fs, { type Dirent, type Stats } from "node:fs";
@@ -29,8 +30,8 @@ let hungCallCount = 0;
 let responsiveFolders: Set<string> | undefined;
 
 /**
- * Enables synchronous reads of small files, once the disk has responded in time for the file or its folder. For the CLI, where blocking
- * delays no other request. Using the thread pool costs five times as much as the read itself.
+ * Enables synchronous reads of small files, once the disk has responded in time for the file or its folder. For the
+ * CLI, where blocking delays no other request. Using the thread pool costs five times as much as the read itself.
  */
 export function allowBlockingReads(): void {
   responsiveFolders ??= new Set();
@@ -41,8 +42,8 @@ export function allowsBlocking(): boolean {
 }
 
 /**
- * Returns the stats of a path without following a symlink, or undefined if it is missing. "unknown" if the call must not block: the folder
- * may hang, or the path is a symlink, which may point to another disk.
+ * Returns the stats of a path without following a symlink, or undefined if it is missing. "unknown" if the call must
+ * not block: the folder may hang, or the path is a symlink, which may point to another disk.
  */
 function statWithoutWaiting(file: string): Stats | undefined | "unknown" {
   if (responsiveFolders?.has(path.dirname(file)) !== true) return "unknown";
@@ -74,7 +75,9 @@ async function listMountedFolder({ entry, diskPath, children }: MountedPath): Pr
   if (entry?.kind === "file") throw createErrorWithCode("ENOTDIR");
   if (entry === undefined && children.size === 0) return listDiskFolder(diskPath);
   const diskEntries =
-    entry?.isOnDisk === false ? [] : await listDiskFolder(diskPath).catch((error: unknown) => (entry ? [] : Promise.reject(error)));
+    entry?.isOnDisk === false
+      ? []
+      : await listDiskFolder(diskPath).catch((error: unknown) => (entry ? [] : Promise.reject(error)));
   const getKind = (child: Dirent): string =>
     child.isFile() ? "file" : child.isDirectory() ? "folder" : child.isSymbolicLink() ? "link" : "other";
   const kindsByName = new Map(diskEntries.map((child) => [child.name, getKind(child)]));
@@ -129,14 +132,22 @@ export function listPossiblePaths(folder: string, names: readonly string[]): rea
   return names.filter(mayExist).map((name) => joinName(folder, name));
 }
 
-const getLowerCaseNames = memoize((listing: readonly Dirent[]) => new Set(listing.map(({ name }) => name.toLowerCase())));
+const getLowerCaseNames = memoize(
+  (listing: readonly Dirent[]) => new Set(listing.map(({ name }) => name.toLowerCase())),
+);
 
 /** Returns the stats of a file or folder, following symlinks. */
 export async function statPath(file: string): Promise<FileStats> {
   const { entry, diskPath = file } = resolveInMount(file) ?? {};
   if (entry === undefined) return (await statDiskPath(diskPath)) ?? Promise.reject(createErrorWithCode("ENOENT"));
   const isFile = entry.kind === "file";
-  return { size: isFile ? entry.content.length : 0, mtimeMs: 0, isFile: () => isFile, isDirectory: () => !isFile, isFIFO: () => false };
+  return {
+    size: isFile ? entry.content.length : 0,
+    mtimeMs: 0,
+    isFile: () => isFile,
+    isDirectory: () => !isFile,
+    isFIFO: () => false,
+  };
 }
 
 /** Undefined if the path is missing. */
@@ -145,7 +156,10 @@ async function statDiskPath(file: string): Promise<Stats | undefined> {
   return stats === "unknown" ? withDiskTimeout(() => stat(file)).catch(ignoreMissing) : stats;
 }
 
-/** Like `statPath`, but undefined for any path that cannot be reached. A missing file, the usual case, costs no exception. */
+/**
+ * Like `statPath`, but undefined for any path that cannot be reached. A missing file, the usual case, costs no
+ * exception.
+ */
 export async function findStats(file: string): Promise<FileStats | undefined> {
   try {
     const stats = findMountedPath(file) === undefined ? statWithoutWaiting(file) : "unknown";
@@ -163,7 +177,10 @@ export async function resolveRealPath(file: string): Promise<string> {
   return mounted === undefined ? realPath : toMountPath(mounted.mount, realPath);
 }
 
-/** The CLI's real paths of responsive folders and slow lookups, such as a root's. `realpath` makes a system call for each segment. */
+/**
+ * The CLI's real paths of responsive folders and slow lookups, such as a root's. `realpath` makes a system call for
+ * each segment.
+ */
 const realPathByFolder = new Map<string, string>();
 
 async function resolveDiskPath(file: string): Promise<string> {
@@ -190,8 +207,8 @@ export function pathExistsSync(file: string): boolean {
 }
 
 /**
- * Returns a regular file's stats, or undefined if it does not exist. Most optional files are missing, and throwing would cost more than the
- * lookup.
+ * Returns a regular file's stats, or undefined if it does not exist. Most optional files are missing, and throwing
+ * would cost more than the lookup.
  */
 export async function statRegularFile(file: string): Promise<FileStats | undefined> {
   const mounted = findMountedPath(file);
@@ -216,7 +233,10 @@ function ignoreMissing(error: unknown): undefined {
   if (getErrorCode(error) !== "ENOENT") throw error;
 }
 
-/** Reads a regular file of at most `maxBytes`. Pass `knownStats` if `statRegularFile` was just called, to avoid a second stat. */
+/**
+ * Reads a regular file of at most `maxBytes`. Pass `knownStats` if `statRegularFile` was just called, to avoid a second
+ * stat.
+ */
 export async function readRegularFile(file: string, maxBytes: number, knownStats?: FileStats): Promise<Buffer> {
   // Check before opening: opening some devices has side effects, such as starting a watchdog.
   const stats = knownStats ?? (await statRegularFile(file));
@@ -227,7 +247,8 @@ export async function readRegularFile(file: string, maxBytes: number, knownStats
     if (entry.content.length > maxBytes) throw createErrorWithCode("EFBIG");
     return entry.content;
   }
-  if (responsiveFolders === undefined || stats.size > maxSyncReadBytes) return withDiskTimeout(() => readFileAsync(diskPath, maxBytes));
+  if (responsiveFolders === undefined || stats.size > maxSyncReadBytes)
+    return withDiskTimeout(() => readFileAsync(diskPath, maxBytes));
   const text = stats.size <= maxBytes ? readTextWithoutWaiting(diskPath) : undefined;
   return text === undefined ? readFileSync(diskPath, maxBytes) : Buffer.from(text);
 }
@@ -237,20 +258,25 @@ export async function readTextFile(file: string, maxBytes: number, knownStats?: 
 }
 
 /**
- * Reads a small regular file of plain UTF-8 at once, since a run reads thousands and a promise costs more than most of them. Undefined for
- * any other path, and after any error: `readTextFile` then has the answer. `isListedAsFile`: its folder's listing has shown a regular file.
+ * Reads a small regular file of plain UTF-8 at once, since a run reads thousands and a promise costs more than most of
+ * them. Undefined for any other path, and after any error: `readTextFile` then has the answer. `isListedAsFile`: its
+ * folder's listing has shown a regular file.
  */
 export function readTextWithoutWaiting(file: string, isListedAsFile = false): string | undefined {
   const diskPath = responsiveFolders && findUnchangedDiskPath(file);
   if (diskPath === undefined) return undefined;
   const rememberedText = findRememberedText(diskPath);
-  if (rememberedText !== undefined || (!isListedAsFile && statFileWithoutWaiting(diskPath) === undefined)) return rememberedText;
+  if (rememberedText !== undefined || (!isListedAsFile && statFileWithoutWaiting(diskPath) === undefined))
+    return rememberedText;
   const text = readSmallTextSync(diskPath);
   if (text !== undefined) rememberText(diskPath, text);
   return text;
 }
 
-/** Returns the stats of a regular file on disk, which a revision may share. Undefined for any other path, and if that takes waiting. */
+/**
+ * Returns the stats of a regular file on disk, which a revision may share. Undefined for any other path, and if that
+ * takes waiting.
+ */
 export function statFileWithoutWaiting(file: string): FileStats | undefined {
   const diskPath = findUnchangedDiskPath(file);
   try {

@@ -13,7 +13,10 @@ export interface StoredRelease {
   readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
 }
 
-/** The revision statuses to look for, in order. If no revision was deployed, Helm compares an upgrade with the failed one. */
+/**
+ * The revision statuses to look for, in order. If no revision was deployed, Helm compares an upgrade with the failed
+ * one.
+ */
 export const releaseStatuses: readonly string[] = ["deployed", "failed"];
 
 export function findNewestRevision(secrets: readonly Value[]): Value | undefined {
@@ -21,13 +24,19 @@ export function findNewestRevision(secrets: readonly Value[]): Value | undefined
   return secrets.toSorted((a, b) => getRevision(b) - getRevision(a))[0];
 }
 
-/** Decodes Kubernetes' base64, Helm's base64, gzip, then JSON. The size is bounded, since a few KB can expand to gigabytes. */
+/**
+ * Decodes Kubernetes' base64, Helm's base64, gzip, then JSON. The size is bounded, since a few KB can expand to
+ * gigabytes.
+ */
 export async function decodeReleaseSecret(
   secret: Value,
   limit: { readonly bytes: number; readonly values: number },
   withValues: boolean,
 ): Promise<StoredRelease | undefined> {
-  const gzippedRelease = Buffer.from(Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"), "base64");
+  const gzippedRelease = Buffer.from(
+    Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"),
+    "base64",
+  );
   const jsonBytes = await promisify(gunzip)(gzippedRelease, { maxOutputLength: limit.bytes }).catch(() => undefined);
   const release = jsonBytes && parseJson(jsonBytes.toString(), "copies", limit.values).value;
   const manifest = stringAt(release, "manifest");
@@ -36,7 +45,10 @@ export async function decodeReleaseSecret(
     manifest,
     ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
     ...(withValues && {
-      values: { supplied: asMap(valueAt(release, "config")), chartDefaults: asMap(valueAt(release, "chart", "values")) },
+      values: {
+        supplied: asMap(valueAt(release, "config")),
+        chartDefaults: asMap(valueAt(release, "chart", "values")),
+      },
     }),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Indexes saved live objects (`kubectl get … -o yaml --show-managed-fields`, also JSON and Lists) by name. A document is parsed only when
- * it mentions a requested name, and the parsed objects may be garbage-collected later.
+ * Indexes saved live objects (`kubectl get … -o yaml --show-managed-fields`, also JSON and Lists) by name. A document
+ * is parsed only when it mentions a requested name, and the parsed objects may be garbage-collected later.
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -47,7 +47,13 @@ const maxBytes = 100 * 1024 * 1024;
 const maxTotalBytes = 200 * 1024 * 1024;
 
 export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): SavedLiveObjectIndex {
-  const files = createParsedFileCache({ parse: splitSavedDocuments, maxBytes, maxTotalBytes, onUnread, isUserSupplied: true });
+  const files = createParsedFileCache({
+    parse: splitSavedDocuments,
+    maxBytes,
+    maxTotalBytes,
+    onUnread,
+    isUserSupplied: true,
+  });
   let roots: readonly string[] = [];
   /** Indexed by object name, because thousands of objects are looked up in thousands of files. */
   let mentionsByName: ReadonlyMap<string, readonly ObjectNameMention[]> = new Map();
@@ -64,9 +70,12 @@ export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): Sav
     isEmpty: files.isEmpty,
     findObjectsContaining: (text) =>
       [...files.all()].flatMap(([, { parsedContent }]) =>
-        (parsedContent ?? []).flatMap((savedDocument) => (savedDocument.text.includes(text) ? savedDocument.objects() : [])),
+        (parsedContent ?? []).flatMap((savedDocument) =>
+          savedDocument.text.includes(text) ? savedDocument.objects() : [],
+        ),
       ),
-    find: (query) => pickBestSavedObject(listMatchingSavedObjects(mentionsByName.get(query.name) ?? [], roots, query), query),
+    find: (query) =>
+      pickBestSavedObject(listMatchingSavedObjects(mentionsByName.get(query.name) ?? [], roots, query), query),
   };
 }
 
@@ -109,18 +118,29 @@ function* listMatchingSavedObjects(
       const value = (): Value => savedDocument.objects()[index] ?? null;
       const namespace = stringAt(object, "metadata", "namespace");
       const { modifiedAt: readAt, fingerprint } = parsedFile;
-      yield { file: getDisplayName(file, roots), readAt, version: `${file} ${fingerprint}`, namespace, apiVersion, value };
+      yield {
+        file: getDisplayName(file, roots),
+        readAt,
+        version: `${file} ${fingerprint}`,
+        namespace,
+        apiVersion,
+        value,
+      };
     }
   }
 }
 
 /**
- * Picks the candidate in the requested namespace. Without one, picks the only candidate or the one in `default`, as kubectl
- * would. Prefers the requested API version, then the newest file.
+ * Picks the candidate in the requested namespace. Without one, picks the only candidate or the one in `default`, as
+ * kubectl would. Prefers the requested API version, then the newest file.
  */
-function pickBestSavedObject(candidates: Iterable<SavedObjectCandidate>, query: SavedLiveObjectQuery): SavedLiveObject | undefined {
+function pickBestSavedObject(
+  candidates: Iterable<SavedObjectCandidate>,
+  query: SavedLiveObjectQuery,
+): SavedLiveObject | undefined {
   const newestFirst = [...candidates].sort((a, b) => b.readAt - a.readAt);
-  const hasSingleNamespace = query.namespace === undefined && new Set(newestFirst.map(({ namespace }) => namespace)).size === 1;
+  const hasSingleNamespace =
+    query.namespace === undefined && new Set(newestFirst.map(({ namespace }) => namespace)).size === 1;
   const wantedNamespace = query.namespace ?? "default";
   const namespaceMatches = hasSingleNamespace
     ? newestFirst

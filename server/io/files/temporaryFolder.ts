@@ -5,8 +5,14 @@ import path from "node:path";
 import { onExit } from "../process/exitHandlers.ts";
 import { allowsBlocking } from "./regularFile.ts";
 
-/** Runs `work` in a new private folder below `parent`. The folder is removed afterwards, also if the process is interrupted. */
-export async function withTemporaryFolder<T>(work: (folder: string) => Promise<T>, parent: string = os.tmpdir()): Promise<T> {
+/**
+ * Runs `work` in a new private folder below `parent`. The folder is removed afterwards, also if the process is
+ * interrupted.
+ */
+export async function withTemporaryFolder<T>(
+  work: (folder: string) => Promise<T>,
+  parent: string = os.tmpdir(),
+): Promise<T> {
   // Synchronous, so that no signal is handled between creating the folder and registering its removal.
   const folder = mkdtempSync(path.join(parent, "field-ownership-"));
   const removeOptions = { recursive: true, force: true, maxRetries: 3 };
@@ -22,7 +28,11 @@ export async function withTemporaryFolder<T>(work: (folder: string) => Promise<T
 }
 
 /** Writes files by their relative paths, which the caller has validated. */
-export async function writeFiles(files: ReadonlyMap<string, string | Buffer>, folder: string, mode = 0o600): Promise<void> {
+export async function writeFiles(
+  files: ReadonlyMap<string, string | Buffer>,
+  folder: string,
+  mode = 0o600,
+): Promise<void> {
   const [makeFolder, write] = allowsBlocking() ? [mkdirSync, writeFileSync] : [mkdir, writeFile];
   for (const subfolder of new Set([...files.keys()].map((file) => path.dirname(file))))
     await makeFolder(path.join(folder, subfolder), { recursive: true });

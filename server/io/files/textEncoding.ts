@@ -8,9 +8,13 @@ type Encoding = "utf-8" | "utf-16le" | "utf-16be";
 /** Creating a decoder costs more than decoding a manifest. */
 const decoders = new Map<string, TextDecoder>();
 
-/** The text without its byte order mark. With `fatal`, invalid bytes throw instead of becoming U+FFFD. Of a file that git-crypt has locked, only the header is returned. */
+/**
+ * The text without its byte order mark. With `fatal`, invalid bytes throw instead of becoming U+FFFD. Of a file that
+ * git-crypt has locked, only the header is returned.
+ */
 export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
-  if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader) return gitCryptHeader;
+  if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader)
+    return gitCryptHeader;
   const encoding = detectEncoding(bytes);
   const fatal = options.fatal === true;
   return getOrCompute(decoders, `${encoding} ${fatal}`, () => new TextDecoder(encoding, { fatal })).decode(bytes);
@@ -20,7 +24,8 @@ export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolea
 export function encodeLikeOriginal(original: Uint8Array, text: string): Buffer {
   const encoding = detectEncoding(original);
   const textWithBom = `\ufeff${text}`;
-  if (encoding === "utf-8") return Buffer.from(original[0] === 0xef && original[1] === 0xbb && original[2] === 0xbf ? textWithBom : text);
+  if (encoding === "utf-8")
+    return Buffer.from(original[0] === 0xef && original[1] === 0xbb && original[2] === 0xbf ? textWithBom : text);
   const littleEndian = Buffer.from(textWithBom, "utf16le");
   return encoding === "utf-16le" ? littleEndian : littleEndian.swap16();
 }

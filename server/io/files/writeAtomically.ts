@@ -4,8 +4,9 @@ import path from "node:path";
 import { createErrorWithCode } from "./fileCalls.ts";
 
 /**
- * Replaces or creates a file, so that it has either its old or its new content at every moment. An existing file keeps its mode and owner,
- * and a symbolic link stays one. It is synchronous so that neither a signal handler nor a closed pipe can end the process halfway.
+ * Replaces or creates a file, so that it has either its old or its new content at every moment. An existing file keeps
+ * its mode and owner, and a symbolic link stays one. It is synchronous so that neither a signal handler nor a closed
+ * pipe can end the process halfway.
  */
 export function writeAtomically(file: string, content: Uint8Array | string, newFileMode = 0o666): void {
   const stagedFile = stageFile(file, content, newFileMode);

@@ -1,4 +1,6 @@
-/** Cleanup that must happen even if the process is interrupted: stopping child processes and removing temporary folders. */
+/**
+ * Cleanup that must happen even if the process is interrupted: stopping child processes and removing temporary folders.
+ */
 
 const exitHandlers = new Set<() => void>();
 
@@ -13,8 +15,8 @@ export function onExit(handler: () => void): () => void {
 }
 
 /**
- * Runs the exit handlers on SIGINT, SIGTERM and SIGHUP; for entry points to call. Child processes have their own process groups, so Ctrl-C
- * does not reach them.
+ * Runs the exit handlers on SIGINT, SIGTERM and SIGHUP; for entry points to call. Child processes have their own
+ * process groups, so Ctrl-C does not reach them.
  */
 export function cleanUpOnSignals(): void {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

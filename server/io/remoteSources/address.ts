@@ -1,6 +1,6 @@
 /**
- * Validates remote source addresses from workspace files, so that no part of one can be interpreted as an option, a command, a plugin's
- * scheme or a local path.
+ * Validates remote source addresses from workspace files, so that no part of one can be interpreted as an option, a
+ * command, a plugin's scheme or a local path.
  */
 import { FetchError } from "./fetchError.ts";
 import type { RemoteSource } from "./model.ts";
@@ -25,18 +25,31 @@ export const gitProtocols: readonly string[] = ["https:", "http:", "ssh:", "git:
 export const pinOciChartAdvice = "To have it checked, select the chart by its digest or version";
 
 export function parseSourceAddress(source: RemoteSource): SourceAddress {
-  if (source.kind === "file") return { kind: "file", url: parseSourceUrl(source.url, ["https:"], true), chart: "", version: "" };
+  if (source.kind === "file")
+    return { kind: "file", url: parseSourceUrl(source.url, ["https:"], true), chart: "", version: "" };
   if (source.kind === "git") {
     const { ref = "", rangeOf } = source;
-    if (rangeOf !== undefined && !isVersionRange(ref)) throw new FetchError("its version range is not valid", "Correct the range");
-    const version = rangeOf === undefined ? validateAddressField(ref, /^(?:\w[\w./@+-]*)?$/, "Git ref") : ref.trim().split(/\s+/).join(" ");
-    const scpForm = /^\w[\w.-]*@\w[\w.-]*:[\w~/][\w.~/-]*$/.test(source.url) && !source.url.includes("..") ? source.url : undefined;
-    const url = parseSourceUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, gitProtocols);
+    if (rangeOf !== undefined && !isVersionRange(ref))
+      throw new FetchError("its version range is not valid", "Correct the range");
+    const version =
+      rangeOf === undefined
+        ? validateAddressField(ref, /^(?:\w[\w./@+-]*)?$/, "Git ref")
+        : ref.trim().split(/\s+/).join(" ");
+    const scpForm =
+      /^\w[\w.-]*@\w[\w.-]*:[\w~/][\w.~/-]*$/.test(source.url) && !source.url.includes("..") ? source.url : undefined;
+    const url = parseSourceUrl(
+      scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`,
+      gitProtocols,
+    );
     return { kind: "git", url, scpForm, chart: "", version, rangeOf };
   }
   // helmfile accepts `1.2.3@sha256:…`, in which the digest takes precedence over the version.
   const rawVersion = source.version?.trim().replace(/^[\w.+-]{1,128}@(?=sha256:)/, "") ?? "";
-  const version = validateAddressField(rawVersion, /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
+  const version = validateAddressField(
+    rawVersion,
+    /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/,
+    "chart version",
+  );
   const url = parseSourceUrl(source.repository, ["https:", "http:", "oci:"]);
   if (url.protocol !== "oci:")
     return { kind: "repository", url, chart: validateAddressField(source.chart, /^\w[\w.-]*$/, "chart name"), version };
@@ -47,11 +60,13 @@ export function parseSourceAddress(source: RemoteSource): SourceAddress {
 }
 
 /**
- * Parses and validates a source URL. Errors never quote it, since it may hold a password. Only an SSH URL keeps its user name: elsewhere
- * the name may be a token, and the user's own login is used instead. Only a file's URL keeps a query or a trailing slash.
+ * Parses and validates a source URL. Errors never quote it, since it may hold a password. Only an SSH URL keeps its
+ * user name: elsewhere the name may be a token, and the user's own login is used instead. Only a file's URL keeps a
+ * query or a trailing slash.
  */
 export function parseSourceUrl(text: string, protocols: readonly string[], isFile = false): URL {
-  const isWellFormed = text.length <= 2048 && /^[a-z]+:\/\/[\w[][\w.~:/?#[\]@&+,=%-]*$/i.test(text) && URL.canParse(text);
+  const isWellFormed =
+    text.length <= 2048 && /^[a-z]+:\/\/[\w[][\w.~:/?#[\]@&+,=%-]*$/i.test(text) && URL.canParse(text);
   const url = isWellFormed ? new URL(isFile ? text : text.replace(/\/$/, "")) : undefined;
   const hasHost = url !== undefined && /^(?:\w[\w.-]*|\[[\da-f:]+\])$/i.test(url.hostname);
   if (!hasHost || !protocols.includes(url.protocol) || (!isFile && /[?#]/.test(text))) {
@@ -72,7 +87,9 @@ function validateAddressField(text: string, pattern: RegExp, fieldLabel: string)
 /** Whether the address always means the same content, so that a cached copy never needs a refresh. */
 export function isImmutableAddress({ kind, version, rangeOf }: SourceAddress): boolean {
   if (rangeOf !== undefined) return false;
-  return kind === "git" ? /^[\da-f]{40}$/.test(version) : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
+  return kind === "git"
+    ? /^[\da-f]{40}$/.test(version)
+    : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
 }
 
 /** Whether a tag or a file's address has a full version number. It could be moved, but by convention is not. */

@@ -1,5 +1,6 @@
 /**
- * Reads and writes `.tgz` archives in memory. Reading yields only regular files with relative paths, within limits on size and file count.
+ * Reads and writes `.tgz` archives in memory. Reading yields only regular files with relative paths, within limits on
+ * size and file count.
  */
 import { promisify } from "node:util";
 import { gunzip, gzipSync } from "node:zlib";
@@ -19,7 +20,10 @@ const maxPathLength = 1024;
 const invalidArchiveResult = { problem: "is not a valid .tgz archive" };
 
 /** Unpacks a `.tgz` into a map of files, keyed by slash-separated paths that are safe to join to a folder. */
-export async function unpackTgzArchive(gzippedTar: Buffer, { maxBytes, maxFiles }: ArchiveLimits): Promise<ArchiveContents> {
+export async function unpackTgzArchive(
+  gzippedTar: Buffer,
+  { maxBytes, maxFiles }: ArchiveLimits,
+): Promise<ArchiveContents> {
   let tar: Buffer;
   try {
     tar = await promisify(gunzip)(gzippedTar, { maxOutputLength: Math.max(maxBytes, 1) });
@@ -35,13 +39,17 @@ export async function unpackTgzArchive(gzippedTar: Buffer, { maxBytes, maxFiles 
     if (header.every((byte) => byte === 0)) break;
     const size = Number.parseInt(readTarHeaderString(header, 124, 12), 8);
     const content = tar.subarray(offset + tarBlockSize, offset + tarBlockSize + size);
-    if (content.length !== size || Number.parseInt(readTarHeaderString(header, 148, 8), 8) !== computeTarChecksum(header))
+    if (
+      content.length !== size ||
+      Number.parseInt(readTarHeaderString(header, 148, 8), 8) !== computeTarChecksum(header)
+    )
       return invalidArchiveResult;
     offset += tarBlockSize + roundUpToTarBlock(size);
     const typeFlag = readTarHeaderString(header, 156, 1);
     // GNU and POSIX archives store a long path in an entry of its own, before the file.
     if (typeFlag === "L" || typeFlag === "x") {
-      longName = typeFlag === "L" ? readTarHeaderString(content, 0, size) : /^\d+ path=(.*)$/m.exec(content.toString())?.[1];
+      longName =
+        typeFlag === "L" ? readTarHeaderString(content, 0, size) : /^\d+ path=(.*)$/m.exec(content.toString())?.[1];
       continue;
     }
     const name = toSafeRelativePath(longName ?? readTarEntryName(header));

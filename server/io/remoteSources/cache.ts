@@ -1,6 +1,6 @@
 /**
- * The on-disk cache that the editor and the command line share. It needs no lock: entries are immutable and named after their content,
- * and every change is one rename.
+ * The on-disk cache that the editor and the command line share. It needs no lock: entries are immutable and named after
+ * their content, and every change is one rename.
  *
  *     refs/KEY                 which entry an address resolved to, and when
  *     entries/DIGEST-BYTES/    the content; the folder's mtime is its last use
@@ -49,7 +49,8 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
 
   async function readCachedSource(address: SourceAddress): Promise<CachedSource | undefined> {
     const text = await readRegularFile(getAddressRefFile(address), 4096).then(String, () => "");
-    const [, entry, name = "", resolved = "", fetchedAt] = /^(\w+-\d+)\/(\w[\w.-]*) (\S+) (\d{1,15})\n$/.exec(text) ?? [];
+    const [, entry, name = "", resolved = "", fetchedAt] =
+      /^(\w+-\d+)\/(\w[\w.-]*) (\S+) (\d{1,15})\n$/.exec(text) ?? [];
     if (entry === undefined) return undefined;
     await markEntryUsed(entry);
     const source = { path: path.join(entriesFolder, entry, name), resolved, fetchedAt: Number(fetchedAt) };
@@ -68,10 +69,17 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
       totalBytes -= parseEntryBytes(name);
     }
     if (totalBytes > maxBytes)
-      throw new FetchError("the cache is full of sources that are in use", `Check fewer units at once, or delete ${folder}`);
+      throw new FetchError(
+        "the cache is full of sources that are in use",
+        `Check fewer units at once, or delete ${folder}`,
+      );
   }
 
-  async function moveEntryIntoCache(stagingFolder: string, entryName: string, { name, bytes }: FetchResult): Promise<void> {
+  async function moveEntryIntoCache(
+    stagingFolder: string,
+    entryName: string,
+    { name, bytes }: FetchResult,
+  ): Promise<void> {
     const entryFolder = path.join(entriesFolder, entryName);
     if (await pathExists(path.join(entryFolder, name))) return markEntryUsed(entryName);
     await evictToFit(bytes, path.dirname(stagingFolder));
@@ -82,9 +90,11 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
   }
 
   async function prepareCacheFolders(): Promise<void> {
-    for (const subfolder of [refsFolder, entriesFolder, tmpFolder]) await mkdir(subfolder, { recursive: true, mode: 0o700 });
+    for (const subfolder of [refsFolder, entriesFolder, tmpFolder])
+      await mkdir(subfolder, { recursive: true, mode: 0o700 });
     for (const { name, ageMs } of await listEntriesOldestFirst(tmpFolder)) {
-      if (ageMs > maxTmpFolderAgeMs) await rm(path.join(tmpFolder, name), { recursive: true, force: true }).catch(() => undefined);
+      if (ageMs > maxTmpFolderAgeMs)
+        await rm(path.join(tmpFolder, name), { recursive: true, force: true }).catch(() => undefined);
     }
   }
 
@@ -95,8 +105,8 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
       return withTemporaryFolder(async (workFolder) => {
         const destination = path.join(workFolder, "entry");
         await mkdir(destination);
-        // Run the fetch in a scratch folder outside the cache: CI often keeps the cache inside the checkout, where a helm wrapper script
-        // would pick up the workspace's configuration.
+        // Run the fetch in a scratch folder outside the cache: CI often keeps the cache inside the checkout, where a
+        // helm wrapper script would pick up the workspace's configuration.
         const fetchResult = await withTemporaryFolder((scratch) => fetch({ scratch, destination }));
         const { name, digest, resolved, bytes } = fetchResult;
         const entryName = `${sha256(`${address.url.href} ${name} ${digest}`).slice(0, 24)}-${bytes}`;
@@ -110,7 +120,9 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
   };
 }
 
-async function listEntriesOldestFirst(folder: string): Promise<readonly { readonly name: string; readonly ageMs: number }[]> {
+async function listEntriesOldestFirst(
+  folder: string,
+): Promise<readonly { readonly name: string; readonly ageMs: number }[]> {
   const entryAges: { name: string; ageMs: number }[] = [];
   for (const name of await readdir(folder)) {
     const stats = await findStats(path.join(folder, name));

@@ -1,4 +1,7 @@
-/** Shares the index of a chart repository between the charts that are pulled from it at about the same time. An index can have 25 MB. */
+/**
+ * Shares the index of a chart repository between the charts that are pulled from it at about the same time. An index
+ * can have 25 MB.
+ */
 import { LRUCache } from "../caching/lruCache.ts";
 
 /** Returns the shared index of the repository, or else calls `download`. A failure is shared too. */

@@ -37,10 +37,16 @@ const helmCacheName = "helm-cache";
 /** Lists the user's Helm repositories from Helm's local configuration, without network access. */
 export async function listHelmRepositories(context: HelmRunContext): Promise<HelmRepositoryUrlsByName> {
   const { value } = parseJson((await runHelm(["repo", "list", "--output=json"], context)).output.toString());
-  return new Map((isList(value) ? value : []).map((entry) => [stringAt(entry, "name") ?? "", stringAt(entry, "url") ?? ""]));
+  return new Map(
+    (isList(value) ? value : []).map((entry) => [stringAt(entry, "name") ?? "", stringAt(entry, "url") ?? ""]),
+  );
 }
 
-export async function fetchChart(address: SourceAddress, repositories: HelmRepositories, context: FetchContext): Promise<FetchResult> {
+export async function fetchChart(
+  address: SourceAddress,
+  repositories: HelmRepositories,
+  context: FetchContext,
+): Promise<FetchResult> {
   const downloadFolder = path.join(context.scratch, "downloads");
   await mkdir(downloadFolder);
   const { kind, version } = address;
@@ -53,12 +59,14 @@ export async function fetchChart(address: SourceAddress, repositories: HelmRepos
     ? pullFromRegistry(address, pullArgs, context)
     : pullFromRepository(address, pullArgs, repositories, context));
   const [archiveName] = await readdir(downloadFolder);
-  if (result.exitCode === 0 && archiveName !== undefined) return unpackChart(path.join(downloadFolder, archiveName), context);
+  if (result.exitCode === 0 && archiveName !== undefined)
+    return unpackChart(path.join(downloadFolder, archiveName), context);
   throw toPullError(result.stderr, address, context);
 }
 
 function toPullError(stderr: string, { kind, url }: SourceAddress, { scratch }: HelmRunContext): FetchError {
-  const loginCommand = kind === "oci" ? `helm registry login ${url.host}` : `helm repo add NAME ${url.href} --username USER`;
+  const loginCommand =
+    kind === "oci" ? `helm registry login ${url.host}` : `helm repo add NAME ${url.href} --username USER`;
   // Helm's advice to update the repository does not help, since the index was just downloaded.
   const message = stderr.replaceAll(scratch, "").replace(". (try 'helm repo update')", "");
   return parseFetchToolError(message, `Log in with "${loginCommand}"`);
@@ -80,8 +88,8 @@ async function pullFromRegistry(
 }
 
 /**
- * Pulls by the repository's name, because `helm pull --repo` ignores stored logins and downloads the index each time. A repository that the
- * user has not added gets a name in a configuration of its own.
+ * Pulls by the repository's name, because `helm pull --repo` ignores stored logins and downloads the index each time. A
+ * repository that the user has not added gets a name in a configuration of its own.
  */
 async function pullFromRepository(
   address: SourceAddress,
@@ -95,7 +103,10 @@ async function pullFromRepository(
   const name = addedName ?? "repository";
   const configArgs = addedName === undefined ? ["--repository-config=repositories.yaml"] : [];
   const indexFile = path.join(helmCacheName, `${path.basename(name)}-index.yaml`);
-  await writeFiles(new Map([["repositories.yaml", JSON.stringify({ repositories: [{ name, url }] })]]), context.scratch);
+  await writeFiles(
+    new Map([["repositories.yaml", JSON.stringify({ repositories: [{ name, url }] })]]),
+    context.scratch,
+  );
   const index = await shareIndex(url, async () => {
     const { exitCode, output, stderr } = await runHelm(["repo", "update", ...configArgs, "--", name], context);
     // When `helm repo update` fails, it prints the cause on stdout, and older versions still exit with 0.
@@ -118,8 +129,8 @@ async function runHelm(args: readonly string[], context: HelmRunContext): Promis
   const helm = await findTool("helm", context);
   if ("problem" in helm) throw new FetchError(helm.problem, "Install Helm");
   const helmCacheFolder = path.join(context.scratch, helmCacheName);
-  // Disable Helm plugins, since a repository index could name a downloader plugin's URL scheme. Use a private cache so that the user's Helm
-  // cache is not changed.
+  // Disable Helm plugins, since a repository index could name a downloader plugin's URL scheme. Use a private cache so
+  // that the user's Helm cache is not changed.
   const envOverrides = {
     HELM_PLUGINS: path.join(context.scratch, "no-plugins"),
     HELM_CACHE_HOME: helmCacheFolder,
@@ -149,5 +160,10 @@ async function unpackChart(file: string, { destination, limits }: FetchContext):
   await writeFiles(files, path.join(destination, name), readOnlyFileMode);
   const digest = sha256(archiveBytes);
   const resolvedVersion = /^[\w.+-]{1,128}$/.exec(stringAt(metadata, "version") ?? "")?.[0] ?? digest.slice(0, 12);
-  return { name, digest, resolved: resolvedVersion, bytes: sumDiskUsage([...files.values()].map(({ length }) => length)) };
+  return {
+    name,
+    digest,
+    resolved: resolvedVersion,
+    bytes: sumDiskUsage([...files.values()].map(({ length }) => length)),
+  };
 }

@@ -35,7 +35,9 @@ const missingVersionPattern =
 export function parseFetchToolError(stderr: string, loginAdvice: string): FetchError {
   const lines = stripVTControlCharacters(stderr).trim().split("\n");
   const errorLine =
-    lines.find((candidate) => /^(?:error|fatal|ssh):|Permission denied|^Host key|^\t\S/i.test(candidate)) ?? lines.at(-1) ?? "";
+    lines.find((candidate) => /^(?:error|fatal|ssh):|Permission denied|^Host key|^\t\S/i.test(candidate)) ??
+    lines.at(-1) ??
+    "";
   const message = errorLine
     .replace(/^(?:error|fatal): /i, "")
     // Addresses may carry a password or a signed query.
@@ -44,7 +46,8 @@ export function parseFetchToolError(stderr: string, loginAdvice: string): FetchE
     .trim()
     .slice(0, 400);
   if (loginFailurePattern.test(message)) return new FetchError(`the login was refused (${message})`, loginAdvice);
-  if (/couldn't find remote ref|no chart version/i.test(message)) return new VersionGoneError(message, "Correct the name or the version");
+  if (/couldn't find remote ref|no chart version/i.test(message))
+    return new VersionGoneError(message, "Correct the name or the version");
   return new FetchError(
     message || "no error message",
     missingVersionPattern.test(message) ? "Correct the name or the version" : networkAdvice,

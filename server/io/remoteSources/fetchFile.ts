@@ -1,4 +1,6 @@
-/** Downloads one file over HTTPS. A redirect to another origin is checked against the mirrors and allowed hosts again. */
+/**
+ * Downloads one file over HTTPS. A redirect to another origin is checked against the mirrors and allowed hosts again.
+ */
 import { readStream } from "../files/readStream.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
@@ -19,14 +21,16 @@ const maxRedirects = 5;
 
 export async function fetchFile({ url }: SourceAddress, context: FetchContext): Promise<FetchResult> {
   const timeoutSignal = AbortSignal.timeout(context.limits.maxMs);
-  const content = await download(url, { ...context, signal: AbortSignal.any([context.signal, timeoutSignal]) }).catch((error: unknown) => {
-    if (error instanceof FetchError || error instanceof HostNotAllowedError) throw error;
-    if (getErrorCode(error) === "EFBIG") throw createTooLargeError(context.limits.maxFileBytes);
-    throw new FetchError(
-      `the download from ${url.host} failed (${timeoutSignal.aborted ? "timeout" : getErrorCode(error)})`,
-      networkAdvice,
-    );
-  });
+  const content = await download(url, { ...context, signal: AbortSignal.any([context.signal, timeoutSignal]) }).catch(
+    (error: unknown) => {
+      if (error instanceof FetchError || error instanceof HostNotAllowedError) throw error;
+      if (getErrorCode(error) === "EFBIG") throw createTooLargeError(context.limits.maxFileBytes);
+      throw new FetchError(
+        `the download from ${url.host} failed (${timeoutSignal.aborted ? "timeout" : getErrorCode(error)})`,
+        networkAdvice,
+      );
+    },
+  );
   const name = toSafeFileName(url);
   await writeFiles(new Map([[name, content]]), context.destination, readOnlyFileMode);
   const digest = sha256(content);

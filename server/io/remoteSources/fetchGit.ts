@@ -1,4 +1,7 @@
-/** Fetches one commit with the user's own git into a bare repository. Nothing is checked out, so no hook, filter or submodule runs. */
+/**
+ * Fetches one commit with the user's own git into a bare repository. Nothing is checked out, so no hook, filter or
+ * submodule runs.
+ */
 import path from "node:path";
 import { gitSafetySettings, toGitConfigArgs, withoutGitHookVariables } from "../files/git/git.ts";
 import { findProgramOutsideRoots, removeWorkspaceFromPath } from "../files/programs/findProgram.ts";
@@ -8,7 +11,10 @@ import { type FetchContext, type FetchResult, runFetchProgram, toSafeFileName } 
 import { findTagInRange } from "./gitTags.ts";
 import { type GitRunner, writeCommitFiles } from "./gitTree.ts";
 
-/** Git settings for every command. `fetch.unpackLimit=1` keeps the download in one pack file, so that the file size limit applies to it. */
+/**
+ * Git settings for every command. `fetch.unpackLimit=1` keeps the download in one pack file, so that the file size
+ * limit applies to it.
+ */
 const gitConfigOverrides = [...gitSafetySettings, "gc.auto=0", "maintenance.auto=false", "fetch.unpackLimit=1"];
 
 export async function fetchGit(address: SourceAddress, context: FetchContext): Promise<FetchResult> {
@@ -37,9 +43,10 @@ async function fetchRevision(git: GitRunner, remote: string, ref: string): Promi
   try {
     await git([...fetchArgs, "--depth=1", "--", remote, ref]);
   } catch (error) {
-    // Retry without `--depth`: a static file server does not support shallow fetches, and an abbreviated commit can only be found in the
-    // full history.
-    if (!(error instanceof FetchError) || !/shallow|remote ref|unadvertised|not our ref/.test(error.message)) throw error;
+    // Retry without `--depth`: a static file server does not support shallow fetches, and an abbreviated commit can
+    // only be found in the full history.
+    if (!(error instanceof FetchError) || !/shallow|remote ref|unadvertised|not our ref/.test(error.message))
+      throw error;
     if (/^[\da-f]{7,40}$/.test(ref)) {
       await git([...fetchArgs, "--", remote, "refs/heads/*:refs/heads/*", "refs/tags/*:refs/tags/*"]);
       return ref;
@@ -66,7 +73,8 @@ function createGitRunner(remote: string, context: FetchContext): GitRunner {
       env,
       ...options,
     });
-    const [, redirectHost] = /^warning: redirecting to https?:\/\/(?:[^/@\s]{1,500}@)?([^/\s]{1,260})/m.exec(result.stderr) ?? [];
+    const [, redirectHost] =
+      /^warning: redirecting to https?:\/\/(?:[^/@\s]{1,500}@)?([^/\s]{1,260})/m.exec(result.stderr) ?? [];
     if (redirectHost !== undefined && !remote.includes(`//${redirectHost}/`)) context.onRedirect?.(redirectHost);
     if (result.exitCode === 0) return result.output;
     throw parseFetchToolError(result.stderr, `Log in so that "git ls-remote ${remote}" works without a prompt`);

@@ -61,12 +61,15 @@ export function createTooLargeError(maxBytes: number): FetchError {
   return new FetchError(`it is larger than ${Math.ceil(maxBytes / mebibyte)} MiB`, vendorSourceAdvice);
 }
 
-/** Neither helm nor git limits a download, so the shell caps each file (1 GiB at most) and, where it can, the heap (2 GiB). */
+/**
+ * Neither helm nor git limits a download, so the shell caps each file (1 GiB at most) and, where it can, the heap (2
+ * GiB).
+ */
 const ulimitScript = 'ulimit -f 1048576 2>/dev/null; ulimit -d 2097152 2>/dev/null; exec "$0" "$@"';
 
 /**
- * Runs helm or git in the scratch folder. Throws a `FetchError` if it can't start, is killed or exceeds a limit, but not for a non-zero
- * exit code.
+ * Runs helm or git in the scratch folder. Throws a `FetchError` if it can't start, is killed or exceeds a limit, but
+ * not for a non-zero exit code.
  */
 export async function runFetchProgram(
   program: string,
@@ -81,7 +84,8 @@ export async function runFetchProgram(
   if (result.failureCode === undefined) return result;
   if (result.failureCode === "ETIMEDOUT")
     throw new FetchError(`the download did not finish within ${limits.maxMs / 1000} s`, networkAdvice);
-  if (result.failureCode === "EFBIG" || result.failureCode === "SIGXFSZ") throw new FetchError("it is too large", vendorSourceAdvice);
+  if (result.failureCode === "EFBIG" || result.failureCode === "SIGXFSZ")
+    throw new FetchError("it is too large", vendorSourceAdvice);
   throw new FetchError(`${program} did not finish (${result.failureCode})`, "Try again");
 }
 

@@ -18,14 +18,22 @@ export async function findTagInRange(
   const [tag, ...equivalentTags] = selectTagsInRange([...commitsByTag.keys()], range, rangeOf);
   const conflictingTag = equivalentTags.find((otherTag) => commitsByTag.get(otherTag) !== commitsByTag.get(tag ?? ""));
   if (conflictingTag !== undefined)
-    throw new FetchError(`the tags ${tag} and ${conflictingTag} have the same version`, "Name one of them to have it checked");
+    throw new FetchError(
+      `the tags ${tag} and ${conflictingTag} have the same version`,
+      "Name one of them to have it checked",
+    );
   return tag;
 }
 
 /** Lists the tags that have the highest version in the range. */
-export function selectTagsInRange(tags: readonly string[], range: string, rangeOf: SourceAddress["rangeOf"]): readonly string[] {
+export function selectTagsInRange(
+  tags: readonly string[],
+  range: string,
+  rangeOf: SourceAddress["rangeOf"],
+): readonly string[] {
   // Flux ignores tags that are not complete semantic versions, such as v2 or 1.05.0.
-  const isConsidered = (tag: string): boolean => rangeOf !== "flux" || /^v?(?:(?:0|[1-9]\d*)\.){2}(?:0|[1-9]\d*)(?:$|[-+])/.test(tag);
+  const isConsidered = (tag: string): boolean =>
+    rangeOf !== "flux" || /^v?(?:(?:0|[1-9]\d*)\.){2}(?:0|[1-9]\d*)(?:$|[-+])/.test(tag);
   return listHighestVersionsInRange(tags.filter(isConsidered), range);
 }
 

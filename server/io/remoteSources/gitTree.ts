@@ -1,4 +1,7 @@
-/** Writes the files of a commit into a folder: regular files only, within limits that are checked before anything is written. */
+/**
+ * Writes the files of a commit into a folder: regular files only, within limits that are checked before anything is
+ * written.
+ */
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { readBlobs } from "../files/git/git.ts";
@@ -8,7 +11,10 @@ import { FetchError, vendorSourceAdvice } from "./fetchError.ts";
 import { createTooLargeError, readOnlyFileMode, sumDiskUsage } from "./fetcher.ts";
 
 /** Runs git and returns its output. Throws a `FetchError` if it fails. */
-export type GitRunner = (args: readonly string[], options?: { readonly input?: string; readonly maxBytes: number }) => Promise<Buffer>;
+export type GitRunner = (
+  args: readonly string[],
+  options?: { readonly input?: string; readonly maxBytes: number },
+) => Promise<Buffer>;
 
 interface GitTreeEntry {
   readonly name: string;
@@ -21,7 +27,12 @@ const blobBatchBytes = 16 * 2 ** 20;
 const maxSymlinks = 2_000;
 
 /** Writes a commit's files into `folder`, and returns their disk usage in bytes. */
-export async function writeCommitFiles(git: GitRunner, commit: string, folder: string, limits: ArchiveLimits): Promise<number> {
+export async function writeCommitFiles(
+  git: GitRunner,
+  commit: string,
+  folder: string,
+  limits: ArchiveLimits,
+): Promise<number> {
   const entries = parseLsTreeOutput(await git(["ls-tree", "-r", "-l", "-z", commit]));
   enforceTreeSizeLimits(entries, limits);
   const files = await replaceLinksWithCopies(git, entries, limits);
@@ -65,14 +76,16 @@ async function replaceLinksWithCopies(
 ): Promise<readonly GitTreeEntry[]> {
   const regularFiles = entries.filter(({ isLink }) => !isLink);
   const links = entries.filter(({ isLink, size }) => isLink && size <= 4096);
-  if (links.length > maxSymlinks) throw new FetchError(`it has more than ${maxSymlinks} symbolic links`, vendorSourceAdvice);
+  if (links.length > maxSymlinks)
+    throw new FetchError(`it has more than ${maxSymlinks} symbolic links`, vendorSourceAdvice);
   const files = [...regularFiles];
   for (const [link, content] of await readContents(git, links)) {
     if (content.toString().startsWith("/")) continue;
     const target = path.posix.join(path.posix.dirname(link), content.toString(), ".");
     const prefix = `${target}/`;
     for (const file of regularFiles) {
-      if (file.name === target || file.name.startsWith(prefix)) files.push({ ...file, name: link + file.name.slice(target.length) });
+      if (file.name === target || file.name.startsWith(prefix))
+        files.push({ ...file, name: link + file.name.slice(target.length) });
     }
     enforceTreeSizeLimits(files, limits);
   }
@@ -81,7 +94,10 @@ async function replaceLinksWithCopies(
 
 async function readContents(git: GitRunner, entries: readonly GitTreeEntry[]): Promise<ReadonlyMap<string, Buffer>> {
   const maxBytes = entries.reduce((sum, { size }) => sum + size + 128, 0);
-  const blobs = await readBlobs((args, input = "") => git(args, { input, maxBytes }), new Set(entries.map(({ blobId }) => blobId)));
+  const blobs = await readBlobs(
+    (args, input = "") => git(args, { input, maxBytes }),
+    new Set(entries.map(({ blobId }) => blobId)),
+  );
   if (blobs === undefined) throw new FetchError("git cannot read its files", "Try again");
   return new Map(entries.map(({ name, blobId }) => [name, blobs.get(blobId) as Buffer]));
 }

@@ -1,4 +1,7 @@
-/** Reads the tags and commits that deployers pin from the local clone, so that they need no fetch. The working tree and index are not touched. */
+/**
+ * Reads the tags and commits that deployers pin from the local clone, so that they need no fetch. The working tree and
+ * index are not touched.
+ */
 
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { findLocalGit, type GitOptions } from "../files/git/git.ts";
@@ -40,17 +43,22 @@ const gitLimits = { maxMs: 10_000, maxBytes: 16 * 1024 * 1024 };
 export async function listRefs(root: string, options: Pick<GitOptions, "roots" | "env">): Promise<Refs> {
   const git = findLocalGit(root, { ...options, ...gitLimits });
   const names = (await git?.(["for-each-ref", "--format=%(refname)"]))?.toString().split("\n") ?? [];
-  const select = (pattern: RegExp): ReadonlySet<string> => new Set(names.flatMap((name) => pattern.exec(name)?.[1] ?? []));
+  const select = (pattern: RegExp): ReadonlySet<string> =>
+    new Set(names.flatMap((name) => pattern.exec(name)?.[1] ?? []));
   return { branches: select(/^refs\/(?:heads|remotes\/[^/]+)\/(.+)/), tags: select(/^refs\/tags\/(.+)/) };
 }
 
 /** Returns the function that starts a render. `remote` resolves all that the clones lack. */
-export function createLocalRevisions(options: LocalRevisionOptions): (remote: RemoteSourceResolver | undefined) => LocalRevisions {
+export function createLocalRevisions(
+  options: LocalRevisionOptions,
+): (remote: RemoteSourceResolver | undefined) => LocalRevisions {
   const { env, getWorkspaceScope } = options;
   const holdRefs = createSharedValues<Refs>(() => undefined);
   const holdIgnoreLookup = createSharedValues<IsIgnored>(() => undefined);
   const holdLineEndLookup = createSharedValues<FindCrlfHandling>(() => undefined);
-  const holdRevision = createSharedValues<Awaited<ReturnType<typeof openRevision>>>((revision) => "close" in revision && revision.close());
+  const holdRevision = createSharedValues<Awaited<ReturnType<typeof openRevision>>>(
+    (revision) => "close" in revision && revision.close(),
+  );
 
   async function listTrustedRefs(root: string): Promise<Refs> {
     const { repositoryRoots: roots, trusted } = getWorkspaceScope();
@@ -59,9 +67,13 @@ export function createLocalRevisions(options: LocalRevisionOptions): (remote: Re
 
   return (remote) => {
     const releases: (() => void)[] = [];
-    const getRefs = (root: string): Promise<Refs> => holdRefs(`${options.getScanCount()}\n${root}`, () => listTrustedRefs(root), releases);
+    const getRefs = (root: string): Promise<Refs> =>
+      holdRefs(`${options.getScanCount()}\n${root}`, () => listTrustedRefs(root), releases);
 
-    async function openLocally(source: Extract<RemoteSource, { kind: "git" }>, root: string): Promise<SourceLookupResult | undefined> {
+    async function openLocally(
+      source: Extract<RemoteSource, { kind: "git" }>,
+      root: string,
+    ): Promise<SourceLookupResult | undefined> {
       const { repositoryRoots: roots, trusted } = getWorkspaceScope();
       const { tags } = await getRefs(root);
       const ref = source.ref?.replace(/^refs\/tags\//, "") ?? "";
@@ -82,13 +94,21 @@ export function createLocalRevisions(options: LocalRevisionOptions): (remote: Re
       async findCrlfHandling(file) {
         const { repositoryRoots: roots, trusted } = getWorkspaceScope();
         if (!trusted) return "kept";
-        lineEndLookup ??= holdLineEndLookup(String(options.getScanCount()), async () => createLineEndLookup({ roots, env }), releases);
+        lineEndLookup ??= holdLineEndLookup(
+          String(options.getScanCount()),
+          async () => createLineEndLookup({ roots, env }),
+          releases,
+        );
         return (await lineEndLookup)(file);
       },
       async isIgnored(root, name) {
         const { repositoryRoots: roots, trusted } = getWorkspaceScope();
         if (!trusted) return false;
-        ignoreLookup ??= holdIgnoreLookup(String(options.getScanCount()), async () => createIgnoreLookup({ roots, env }), releases);
+        ignoreLookup ??= holdIgnoreLookup(
+          String(options.getScanCount()),
+          async () => createIgnoreLookup({ roots, env }),
+          releases,
+        );
         return (await ignoreLookup)(root, name);
       },
       async classifyRef(root, name) {
@@ -96,9 +116,11 @@ export function createLocalRevisions(options: LocalRevisionOptions): (remote: Re
         return branches.has(name) ? "branch" : tags.has(name) ? "tag" : undefined;
       },
       async resolve(source, signal) {
-        if (source.kind !== "git" || source.cloneRoot === undefined) return (await remote?.resolve(source, signal)) ?? notFetched;
+        if (source.kind !== "git" || source.cloneRoot === undefined)
+          return (await remote?.resolve(source, signal)) ?? notFetched;
         const { cloneRoot, ...remoteSource } = source;
-        const result = (await openLocally(source, cloneRoot)) ?? (await remote?.resolve(remoteSource, signal)) ?? notFetched;
+        const result =
+          (await openLocally(source, cloneRoot)) ?? (await remote?.resolve(remoteSource, signal)) ?? notFetched;
         if (result.state === "cached") return result;
         const reason = `the pinned revision ${source.ref} is not in this clone${result === notFetched ? "" : `, and ${result.reason}`}`;
         return { state: "missing", reason, nextStep: `${result.nextStep}, or run git fetch --tags` };

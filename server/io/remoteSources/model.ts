@@ -1,23 +1,40 @@
 /**
- * Types for remote sources: charts and kustomize bases that are not in the repository. Fetching is a separate step, and renderers only read
- * from the cache.
+ * Types for remote sources: charts and kustomize bases that are not in the repository. Fetching is a separate step, and
+ * renderers only read from the cache.
  */
 
 export type RemoteSource =
-  /** `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be a range or an OCI digest. */
+  /**
+   * `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be
+   * a range or an OCI digest.
+   */
   | { readonly kind: "chart"; readonly repository: string; readonly chart: string; readonly version?: string }
-  /** With `rangeOf`, `ref` is a range of versions, by which that tool selects a tag. `cloneRoot`: a local clone of `url`, tried first. */
-  | { readonly kind: "git"; readonly url: string; readonly ref?: string; readonly rangeOf?: "flux" | "argo"; readonly cloneRoot?: string }
+  /**
+   * With `rangeOf`, `ref` is a range of versions, by which that tool selects a tag. `cloneRoot`: a local clone of
+   * `url`, tried first.
+   */
+  | {
+      readonly kind: "git";
+      readonly url: string;
+      readonly ref?: string;
+      readonly rangeOf?: "flux" | "argo";
+      readonly cloneRoot?: string;
+    }
   | { readonly kind: "file"; readonly url: string };
 
 export type SourceLookupResult =
-  /** `path`: the unpacked chart, the checkout or the file, read-only. `resolved`: the version, commit or selected tag. */
+  /**
+   * `path`: the unpacked chart, the checkout or the file, read-only. `resolved`: the version, commit or selected tag.
+   */
   | {
       readonly state: "cached";
       readonly path: string;
       readonly resolved: string;
       readonly fetchedAt: number;
-      /** For a source whose content can change (a range, branch or file): a message that says what it resolved to, and when. */
+      /**
+       * For a source whose content can change (a range, branch or file): a message that says what it resolved to, and
+       * when.
+       */
       readonly note?: string;
       /** Set if the source can change and was not refreshed. */
       readonly stale?: StaleSource;
@@ -32,6 +49,8 @@ export interface StaleSource {
 
 /** The cache interface for renderers and deployers. */
 export interface RemoteSourceResolver {
-  /** Looks up a source in the cache. If it needs fetching and the user has allowed its host, waits for the fetch first. */
+  /**
+   * Looks up a source in the cache. If it needs fetching and the user has allowed its host, waits for the fetch first.
+   */
   resolve(source: RemoteSource, signal?: AbortSignal): Promise<SourceLookupResult>;
 }

@@ -9,7 +9,9 @@ export interface FetchPolicy {
   readonly mirrors: Readonly<Record<string, string>>;
 }
 
-/** The address to contact. Throws a `HostNotAllowedError` unless the user has allowed the source's host or its mirror's. */
+/**
+ * The address to contact. Throws a `HostNotAllowedError` unless the user has allowed the source's host or its mirror's.
+ */
 export function authorizeAddress(policy: FetchPolicy, address: SourceAddress): SourceAddress {
   const mirroredAddress = applyMirror(policy, address);
   if (isHostAllowed(policy, mirroredAddress.url) || isHostAllowed(policy, address.url)) return mirroredAddress;
@@ -45,9 +47,16 @@ function applyMirror({ mirrors }: FetchPolicy, address: SourceAddress): SourceAd
   if (match === undefined) return address;
   const mirrorBaseUrl = (match.to.includes("://") ? match.to : `${protocol}//${match.to}`).replace(/\/$/, "");
   // Appending `.git` to a bare host would name another host.
-  const pathSuffix = match.rest === ".git" && (mirrorBaseUrl.endsWith(".git") || mirrorBaseUrl.split("/").length === 3) ? "" : match.rest;
+  const pathSuffix =
+    match.rest === ".git" && (mirrorBaseUrl.endsWith(".git") || mirrorBaseUrl.split("/").length === 3)
+      ? ""
+      : match.rest;
   try {
-    const url = parseSourceUrl(mirrorBaseUrl + pathSuffix, mirrorProtocolsByKind[address.kind], address.kind === "file");
+    const url = parseSourceUrl(
+      mirrorBaseUrl + pathSuffix,
+      mirrorProtocolsByKind[address.kind],
+      address.kind === "file",
+    );
     if (address.kind !== "repository" || url.protocol !== "oci:") return { ...address, url, scpForm: undefined };
     return { ...address, kind: "oci", url: new URL(`${url.href}/${address.chart}`), chart: "" };
   } catch (error) {

@@ -7,10 +7,21 @@ import { LRUCache } from "../caching/lruCache.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
-import { describeAddress, isImmutableAddress, namesRelease, parseSourceAddress, type SourceAddress } from "./address.ts";
+import {
+  describeAddress,
+  isImmutableAddress,
+  namesRelease,
+  parseSourceAddress,
+  type SourceAddress,
+} from "./address.ts";
 import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.ts";
 import { createChartIndexSharing } from "./chartIndexes.ts";
-import { fetchChart, type HelmRepositoryUrlsByName, listHelmRepositories, normalizeRepositoryUrl } from "./fetchChart.ts";
+import {
+  fetchChart,
+  type HelmRepositoryUrlsByName,
+  listHelmRepositories,
+  normalizeRepositoryUrl,
+} from "./fetchChart.ts";
 import { FetchError, HostNotAllowedError, VersionGoneError } from "./fetchError.ts";
 import { defaultFetchLimits, type FetchContext, type FetchLimits } from "./fetcher.ts";
 import { fetchFile } from "./fetchFile.ts";
@@ -29,7 +40,9 @@ export interface SourceResolverOptions extends Pick<FetchContext, "policy" | "ro
 }
 
 export interface FetchingSourceResolver extends RemoteSourceResolver {
-  /** Does not wait for a download. If one is running, the answer is provisional and `onFetched` is called when it ends. */
+  /**
+   * Does not wait for a download. If one is running, the answer is provisional and `onFetched` is called when it ends.
+   */
   resolveInBackground(source: RemoteSource, onFetched: () => void): Promise<SourceLookupResult>;
 }
 
@@ -41,11 +54,18 @@ interface SourceLookupState {
 }
 
 const maxParallelFetches = 4;
-const cancelledLookup: SourceLookupResult = { state: "missing", reason: "the check was cancelled", nextStep: "Try again" };
+const cancelledLookup: SourceLookupResult = {
+  state: "missing",
+  reason: "the check was cancelled",
+  nextStep: "Try again",
+};
 
 export function getSourceCacheFolder(env: NodeJS.ProcessEnv): string {
   const configuredFolder = env.KUBECTL_OWNERSHIP_CACHE;
-  return path.join(configuredFolder && path.isAbsolute(configuredFolder) ? configuredFolder : findCacheFolder(env), "sources");
+  return path.join(
+    configuredFolder && path.isAbsolute(configuredFolder) ? configuredFolder : findCacheFolder(env),
+    "sources",
+  );
 }
 
 export function createSourceResolver(options: SourceResolverOptions): FetchingSourceResolver {
@@ -55,7 +75,10 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   const cacheFolder = getSourceCacheFolder(env);
   const cache = createSourceCache(cacheFolder, context.limits.maxCacheBytes);
   const fetchSemaphore = createSemaphore(maxParallelFetches);
-  const lookupsByAddress = new LRUCache<string, { readonly lookup: Promise<SourceLookupState>; readonly expiresAt: number }>({ max: 4096 });
+  const lookupsByAddress = new LRUCache<
+    string,
+    { readonly lookup: Promise<SourceLookupState>; readonly expiresAt: number }
+  >({ max: 4096 });
   const shareIndex = createChartIndexSharing();
   const createdAt = Date.now();
   let helmRepositoriesPromise: Promise<HelmRepositoryUrlsByName> | undefined;
@@ -65,13 +88,16 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
     return helmRepositoriesPromise;
   }
 
-  /** Replaces the name of one of the user's Helm repositories by its address, so that consent and mirrors apply to it. */
+  /**
+   * Replaces the name of one of the user's Helm repositories by its address, so that consent and mirrors apply to it.
+   */
   async function expandRepositoryAlias(source: RemoteSource): Promise<RemoteSource> {
     if (source.kind !== "chart") return source;
     const [, name] = /^(?:@|alias:)?(\w[\w.-]{0,99})$/.exec(source.repository) ?? [];
     if (name === undefined) return source;
     const repository = (await getHelmRepositories()).get(name);
-    if (repository === undefined) throw new FetchError(`Helm has no repository named ${name}`, `Run "helm repo add ${name} URL"`);
+    if (repository === undefined)
+      throw new FetchError(`Helm has no repository named ${name}`, `Run "helm repo add ${name} URL"`);
     return { ...source, repository: normalizeRepositoryUrl(repository) };
   }
 
@@ -80,9 +106,15 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
     const authorizedAddress = authorizeAddress(policy, address);
     return fetchSemaphore.run(() =>
       cache.store(address, async (folders) => {
-        if (authorizedAddress.kind === "git") return fetchGit(authorizedAddress, { ...context, ...folders, onRedirect });
-        if (authorizedAddress.kind === "file") return fetchFile(authorizedAddress, { ...context, ...folders, onRedirect });
-        return fetchChart(authorizedAddress, { urlsByName: await getHelmRepositories(), shareIndex }, { ...context, ...folders });
+        if (authorizedAddress.kind === "git")
+          return fetchGit(authorizedAddress, { ...context, ...folders, onRedirect });
+        if (authorizedAddress.kind === "file")
+          return fetchFile(authorizedAddress, { ...context, ...folders, onRedirect });
+        return fetchChart(
+          authorizedAddress,
+          { urlsByName: await getHelmRepositories(), shareIndex },
+          { ...context, ...folders },
+        );
       }),
     );
   }
@@ -94,13 +126,15 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
       return { current: toCachedLookup(address, cachedSource) };
     const redirectHosts = new Set<string>();
     const describeDownload = (): string =>
-      describeAddress(address) + (redirectHosts.size === 0 ? "" : ` (redirected to ${[...redirectHosts].join(", then ")})`);
+      describeAddress(address) +
+      (redirectHosts.size === 0 ? "" : ` (redirected to ${[...redirectHosts].join(", then ")})`);
     const toFetchedLookup = (fetchedSource: CachedSource): SourceLookupResult => ({
       ...toCachedLookup(address, fetchedSource),
       ...(redirectHosts.size > 0 && { note: describeResolution(describeDownload(), fetchedSource) }),
     });
     const fallBackToCache = (error: unknown): SourceLookupResult => {
-      if (cachedSource === undefined || error instanceof VersionGoneError) return toMissingLookup(describeDownload(), error);
+      if (cachedSource === undefined || error instanceof VersionGoneError)
+        return toMissingLookup(describeDownload(), error);
       if (error instanceof HostNotAllowedError && namesRelease(address)) return toCachedLookup(address, cachedSource);
       const { message, nextStep } = toFetchError(error);
       const stale = { reason: `the cached copy of ${describeDownload()} may be out of date: ${message}`, nextStep };
@@ -113,7 +147,10 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
         reason: `${describeAddress(address)} is being fetched`,
         nextStep: "Wait a moment",
       };
-      const lookup = { current: cachedSource === undefined ? inProgressLookup : toCachedLookup(address, cachedSource), pending };
+      const lookup = {
+        current: cachedSource === undefined ? inProgressLookup : toCachedLookup(address, cachedSource),
+        pending,
+      };
       void pending.then((finalLookup) => Object.assign(lookup, { current: finalLookup, pending: undefined }));
       return lookup;
     } catch (error) {
@@ -130,12 +167,15 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   function toFetchError(error: unknown): FetchError {
     if (error instanceof FetchError) return error;
     if (error instanceof HostNotAllowedError) return new FetchError(error.message, options.onConsentNeeded(error.host));
-    return new FetchError(`it could not be stored (${getErrorCode(error)})`, `Check the free space and permissions of ${cacheFolder}`);
+    return new FetchError(
+      `it could not be stored (${getErrorCode(error)})`,
+      `Check the free space and permissions of ${cacheFolder}`,
+    );
   }
 
   /**
-   * Returns the lookup that all callers share for an address, even a failed one. It expires early enough to mark the cache entry as used
-   * again before it can be evicted.
+   * Returns the lookup that all callers share for an address, even a failed one. It expires early enough to mark the
+   * cache entry as used again before it can be evicted.
    */
   function getSharedLookup(address: SourceAddress): Promise<SourceLookupState> {
     const key = JSON.stringify(address);
@@ -170,7 +210,12 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
 
 function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, stale?: StaleSource): SourceLookupResult {
   if (isImmutableAddress(address)) return { state: "cached", ...cachedSource };
-  return { state: "cached", ...cachedSource, note: describeResolution(describeAddress(address), cachedSource), ...(stale && { stale }) };
+  return {
+    state: "cached",
+    ...cachedSource,
+    note: describeResolution(describeAddress(address), cachedSource),
+    ...(stale && { stale }),
+  };
 }
 
 function describeResolution(sourceLabel: string, { resolved, fetchedAt }: CachedSource): string {

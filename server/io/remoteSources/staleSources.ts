@@ -8,7 +8,10 @@ export interface StaleSourceRecorder {
 
 const originalResolvers = new WeakMap<RemoteSourceResolver, RemoteSourceResolver>();
 
-/** Wraps a resolver. Recorders do not nest, so a unit's parent, which is rendered on its behalf, keeps its sources to itself. */
+/**
+ * Wraps a resolver. Recorders do not nest, so a unit's parent, which is rendered on its behalf, keeps its sources to
+ * itself.
+ */
 export function recordStaleSources(resolver: RemoteSourceResolver): StaleSourceRecorder {
   const original = originalResolvers.get(resolver) ?? resolver;
   const staleByReason = new Map<string, StaleSource>();

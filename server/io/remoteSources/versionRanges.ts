@@ -1,6 +1,6 @@
 /**
- * Parses and matches versions and ranges as Helm, helmfile, Flux and Argo CD do. They use Masterminds/semver, whose syntax and prerelease
- * rule differ from npm's, so npm's `semver` only evaluates one constraint at a time.
+ * Parses and matches versions and ranges as Helm, helmfile, Flux and Argo CD do. They use Masterminds/semver, whose
+ * syntax and prerelease rule differ from npm's, so npm's `semver` only evaluates one constraint at a time.
  */
 
 import compare from "semver/functions/compare.js";
@@ -22,7 +22,9 @@ const npmOperatorsByAlias: Readonly<Record<string, string>> = { "=>": ">=", "=<"
 /** Completes a version such as `v1.2` to `1.2.0`, without build metadata. Undefined if the text is not a version. */
 export function normalizeVersion(text: string): string | undefined {
   const match =
-    text.length > maxVersionTextLength ? null : /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(text);
+    text.length > maxVersionTextLength
+      ? null
+      : /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(text);
   if (match === null) return undefined;
   const [, major, minor = 0, patch = 0, prerelease = ""] = match;
   return valid(`${Number(major)}.${Number(minor)}.${Number(patch)}${prerelease}`) ?? undefined;
@@ -42,8 +44,12 @@ export function isVersionInRange(version: string, range: string): boolean {
 export function listHighestVersionsInRange(versions: readonly string[], range: string): readonly string[] {
   const alternatives = parseVersionRange(range) ?? [];
   const spellingsByVersion = groupBy(versions, normalizeVersion);
-  const highestFirst = [...spellingsByVersion.keys()].filter((version) => version !== undefined).sort((a, b) => compare(b, a));
-  const match = highestFirst.find((version) => alternatives.some((constraints) => satisfiesAllConstraints(version, constraints)));
+  const highestFirst = [...spellingsByVersion.keys()]
+    .filter((version) => version !== undefined)
+    .sort((a, b) => compare(b, a));
+  const match = highestFirst.find((version) =>
+    alternatives.some((constraints) => satisfiesAllConstraints(version, constraints)),
+  );
   return match === undefined ? [] : (spellingsByVersion.get(match) ?? []);
 }
 
@@ -62,11 +68,16 @@ function parseVersionRange(text: string): readonly (readonly VersionConstraint[]
         : [parseConstraint(words[index + 1] === "-" ? `>=${word}` : words[index - 1] === "-" ? `<=${word}` : word)],
     );
   });
-  return alternatives.every((comparisons) => comparisons.every((constraint) => constraint !== undefined)) ? alternatives : undefined;
+  return alternatives.every((comparisons) => comparisons.every((constraint) => constraint !== undefined))
+    ? alternatives
+    : undefined;
 }
 
 function parseConstraint(word: string): VersionConstraint | undefined {
-  const match = /^(!=|[<>]=?|=[<>]?|~>?|\^|)v?((?:\d+|[xX*])(?:\.(?:\d+|[xX*])){0,2})(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(word);
+  const match =
+    /^(!=|[<>]=?|=[<>]?|~>?|\^|)v?((?:\d+|[xX*])(?:\.(?:\d+|[xX*])){0,2})(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(
+      word,
+    );
   if (match === null) return undefined;
   const [, operator = "", versionCore = "", prerelease = ""] = match;
   const versionNumbers = [...versionCore.split(".").map(Number), Number.NaN];
@@ -78,8 +89,8 @@ function parseConstraint(word: string): VersionConstraint | undefined {
 }
 
 /**
- * Whether a version meets all constraints. If any constraint has a prerelease, prereleases of every version are eligible, not only those of
- * that constraint's version.
+ * Whether a version meets all constraints. If any constraint has a prerelease, prereleases of every version are
+ * eligible, not only those of that constraint's version.
  */
 function satisfiesAllConstraints(version: string, constraints: readonly VersionConstraint[]): boolean {
   if (version.includes("-") && constraints.every(({ prerelease }) => prerelease === "")) return false;

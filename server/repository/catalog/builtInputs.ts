@@ -1,4 +1,7 @@
-/** Finds the ConfigMaps and Secrets that a unit takes values from, where another unit of its cluster generates or patches them. */
+/**
+ * Finds the ConfigMaps and Secrets that a unit takes values from, where another unit of its cluster generates or
+ * patches them.
+ */
 import { listAt, someString, type Value } from "../../../shared/fieldpath/value.ts";
 import type { RepositoryIndex } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -33,7 +36,9 @@ export function listProviders(
 ): readonly ApplyUnit[] {
   if (kind !== "ConfigMap" && kind !== "Secret") return [];
   const files = written === undefined ? listProvidingFiles(index, kind, name) : [written.text.file];
-  const users = uniqueById(files.flatMap(finder.findAllUnitsUsing)).filter(({ source }) => source.kind === "kustomization");
+  const users = uniqueById(files.flatMap(finder.findAllUnitsUsing)).filter(
+    ({ source }) => source.kind === "kustomization",
+  );
   if (written !== undefined) {
     const mayBeEdited =
       index.mayBePatched(written.text.file) ||
@@ -45,7 +50,12 @@ export function listProviders(
   const appliers = listAppliers(unit, finder);
   const isInSameCluster = (user: ApplyUnit): boolean => {
     const others = listAppliers(user, finder);
-    return appliers.size === 0 || appliers.has(user.id) || others.size === 0 || [...others.keys()].some((id) => appliers.has(id));
+    return (
+      appliers.size === 0 ||
+      appliers.has(user.id) ||
+      others.size === 0 ||
+      [...others.keys()].some((id) => appliers.has(id))
+    );
   };
   const providers = users.filter(isInSameCluster);
   return providers.length > maxProviders ? [] : providers;

@@ -1,4 +1,7 @@
-/** Matches the deployer objects in a rendering to the documents that they are built from, whose names an overlay may have changed. */
+/**
+ * Matches the deployer objects in a rendering to the documents that they are built from, whose names an overlay may
+ * have changed.
+ */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
@@ -31,15 +34,27 @@ export const listRenderedDeployerObjects: (rendering: Rendering) => readonly Ren
       const { file = files.keys().next().value ?? "", value: range = { start: 0, end: 0 } } = origin ?? {};
       const fileObjects = origin?.isDeclaration
         ? []
-        : getOrCompute(sourceObjectsByFile, file, () => findIndexedObjects(files.get(file) ?? "", file, unitDiscoveries));
+        : getOrCompute(sourceObjectsByFile, file, () =>
+            findIndexedObjects(files.get(file) ?? "", file, unitDiscoveries),
+          );
       const documentStart = fileObjects.findLast((candidate) => candidate.start <= range.start)?.start;
       const candidates = fileObjects.filter(
-        (candidate) => candidate.start === documentStart && stringAt(candidate.value, "kind") === kind && !candidate.key.includes("{{"),
+        (candidate) =>
+          candidate.start === documentStart &&
+          stringAt(candidate.value, "kind") === kind &&
+          !candidate.key.includes("{{"),
       );
-      const sourceObject = candidates.find(({ value }) => stringAt(value, "metadata", "name") === name) ?? candidates[0];
+      const sourceObject =
+        candidates.find(({ value }) => stringAt(value, "metadata", "name") === name) ?? candidates[0];
       const key = makeUnique(`${file}${sourceObject?.key ?? formatKindNamespaceName(object.value)}`).slice(file.length);
       let locatedValue: LocatedValue | undefined;
-      return { object, file, key, range: sourceObject?.range ?? range, locate: () => (locatedValue ??= toLocatedValue(object, files)) };
+      return {
+        object,
+        file,
+        key,
+        range: sourceObject?.range ?? range,
+        locate: () => (locatedValue ??= toLocatedValue(object, files)),
+      };
     });
   },
 );
@@ -50,7 +65,10 @@ export interface DeployerObjectInFile extends Omit<IndexedObject, "start"> {
   readonly text: string;
 }
 
-/** Lists the deployer objects in `rendering`, or in `inputs` if there is no rendering because they are applied as written. */
+/**
+ * Lists the deployer objects in `rendering`, or in `inputs` if there is no rendering because they are applied as
+ * written.
+ */
 export function listDeployerObjects(
   rendering: Rendering | undefined,
   inputs: readonly { readonly name: string; readonly path: string | undefined; readonly text: string }[],

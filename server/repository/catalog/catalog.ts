@@ -28,13 +28,19 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
   const unitFinder = createUnitFinder(files, options);
   let chartTargets: ChartClusterLookup | undefined;
   const render = createUnitRenderer(files, unitFinder, options, () => chartTargets);
-  const { expandGeneratorUnits, withUnfetchedSourceReason, ...discovery } = createIndirectUnitDiscovery(files, unitFinder, render);
+  const { expandGeneratorUnits, withUnfetchedSourceReason, ...discovery } = createIndirectUnitDiscovery(
+    files,
+    unitFinder,
+    render,
+  );
   const onlyReleases = createOnlyReleaseFinder(files, unitFinder, render, () => chartTargets);
   const listDeployedUnits = memoize((_revision: object): readonly ApplyUnit[] =>
     files.index
       .listUnrenderedDeclarations()
       .flatMap((declaration) =>
-        declaration.deployer && !files.index.isFragment(declaration.file) ? unitFinder.findUnitsOfDeclaration(declaration) : [],
+        declaration.deployer && !files.index.isFragment(declaration.file)
+          ? unitFinder.findUnitsOfDeclaration(declaration)
+          : [],
       ),
   );
   const groupByName = memoize((units: readonly ApplyUnit[]) => groupBy(units, ({ name }) => name));
@@ -54,20 +60,28 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
     findAllUnitsUsing: unitFinder.findAllUnitsUsing,
     listDeployedUnits: () => listDeployedUnits(files.getRevisionToken()),
     findDeployedUnitsNamed: (name) => groupByName(catalog.listDeployedUnits()).get(name) ?? [],
-    findUnitsReferringTo: (file) => files.index.findDeclarationsReferringTo(file).flatMap(unitFinder.findUnitsOfDeclaration),
+    findUnitsReferringTo: (file) =>
+      files.index.findDeclarationsReferringTo(file).flatMap(unitFinder.findUnitsOfDeclaration),
     async findUnitsListedIn(file, text) {
       const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);
       return units.filter(({ declaration }) => declaration?.isManifest === false);
     },
     async findUnitsDeclaredIn(file, text) {
       const objects = findIndexedObjects(text, file, unitDiscoveries);
-      if (objects.length === 0 || files.index.isFragment(file) || ["template", "savedLive"].includes(files.getRole(file).kind)) return [];
+      if (
+        objects.length === 0 ||
+        files.index.isFragment(file) ||
+        ["template", "savedLive"].includes(files.getRole(file).kind)
+      )
+        return [];
       const declarations = await Promise.all(objects.map((object) => files.index.readDeclarations(object, file)));
       return expandGeneratorUnits(declarations.flat().flatMap(unitFinder.findUnitsOfEditedDeclaration));
     },
     findUnindexedUnits() {
       const unindexedPath = files.findFirstUnindexedPath();
-      return unindexedPath === undefined ? [] : [createUnindexedUnit(unindexedPath, files.getWorkspaceScope().repositoryRoots)];
+      return unindexedPath === undefined
+        ? []
+        : [createUnindexedUnit(unindexedPath, files.getWorkspaceScope().repositoryRoots)];
     },
   };
   const openFileQueries = createOpenFileUnitQueries(files, unitFinder, catalog);

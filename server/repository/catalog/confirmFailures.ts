@@ -4,7 +4,13 @@
  */
 import path from "node:path";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { isWithin, listMissingSubmodules, mayBeMissingOnlyHere, readTextWithin, toSlashes } from "../../io/files/public.ts";
+import {
+  isWithin,
+  listMissingSubmodules,
+  mayBeMissingOnlyHere,
+  readTextWithin,
+  toSlashes,
+} from "../../io/files/public.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import { withoutCertainty } from "../render/refusals.ts";
 
@@ -21,7 +27,10 @@ const hasPlaceholder = (name: string): boolean => name.includes("$") || nameCont
  * Returns the rendering with its doubtful failures marked as uncertain. Also adds the text of the file at which a
  * certain failure is reported, since a refused rendering may have no files.
  */
-export async function confirmFailures(rendering: Rendering, { root, open, isSourceUncertain }: FailureContext): Promise<Rendering> {
+export async function confirmFailures(
+  rendering: Rendering,
+  { root, open, isSourceUncertain }: FailureContext,
+): Promise<Rendering> {
   const { refusal, leftOut } = rendering;
   if (![refusal, ...(leftOut ?? [])].some((problem) => problem?.failure !== undefined)) return rendering;
   const files = new Map(rendering.files);
@@ -29,13 +38,15 @@ export async function confirmFailures(rendering: Rendering, { root, open, isSour
     const { failure, file } = problem;
     if (failure === undefined) return problem;
     const { missingPath } = failure;
-    const submodule = missingPath && (await listMissingSubmodules(root)).find((folder) => isWithin(missingPath, folder));
+    const submodule =
+      missingPath && (await listMissingSubmodules(root)).find((folder) => isWithin(missingPath, folder));
     if (submodule) {
       const message = `${toSlashes(path.relative(root, submodule))} is a submodule that is not checked out`;
       return { ...withoutCertainty(problem), message, nextStep: "Run git submodule update --init --recursive" };
     }
     const isPathUncertain =
-      missingPath !== undefined && (hasPlaceholder(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
+      missingPath !== undefined &&
+      (hasPlaceholder(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
     if (isSourceUncertain || isPathUncertain || rendering.staleSources !== undefined) return withoutCertainty(problem);
     const text = files.get(file) ?? open?.get(file) ?? (await readTextWithin(file, root).catch(() => undefined));
     if (text === undefined) return problem;

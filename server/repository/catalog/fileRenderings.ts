@@ -1,4 +1,7 @@
-/** The editor's view of the catalog: for each open file, the apply unit that it belongs to, and the units that it configures. */
+/**
+ * The editor's view of the catalog: for each open file, the apply unit that it belongs to, and the units that it
+ * configures.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
@@ -21,27 +24,41 @@ type TextsByPath = ReadonlyMap<string, string>;
 
 /** If a file belongs to more units than this, none is rendered until the user chooses one. */
 const maxCandidateUnits = 10;
-/** Opening a `.field-ownership.yaml` renders at most this many releases. The others show their findings in their values files. */
+/**
+ * Opening a `.field-ownership.yaml` renders at most this many releases. The others show their findings in their values
+ * files.
+ */
 const maxListedReleases = 50;
 const chooseOverlayHint = 'Choose one in the status bar, or set "overlay" in .field-ownership.yaml';
 
-export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFinder, catalog: UnitCatalog): OpenFileUnitQueries {
+export function createOpenFileUnitQueries(
+  files: WorkspaceFiles,
+  finder: UnitFinder,
+  catalog: UnitCatalog,
+): OpenFileUnitQueries {
   const parents = createKeptParents(files.index);
   const getRenderCache = memoize((_openTexts: TextsByPath) => new Map<string, Promise<RenderedUnit>>());
   const render = (unit: ApplyUnit, openTexts: TextsByPath): Promise<RenderedUnit> =>
     getOrCompute(getRenderCache(openTexts), unit.id, () => catalog.render(unit, { open: openTexts, parents }));
-  const getRelativeName = (target: string): string => getRepositoryRelativeName(target, files.getWorkspaceScope().repositoryRoots);
+  const getRelativeName = (target: string): string =>
+    getRepositoryRelativeName(target, files.getWorkspaceScope().repositoryRoots);
   const isUnitInput: OpenFileUnitQueries["isUnitInput"] = (file, role) =>
-    role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0 || isInflatedChartFile(file, role);
+    role === "overlayInput" ||
+    role === "kustomization" ||
+    finder.findReleasesUsing(file).length > 0 ||
+    isInflatedChartFile(file, role);
   /** Whether a kustomization's `helmCharts` renders this file of a local chart. */
   const isInflatedChartFile: OpenFileUnitQueries["isUnitInput"] = (file, role) =>
-    ["chart", "values", "template"].includes(role) && finder.findUnitsUsing(file).some(({ source }) => source.kind === "kustomization");
+    ["chart", "values", "template"].includes(role) &&
+    finder.findUnitsUsing(file).some(({ source }) => source.kind === "kustomization");
 
   async function findUnitOfFile(file: string, openTexts: TextsByPath): Promise<UnitLookup | undefined> {
     const outerUnits = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
     const replacingUnits: ApplyUnit[] = [];
     const innerUnits: RenderedInnerUnit[] = [];
-    for (const inner of outerUnits.length > maxCandidateUnits ? [] : findInnerUnits(files, file, outerUnits).slice(-maxCandidateUnits)) {
+    for (const inner of outerUnits.length > maxCandidateUnits
+      ? []
+      : findInnerUnits(files, file, outerUnits).slice(-maxCandidateUnits)) {
       const verdict = await judgeInnerUnit(inner, async (unit) => (await render(unit, openTexts)).rendering);
       if (verdict === true) replacingUnits.push(inner.unit);
       if (typeof verdict === "boolean") continue;
@@ -52,7 +69,11 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     return unitLookup && innerUnits.length > 0 ? { ...unitLookup, innerUnits } : unitLookup;
   }
 
-  async function chooseUnit(file: string, availableUnits: readonly ApplyUnit[], openTexts: TextsByPath): Promise<UnitLookup | undefined> {
+  async function chooseUnit(
+    file: string,
+    availableUnits: readonly ApplyUnit[],
+    openTexts: TextsByPath,
+  ): Promise<UnitLookup | undefined> {
     // If several releases in .field-ownership.yaml use the file, the last one wins.
     const units = availableUnits.every(({ source, declaration }) => source.kind === "chart" && !declaration)
       ? availableUnits.slice(-1)
@@ -95,9 +116,14 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     );
     const [firstUnit, secondUnit] = unitsWithFile;
     if (firstUnit === undefined && renderedUnits.length > 0)
-      return { problem: `${renderedUnits.map(({ name }) => name).join(", ")} ${describeExclusion(renderedUnits)}`, folders };
+      return {
+        problem: `${renderedUnits.map(({ name }) => name).join(", ")} ${describeExclusion(renderedUnits)}`,
+        folders,
+      };
     if (firstUnit !== undefined && secondUnit === undefined)
-      return firstUnit.rendering.refusal ? { problem: firstUnit.rendering.refusal.message, folders, candidates: [firstUnit] } : firstUnit;
+      return firstUnit.rendering.refusal
+        ? { problem: firstUnit.rendering.refusal.message, folders, candidates: [firstUnit] }
+        : firstUnit;
     const problem =
       folders.length > 1
         ? `${folders.length} overlays use this file (${formatList(folders.map(getRelativeName))}). ${chooseOverlayHint}`
@@ -106,19 +132,27 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
   }
 
   /** Finds the units that a file declares or patches, or for which it supplies Helm values, a source or a version. */
-  async function findUnitsConfiguredByFile(file: string, text: string, openTexts: TextsByPath): Promise<readonly ApplyUnit[]> {
+  async function findUnitsConfiguredByFile(
+    file: string,
+    text: string,
+    openTexts: TextsByPath,
+  ): Promise<readonly ApplyUnit[]> {
     const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...catalog.findUnitsReferringTo(file)];
     const appliers =
-      files.isTransformedBeforeApply(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
+      files.isTransformedBeforeApply(file) || files.getRole(file).kind === "kustomization"
+        ? finder.findUnitsUsing(file)
+        : [];
     for (const parent of appliers.length > maxCandidateUnits ? [] : appliers)
       units.push(...(await findReleasesConfiguredByFile(file, await render(parent, openTexts), catalog)));
-    const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
+    const setsFields = ({ declaration, source }: ApplyUnit): boolean =>
+      declaration?.changes === "fields" || source.kind === "remote";
     // Only the rendered unit shows whether its ignore rules match anything.
     const hasIgnoreRules = ({ deployer: controller }: ApplyUnit): boolean => {
       const keys = findDeployer({ controller })?.ignoreList?.keys;
       return keys !== undefined && listAt(controller?.value, ...keys).length > 0;
     };
-    // The file is shown as belonging to its last configured release. The earlier releases count as units that it configures.
+    // The file is shown as belonging to its last configured release. The earlier releases count as units that it
+    // configures.
     const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
     const listedReleases = files.listRemoteReleasesIn(file).slice(0, maxListedReleases);
     const listedUnits = listedReleases.map((entry) => createConfiguredUnit(entry, files));
@@ -142,7 +176,9 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     },
     async appliedBy({ file, name, value }, texts) {
       const units = uniqueById(
-        [...files.index.findDeclaredIn(file), ...files.index.findDeclarationsRenderedFrom(file)].flatMap(finder.findUnitsOfDeclaration),
+        [...files.index.findDeclaredIn(file), ...files.index.findDeclarationsRenderedFrom(file)].flatMap(
+          finder.findUnitsOfDeclaration,
+        ),
       );
       const matchingUnits = units.filter(
         (unit) => unit.name === name && stringAt(unit.deployer?.value, "kind") === stringAt(value, "kind"),
@@ -163,9 +199,15 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
       for (const [file, text] of texts) {
         for (const unit of await findUnitsConfiguredByFile(file, text, texts)) {
           const { rendering, ...renderedUnit } = await render(unit, texts);
-          const objects = rendering.objects.filter((object) => renderedUnit.release !== undefined || hasContentFromFile(object, file));
+          const objects = rendering.objects.filter(
+            (object) => renderedUnit.release !== undefined || hasContentFromFile(object, file),
+          );
           const omittedObjectCount = rendering.objects.length - objects.length;
-          getOrCompute(unitsByFile, file, () => []).push({ ...renderedUnit, omittedObjectCount, rendering: { ...rendering, objects } });
+          getOrCompute(unitsByFile, file, () => []).push({
+            ...renderedUnit,
+            omittedObjectCount,
+            rendering: { ...rendering, objects },
+          });
         }
       }
       return unitsByFile;
@@ -174,16 +216,19 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
 }
 
 function describeExclusion(units: readonly RenderedUnit[]): string {
-  return units.every(({ isPinned }) => isPinned) ? "applies a pinned revision, not this file" : "does not apply this file";
+  return units.every(({ isPinned }) => isPinned)
+    ? "applies a pinned revision, not this file"
+    : "does not apply this file";
 }
 
 /**
- * Returns a function that gives the path selecting a unit in the `overlay` setting: its folder, its deployer's file, or those of an
- * ancestor unit. A path unique to the unit is preferred.
+ * Returns a function that gives the path selecting a unit in the `overlay` setting: its folder, its deployer's file, or
+ * those of an ancestor unit. A path unique to the unit is preferred.
  */
 function createOverlayPathLookup(units: readonly ApplyUnit[]): (unit: ApplyUnit) => string | undefined {
   const unitsByPath = groupByEachKey(units, listOverlayPaths);
-  return (unit) => listOverlayPaths(unit).find((target) => unitsByPath.get(target)?.length === 1) ?? listOverlayPaths(unit)[0];
+  return (unit) =>
+    listOverlayPaths(unit).find((target) => unitsByPath.get(target)?.length === 1) ?? listOverlayPaths(unit)[0];
 }
 
 function listOverlayPaths(unit: ApplyUnit): readonly string[] {
@@ -193,8 +238,8 @@ function listOverlayPaths(unit: ApplyUnit): readonly string[] {
 }
 
 /**
- * Finds the Helm releases declared by `parent` whose object, values or source `file` contributes to. `parent` must be rendered with field
- * tracing.
+ * Finds the Helm releases declared by `parent` whose object, values or source `file` contributes to. `parent` must be
+ * rendered with field tracing.
  */
 export async function findReleasesConfiguredByFile(
   file: string,
@@ -203,11 +248,15 @@ export async function findReleasesConfiguredByFile(
 ): Promise<readonly ApplyUnit[]> {
   if (listRenderedDeployerObjects(parent.rendering).length === 0) return [];
   const editedObjectNames = new Set(
-    parent.rendering.objects.filter((object) => hasContentFromFile(object, file)).map(({ value }) => formatKindAndName(value)),
+    parent.rendering.objects
+      .filter((object) => hasContentFromFile(object, file))
+      .map(({ value }) => formatKindAndName(value)),
   );
   const isEdited = ({ source, declaration }: ApplyUnit): boolean =>
     source.kind === "chart" &&
-    [formatKindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) => editedObjectNames.has(name));
+    [formatKindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) =>
+      editedObjectNames.has(name),
+    );
   return (await catalog.findChildUnits(parent)).filter(isEdited);
 }
 

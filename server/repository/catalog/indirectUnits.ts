@@ -1,6 +1,6 @@
 /**
- * Finds the apply units that the file index cannot see: a chart generates their deployer objects, an overlay sets their folders, or they
- * exist only in the cluster.
+ * Finds the apply units that the file index cannot see: a chart generates their deployer objects, an overlay sets their
+ * folders, or they exist only in the cluster.
  */
 
 import { availableParallelism } from "node:os";
@@ -33,11 +33,14 @@ import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { createDeclaredUnit } from "./units.ts";
 
 interface IndirectUnitDiscovery extends Pick<UnitCatalog, "discover" | "findChildUnits"> {
-  /** Replaces the unit of each generator object, such as an ApplicationSet, with the units that it has generated in the cluster. */
+  /**
+   * Replaces the unit of each generator object, such as an ApplicationSet, with the units that it has generated in the
+   * cluster.
+   */
   expandGeneratorUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
   /**
-   * If a chart has no known release and an unfetched remote source may declare one, gives that source as the reason why the unit is
-   * unavailable.
+   * If a chart has no known release and an unfetched remote source may declare one, gives that source as the reason why
+   * the unit is unavailable.
    */
   withUnfetchedSourceReason(unit: ApplyUnit): ApplyUnit;
 }
@@ -50,7 +53,10 @@ export function createIndirectUnitDiscovery(
   render: UnitCatalog["render"],
 ): IndirectUnitDiscovery {
   const { index } = files;
-  /** The inputs of the last build search, to detect when it is stale: the index's search count and the texts that the builds read. */
+  /**
+   * The inputs of the last build search, to detect when it is stale: the index's search count and the texts that the
+   * builds read.
+   */
   let lastSearch: { readonly indexSearchCount: number; readonly texts: ReadonlyMap<string, string> } | undefined;
   let unitsFromBuilds: readonly ApplyUnit[] = [];
   let unitsFromCluster: readonly ApplyUnit[] = [];
@@ -71,7 +77,9 @@ export function createIndirectUnitDiscovery(
   }
 
   async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
-    return (await readDeclarations(rendering)).flatMap((declaration) => finder.resolveChildUnit(declaration, unit) ?? []);
+    return (await readDeclarations(rendering)).flatMap(
+      (declaration) => finder.resolveChildUnit(declaration, unit) ?? [],
+    );
   }
 
   function differsFromIndex(child: ApplyUnit): boolean {
@@ -79,7 +87,8 @@ export function createIndirectUnitDiscovery(
     return (
       writtenDeclaration === undefined ||
       (child.parent !== undefined &&
-        (writtenDeclaration.isIncomplete === true || serializeSources(writtenDeclaration) !== serializeSources(child.declaration)))
+        (writtenDeclaration.isIncomplete === true ||
+          serializeSources(writtenDeclaration) !== serializeSources(child.declaration)))
     );
   }
 
@@ -103,15 +112,17 @@ export function createIndirectUnitDiscovery(
 
   /** Finds the releases declared in a file whose chart is known to generate deployer objects. */
   function findDeployerGeneratingReleases(file: string): readonly ApplyUnit[] {
-    const releases = index.findDeclaredIn(file).filter(({ sources }) => sources.some(({ readMode }) => readMode === "chart"));
+    const releases = index
+      .findDeclaredIn(file)
+      .filter(({ sources }) => sources.some(({ readMode }) => readMode === "chart"));
     return releases
       .filter(({ value }) => unitDiscoveries.some((discovery) => discovery.needsBuild?.(printJson(value))))
       .flatMap(finder.findUnitsOfDeclaration);
   }
 
   /**
-   * Renders candidate units to discover the units that they declare. Repeats until no more appear, since a discovered unit may install a
-   * chart that generates another.
+   * Renders candidate units to discover the units that they declare. Repeats until no more appear, since a discovered
+   * unit may install a chart that generates another.
    */
   async function discoverUnitsByRendering(context: RenderContext): Promise<void> {
     const searches = index.getScanCount();
@@ -119,7 +130,10 @@ export function createIndirectUnitDiscovery(
     const seenUnitIds = new Set<string>();
     const missingSourceByUnit = new Map<string, RenderProblem>();
     async function renderAndRecordTexts(unit: ApplyUnit, trace?: "objects"): Promise<RenderedUnit> {
-      const renderedUnit = await render(unit, { ...context, trace: trace ?? (unit.isBootstrap ? "fields" : "objects") });
+      const renderedUnit = await render(unit, {
+        ...context,
+        trace: trace ?? (unit.isBootstrap ? "fields" : "objects"),
+      });
       for (const [file, text] of renderedUnit.rendering.files) texts.set(file, text);
       return renderedUnit;
     }
@@ -138,30 +152,43 @@ export function createIndirectUnitDiscovery(
         .listFilesNeedingRendering()
         .flatMap((file) => [...finder.findUnitsUsing(file), ...findDeployerGeneratingReleases(file)]);
       const parents = candidateUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
-      for await (const units of mapConcurrently(parents, maxConcurrentBuilds, findIndirectChildren)) discoveredUnits.push(...units);
+      for await (const units of mapConcurrently(parents, maxConcurrentBuilds, findIndirectChildren))
+        discoveredUnits.push(...units);
       if (previousCount < discoveredUnits.length) publishToIndex([...discoveredUnits, ...unitsFromCluster]);
     }
-    [unitsFromBuilds, unfetchedSourceByUnit, lastSearch] = [discoveredUnits, missingSourceByUnit, { indexSearchCount: searches, texts }];
+    [unitsFromBuilds, unfetchedSourceByUnit, lastSearch] = [
+      discoveredUnits,
+      missingSourceByUnit,
+      { indexSearchCount: searches, texts },
+    ];
   }
 
   /**
-   * Searches the builds of units found in the cluster, whose charts may generate more deployer objects. A unit found both ways is taken
-   * from the build, which includes the user's edits.
+   * Searches the builds of units found in the cluster, whose charts may generate more deployer objects. A unit found
+   * both ways is taken from the build, which includes the user's edits.
    */
   async function discoverChildrenOfLiveUnits(context: RenderContext): Promise<void> {
     publishToIndex(unitsFromCluster);
     await discoverUnitsByRendering(context);
     const builtNames = new Set(unitsFromBuilds.map(({ declaration }) => formatKindAndName(declaration?.value)));
-    unitsFromCluster = unitsFromCluster.filter(({ declaration }) => !builtNames.has(formatKindAndName(declaration?.value)));
+    unitsFromCluster = unitsFromCluster.filter(
+      ({ declaration }) => !builtNames.has(formatKindAndName(declaration?.value)),
+    );
   }
 
   /**
-   * Whether the repository does not show how a file is deployed. A manifest that sets its namespace can be checked without knowing its
-   * deployer.
+   * Whether the repository does not show how a file is deployed. A manifest that sets its namespace can be checked
+   * without knowing its deployer.
    */
   function hasUnknownDeployer([file, text]: readonly [string, string]): boolean {
-    if (index.findDeclaredIn(file).some((declaration) => declaration.renderBlocker !== undefined || isTemplate(declaration))) return true;
-    const isSelfContained = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
+    if (
+      index
+        .findDeclaredIn(file)
+        .some((declaration) => declaration.renderBlocker !== undefined || isTemplate(declaration))
+    )
+      return true;
+    const isSelfContained =
+      files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
     const hasKnownDeployer = (unit: ApplyUnit): boolean =>
       !getToolProfile(unit).isAssumed &&
       unit.source.kind !== "unavailable" &&
@@ -176,29 +203,40 @@ export function createIndirectUnitDiscovery(
     openTexts: RenderContext["open"],
   ): Promise<readonly ApplyUnit[]> {
     const { repositoryRoots } = files.getWorkspaceScope();
-    const declarations = [...index.listUnrenderedDeclarations(), ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? [])];
+    const declarations = [
+      ...index.listUnrenderedDeclarations(),
+      ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? []),
+    ];
     const declaredNames = new Set(
       declarations
         .filter((declaration) => declaration.renderBlocker === undefined && !isTemplate(declaration))
         .map(({ value }) => formatKindAndName(value)),
     );
-    const expandedGenerators = [...groupBy(declarations, ({ deployer }) => deployer?.generatedBy)].flatMap(([generator, generated]) =>
-      generator === undefined || generated.some(({ name }) => /\{\{|\$\{/.test(name)) ? [] : [generator],
+    const expandedGenerators = [...groupBy(declarations, ({ deployer }) => deployer?.generatedBy)].flatMap(
+      ([generator, generated]) =>
+        generator === undefined || generated.some(({ name }) => /\{\{|\$\{/.test(name)) ? [] : [generator],
     );
     const units: ApplyUnit[] = [];
     for (const root of repositoryRoots) {
       const repository = await index.getRepository(path.join(root, ".git"));
-      const generators = declarations.filter(({ renderBlocker, file }) => renderBlocker !== undefined && isWithin(file, root));
-      const templates = declarations.filter((declaration) => isTemplate(declaration) && isWithin(declaration.file, root));
+      const generators = declarations.filter(
+        ({ renderBlocker, file }) => renderBlocker !== undefined && isWithin(file, root),
+      );
+      const templates = declarations.filter(
+        (declaration) => isTemplate(declaration) && isWithin(declaration.file, root),
+      );
       if (repository.remoteUrls.length === 0 && generators.length + templates.length === 0) continue;
-      const [file] = [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
+      const [file] =
+        [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
       if (file === undefined) continue;
       const { apiVersion, kind } = generation.resource;
       const listedObjects = await listLiveObjects(file, generation.resource);
       // If the cluster lists no such objects, use the saved live objects that a generator owns instead.
       const isGenerated = (object: Value): boolean =>
         stringAt(object, "kind") === kind && listAt(object, "metadata", "ownerReferences").length > 0;
-      for (const object of listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(apiVersion).filter(isGenerated)) {
+      for (const object of listedObjects.length > 0
+        ? listedObjects
+        : files.findSavedMentioning(apiVersion).filter(isGenerated)) {
         const template = templates.find((candidate) => isInstanceOf(object, candidate));
         const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));
         // An object that its generator certainly no longer makes is planned as a deletion.
@@ -215,8 +253,8 @@ export function createIndirectUnitDiscovery(
   }
 
   /**
-   * Creates the declaration for a deployer object found only in the cluster. Its source location is the object that generates it, or else
-   * the first file that it applies.
+   * Creates the declaration for a deployer object found only in the cluster. Its source location is the object that
+   * generates it, or else the first file that it applies.
    */
   async function createLiveObjectDeclaration(
     value: Value,
@@ -224,7 +262,12 @@ export function createIndirectUnitDiscovery(
     root: string,
   ): Promise<ApplyDeclaration | undefined> {
     const declareIn = async (file: string): Promise<ApplyDeclaration | undefined> =>
-      (await index.readDeclarations({ value, key: formatKindNamespaceName(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
+      (
+        await index.readDeclarations(
+          { value, key: formatKindNamespaceName(value), range: owner?.range ?? { start: 0, end: 0 } },
+          file,
+        )
+      )[0];
     const rootDeclaration = await declareIn(path.join(root, ".git"));
     const [firstPath] = rootDeclaration === undefined ? [] : listDeclaredPaths(rootDeclaration);
     const file = owner?.file ?? (firstPath && index.findRepresentativeFile(firstPath));
@@ -248,7 +291,10 @@ export function createIndirectUnitDiscovery(
       const missingSource = unit.source.kind === "unavailable" ? unfetchedSourceByUnit.get(unit.id) : undefined;
       if (missingSource === undefined) return unit;
       const { message: reason, nextStep } = missingSource;
-      return { ...unit, source: { kind: "unavailable", cause: "not-fetched", reason, ...(nextStep !== undefined && { nextStep }) } };
+      return {
+        ...unit,
+        source: { kind: "unavailable", cause: "not-fetched", reason, ...(nextStep !== undefined && { nextStep }) },
+      };
     },
     findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
     async discover({ listLiveObjects, ...context }) {
@@ -262,7 +308,8 @@ export function createIndirectUnitDiscovery(
       if (fingerprintUnits(unitsFromCluster) !== oldClusterFingerprint) await discoverChildrenOfLiveUnits(context);
       const oldFingerprint = publishedFingerprint;
       publishedFingerprint = fingerprintUnits([...unitsFromBuilds, ...unitsFromCluster]);
-      if (publishedFingerprint !== "" || oldFingerprint !== "") publishToIndex([...unitsFromBuilds, ...unitsFromCluster]);
+      if (publishedFingerprint !== "" || oldFingerprint !== "")
+        publishToIndex([...unitsFromBuilds, ...unitsFromCluster]);
       return publishedFingerprint !== oldFingerprint;
     },
   };

@@ -1,4 +1,7 @@
-/** Overlays that others include, and the evidence by which the editor and the command line take one for a unit of its own. */
+/**
+ * Overlays that others include, and the evidence by which the editor and the command line take one for a unit of its
+ * own.
+ */
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
@@ -15,14 +18,15 @@ export interface InnerUnit extends InnerOverlay {
 }
 
 /**
- * Lists the included overlays that may also apply a file, given the units that use it. As with any overlay, a deployer or an `overlay` in
- * `.field-ownership.yaml` rules them out.
+ * Lists the included overlays that may also apply a file, given the units that use it. As with any overlay, a deployer
+ * or an `overlay` in `.field-ownership.yaml` rules them out.
  */
 export function findInnerUnits(files: WorkspaceFiles, file: string, units: readonly ApplyUnit[]): readonly InnerUnit[] {
   if (units.length === 0 || units.some((unit) => !getToolProfile(unit).isAssumed)) return [];
   const rules = files.getRules(file);
   const chosenFolder = rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay);
-  const createUnit = (folder: string): ApplyUnit => createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots);
+  const createUnit = (folder: string): ApplyUnit =>
+    createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots);
   return files.index.listInnerOverlays(file).flatMap((overlay) => {
     const { folder } = overlay;
     if (chosenFolder && chosenFolder !== folder && !isWithin(file, folder)) return [];
@@ -56,9 +60,13 @@ export async function judgeInnerUnit(
  * Whether an overlay is checked on its own because none of the overlays that include it can be built. That holds for an
  * environment's overlay, and for one that they include unchanged. Any other base may be incomplete without them.
  */
-function replacesIncluders({ isEnvironment, isPassedOn }: InnerOverlay, includerRenderings: readonly Rendering[]): boolean {
+function replacesIncluders(
+  { isEnvironment, isPassedOn }: InnerOverlay,
+  includerRenderings: readonly Rendering[],
+): boolean {
   return includerRenderings.every(
-    ({ refusal }) => refusal !== undefined && (isPassedOn || (isEnvironment && ["broken", "failed"].includes(refusal.code))),
+    ({ refusal }) =>
+      refusal !== undefined && (isPassedOn || (isEnvironment && ["broken", "failed"].includes(refusal.code))),
   );
 }
 
@@ -72,7 +80,11 @@ export interface ObjectInCluster {
  * object that the user may not read counts too, so that it is reported as not checked. An object without a namespace
  * does not count, since several overlays often share it.
  */
-function isAppliedAlone(overlay: InnerOverlay, objects: readonly ObjectInCluster[], includerRenderings: readonly Rendering[]): boolean {
+function isAppliedAlone(
+  overlay: InnerOverlay,
+  objects: readonly ObjectInCluster[],
+  includerRenderings: readonly Rendering[],
+): boolean {
   // An includer that cannot be built may be the one that puts the objects into the context's namespace.
   if (!overlay.choosesIdentity && includerRenderings.some(({ refusal }) => refusal !== undefined)) return false;
   const renderedIds = new Set(

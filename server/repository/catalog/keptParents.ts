@@ -1,6 +1,7 @@
 /**
- * Keeps the renderings of units that declare others while the user types. A root's build reads much of the repository, and every unit
- * below it needs that build. A rendering is checked against the open texts each time it is used, so no edit has to be announced.
+ * Keeps the renderings of units that declare others while the user types. A root's build reads much of the repository,
+ * and every unit below it needs that build. A rendering is checked against the open texts each time it is used, so no
+ * edit has to be announced.
  */
 import { hasSameElements } from "../../io/caching/graph.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
@@ -13,7 +14,10 @@ import type { RenderedUnit } from "./renderings.ts";
 type TextsByPath = ReadonlyMap<string, string>;
 
 export interface KeptParents {
-  /** Returns the unit's last rendering if it holds for these texts and these renderings of its ancestors. Otherwise calls `render`. */
+  /**
+   * Returns the unit's last rendering if it holds for these texts and these renderings of its ancestors. Otherwise
+   * calls `render`.
+   */
   reuse(
     unit: ApplyUnit,
     texts: TextsByPath,
@@ -40,9 +44,14 @@ interface KeptRendering {
 export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFilesWithObject">): KeptParents {
   const keptById = new Map<string, KeptRendering>();
 
-  function holdsFor({ rendering, referencedObjects, unit }: RenderedUnit, before: TextsByPath, after: TextsByPath): boolean {
+  function holdsFor(
+    { rendering, referencedObjects, unit }: RenderedUnit,
+    before: TextsByPath,
+    after: TextsByPath,
+  ): boolean {
     const editedFiles = [...new Set([...before.keys(), ...after.keys()])].filter(
-      (file) => before.get(file) !== after.get(file) && (before.get(file) ?? rendering.files.get(file)) !== after.get(file),
+      (file) =>
+        before.get(file) !== after.get(file) && (before.get(file) ?? rendering.files.get(file)) !== after.get(file),
     );
     // A failed build and an ApplicationSet's generator do not record which files they read, so any edit invalidates
     // them.
@@ -53,7 +62,10 @@ export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFile
       return listProvidingFiles(index, kind, name);
     });
     return !editedFiles.some(
-      (file) => rendering.files.has(file) || suppliers.includes(file) || haveOtherSettings(before.get(file) ?? "", after.get(file) ?? ""),
+      (file) =>
+        rendering.files.has(file) ||
+        suppliers.includes(file) ||
+        haveOtherSettings(before.get(file) ?? "", after.get(file) ?? ""),
     );
   }
 
@@ -71,7 +83,11 @@ export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFile
     clear: () => keptById.clear(),
     clearClusterDependent() {
       for (const [id, { unit }] of keptById)
-        if (!getToolProfile(unit).folders.isClusterIndependent || unit.source.kind !== "kustomization" || unit.declaration?.isLive)
+        if (
+          !getToolProfile(unit).folders.isClusterIndependent ||
+          unit.source.kind !== "kustomization" ||
+          unit.declaration?.isLive
+        )
           keptById.delete(id);
     },
   };
@@ -79,5 +95,7 @@ export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFile
 
 /** Whether a file's settings for a deployer differ, such as the kustomize options in argocd-cm. */
 export function haveOtherSettings(before: string, after: string): boolean {
-  return unitDiscoveries.some(({ readSettings }) => JSON.stringify(readSettings?.(before)) !== JSON.stringify(readSettings?.(after)));
+  return unitDiscoveries.some(
+    ({ readSettings }) => JSON.stringify(readSettings?.(before)) !== JSON.stringify(readSettings?.(after)),
+  );
 }

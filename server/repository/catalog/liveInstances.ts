@@ -8,11 +8,15 @@ import { isOwnedBy } from "../deployers/deployer.ts";
 import { findDestination } from "../deployers/registry.ts";
 
 export function isTemplate(declaration: ApplyDeclaration | undefined): boolean {
-  return declaration?.deployer?.generatedBy !== undefined && `${declaration.name} ${findDestination(declaration.value)?.id}`.includes("{{");
+  return (
+    declaration?.deployer?.generatedBy !== undefined &&
+    `${declaration.name} ${findDestination(declaration.value)?.id}`.includes("{{")
+  );
 }
 
 export function isInstanceOf(object: Value | undefined, template: ApplyDeclaration | undefined): boolean {
-  if (template === undefined || !isOwnedBy(object, template.deployer?.generatedBy ?? null) || !isTemplate(template)) return false;
+  if (template === undefined || !isOwnedBy(object, template.deployer?.generatedBy ?? null) || !isTemplate(template))
+    return false;
   return describeSources(object) === describeSources(template.value);
 }
 

@@ -1,4 +1,7 @@
-/** The catalog finds the apply units of a workspace and renders them. It hides the deployers and renderers from the layers above. */
+/**
+ * The catalog finds the apply units of a workspace and renders them. It hides the deployers and renderers from the
+ * layers above.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
@@ -30,8 +33,8 @@ export interface UnitCatalog {
   /** A setter, because the catalog is created before the session or service that knows the clusters. */
   setChartClusterLookup(targets: ChartClusterLookup): void;
   /**
-   * Adds to the index the units that are visible only in a build or in the cluster, and resolves to true if the index changed. Call it
-   * after refreshing the index.
+   * Adds to the index the units that are visible only in a build or in the cluster, and resolves to true if the index
+   * changed. Call it after refreshing the index.
    */
   discover(context: DiscoveryContext): Promise<boolean>;
   /**
@@ -42,8 +45,8 @@ export interface UnitCatalog {
   /** Returns one unavailable unit for each path at which the index stopped at a limit. */
   findUnindexedUnits(): readonly ApplyUnit[];
   /**
-   * The units that take a file as input, narrowed by `.field-ownership.yaml`; none for a manifest that kubectl applies as written.
-   * Reads only the index, so that it is cheap for thousands of files.
+   * The units that take a file as input, narrowed by `.field-ownership.yaml`; none for a manifest that kubectl applies
+   * as written. Reads only the index, so that it is cheap for thousands of files.
    */
   findUnitsUsing(file: string): readonly ApplyUnit[];
   /** Like `findUnitsUsing`, but ignores the choice of overlay. */
@@ -51,7 +54,9 @@ export interface UnitCatalog {
   /** The units of all Flux and Argo CD objects that are written in the repository. */
   listDeployedUnits(): readonly ApplyUnit[];
   findDeployedUnitsNamed(name: string): readonly ApplyUnit[];
-  /** The units that refer to an object in the file by its kind and name, for values or a source. Reads only the index. */
+  /**
+   * The units that refer to an object in the file by its kind and name, for values or a source. Reads only the index.
+   */
   findUnitsReferringTo(file: string): readonly ApplyUnit[];
   /** The units that a file declares as it is written: its Flux and Argo CD objects, or a helmfile's releases. */
   findUnitsDeclaredIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
@@ -60,8 +65,8 @@ export interface UnitCatalog {
   /** The units that the objects of a rendered unit declare. */
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
   /**
-   * Renders a unit. Bad input never rejects: `rendering.refusal` says why there are no objects. Calls with the same `open` map share the
-   * renderings of parent units.
+   * Renders a unit. Bad input never rejects: `rendering.refusal` says why there are no objects. Calls with the same
+   * `open` map share the renderings of parent units.
    */
   render(unit: ApplyUnit, context: UnitRenderContext): Promise<RenderedUnit>;
 }

@@ -1,7 +1,8 @@
 /**
- * Finds the only release of a chart in the cluster, for a chart whose release the repository does not name. Only the metadata of objects is
- * listed: a release's own record of its chart is in its Secret.
- * Invariant: a release that may be another chart's is never chosen, because the upgrade would seem to delete its objects.
+ * Finds the only release of a chart in the cluster, for a chart whose release the repository does not name. Only the
+ * metadata of objects is listed: a release's own record of its chart is in its Secret.
+ * Invariant: a release that may be another chart's is never chosen, because the upgrade would seem to delete its
+ * objects.
  */
 
 import path from "node:path";
@@ -20,7 +21,10 @@ import type { ChartClusterLookup } from "./renderings.ts";
 import type { UnitFinder } from "./unitFinder.ts";
 
 export interface OnlyReleaseFinder extends Pick<UnitCatalog, "findOnlyRelease"> {
-  /** Gives the unit finder the only release of each chart that one of the open texts belongs to. Returns whether these changed. */
+  /**
+   * Gives the unit finder the only release of each chart that one of the open texts belongs to. Returns whether these
+   * changed.
+   */
   discover(context: UnitRenderContext): Promise<boolean>;
   /** Makes the next discovery ask the cluster again. */
   forget(): void;
@@ -53,8 +57,10 @@ export function createOnlyReleaseFinder(
   let trialCount = 0;
   let publishedIds = "";
 
-  const toUnit = (request: ReleaseRequest): ApplyUnit => createReleaseUnit(request, files.getWorkspaceScope().repositoryRoots);
-  const findRoot = (file: string): string | undefined => files.getWorkspaceScope().repositoryRoots.find((root) => isWithin(file, root));
+  const toUnit = (request: ReleaseRequest): ApplyUnit =>
+    createReleaseUnit(request, files.getWorkspaceScope().repositoryRoots);
+  const findRoot = (file: string): string | undefined =>
+    files.getWorkspaceScope().repositoryRoots.find((root) => isWithin(file, root));
 
   async function readChartFile(file: string): Promise<string> {
     const root = findRoot(file);
@@ -67,7 +73,9 @@ export function createOnlyReleaseFinder(
     const [metadata] = readDocumentsAsKubectl(await readChartFile(findChartFile(chart))).documents;
     return {
       name: stringAt(metadata, "name") ?? name,
-      dependencyNames: listAt(metadata, "dependencies").flatMap((entry) => stringAt(entry, "alias") ?? stringAt(entry, "name") ?? []),
+      dependencyNames: listAt(metadata, "dependencies").flatMap(
+        (entry) => stringAt(entry, "alias") ?? stringAt(entry, "name") ?? [],
+      ),
       hasLabel: (await readChartFile(path.join(chart, "templates", "_helpers.tpl"))).includes(chartLabelKey),
     };
   }
@@ -76,12 +84,18 @@ export function createOnlyReleaseFinder(
    * Whether the chart, rendered under the release's name, produces that release's objects. Undefined if the chart fails
    * to render or the limit on trial renders is reached.
    */
-  async function rendersRelease(request: ReleaseRequest, chartName: string, release: InstalledRelease, context: UnitRenderContext) {
+  async function rendersRelease(
+    request: ReleaseRequest,
+    chartName: string,
+    release: InstalledRelease,
+    context: UnitRenderContext,
+  ) {
     const unit = toUnit({ ...request, name: release.name, namespace: release.namespace, isOnlyInCluster: true });
     if (!trialResults.has(unit.id) && trialCount++ < maxTrialsPerDiscovery) {
       const { rendering } = await render(unit, { ...context, trace: "objects" });
       const renderedKeys = rendering.objects.map(({ value }) => readObjectKey(value));
-      if (rendering.refusal === undefined) trialResults.set(unit.id, hasObjectsOfChart(release, chartName, renderedKeys));
+      if (rendering.refusal === undefined)
+        trialResults.set(unit.id, hasObjectsOfChart(release, chartName, renderedKeys));
     }
     return trialResults.get(unit.id);
   }
@@ -97,11 +111,16 @@ export function createOnlyReleaseFinder(
     if (labelledReleases.length > 0 || chart.hasLabel) return labelledReleases;
     const unlabelledReleases = releases.filter(({ chartLabels }) => chartLabels.length === 0);
     if (unlabelledReleases.length > maxTrialsPerChart) return [];
-    const results = await Promise.all(unlabelledReleases.map((release) => rendersRelease(request, chart.name, release, context)));
+    const results = await Promise.all(
+      unlabelledReleases.map((release) => rendersRelease(request, chart.name, release, context)),
+    );
     return results.includes(undefined) ? [] : unlabelledReleases.filter((_, index) => results[index]);
   }
 
-  async function findOnlyRelease(request: ReleaseRequest, context: UnitRenderContext): Promise<HelmRelease | undefined> {
+  async function findOnlyRelease(
+    request: ReleaseRequest,
+    context: UnitRenderContext,
+  ): Promise<HelmRelease | undefined> {
     const unit = toUnit(request);
     const releases = (await getChartTargets()?.listReleases(unit)) ?? [];
     if (releases.length === 0) return undefined;
@@ -110,8 +129,11 @@ export function createOnlyReleaseFinder(
     if (release === undefined || rival !== undefined) return undefined;
     // If the release also has the label of a chart that is not one of this chart's dependencies, it belongs to a parent
     // chart.
-    if (listChartNames(release).some((name) => name !== chart.name && !chart.dependencyNames.includes(name))) return undefined;
-    return (await isUpgradedByController(unit, release)) ? undefined : { name: release.name, namespace: release.namespace };
+    if (listChartNames(release).some((name) => name !== chart.name && !chart.dependencyNames.includes(name)))
+      return undefined;
+    return (await isUpgradedByController(unit, release))
+      ? undefined
+      : { name: release.name, namespace: release.namespace };
   }
 
   /**
@@ -120,7 +142,8 @@ export function createOnlyReleaseFinder(
    */
   async function isUpgradedByController(unit: ApplyUnit, release: InstalledRelease): Promise<boolean> {
     const [key] = release.objects;
-    const object = key && (await getChartTargets()?.readLookup(unit, release, { ...key, namespace: key.namespace ?? "" }));
+    const object =
+      key && (await getChartTargets()?.readLookup(unit, release, { ...key, namespace: key.namespace ?? "" }));
     return object !== undefined && findReleaseStorageNamespace(object) !== undefined;
   }
 
@@ -145,7 +168,9 @@ export function createOnlyReleaseFinder(
     forget: () => releasesByChart.clear(),
     async discover(context) {
       trialCount = 0;
-      const chartFolders = new Set([...(context.open?.keys() ?? [])].flatMap((file) => findChartFolder(file, files) ?? []));
+      const chartFolders = new Set(
+        [...(context.open?.keys() ?? [])].flatMap((file) => findChartFolder(file, files) ?? []),
+      );
       const outermostCharts = new Set(await Promise.all([...chartFolders].map(findOutermostChart)));
       const charts = [...outermostCharts].filter((chart) => !finder.hasDeclaredUnit(findChartFile(chart)));
       const releases = (await Promise.all(charts.map((chart) => discoverRelease(chart, context)))).flat();
@@ -167,9 +192,16 @@ function listChartNames({ chartLabels }: InstalledRelease): readonly string[] {
  * object after its release, so such a match counts only if the release's name contains the chart's. If the two names
  * are equal, matching kinds are enough.
  */
-function hasObjectsOfChart({ name, objects }: InstalledRelease, chartName: string, renderedKeys: InstalledRelease["objects"]): boolean {
-  const sharedKeys = objects.filter((key) => renderedKeys.some((rendered) => rendered.kind === key.kind && rendered.name === key.name));
-  if (name === chartName) return sharedKeys.length > 0 || objects.every((key) => renderedKeys.some(({ kind }) => kind === key.kind));
+function hasObjectsOfChart(
+  { name, objects }: InstalledRelease,
+  chartName: string,
+  renderedKeys: InstalledRelease["objects"],
+): boolean {
+  const sharedKeys = objects.filter((key) =>
+    renderedKeys.some((rendered) => rendered.kind === key.kind && rendered.name === key.name),
+  );
+  if (name === chartName)
+    return sharedKeys.length > 0 || objects.every((key) => renderedKeys.some(({ kind }) => kind === key.kind));
   const isNamedAfterChart = `-${name}-`.includes(`-${chartName}-`);
   return 2 * sharedKeys.length >= objects.length && (isNamedAfterChart || sharedKeys.some((key) => key.name !== name));
 }

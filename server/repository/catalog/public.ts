@@ -24,4 +24,10 @@ export {
   type UnitLookup,
 } from "./renderings.ts";
 export { listUnitAndAncestors, matchesOverlay } from "./unitFinder.ts";
-export { createDeclaredUnit, createKustomizationUnit, createRefusedFileUnit, getUnitEntryFile, uniqueById } from "./units.ts";
+export {
+  createDeclaredUnit,
+  createKustomizationUnit,
+  createRefusedFileUnit,
+  getUnitEntryFile,
+  uniqueById,
+} from "./units.ts";

@@ -32,10 +32,21 @@ export interface OpenFileUnitQueries {
   isUnitInput(file: string, role: FileRole["kind"]): boolean;
   /** Call when anything but an open text may have changed. */
   forgetRenderings(): void;
-  /** Returns the unit of each of the `paths` that belongs to one, by default of all the texts. The texts override the disk. */
-  findUnitsByFile(textsByPath: ReadonlyMap<string, string>, paths?: readonly string[]): Promise<ReadonlyMap<string, UnitLookup>>;
-  /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
-  findUnitsConfiguredBy(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
+  /**
+   * Returns the unit of each of the `paths` that belongs to one, by default of all the texts. The texts override the
+   * disk.
+   */
+  findUnitsByFile(
+    textsByPath: ReadonlyMap<string, string>,
+    paths?: readonly string[],
+  ): Promise<ReadonlyMap<string, UnitLookup>>;
+  /**
+   * The units that each file configures, refused ones included. Except in a chart, only the objects that the file
+   * affects are kept.
+   */
+  findUnitsConfiguredBy(
+    textsByPath: ReadonlyMap<string, string>,
+  ): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
   appliedBy(deployer: DeployerObject, textsByPath: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }
@@ -66,7 +77,10 @@ export interface RenderedUnit {
   /** The Helm release, if the unit renders a chart. */
   readonly release?: Release;
   readonly rendering: Rendering;
-  /** The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was found. */
+  /**
+   * The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was
+   * found.
+   */
   readonly referencedObjects?: ReadonlyMap<string, Value | undefined>;
   /** The files that its deployer reads itself, also where a chart's folder holds them. */
   readonly deployerInputs?: ReadonlySet<string>;

@@ -5,7 +5,12 @@
 import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { formatKindAndName, generatedSourceKind, kustomizationNames, type RepositoryIndex } from "../../io/files/public.ts";
+import {
+  formatKindAndName,
+  generatedSourceKind,
+  kustomizationNames,
+  type RepositoryIndex,
+} from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
 import { findDeployer } from "../deployers/registry.ts";
@@ -30,14 +35,16 @@ export function listRequiredObjects(
   const controller = unit.deployer;
   const deployer = findDeployer({ controller });
   // A deployer reads its variables only when it substitutes in an object.
-  if (controller === undefined || objects.every(({ value }) => deployer?.inputs?.disablesSubstitution(value))) return [];
+  if (controller === undefined || objects.every(({ value }) => deployer?.inputs?.disablesSubstitution(value)))
+    return [];
   const appliers = listAppliers(unit, finder);
 
   const isBuiltByAncestor = ({ kind, name, namespace }: ObjectKey): boolean =>
     ancestors.some(({ rendering }) =>
       rendering.objects.some(
         ({ value }) =>
-          formatKindAndName(value) === `${kind} ${name}` && (stringAt(value, "metadata", "namespace") ?? namespace) === namespace,
+          formatKindAndName(value) === `${kind} ${name}` &&
+          (stringAt(value, "metadata", "namespace") ?? namespace) === namespace,
       ),
     );
   /**
@@ -47,7 +54,8 @@ export function listRequiredObjects(
   const isAppliedToSameCluster = (file: string, isForController: boolean): boolean =>
     finder.findAllUnitsUsing(file).some((user) => {
       if (ancestors.some((ancestor) => ancestor.unit.id === user.id)) return isForController;
-      const sharesApplier = appliers.size === 0 || [user.id, ...listAppliers(user, finder).keys()].some((id) => appliers.has(id));
+      const sharesApplier =
+        appliers.size === 0 || [user.id, ...listAppliers(user, finder).keys()].some((id) => appliers.has(id));
       return user.id !== unit.id && user.deployer !== undefined && sharesApplier;
     });
 
@@ -56,14 +64,22 @@ export function listRequiredObjects(
     const manifests = index.findFilesWithObject(key.kind, key.name);
     const generators = index.findFilesWithObject(generatedSourceKind, key.name);
     if (manifests.some((file) => isAppliedToSameCluster(file, false))) return [];
-    if (generators.some((file) => isAppliedToSameCluster(file, !kustomizationNames.includes(path.basename(file))))) return [];
-    const [candidate] = [...manifests, ...generators].filter((file) => !ancestors.some(({ rendering }) => rendering.files.has(file)));
+    if (generators.some((file) => isAppliedToSameCluster(file, !kustomizationNames.includes(path.basename(file)))))
+      return [];
+    const [candidate] = [...manifests, ...generators].filter(
+      (file) => !ancestors.some(({ rendering }) => rendering.files.has(file)),
+    );
     const incomplete = ancestors.find(({ rendering }) => rendering.leftOut !== undefined || rendering.mayBeIncomplete);
-    const doubt = candidate === undefined ? incomplete && `${incomplete.name} creates it` : `${path.basename(candidate)} is applied first`;
+    const doubt =
+      candidate === undefined
+        ? incomplete && `${incomplete.name} creates it`
+        : `${path.basename(candidate)} is applied first`;
     const reference = itemsAt(object, ...listKeys)[position] ?? object;
     const { file, value: range } = locateValue(fieldAt(reference, "name") ?? reference);
     const pruners = [...appliers.values()].flatMap(({ deployer: pruner }) =>
-      pruner && valueAt(pruner.value, "spec", "prune") === true ? { name: pruner.name, namespace: pruner.namespace } : [],
+      pruner && valueAt(pruner.value, "spec", "prune") === true
+        ? { name: pruner.name, namespace: pruner.namespace }
+        : [],
     );
     return { key, file, range, doubt, pruners: incomplete ? [] : pruners };
   });

@@ -1,6 +1,7 @@
 /**
- * Finds self-managed deployers: a folder or chart that nothing else deploys may contain the deployer object that applies it, after one
- * manual install. Invariant: a deployer object from that simulated install counts only if it applies the same folder.
+ * Finds self-managed deployers: a folder or chart that nothing else deploys may contain the deployer object that
+ * applies it, after one manual install. Invariant: a deployer object from that simulated install counts only if it
+ * applies the same folder.
  */
 
 import path from "node:path";
@@ -19,13 +20,16 @@ interface SelfApplyingResult {
 
 export interface SelfApplyingSearch extends Pick<UnitCatalog, "findChildUnits"> {
   render(unit: ApplyUnit, trace?: "objects"): Promise<RenderedUnit>;
-  /** Lists what the deployer objects of a rendering declare. Unlike the IDs of their units, that does not depend on traced fields. */
+  /**
+   * Lists what the deployer objects of a rendering declare. Unlike the IDs of their units, that does not depend on
+   * traced fields.
+   */
   readDeclarations(rendering: Rendering): Promise<readonly ApplyDeclaration[]>;
 }
 
 /**
- * Looks among a unit's own objects for the deployer that applies it. `undeployedUnit` is a kustomization that kubectl would apply, or a
- * chart without a known release.
+ * Looks among a unit's own objects for the deployer that applies it. `undeployedUnit` is a kustomization that kubectl
+ * would apply, or a chart without a known release.
  */
 export async function findSelfApplyingUnit(
   undeployedUnit: ApplyUnit,
@@ -36,7 +40,12 @@ export async function findSelfApplyingUnit(
   const appliesFolder = (declaration: ApplyDeclaration | undefined): boolean =>
     declaration?.sources.some((declaredSource) => declaredSource.folder === folder) === true;
   async function simulateManualInstall(idPrefix: string, unitSource: ApplyUnit["source"]): Promise<SelfApplyingResult> {
-    const installedUnit: ApplyUnit = { ...undeployedUnit, id: `${idPrefix}:${undeployedUnit.name}`, source: unitSource, isBootstrap: true };
+    const installedUnit: ApplyUnit = {
+      ...undeployedUnit,
+      id: `${idPrefix}:${undeployedUnit.name}`,
+      source: unitSource,
+      isBootstrap: true,
+    };
     if (unitSource.kind === "chart") {
       // Tracing takes up to a dozen runs of Helm, and most charts do not apply themselves.
       const { rendering } = await render(installedUnit, "objects");
@@ -47,9 +56,16 @@ export async function findSelfApplyingUnit(
     return { unit, missing: findMissingSource(renderedUnit.rendering) };
   }
   if (source.kind === "kustomization") return simulateManualInstall("bootstrap", source);
-  const defaultRelease: ReleaseRequest = { chart: folder, name: path.basename(folder), namespace: undefined, values: [], flags: [] };
+  const defaultRelease: ReleaseRequest = {
+    chart: folder,
+    name: path.basename(folder),
+    namespace: undefined,
+    values: [],
+    flags: [],
+  };
   const resultWithDefaults = await simulateManualInstall("defaults", { kind: "chart", release: defaultRelease });
-  // Render again with the release that the deployer names, since its namespace and values files may change the deployer object itself.
+  // Render again with the release that the deployer names, since its namespace and values files may change the deployer
+  // object itself.
   const release = resultWithDefaults.unit && (await render(resultWithDefaults.unit)).release;
   return release === undefined ? resultWithDefaults : simulateManualInstall("bootstrap", toChartSource(release));
 }

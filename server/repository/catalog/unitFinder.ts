@@ -11,14 +11,26 @@ import {
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
-import { createConfiguredUnit, createReleaseUnit, findChartFolder, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
+import {
+  createConfiguredUnit,
+  createReleaseUnit,
+  findChartFolder,
+  findChartWithoutRelease,
+} from "../deployers/helm/discovery.ts";
 import { getToolProfile } from "../deployers/tools.ts";
 import type { UnitCatalog } from "./model.ts";
-import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
+import {
+  createDeclaredUnit,
+  createKustomizationUnit,
+  createUnusedValuesUnit,
+  isSameDeclaration,
+  withDeclaration,
+} from "./units.ts";
 
 export interface OverlayChoice {
   /**
-   * The folder of a kustomization that kubectl applies. If set, every file is treated as belonging to it, even if other units use the file.
+   * The folder of a kustomization that kubectl applies. If set, every file is treated as belonging to it, even if other
+   * units use the file.
    */
   readonly only?: string | undefined;
 }
@@ -36,8 +48,8 @@ export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAl
   /** Returns the indexed declaration, as written in its file, that a rendered or edited declaration comes from. */
   findIndexedDeclaration(declaration: ApplyDeclaration): ApplyDeclaration | undefined;
   /**
-   * Returns the unit for a deployer object in a parent's rendering, with the ID that the index gives it. Undefined if the object declares
-   * that parent or one of its ancestors.
+   * Returns the unit for a deployer object in a parent's rendering, with the ID that the index gives it. Undefined if
+   * the object declares that parent or one of its ancestors.
    */
   resolveChildUnit(builtDeclaration: ApplyDeclaration, parent: ApplyUnit): ApplyUnit | undefined;
   /** Associates a declaration that is not written in any file with its single unit. */
@@ -68,19 +80,25 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice)
   const findIndexedDeclaration: UnitFinder["findIndexedDeclaration"] = (declaration) =>
     files.index.findDeclaredIn(declaration.file).find((candidate) => isSameDeclaration(candidate, declaration));
   const listUnits = ({ folder, declaration }: AppliedFolder): readonly ApplyUnit[] =>
-    declaration === undefined ? [createKustomizationUnit(folder, getRepositoryRoots())] : findUnitsOfDeclaration(declaration);
+    declaration === undefined
+      ? [createKustomizationUnit(folder, getRepositoryRoots())]
+      : findUnitsOfDeclaration(declaration);
 
   function findReleasesUsing(file: string): readonly ApplyUnit[] {
     const declaredUnits = findDeclaredReleasesUsing(file);
     if (declaredUnits.length > 0 || discoveredReleases.length === 0) return declaredUnits;
     // A manifest that merely lies in the chart's folder is not part of the release.
     if (findChartFolder(file, files) === undefined) return [];
-    return selectReleasesUsingFile(discoveredReleases, file).map((release) => createReleaseUnit(release, getRepositoryRoots()));
+    return selectReleasesUsingFile(discoveredReleases, file).map((release) =>
+      createReleaseUnit(release, getRepositoryRoots()),
+    );
   }
 
   function findDeclaredReleasesUsing(file: string): readonly ApplyUnit[] {
     const configuredUnits = files.listConfiguredReleases(file).map((entry) => createConfiguredUnit(entry, files));
-    return configuredUnits.length > 0 ? configuredUnits : findChartDeclarations(file, files.index).flatMap(findUnitsOfDeclaration);
+    return configuredUnits.length > 0
+      ? configuredUnits
+      : findChartDeclarations(file, files.index).flatMap(findUnitsOfDeclaration);
   }
 
   function computeUnitsUsing(file: string, narrowsToOverlay: boolean): readonly ApplyUnit[] {
@@ -88,11 +106,16 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice)
     const chosenOverlay = rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay);
     const releases = findReleasesUsing(file);
     const folders = releases.length > 0 ? [] : files.listAppliedFolders(file);
-    if (narrowsToOverlay && only !== undefined && releases.length === 0) return [createKustomizationUnit(only, getRepositoryRoots())];
+    if (narrowsToOverlay && only !== undefined && releases.length === 0)
+      return [createKustomizationUnit(only, getRepositoryRoots())];
     const allUnits = [...releases, ...folders.flatMap(listUnits)];
     const chosenUnits = chosenOverlay ? allUnits.filter((unit) => matchesOverlay(unit, chosenOverlay)) : [];
-    // Prefer the chosen overlay, then units with a deployer: a file that a deployer applies is not also applied with kubectl.
-    return [chosenUnits, allUnits.filter((unit) => !getToolProfile(unit).isAssumed)].find(({ length }) => length > 0) ?? allUnits;
+    // Prefer the chosen overlay, then units with a deployer: a file that a deployer applies is not also applied with
+    // kubectl.
+    return (
+      [chosenUnits, allUnits.filter((unit) => !getToolProfile(unit).isAssumed)].find(({ length }) => length > 0) ??
+      allUnits
+    );
   }
 
   function findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[] {
@@ -102,7 +125,9 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice)
     return getOrCompute(instances, declaration, () => {
       // Cache an empty result first, to end the recursion when deployer objects apply each other.
       instances.set(declaration, []);
-      const appliesItself = files.listAppliedFolders(declaration.file).some((appliedFolder) => appliedFolder.declaration === declaration);
+      const appliesItself = files
+        .listAppliedFolders(declaration.file)
+        .some((appliedFolder) => appliedFolder.declaration === declaration);
       const parents =
         declaration.isManifest && !appliesItself && files.isTransformedBeforeApply(declaration.file)
           ? computeUnitsUsing(declaration.file, true)
@@ -129,9 +154,11 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice)
           (hasRelease ? [createUnusedValuesUnit(file, getRepositoryRoots())] : unreleasedCharts)
         );
       }),
-    findAllUnitsUsing: (file) => getOrCompute(getCaches(files.getRevisionToken()).allUsers, file, () => computeUnitsUsing(file, false)),
+    findAllUnitsUsing: (file) =>
+      getOrCompute(getCaches(files.getRevisionToken()).allUsers, file, () => computeUnitsUsing(file, false)),
     findReleasesUsing,
-    hasDeclaredUnit: (chartFile) => findDeclaredReleasesUsing(chartFile).length > 0 || files.index.isFragment(chartFile),
+    hasDeclaredUnit: (chartFile) =>
+      findDeclaredReleasesUsing(chartFile).length > 0 || files.index.isFragment(chartFile),
     setDiscoveredReleases(releases) {
       discoveredReleases = releases.map((release) => ({ ...release, values: [] }));
       const { users, allUsers } = getCaches(files.getRevisionToken());
@@ -146,14 +173,21 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice)
       ),
     resolveChildUnit(builtDeclaration, parent) {
       const ancestors = listUnitAndAncestors(parent);
-      if (ancestors.some(({ declaration }) => declaration !== undefined && isSameDeclaration(declaration, builtDeclaration)))
+      if (
+        ancestors.some(
+          ({ declaration }) => declaration !== undefined && isSameDeclaration(declaration, builtDeclaration),
+        )
+      )
         return undefined;
       const writtenDeclaration = findIndexedDeclaration(builtDeclaration);
-      const [firstInstance, secondInstance] = writtenDeclaration === undefined ? [] : findUnitsOfDeclaration(writtenDeclaration);
+      const [firstInstance, secondInstance] =
+        writtenDeclaration === undefined ? [] : findUnitsOfDeclaration(writtenDeclaration);
       if (firstInstance !== undefined && firstInstance.parent === undefined) return firstInstance;
       const isShared = secondInstance !== undefined || firstInstance?.parent?.id !== parent.id;
       return createDeclaredUnit(
-        ancestors.length > maxUnitNestingDepth ? { ...builtDeclaration, renderBlocker: nestingTooDeep } : builtDeclaration,
+        ancestors.length > maxUnitNestingDepth
+          ? { ...builtDeclaration, renderBlocker: nestingTooDeep }
+          : builtDeclaration,
         getRepositoryRoots(),
         parent,
         isShared,
@@ -168,7 +202,10 @@ export function listUnitAndAncestors(unit: ApplyUnit | undefined): readonly Appl
   return unit === undefined ? [] : [unit, ...listUnitAndAncestors(unit.parent)];
 }
 
-/** Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains their manifests or declaring file. */
+/**
+ * Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains their manifests or declaring
+ * file.
+ */
 export function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
   return listUnitAndAncestors(unit).some(
     ({ source, declaration, declaredAt }) =>

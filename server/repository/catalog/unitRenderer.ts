@@ -1,6 +1,6 @@
 /**
- * Renders apply units. A unit's deployer object is taken from the rendering of its parent unit, which is rendered once for all its
- * children.
+ * Renders apply units. A unit's deployer object is taken from the rendering of its parent unit, which is rendered once
+ * for all its children.
  */
 
 import path from "node:path";
@@ -26,7 +26,12 @@ import { findDeployer, unitDiscoveries } from "../deployers/registry.ts";
 import { getToolProfile } from "../deployers/tools.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
-import { attachTemplateLocations, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../render/locatedValues.ts";
+import {
+  attachTemplateLocations,
+  type LocatedValue,
+  locateGeneratedText,
+  parseLocatedDocuments,
+} from "../render/locatedValues.ts";
 import { RenderError } from "../render/model.ts";
 import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
@@ -47,8 +52,8 @@ interface RenderOutcome extends RenderingWithRelease {
 }
 
 /**
- * Creates the function that renders units. `defaults` apply to every render, such as the source cache and the environment for kubectl and
- * helm.
+ * Creates the function that renders units. `defaults` apply to every render, such as the source cache and the
+ * environment for kubectl and helm.
  */
 export function createUnitRenderer(
   files: WorkspaceFiles,
@@ -64,7 +69,9 @@ export function createUnitRenderer(
     getWorkspaceScope: files.getWorkspaceScope,
     getScanCount: files.index.getScanCount,
   });
-  /** Returns the caches of one rendering run. Renders that pass the same map of unsaved texts belong to the same run. */
+  /**
+   * Returns the caches of one rendering run. Renders that pass the same map of unsaved texts belong to the same run.
+   */
   const getRunCache = memoize((_openTexts: object) => ({
     parents: new Map<string, Promise<RenderedUnit>>(),
     providers: new Map<string, Promise<RenderedUnit>>(),
@@ -93,7 +100,12 @@ export function createUnitRenderer(
     capabilities: async () => (await getChartTargets()?.findCapabilities(unit)) ?? {},
   });
 
-  async function renderChart(unit: ApplyUnit, request: ReleaseRequest, context: UnitRenderContext, rootFolder?: string) {
+  async function renderChart(
+    unit: ApplyUnit,
+    request: ReleaseRequest,
+    context: UnitRenderContext,
+    rootFolder?: string,
+  ) {
     const { deployer, declaredAt } = unit;
     const entryFile = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
     const isHelmCliRelease = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
@@ -153,7 +165,8 @@ export function createUnitRenderer(
             ...(generated && { open: generated, trace: "fields" }),
           }),
       });
-    const isDeclaringObject = (builtObject: RenderedDeployerObject): boolean => builtObject.file === file && builtObject.key === key;
+    const isDeclaringObject = (builtObject: RenderedDeployerObject): boolean =>
+      builtObject.file === file && builtObject.key === key;
 
     async function renderFromDeployerObject(writtenObject: LocatedValue | undefined): Promise<RenderOutcome> {
       const commit = unit.deployer?.commit;
@@ -163,29 +176,42 @@ export function createUnitRenderer(
       const object = isGenerated ? writtenObject : withField(writtenObject, "spec", commit?.spec);
       const declarations =
         object &&
-        (await getOrCompute(runCache.declared, object, () => files.index.readDeclarations({ value: object.value, key, range }, file)));
+        (await getOrCompute(runCache.declared, object, () =>
+          files.index.readDeclarations({ value: object.value, key, range }, file),
+        ));
       const declared = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
       const declaration = declared && isGenerated ? withGeneratedSpec(declared, commit?.spec) : declared;
       const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
       // If an overlay has deleted the deployer object, the unit applies nothing.
-      if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
+      if (!object || !declaration || !discovery)
+        return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
       const ignoreList = findDeployer({ controller: declaration.deployer })?.ignoreList;
-      const getName = (name: string): string => getRepositoryRelativeName(name, files.getWorkspaceScope().repositoryRoots);
+      const getName = (name: string): string =>
+        getRepositoryRelativeName(name, files.getWorkspaceScope().repositoryRoots);
       const written = (isGenerated && fieldAt(object, "spec", "template")) || object;
       const ignoreLines = ignoreList && !writtenDeclaration.isLive ? listEntryLines(ignoreList, written, getName) : [];
       const builtUnit = withDeclaration(unit, {
         ...writtenDeclaration,
         ...declaration,
         ...(declaration.deployer && {
-          deployer: { ...declaration.deployer, ...(commit && { commit }), ...(ignoreLines.length > 0 && { ignoreLines }) },
+          deployer: {
+            ...declaration.deployer,
+            ...(commit && { commit }),
+            ...(ignoreLines.length > 0 && { ignoreLines }),
+          },
         }),
       });
       throwIfUnavailable(builtUnit);
       record.builtDeployer = builtUnit.deployer;
-      if (ignoreList && ignoreLines.length > 0) record.checkDeployer = (whole) => checkIgnoreEntries(ignoreList, written, builtUnit, whole);
+      if (ignoreList && ignoreLines.length > 0)
+        record.checkDeployer = (whole) => checkIgnoreEntries(ignoreList, written, builtUnit, whole);
       const workspace = withLookups(createWorkspace(builtUnit), object, record, commit);
       const { rendering, ...deployedResult } = await discovery.render(declaration, object, workspace);
-      const requiredObjects = listRequiredObjects(builtUnit, object, rendering, { ancestors, index: files.index, finder });
+      const requiredObjects = listRequiredObjects(builtUnit, object, rendering, {
+        ancestors,
+        index: files.index,
+        finder,
+      });
       return {
         ...deployedResult,
         unit: builtUnit,
@@ -228,7 +254,11 @@ export function createUnitRenderer(
     return renderFromDeployerObject(patchedObject.locate());
   }
 
-  async function renderUnitSource(unit: ApplyUnit, context: UnitRenderContext, record: RenderRecord): Promise<RenderOutcome> {
+  async function renderUnitSource(
+    unit: ApplyUnit,
+    context: UnitRenderContext,
+    record: RenderRecord,
+  ): Promise<RenderOutcome> {
     const { source, declaration } = unit;
     throwIfUnavailable(unit);
     if (declaration !== undefined) return renderDeclaredUnit(unit, declaration, context, record);
@@ -257,7 +287,8 @@ export function createUnitRenderer(
       rendering: {
         objects: [],
         files: new Map(),
-        refusal: error instanceof RenderError ? error.refusal : describeUnexpectedError(error, requestedUnit.declaredAt),
+        refusal:
+          error instanceof RenderError ? error.refusal : describeUnexpectedError(error, requestedUnit.declaredAt),
       },
     });
     const recordingContext = { ...context, ...(recorder && { sources: recorder.sources }) };
@@ -268,18 +299,26 @@ export function createUnitRenderer(
     } = await renderUnitSource(requestedUnit, recordingContext, record).catch(refuse);
     record.revisions.close();
     const staleSources = recorder?.listStale() ?? [];
-    const rendering = await confirmFailures(staleSources.length === 0 ? unconfirmedRendering : { ...unconfirmedRendering, staleSources }, {
-      ...record,
-      root: findRepositoryRoot(unit.declaredAt.file),
-      open: context.open,
-    });
-    const outsideFiles = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
-    // A file that rendered fields come from, such as a patch that sets the release's values, is where the user edits them, so it is not an
-    // outside file.
+    const rendering = await confirmFailures(
+      staleSources.length === 0 ? unconfirmedRendering : { ...unconfirmedRendering, staleSources },
+      {
+        ...record,
+        root: findRepositoryRoot(unit.declaredAt.file),
+        open: context.open,
+      },
+    );
+    const outsideFiles = new Set(
+      [...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)),
+    );
+    // A file that rendered fields come from, such as a patch that sets the release's values, is where the user edits
+    // them, so it is not an outside file.
     for (const { sources } of release === undefined ? [] : rendering.objects)
       for (const { file } of sources.values()) outsideFiles.delete(file);
     return {
-      unit: release === undefined ? unit : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
+      unit:
+        release === undefined
+          ? unit
+          : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
       name: unit.name,
       path: getUnitEntryFile(unit),
       deployer: unit.deployer,
@@ -288,16 +327,26 @@ export function createUnitRenderer(
       referencedObjects: record.referencedObjects,
       deployerInputs: new Set(texts.keys()),
       ...(release && { release }),
-      rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
+      rendering:
+        texts.size === 0
+          ? rendering
+          : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {
         // If exactly one unit applies the deployer object, treat it as a parent rather than another user, even if it
         // does not change the object.
         const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
-        const ownIds = new Set([...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id));
-        return [...new Set(nameUnitsApart(finder.findAllUnitsUsing(file)).flatMap(({ id, name }) => (ownIds.has(id) ? [] : name)))];
+        const ownIds = new Set(
+          [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
+        );
+        return [
+          ...new Set(
+            nameUnitsApart(finder.findAllUnitsUsing(file)).flatMap(({ id, name }) => (ownIds.has(id) ? [] : name)),
+          ),
+        ];
       },
       isUsedByUndeployedOverlay: (file) =>
-        unit.declaration !== undefined && files.listAppliedFolders(file).some(({ declaration }) => declaration === undefined),
+        unit.declaration !== undefined &&
+        files.listAppliedFolders(file).some(({ declaration }) => declaration === undefined),
       renderEdited: (edits) => renderEdited(requestedUnit, context, edits),
       folders: [],
     };
@@ -306,7 +355,11 @@ export function createUnitRenderer(
   /** Edits are tried by a renderer of their own, so that they do not displace the real rendering from the caches. */
   let renderTrial: UnitCatalog["render"] | undefined;
 
-  function renderEdited(unit: ApplyUnit, context: UnitRenderContext, { texts, trace, helmFlag }: UnitEdits): Promise<RenderedUnit> {
+  function renderEdited(
+    unit: ApplyUnit,
+    context: UnitRenderContext,
+    { texts, trace, helmFlag }: UnitEdits,
+  ): Promise<RenderedUnit> {
     if (texts.size === 0 && helmFlag === undefined) return render(unit, { ...context, trace });
     const { source } = unit;
     const editedSource =
@@ -333,10 +386,13 @@ export function createUnitRenderer(
     const { open } = context;
     return getOrCompute(getRunCache(open ?? context).providers, provider.id, () => {
       const renderedIds = new Set(listUnitAndAncestors(consumer.parent).map(({ id }) => id));
-      const hasRenderedAncestors = open !== undefined && (provider.parent === undefined || renderedIds.has(provider.parent.id));
+      const hasRenderedAncestors =
+        open !== undefined && (provider.parent === undefined || renderedIds.has(provider.parent.id));
       // Render in a separate run unless the provider's ancestors are already rendered. In this run, one of them may be
       // waiting for the provider, which would deadlock.
-      const ownRun = hasRenderedAncestors ? {} : { open: open === undefined ? new Map() : copyTexts(open), parents: undefined };
+      const ownRun = hasRenderedAncestors
+        ? {}
+        : { open: open === undefined ? new Map() : copyTexts(open), parents: undefined };
       return render(provider, { ...context, ...ownRun, isProviding: true, ...(context.trace && { trace: "fields" }) });
     });
   }
@@ -355,7 +411,8 @@ export function createUnitRenderer(
     const context = { ...defaults, ...givenContext };
     // A `CommitView` can change the unit's spec, so the rendering that is cached for its children does not apply.
     if (unit.deployer?.commit !== undefined) return render(unit, context);
-    if (context.parents?.has(unit) || getRunCache(context.open ?? context).parents.has(unit.id)) return renderParent(unit, context);
+    if (context.parents?.has(unit) || getRunCache(context.open ?? context).parents.has(unit.id))
+      return renderParent(unit, context);
     const rendered = await render(unit, context);
     const isParent = context.trace !== "objects" && listRenderedDeployerObjects(rendered.rendering).length > 0;
     if (isParent) await renderParent(unit, context, rendered);
@@ -367,7 +424,12 @@ export function createUnitRenderer(
  * Wraps `findObject` to record the objects that a deployer looks up, and to return them in the state that the
  * `CommitView` gives them.
  */
-function withLookups(workspace: UnitWorkspace, anchor: LocatedValue, record: RenderRecord, commit: CommitView = {}): UnitWorkspace {
+function withLookups(
+  workspace: UnitWorkspace,
+  anchor: LocatedValue,
+  record: RenderRecord,
+  commit: CommitView = {},
+): UnitWorkspace {
   return {
     ...workspace,
     sourceCommit: commit.sourceCommit,
@@ -391,16 +453,19 @@ function withGeneratedSpec(declaration: ApplyDeclaration, spec: Value | undefine
 }
 
 function withField(object: LocatedValue | undefined, key: string, value: Value | undefined): LocatedValue | undefined {
-  return value !== undefined && isMap(object?.value) ? attachTemplateLocations(object, new Map(object.value).set(key, value)) : object;
+  return value !== undefined && isMap(object?.value)
+    ? attachTemplateLocations(object, new Map(object.value).set(key, value))
+    : object;
 }
 
 function throwIfUnavailable({ source, declaredAt }: ApplyUnit): void {
-  if (source.kind === "unavailable") throw new RenderError("remote", source.reason, declaredAt, { nextStep: source.nextStep });
+  if (source.kind === "unavailable")
+    throw new RenderError("remote", source.reason, declaredAt, { nextStep: source.nextStep });
 }
 
 /**
- * Adds the outermost ancestor's folder to a unit's name, as in "apps (clusters/prod)", to tell apart same-named units of different
- * clusters.
+ * Adds the outermost ancestor's folder to a unit's name, as in "apps (clusters/prod)", to tell apart same-named units
+ * of different clusters.
  */
 function formatUnitNameWithFolder(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
   const { declaredAt } = listUnitAndAncestors(unit).at(-1) ?? unit;

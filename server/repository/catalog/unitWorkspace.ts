@@ -42,7 +42,10 @@ export interface RenderRecord {
   isSourceUncertain?: true;
   isPinned?: true;
   gitSource?: GitSource;
-  /** The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs too. */
+  /**
+   * The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs
+   * too.
+   */
   builtDeployer?: ApplyUnit["deployer"];
   checkDeployer?: (rendering: Rendering) => NonNullable<RenderedUnit["deployerFindings"]>;
 }
@@ -99,15 +102,18 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
   }
 
   /**
-   * Finds the matching object in the files nearest to the declaring file. Undefined if a patch may change the object, or if equally near
-   * matches differ.
+   * Finds the matching object in the files nearest to the declaring file. Undefined if a patch may change the object,
+   * or if equally near matches differ.
    */
   async function findNearestObject(
     candidateFiles: readonly string[],
     matches: (object: Value) => boolean,
   ): Promise<LocatedValue | undefined> {
-    const getDistance = (file: string): number => (file === inputs.file ? -1 : countLevelsToCommonFolder(inputs.file, file));
-    const filesByDistance = candidateFiles.map((file) => ({ file, distance: getDistance(file) })).sort((a, b) => a.distance - b.distance);
+    const getDistance = (file: string): number =>
+      file === inputs.file ? -1 : countLevelsToCommonFolder(inputs.file, file);
+    const filesByDistance = candidateFiles
+      .map((file) => ({ file, distance: getDistance(file) }))
+      .sort((a, b) => a.distance - b.distance);
     const matchingObjects: LocatedValue[] = [];
     let nearestDistance = Number.POSITIVE_INFINITY;
     for (const { file, distance } of filesByDistance) {
@@ -149,7 +155,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     },
     reportOmission: (problem) => void record.omissionsByMessage.set(problem.message, problem),
     classifyRef: (name) => revisions.classifyRef(repository.top, name),
-    readText: (file, root, requiredBy) => readText(file, { root, gitSource: record.gitSource, isOptional: !requiredBy }, requiredBy),
+    readText: (file, root, requiredBy) =>
+      readText(file, { root, gitSource: record.gitSource, isOptional: !requiredBy }, requiredBy),
     toDeployedText: async (file, text) =>
       (await hasLocalCrlf(file, Buffer.from(text), record.gitSource)) ? text.replaceAll("\r\n", "\n") : text,
     exists: async (file) =>
@@ -159,9 +166,11 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
       void (await mayRead(target, { root, gitSource: record.gitSource, isOptional }, field)),
     getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
     async findObject(kind, name, namespace) {
-      const hasKindAndName = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
+      const hasKindAndName = (object: Value): boolean =>
+        stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
       const matches = (object: Value): boolean =>
-        hasKindAndName(object) && (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
+        hasKindAndName(object) &&
+        (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
       for (const { rendering } of ancestorUnits) {
         const builtObject = rendering.objects.find(({ value }) => matches(value));
         if (builtObject === undefined) continue;
@@ -191,8 +200,14 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     async resolveRemote(source, declaringField) {
       const resolution =
         (await revisions.resolve(source, signal)) ??
-        throwRenderErrorAt(declaringField, "its source is in another repository", "Run the check with --fetch", "remote");
-      if (resolution.state === "missing") throwRenderErrorAt(declaringField, resolution.reason, resolution.nextStep, "remote");
+        throwRenderErrorAt(
+          declaringField,
+          "its source is in another repository",
+          "Run the check with --fetch",
+          "remote",
+        );
+      if (resolution.state === "missing")
+        throwRenderErrorAt(declaringField, resolution.reason, resolution.nextStep, "remote");
       if (resolution.note !== undefined) record.notes.push(resolution.note);
       return resolution.path;
     },
@@ -212,9 +227,13 @@ export function recordSourceTexts({ sources }: RenderedObject, { files }: Render
   }
 }
 
-/** Returns the first object if all have the same spec and data, as copies for several clusters may. Otherwise undefined. */
+/**
+ * Returns the first object if all have the same spec and data, as copies for several clusters may. Otherwise undefined.
+ */
 function pickIfAllSameContent([firstObject, ...otherObjects]: readonly LocatedValue[]): LocatedValue | undefined {
   const getContent = (object: LocatedValue | undefined): Value =>
     ["spec", "data", "stringData"].map((key) => valueAt(object?.value, key) ?? null);
-  return otherObjects.every((otherObject) => equalValues(getContent(otherObject), getContent(firstObject))) ? firstObject : undefined;
+  return otherObjects.every((otherObject) => equalValues(getContent(otherObject), getContent(firstObject)))
+    ? firstObject
+    : undefined;
 }

@@ -1,7 +1,12 @@
 /** Constructors of apply units. Unit IDs are created only here, so that a unit has the same ID however it was found. */
 
 import path from "node:path";
-import { type ApplyDeclaration, limitExceededCode, type ReadRefusal, type UnindexedPath } from "../../io/files/public.ts";
+import {
+  type ApplyDeclaration,
+  limitExceededCode,
+  type ReadRefusal,
+  type UnindexedPath,
+} from "../../io/files/public.ts";
 import {
   type ApplyUnit,
   getRepositoryRelativeName,
@@ -29,7 +34,10 @@ export function createUnusedValuesUnit(file: string, repositoryRoots: readonly s
 }
 
 /** Creates the unit for a path at which the index stopped at its size limit. */
-export function createUnindexedUnit({ path: target, code }: UnindexedPath, repositoryRoots: readonly string[]): ApplyUnit {
+export function createUnindexedUnit(
+  { path: target, code }: UnindexedPath,
+  repositoryRoots: readonly string[],
+): ApplyUnit {
   const [problem, nextStep] = explainUnindexed(code);
   const reason = `${problem}, so overlays and deployers may be missing`;
   const cause = code === limitExceededCode || code === "EFBIG" ? "too-large" : "invalid-input";
@@ -37,12 +45,21 @@ export function createUnindexedUnit({ path: target, code }: UnindexedPath, repos
 }
 
 /** Creates the unit for a file that was found in a folder and may not be read. */
-export function createRefusedFileUnit(file: string, { message, nextStep }: ReadRefusal, repositoryRoots: readonly string[]): ApplyUnit {
-  return createUnavailableUnit("refused", "kubectl", file, repositoryRoots, { cause: "unsupported", reason: message, nextStep });
+export function createRefusedFileUnit(
+  file: string,
+  { message, nextStep }: ReadRefusal,
+  repositoryRoots: readonly string[],
+): ApplyUnit {
+  return createUnavailableUnit("refused", "kubectl", file, repositoryRoots, {
+    cause: "unsupported",
+    reason: message,
+    nextStep,
+  });
 }
 
 function explainUnindexed(code: string): readonly [problem: string, nextStep: string] {
-  if (code === limitExceededCode) return ["the repository is too large to index", "Name the overlay with -k, or check a sparse checkout"];
+  if (code === limitExceededCode)
+    return ["the repository is too large to index", "Name the overlay with -k, or check a sparse checkout"];
   if (code === "EFBIG") return ["this file is too large to index", "Split it, or name the overlay with -k"];
   return [`it cannot be read (${code})`, "Make it readable, or name the overlay with -k"];
 }
@@ -55,12 +72,18 @@ function createUnavailableUnit(
   explanation: NotCheckedReason,
 ): ApplyUnit {
   const name = getRepositoryRelativeName(target, repositoryRoots);
-  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...explanation }, declaredAt: locateFileStart(target) };
+  return {
+    id: `${idPrefix}:${name}`,
+    name,
+    tool,
+    source: { kind: "unavailable", ...explanation },
+    declaredAt: locateFileStart(target),
+  };
 }
 
 /**
- * Creates the unit for a declaration. `parent` is the unit that renders the declaring object. If other units render it too (`isShared`),
- * the ID includes the parent's.
+ * Creates the unit for a declaration. `parent` is the unit that renders the declaring object. If other units render it
+ * too (`isShared`), the ID includes the parent's.
  */
 export function createDeclaredUnit(
   declaration: ApplyDeclaration,
@@ -70,10 +93,16 @@ export function createDeclaredUnit(
 ): ApplyUnit {
   const { tool, file, objectKey, variant } = declaration;
   const id = [tool, getRepositoryRelativeName(file, repositoryRoots), objectKey, variant].filter(Boolean).join(":");
-  return withDeclaration({ id: parent && isShared ? `${id}@${parent.id}` : id, ...(parent && { parent }) }, declaration);
+  return withDeclaration(
+    { id: parent && isShared ? `${id}@${parent.id}` : id, ...(parent && { parent }) },
+    declaration,
+  );
 }
 
-export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">, declaration: ApplyDeclaration): ApplyUnit {
+export function withDeclaration(
+  { id, parent }: Pick<ApplyUnit, "id" | "parent">,
+  declaration: ApplyDeclaration,
+): ApplyUnit {
   const { tool, name, file, range, deployer } = declaration;
   return {
     id,
@@ -82,7 +111,9 @@ export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">
     source: toUnitSource(declaration),
     declaredAt: { file, range },
     declaration,
-    ...(deployer && { deployer: parent && id.endsWith(`@${parent.id}`) ? { ...deployer, isBuiltRepeatedly: true } : deployer }),
+    ...(deployer && {
+      deployer: parent && id.endsWith(`@${parent.id}`) ? { ...deployer, isBuiltRepeatedly: true } : deployer,
+    }),
     ...(parent && { parent }),
   };
 }
@@ -105,20 +136,25 @@ function toUnitSource({ name, sources, renderBlocker }: ApplyDeclaration): UnitS
 }
 
 /**
- * Converts a release to a unit source without its inline values. Sessions compare units as serialized text, and inline values are syntax
- * trees that a YAML alias makes cyclic.
+ * Converts a release to a unit source without its inline values. Sessions compare units as serialized text, and inline
+ * values are syntax trees that a YAML alias makes cyclic.
  */
 export function toChartSource(release: ReleaseRequest): UnitSource {
   return {
     kind: "chart",
-    release: { ...release, values: release.values.filter((valuesSource) => typeof valuesSource === "string" || !("part" in valuesSource)) },
+    release: {
+      ...release,
+      values: release.values.filter((valuesSource) => typeof valuesSource === "string" || !("part" in valuesSource)),
+    },
   };
 }
 
 /** The path by which `.field-ownership.yaml` configures the unit. */
 export function getUnitEntryFile({ source, declaredAt }: ApplyUnit): string {
   if (source.kind === "kustomization") return path.join(source.folder, "kustomization.yaml");
-  return source.kind === "chart" && path.isAbsolute(source.release.chart) ? findChartFile(source.release.chart) : declaredAt.file;
+  return source.kind === "chart" && path.isAbsolute(source.release.chart)
+    ? findChartFile(source.release.chart)
+    : declaredAt.file;
 }
 
 export function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {

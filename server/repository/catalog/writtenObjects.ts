@@ -1,4 +1,6 @@
-/** Locates deployer objects in the files that hold them. One file may declare hundreds of units, so parses are shared. */
+/**
+ * Locates deployer objects in the files that hold them. One file may declare hundreds of units, so parses are shared.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -30,7 +32,11 @@ export function createDeployerObjectReader(): DeployerObjectReader {
     const parsedText =
       cached?.text === text
         ? cached
-        : { text, objects: parseLocatedObjects(file, text), deployerObjects: findIndexedObjects(text, file, unitDiscoveries) };
+        : {
+            text,
+            objects: parseLocatedObjects(file, text),
+            deployerObjects: findIndexedObjects(text, file, unitDiscoveries),
+          };
     cache.set(file, parsedText);
     return parsedText;
   }
@@ -47,9 +53,16 @@ export function createDeployerObjectReader(): DeployerObjectReader {
   };
 }
 
-/** Builds a located value for an object that exists only in the cluster. All its fields map to the range of its declaration. */
+/**
+ * Builds a located value for an object that exists only in the cluster. All its fields map to the range of its
+ * declaration.
+ */
 export function locateClusterOnlyObject(declaration: ApplyDeclaration, text: string): LocatedValue {
-  const textLocation = { ...locateWholeFile(declaration.file, text), isSingleRange: true, toFileRange: () => declaration.range };
+  const textLocation = {
+    ...locateWholeFile(declaration.file, text),
+    isSingleRange: true,
+    toFileRange: () => declaration.range,
+  };
   return parseLocatedDocuments(printJson(declaration.value), textLocation)[0] ?? throwDeclarationMissing(declaration);
 }
 

@@ -1,6 +1,10 @@
 /** What a deployer leaves in a cluster besides the unit's manifests, for a simulation of its apply. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } from "../../../shared/manifest/helmMetadata.ts";
+import {
+  managedByLabel,
+  releaseNameAnnotation,
+  releaseNamespaceAnnotation,
+} from "../../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
@@ -21,7 +25,10 @@ export function listTrackingMetadata(unit: ApplyUnit, release: Release | undefin
   const { records } = getToolProfile(unit);
   const isReleased = storesRelease(unit, release);
   return {
-    labels: { ...(deployer && records?.listTrackingLabels?.(deployer)), ...(isReleased && { [managedByLabel]: "Helm" }) },
+    labels: {
+      ...(deployer && records?.listTrackingLabels?.(deployer)),
+      ...(isReleased && { [managedByLabel]: "Helm" }),
+    },
     annotations: {
       ...(deployer && records?.listTrackingAnnotations?.(deployer, key)),
       ...(isReleased && { [releaseNameAnnotation]: release.name, [releaseNamespaceAnnotation]: release.namespace }),

@@ -22,22 +22,31 @@ export interface ApplySequence {
   deletesFirst(removal: SequenceStep, step: SequenceStep): boolean;
 }
 
-/** Helm runs one hook at a time, by weight and then by name. It waits for a Job or Pod. Counterpart in Go: `execHook`. */
+/**
+ * Helm runs one hook at a time, by weight and then by name. It waits for a Job or Pod. Counterpart in Go: `execHook`.
+ */
 export function createHelmSequence(steps: readonly SequenceStep[]): ApplySequence {
-  const readEvents = ({ facts }: SequenceStep): string => stringAt(facts.annotations, hookAnnotation)?.toLowerCase() ?? "";
+  const readEvents = ({ facts }: SequenceStep): string =>
+    stringAt(facts.annotations, hookAnnotation)?.toLowerCase() ?? "";
   // A rendering has only the hooks of the operation that it was made for, so a hook without an upgrade event means an
   // install.
   const isInstall =
     steps.some((step) => step.role === "hook" && !readEvents(step).includes("upgrade")) ||
-    steps.every((step) => (step.role === "hook" ? readEvents(step).includes("install") : step.getLiveObject() === undefined));
+    steps.every((step) =>
+      step.role === "hook" ? readEvents(step).includes("install") : step.getLiveObject() === undefined,
+    );
   const operation = isInstall ? "install" : "upgrade";
-  const getPhase = (step: SequenceStep): number => (step.role !== "hook" ? 1 : readEvents(step).includes(`pre-${operation}`) ? 0 : 2);
+  const getPhase = (step: SequenceStep): number =>
+    step.role !== "hook" ? 1 : readEvents(step).includes(`pre-${operation}`) ? 0 : 2;
   const getWeight = ({ facts: { annotations } }: SequenceStep): number =>
     Number(/^[-+]?\d+$/.exec(stringAt(annotations, `${hookAnnotation}-weight`) ?? "") ?? 0);
   return {
     operation: isInstall ? "Install" : "Upgrade",
     findWait(step, later) {
-      const order = getPhase(later) - getPhase(step) || getWeight(later) - getWeight(step) || Number(later.object.name > step.object.name);
+      const order =
+        getPhase(later) - getPhase(step) ||
+        getWeight(later) - getWeight(step) ||
+        Number(later.object.name > step.object.name);
       if (step.role !== "hook" || !["Job", "Pod"].includes(step.object.kind) || order <= 0) return undefined;
       // Never advise making a claim a hook: Helm deletes a hook before each run, which would delete the claim's data.
       if (later.object.kind === "PersistentVolumeClaim") return `Run this hook in post-${operation}`;
@@ -60,7 +69,8 @@ export function createArgoSequence(config: DeployerConfig, steps: readonly Seque
   return {
     operation: "Sync",
     findWait(step, later) {
-      if (step.object.kind === "CronJob" || getWave(step).phase < 0 || compareWaves(getWave(later), getWave(step)) <= 0) return undefined;
+      if (step.object.kind === "CronJob" || getWave(step).phase < 0 || compareWaves(getWave(later), getWave(step)) <= 0)
+        return undefined;
       return getWave(later).phase === getWave(step).phase
         ? `Give the ${later.object.kind} argocd.argoproj.io/sync-wave: "${getWave(step).number - 1}"`
         : "Push it in an earlier commit, or run both in the Sync phase, with it in the earlier wave";

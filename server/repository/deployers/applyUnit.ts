@@ -1,6 +1,6 @@
 /**
- * An apply unit describes one apply operation: the manifests it sends, the tool that sends them, and the destination. It is plain data:
- * discovering a unit does not render it.
+ * An apply unit describes one apply operation: the manifests it sends, the tool that sends them, and the destination.
+ * It is plain data: discovering a unit does not render it.
  */
 
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
@@ -9,23 +9,32 @@ import { type ApplyDeclaration, type GitOpsObject, getDisplayName, toSlashes } f
 import type { Release } from "../render/helm/release.ts";
 
 export interface ApplyUnit {
-  /** Identifies the unit in its repository. It holds no absolute path, so shards and fingerprints agree between checkouts. */
+  /**
+   * Identifies the unit in its repository. It holds no absolute path, so shards and fingerprints agree between
+   * checkouts.
+   */
   readonly id: string;
   /** The name shown to users: "overlays/prod", or the name of a release or an Application. */
   readonly name: string;
   readonly tool: "kubectl" | "helm" | "flux" | "argo" | "helmfile";
   readonly source: UnitSource;
-  /** Where the unit is declared: its deployer object, kustomization or Chart.yaml. Findings without a better location are reported here. */
+  /**
+   * Where the unit is declared: its deployer object, kustomization or Chart.yaml. Findings without a better location
+   * are reported here.
+   */
   readonly declaredAt: SourceLocation;
-  /** The Flux or Argo CD object that applies the unit. Once the unit is rendered, this is that object as built, not as written. */
+  /**
+   * The Flux or Argo CD object that applies the unit. Once the unit is rendered, this is that object as built, not as
+   * written.
+   */
   readonly deployer?: GitOpsObject;
   /** Set if a deployer renders the unit. `source` then holds only what the repository index knows about it. */
   readonly declaration?: ApplyDeclaration;
   /** The unit whose build generates or patches the object that declares this unit. */
   readonly parent?: ApplyUnit;
   /**
-   * Marks the initial install of a folder or chart that afterwards applies itself through GitOps. Such a unit only serves as a parent and
-   * is not planned.
+   * Marks the initial install of a folder or chart that afterwards applies itself through GitOps. Such a unit only
+   * serves as a parent and is not planned.
    */
   readonly isBootstrap?: true;
 }

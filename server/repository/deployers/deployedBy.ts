@@ -1,6 +1,6 @@
 /**
- * Determines which Flux or Argo CD object in the workspace applies a given object. Several may apply the same folder, to different
- * clusters.
+ * Determines which Flux or Argo CD object in the workspace applies a given object. Several may apply the same folder,
+ * to different clusters.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -19,13 +19,22 @@ interface LiveObjectLookup {
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
 }
 
-/** Finds the only controller that matches the live object's tracking labels. An untracked or new object matches all of them. */
-export function findTrackingController(controllers: readonly DeployerObject[], liveObject: Value | undefined): DeployerObject | undefined {
-  const trackingControllers = liveObject === undefined ? [] : controllers.filter((controller) => isTrackedBy(controller, liveObject));
+/**
+ * Finds the only controller that matches the live object's tracking labels. An untracked or new object matches all of
+ * them.
+ */
+export function findTrackingController(
+  controllers: readonly DeployerObject[],
+  liveObject: Value | undefined,
+): DeployerObject | undefined {
+  const trackingControllers =
+    liveObject === undefined ? [] : controllers.filter((controller) => isTrackedBy(controller, liveObject));
   const candidates =
     trackingControllers.length > 0
       ? trackingControllers
-      : controllers.filter((controller) => liveObject === undefined || findTrackingOwner(controller, liveObject) === undefined);
+      : controllers.filter(
+          (controller) => liveObject === undefined || findTrackingOwner(controller, liveObject) === undefined,
+        );
   return candidates.length === 1 ? candidates[0] : undefined;
 }
 
@@ -50,17 +59,22 @@ export function readDeployerConfig(
   controller: DeployerObject | undefined,
 ): DeployerConfig {
   const chartRelease = unit?.source.kind === "chart" ? unit.source.release : undefined;
-  // A chart without a namespace is rendered for "default", but its live objects are looked up in the context's namespace or in saved
-  // objects.
-  const isNamespaceUnset = chartRelease?.namespace === "default" && controller === undefined && target.namespace === undefined;
-  const release = chartRelease && { name: chartRelease.name, namespace: isNamespaceUnset ? undefined : chartRelease.namespace };
+  // A chart without a namespace is rendered for "default", but its live objects are looked up in the context's
+  // namespace or in saved objects.
+  const isNamespaceUnset =
+    chartRelease?.namespace === "default" && controller === undefined && target.namespace === undefined;
+  const release = chartRelease && {
+    name: chartRelease.name,
+    namespace: isNamespaceUnset ? undefined : chartRelease.namespace,
+  };
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined)
     return unit?.deployer === undefined && !(unit && getToolProfile(unit).isAssumed)
       ? { release, upgradeFlags: chartRelease?.upgradeFlags, helmMajor }
       : {};
   const settingsKeys = getSettingsObjectKeys(controller);
-  const readObject = (key: ObjectKey | undefined): Value | undefined => key && getUpToDateLiveObject(liveObjects.answer(target, key));
+  const readObject = (key: ObjectKey | undefined): Value | undefined =>
+    key && getUpToDateLiveObject(liveObjects.answer(target, key));
   const liveController = readLiveController(liveObjects, target, controller);
   return {
     controller,
@@ -75,7 +89,9 @@ export function readDeployerConfig(
     settings: readObject(settingsKeys.settings),
     parameters: readObject(settingsKeys.parameters),
     project:
-      settingsKeys.project && liveObjects.answer(target, settingsKeys.project).state === "absent" ? null : readObject(settingsKeys.project),
+      settingsKeys.project && liveObjects.answer(target, settingsKeys.project).state === "absent"
+        ? null
+        : readObject(settingsKeys.project),
     workload: readObject(settingsKeys.workload),
   };
 }
@@ -95,16 +111,21 @@ const liveControllerParts = [
 
 export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): boolean {
   return (
-    (["controller", "lastRelease", "settings", "parameters", "project", "workload"] as const).every((key) => a[key] === b[key]) &&
+    (["controller", "lastRelease", "settings", "parameters", "project", "workload"] as const).every(
+      (key) => a[key] === b[key],
+    ) &&
     (["release", "upgradeFlags", "helmMajor", "decision"] as const).every((key) => isSameJson(a[key], b[key])) &&
     isSameJson(findAppliedRevisions(a), findAppliedRevisions(b)) &&
-    liveControllerParts.every((keys) => equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null))
+    liveControllerParts.every((keys) =>
+      equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null),
+    )
   );
 }
 
 /** Undefined unless the live controller object names a commit. */
 export function findAppliedRevisions({ controller, liveController }: DeployerConfig): AppliedRevisions | undefined {
-  const revisions = liveController === undefined ? undefined : findDeployer({ controller })?.readAppliedRevisions?.(liveController);
+  const revisions =
+    liveController === undefined ? undefined : findDeployer({ controller })?.readAppliedRevisions?.(liveController);
   // Keep only Git commit ids. A revision may also be a chart version or an image digest.
   const commitIds = [...new Set(revisions?.commitIds)].filter((id) => /^(?:[\da-f]{40}|[\da-f]{64})$/.test(id));
   return revisions === undefined || commitIds.length === 0 ? undefined : { ...revisions, commitIds };
@@ -114,11 +135,17 @@ export function findAppliedRevisions({ controller, liveController }: DeployerCon
 export function getControllerKey({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
   const apiVersion = stringAt(value, "apiVersion");
   const kind = stringAt(value, "kind");
-  return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
+  return apiVersion === undefined || kind === undefined || namespace === undefined
+    ? undefined
+    : { apiVersion, kind, namespace, name };
 }
 
 /** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */
-export function readLiveController(liveObjects: LiveObjectLookup, target: ClusterTarget, controller: DeployerObject): Value | undefined {
+export function readLiveController(
+  liveObjects: LiveObjectLookup,
+  target: ClusterTarget,
+  controller: DeployerObject,
+): Value | undefined {
   const key = getControllerKey(controller);
   const liveController = key && getUpToDateLiveObject(liveObjects.answer(target, key));
   if (liveController === undefined || controller.commit?.changesFolder) return liveController;
@@ -127,21 +154,35 @@ export function readLiveController(liveObjects: LiveObjectLookup, target: Cluste
     : undefined;
 }
 
-/** Whether a live object with another path is still this one: the repository defines no other of its name, and only the path differs. */
+/**
+ * Whether a live object with another path is still this one: the repository defines no other of its name, and only the
+ * path differs.
+ */
 function isMoved(controller: DeployerObject, liveController: Value): boolean {
   const isOnlyDefinition = controller.sameName.size === 1 && !controller.isBuiltRepeatedly;
   return isOnlyDefinition && findDeployer({ controller })?.hasSameTarget?.(controller.value, liveController) === true;
 }
 
-/** Lists the deployer objects above a unit that share their name with another, so that their live object tells the clusters apart. */
+/**
+ * Lists the deployer objects above a unit that share their name with another, so that their live object tells the
+ * clusters apart.
+ */
 export function listNamesakeAncestors(unit: ApplyUnit | undefined): readonly DeployerObject[] {
   const parent = unit?.parent;
   if (parent === undefined) return [];
-  return [...(parent.deployer && parent.deployer.sameName.size > 1 ? [parent.deployer] : []), ...listNamesakeAncestors(parent)];
+  return [
+    ...(parent.deployer && parent.deployer.sameName.size > 1 ? [parent.deployer] : []),
+    ...listNamesakeAncestors(parent),
+  ];
 }
 
-/** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */
-export function belongsToOtherCluster({ value, sameName }: DeployerObject, answer: LiveLookupResult | undefined): boolean {
+/**
+ * Whether the live controller object matches the folders of another object with the same name, rather than this one's.
+ */
+export function belongsToOtherCluster(
+  { value, sameName }: DeployerObject,
+  answer: LiveLookupResult | undefined,
+): boolean {
   if (answer === undefined || !("live" in answer)) return false;
   const liveSourcePaths = joinSourcePaths(answer.live.object);
   return (

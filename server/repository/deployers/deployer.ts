@@ -1,4 +1,6 @@
-/** A deployer is a tool that applies units. Everything specific to one tool lives in its folder, behind this interface. */
+/**
+ * A deployer is a tool that applies units. Everything specific to one tool lives in its folder, behind this interface.
+ */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
@@ -35,7 +37,10 @@ export interface Deployer {
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
   matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
-  /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
+  /**
+   * The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be
+   * known.
+   */
   decide?(request: DecisionRequest): UnitDecision | undefined;
   /** The run stage: the tool's reconcile loop. Absent for a command, whose plan shows every object's own result. */
   run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
@@ -58,13 +63,21 @@ export interface Deployer {
   readonly hooks?: HookHandling;
   /** The apply stage: when the unit is applied, relative to the others of a commit. */
   getOrdering?(controller: ControllerObject): UnitOrdering;
-  /** Chooses how an object is sent. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
+  /**
+   * Chooses how an object is sent. `inferredMethod` is the one that this tool used before, for this object or its
+   * neighbours.
+   */
   chooseApply(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyChoice;
   policy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy;
   getPrunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
-  /** Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels or annotations. */
+  /**
+   * Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels
+   * or annotations.
+   */
   findTrackingOwner(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined;
-  /** Returns the key of the controller object that an object's tracking metadata names. Absent for a command-line tool. */
+  /**
+   * Returns the key of the controller object that an object's tracking metadata names. Absent for a command-line tool.
+   */
   getControllerKey?(owner: TrackingOwner): ObjectKey;
   /** Lists the objects without which the controller applies nothing. It reads them from its own cluster. */
   listRequiredObjects?(controller: ControllerObject): readonly ObjectReference[];
@@ -74,7 +87,10 @@ export interface Deployer {
   inventory?(liveController: Value): readonly ObjectKey[];
   /** Returns the commits that the deployer last applied or tried to, from the status of its live controller object. */
   readAppliedRevisions?(liveController: Value): AppliedRevisions;
-  /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
+  /**
+   * Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this
+   * tool's objects.
+   */
   findCascadingDeletion?(owner: Value): CascadingDeletion | undefined;
   /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
   findHelmValuesKeyPath?(controller: Value): KeyPath | undefined;
@@ -99,11 +115,17 @@ export interface HookHandling {
   runs(hook: { readonly isForHelm: boolean }): boolean;
   /** Whether the tool leaves a manifest out of its unit, so that it prunes an object that it applied from it before. */
   drops(manifest: Value): boolean;
-  /** What the tool does with a hook of a release. Undefined if it sends each hook as a new object, by the same method as the others. */
+  /**
+   * What the tool does with a hook of a release. Undefined if it sends each hook as a new object, by the same method as
+   * the others.
+   */
   readonly predict: ((request: HookRequest) => HookRun) | undefined;
 }
 
-/** What a unit's controller object and repository were before the commit. Paths are relative to the repository, with forward slashes. */
+/**
+ * What a unit's controller object and repository were before the commit. Paths are relative to the repository, with
+ * forward slashes.
+ */
 export interface UnitHistory {
   readonly inputFiles: readonly string[];
   fetchLiveController(): Promise<Value | undefined>;
@@ -148,7 +170,10 @@ export interface UnitDecision {
     | "unwatched-path"
     | "prune-disabled"
     | "self-heal-disabled";
-  /** How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked` too. */
+  /**
+   * How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked`
+   * too.
+   */
   readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync" | "may-stay-out-of-sync";
   /** The verdict that applies instead if the same commit syncs none of these child Applications. */
   readonly ifChildrenRest?: Pick<UnitDecision, "verdict" | "reason"> & { readonly children: readonly ObjectKey[] };
@@ -170,8 +195,15 @@ export interface UnitDecision {
    * Edits of its templates are then not released.
    */
   readonly reusesChart?: true;
-  /** For a release that starts nothing: the objects that it has deployed, whether it corrects their drift, and how to make it do so. */
-  readonly drift?: { readonly deployedObjects: readonly ObjectKey[]; readonly isCorrected: boolean; readonly advice: string };
+  /**
+   * For a release that starts nothing: the objects that it has deployed, whether it corrects their drift, and how to
+   * make it do so.
+   */
+  readonly drift?: {
+    readonly deployedObjects: readonly ObjectKey[];
+    readonly isCorrected: boolean;
+    readonly advice: string;
+  };
 }
 
 export interface UnitRun {
@@ -218,7 +250,10 @@ export interface IgnoreList {
 }
 
 export interface CascadingDeletion {
-  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "protection" | "sparedBy">;
+  readonly policy: Pick<
+    PrunePolicy,
+    "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "protection" | "sparedBy"
+  >;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly managedObjectKeys: readonly ObjectKey[] | undefined;
   /**
@@ -233,16 +268,28 @@ export interface CascadingDeletion {
 
 export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "ignoreLines">;
 
-/** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
+/**
+ * What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from
+ * managedFields.
+ */
 export interface DeployerConfig {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller?: ControllerObject | undefined;
-  /** What the earlier units of the commit have done. Undefined if that changes nothing, or if the unit is predicted by itself. */
+  /**
+   * What the earlier units of the commit have done. Undefined if that changes nothing, or if the unit is predicted by
+   * itself.
+   */
   readonly commit?: CommitView | undefined;
   readonly decision?: UnitDecision | undefined;
-  /** The controller object in the cluster, if it could be read. Only the parts that `isSameDeployerConfig` compares are kept up to date. */
+  /**
+   * The controller object in the cluster, if it could be read. Only the parts that `isSameDeployerConfig` compares are
+   * kept up to date.
+   */
   readonly liveController?: Value | undefined;
-  /** The deployer's live settings, and the parameters that it is started with (see `getSettingsObjectKeys`), if they could be read. */
+  /**
+   * The deployer's live settings, and the parameters that it is started with (see `getSettingsObjectKeys`), if they
+   * could be read.
+   */
   readonly settings?: Value | undefined;
   readonly parameters?: Value | undefined;
   /** The live object that limits what the unit may deploy; null if the cluster lacks it. */
@@ -261,7 +308,10 @@ export type SettingsObjectKeys = { readonly [Name in "settings" | "parameters" |
 
 /** The release revision that Helm last deployed. */
 export interface LastHelmRelease {
-  /** The release's apply method. Undefined if the user supplied the manifest, which names neither the method nor the release. */
+  /**
+   * The release's apply method. Undefined if the user supplied the manifest, which names neither the method nor the
+   * release.
+   */
   readonly method: "server-side" | "helm3" | undefined;
   readonly objectKeys: readonly ObjectKey[];
   findManifest(key: ObjectKey): Value | undefined;
@@ -296,13 +346,18 @@ export function describeController(controller: ControllerObject | undefined): st
 }
 
 export function toControllerObject(value: Value): ControllerObject {
-  return { name: stringAt(value, "metadata", "name") ?? "", namespace: stringAt(value, "metadata", "namespace"), value };
+  return {
+    name: stringAt(value, "metadata", "name") ?? "",
+    namespace: stringAt(value, "metadata", "namespace"),
+    value,
+  };
 }
 
 export function isOwnedBy(object: Value | undefined, owner: Value): boolean {
   return listAt(object, "metadata", "ownerReferences").some(
     (reference) =>
-      stringAt(reference, "kind") === stringAt(owner, "kind") && stringAt(reference, "name") === stringAt(owner, "metadata", "name"),
+      stringAt(reference, "kind") === stringAt(owner, "kind") &&
+      stringAt(reference, "name") === stringAt(owner, "metadata", "name"),
   );
 }
 
@@ -311,7 +366,10 @@ export function isSameTrackingOwner(a: TrackingOwner, b: TrackingOwner): boolean
 }
 
 /** The parts of an object's identity that deployers select by. */
-export function identifyObject({ manifest, live }: ApplyRequest): Record<"group" | "version" | "kind" | "name" | "namespace", string> {
+export function identifyObject({
+  manifest,
+  live,
+}: ApplyRequest): Record<"group" | "version" | "kind" | "name" | "namespace", string> {
   const [version = "", group = ""] = (stringAt(manifest, "apiVersion") ?? "").split("/").reverse();
   return {
     group,

@@ -1,4 +1,6 @@
-/** The types of the target stage: which cluster a unit deploys to, and whether that is the one that it is compared with. */
+/**
+ * The types of the target stage: which cluster a unit deploys to, and whether that is the one that it is compared with.
+ */
 
 /** A cluster that a deployer's object names, other than the one in which the deployer runs. */
 export interface Destination {

@@ -19,7 +19,10 @@ export interface UnitDiscovery extends ApplyDeclarationReader {
   mayComeAcross?(text: string, repositoryRelativeName: string): boolean;
   /** Whether `render` takes this declaration. */
   canRender(declaration: ApplyDeclaration): boolean;
-  /** Renders a declared unit. `object` is the declaring object after its own build. Throws `RenderError` if it cannot be rendered. */
+  /**
+   * Renders a declared unit. `object` is the declaring object after its own build. Throws `RenderError` if it cannot be
+   * rendered.
+   */
   render(declaration: ApplyDeclaration, object: LocatedValue, workspace: UnitWorkspace): Promise<RenderingWithRelease>;
 }
 
@@ -28,7 +31,10 @@ export interface RenderingWithRelease {
   readonly release?: Release;
 }
 
-/** What a deployer may read and run for one unit. Every file that is read becomes an input of the unit. The methods throw `RenderError`. */
+/**
+ * What a deployer may read and run for one unit. Every file that is read becomes an input of the unit. The methods
+ * throw `RenderError`.
+ */
 export interface UnitWorkspace {
   readonly repository: Repository;
   /** See `CommitView`. */
@@ -44,15 +50,21 @@ export interface UnitWorkspace {
    */
   readonly parentObject: Value | undefined;
   /**
-   * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it. `requiredBy` is the
-   * field that cannot do without the file. If there is none, a file that the deployer does not get from Git counts as missing.
+   * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it.
+   * `requiredBy` is the field that cannot do without the file. If there is none, a file that the deployer does not get
+   * from Git counts as missing.
    */
   readText(file: string, repositoryRoot: string, requiredBy?: LocatedValue): Promise<string | undefined>;
   /** Whether a path exists in the deployer's copy of the repository. */
   exists(file: string): Promise<boolean>;
-  /** Throws if the read policy refuses a path. `field` is where that is reported, and `isOptional` is as in `ReadScope`. */
+  /**
+   * Throws if the read policy refuses a path. `field` is where that is reported, and `isOptional` is as in `ReadScope`.
+   */
   assertReadable(target: string, repositoryRoot: string, field: LocatedValue, isOptional?: boolean): Promise<void>;
-  /** Records that the files come from Git, which limits later reads. `lacksIgnored` is false if the deployer may get ignored files. */
+  /**
+   * Records that the files come from Git, which limits later reads. `lacksIgnored` is false if the deployer may get
+   * ignored files.
+   */
   markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
   /** Converts a file's text to the line endings that the deployer gets from Git. */
   toDeployedText(file: string, text: string): Promise<string>;
@@ -63,9 +75,14 @@ export interface UnitWorkspace {
    * units that generate or patch it, and then in the repository's files.
    */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
-  /** Records that the deployer may get other files than those that are rendered, so that no render failure is certain. */
+  /**
+   * Records that the deployer may get other files than those that are rendered, so that no render failure is certain.
+   */
   markSourceUncertain(): void;
-  /** Records that a source is a tag or commit of this repository, so that the working tree does not show what is deployed. */
+  /**
+   * Records that a source is a tag or commit of this repository, so that the working tree does not show what is
+   * deployed.
+   */
   markPinned(): void;
   /** Records something that the rendering lacks. It becomes a gap, and no deletion is predicted. */
   reportOmission(problem: RenderProblem): void;

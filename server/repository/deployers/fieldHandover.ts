@@ -41,12 +41,21 @@ export function toPatchTarget(object: Value): PatchTarget {
   return { kind: stringAt(object, "kind") ?? "", name: stringAt(object, "metadata", "name") ?? "" };
 }
 
-/** Builds an entry of kustomize's `patches` that removes the field. It fails the build if a list has another item at the same index. */
-export function createRemovalPatch({ object, keys }: FieldOfObject, target: PatchTarget = toPatchTarget(object)): Value {
+/**
+ * Builds an entry of kustomize's `patches` that removes the field. It fails the build if a list has another item at the
+ * same index.
+ */
+export function createRemovalPatch(
+  { object, keys }: FieldOfObject,
+  target: PatchTarget = toPatchTarget(object),
+): Value {
   const tests = keys.flatMap((key, depth) => {
     const nameKeys = [...keys.slice(0, depth + 1), "name"];
     const name = typeof key === "number" ? valueAtKeyPath(object, nameKeys) : undefined;
     return name === undefined ? [] : [createPatchOperation("test", nameKeys, name)];
   });
-  return fromPlainJson({ target, patch: printYaml([...tests, createPatchOperation("remove", keys)], { indent: 2, indentSeq: true }) });
+  return fromPlainJson({
+    target,
+    patch: printYaml([...tests, createPatchOperation("remove", keys)], { indent: 2, indentSeq: true }),
+  });
 }

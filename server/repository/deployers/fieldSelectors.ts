@@ -1,4 +1,7 @@
-/** Parses the JSON pointers and jq path expressions of ignore rules. A parser returns undefined for what it does not support. */
+/**
+ * Parses the JSON pointers and jq path expressions of ignore rules. A parser returns undefined for what it does not
+ * support.
+ */
 import { splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import type { FieldSelector, SelectorStep } from "../../../shared/ownership/model/fieldSelector.ts";
 
@@ -32,7 +35,8 @@ export function parseJqPath(expression: string): FieldSelector | undefined {
 }
 
 const wildcardStep: SelectorStep = { each: true };
-const jqStepPattern = /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
+const jqStepPattern =
+  /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
 
 /** Parses `.name == "a" or .name == "b"`, or a single `.name != "a"`. */
 function parseJqSelectCondition(condition: string): SelectorStep | undefined {
@@ -40,8 +44,12 @@ function parseJqSelectCondition(condition: string): SelectorStep | undefined {
   const [, field = "", operator] = comparisons[0] ?? [];
   const fieldPath = parseJqPath(field);
   const isNegated = operator === "!=";
-  if (fieldPath === undefined || !fieldPath.every((step) => typeof step === "string") || /\[\d/.test(field)) return undefined;
-  if (comparisons.some((comparison) => comparison?.[1] !== field || comparison[2] !== operator) || (isNegated && comparisons.length > 1))
+  if (fieldPath === undefined || !fieldPath.every((step) => typeof step === "string") || /\[\d/.test(field))
+    return undefined;
+  if (
+    comparisons.some((comparison) => comparison?.[1] !== field || comparison[2] !== operator) ||
+    (isNegated && comparisons.length > 1)
+  )
     return undefined;
   return { where: fieldPath, values: comparisons.map((comparison) => comparison?.[3] ?? ""), isNegated };
 }

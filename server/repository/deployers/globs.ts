@@ -2,14 +2,18 @@
 import { findGlobLimitError, type Glob, parseGlob } from "../../../shared/manifest/glob.ts";
 import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 
-/** Parses a glob with character classes in which `*` does not match slashes. Undefined if it uses unsupported syntax. */
+/**
+ * Parses a glob with character classes in which `*` does not match slashes. Undefined if it uses unsupported syntax.
+ */
 export function parsePathGlob(pattern: string): Glob | undefined {
   if (findGlobLimitError(pattern) !== undefined) return undefined;
   const expandedPattern = pattern.replace(
     /\[([\w.-]+)\]/g,
     (_, classMembers: string) => `{${[...classMembers.replace(/(.)-(.)/g, expandCharacterRange)].join(",")}}`,
   );
-  return /[[\\]/.test(expandedPattern) || findGlobLimitError(expandedPattern) !== undefined ? undefined : parseGlob(expandedPattern);
+  return /[[\\]/.test(expandedPattern) || findGlobLimitError(expandedPattern) !== undefined
+    ? undefined
+    : parseGlob(expandedPattern);
 }
 
 /** Like `parsePathGlob`, but `*` also matches slashes. */
@@ -19,8 +23,8 @@ export function parseSlashMatchingGlob(pattern: string): Glob | undefined {
 }
 
 /**
- * Matches a glob of an AppProject, an ignore rule or a resource filter. One that is malformed matches nothing, as in Argo CD. Undefined if
- * it is too large. Counterpart in Go: gobwas/glob, in which a class is one range or a list.
+ * Matches a glob of an AppProject, an ignore rule or a resource filter. One that is malformed matches nothing, as in
+ * Argo CD. Undefined if it is too large. Counterpart in Go: gobwas/glob, in which a class is one range or a list.
  */
 export function matchesArgoGlob(glob: string, text: string, stopsAtSlashes = false): boolean | undefined {
   if (!/[*?[{\\]/.test(glob)) return glob === text;
@@ -32,7 +36,8 @@ export function matchesArgoGlob(glob: string, text: string, stopsAtSlashes = fal
   for (const [token, negation, members] of glob.matchAll(/\[(!?)([^\]]{1,200})\]|\*\*|\\?./g)) {
     const isRange = members?.[1] === "-";
     if (token === "[" || (isRange && (members.length !== 3 || members.charAt(0) > members.charAt(2)))) return false;
-    if (members !== undefined) pattern += `[${negation ? "^" : ""}${(isRange ? members.split("-") : [members]).map(escapeText).join("-")}]`;
+    if (members !== undefined)
+      pattern += `[${negation ? "^" : ""}${(isRange ? members.split("-") : [members]).map(escapeText).join("-")}]`;
     else if (token === "**") pattern += ".*";
     else if (token === "*" || token === "?") pattern += token === "*" ? `${anyCharacter}*` : anyCharacter;
     else if (token === "{" || (token === "}" && depth > 0))

@@ -1,4 +1,7 @@
-/** The entries of a deployer object's ignore list: where they are written, and which of them match none of the unit's objects. */
+/**
+ * The entries of a deployer object's ignore list: where they are written, and which of them match none of the unit's
+ * objects.
+ */
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
@@ -7,23 +10,38 @@ import { unmatchedIgnoreRule } from "../../checks/rules/public.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
-import { type ApplyRequest, type ControllerObject, describeController, type IgnoreList, identifyObject } from "./deployer.ts";
+import {
+  type ApplyRequest,
+  type ControllerObject,
+  describeController,
+  type IgnoreList,
+  identifyObject,
+} from "./deployer.ts";
 import { maxFieldSelectors } from "./fieldSelectors.ts";
 import { itemsAt } from "./locatedFields.ts";
 import type { UnitFindingDraft } from "./unitRuleFinding.ts";
 
-/** Names the controller object, with the lines of the entries that `matches` accepts: "Application shop, argo/shop.yaml:18". */
+/**
+ * Names the controller object, with the lines of the entries that `matches` accepts: "Application shop,
+ * argo/shop.yaml:18".
+ */
 export function describeEntrySource(
   controller: ControllerObject | undefined,
   entries: readonly Value[],
   matches: (entry: Value) => boolean,
 ): string {
-  const lines = entries.slice(0, maxFieldSelectors).flatMap((entry, index) => (matches(entry) && controller?.ignoreLines?.[index]) || []);
+  const lines = entries
+    .slice(0, maxFieldSelectors)
+    .flatMap((entry, index) => (matches(entry) && controller?.ignoreLines?.[index]) || []);
   return [describeController(controller), formatList([...new Set(lines)])].filter(Boolean).join(", ");
 }
 
 /** Lists "FILE:LINE" for each entry. */
-export function listEntryLines(list: IgnoreList, controller: LocatedValue, getName: (file: string) => string): readonly string[] {
+export function listEntryLines(
+  list: IgnoreList,
+  controller: LocatedValue,
+  getName: (file: string) => string,
+): readonly string[] {
   return listEntries(list, controller).map((entry) => {
     const { file, value } = locateValue(entry);
     return `${getName(file)}:${entry.text.getLineIndex().positionAt(value.start).line + 1}`;
@@ -46,17 +64,23 @@ export function checkIgnoreEntries(
   const entries = listEntries(list, located);
   return listAt(controller.value, ...list.keys).flatMap((entry, index) => {
     const written = entries[index];
-    if (written === undefined || requests.some((request) => listMismatches(list, entry, request).length === 0)) return [];
+    if (written === undefined || requests.some((request) => listMismatches(list, entry, request).length === 0))
+      return [];
     const [intended] = requests
       .flatMap((request) => findCorrection(list, entry, request) ?? [])
       .sort((a, b) => a.keys.length - b.keys.length);
     const { file, value } = locateValue(written);
     // A template or patch gives its entries to many units, and each needs only some of them.
-    const isShared = controller.generatedBy || controller.isBuiltRepeatedly || parent?.source.kind === "chart" || file !== declaredAt.file;
+    const isShared =
+      controller.generatedBy ||
+      controller.isBuiltRepeatedly ||
+      parent?.source.kind === "chart" ||
+      file !== declaredAt.file;
     if (isShared && !intended?.isAlwaysWrong) return [];
     const [group, kind = ""] = ["group", "kind"].map((key) => stringAt(entry, ...list.targetKeys, key));
     // A chart may render a custom kind only for a cluster that serves it.
-    if (!intended && source.kind === "chart" && findBundledKind(group ? `${group}/v1` : "v1", kind) === undefined) return [];
+    if (!intended && source.kind === "chart" && findBundledKind(group ? `${group}/v1` : "v1", kind) === undefined)
+      return [];
     const reason = intended?.reason ?? `${describeController(controller)} deploys no ${kind || "such object"}`;
     const lineLength = /^[^\r\n]*/.exec(files.get(file)?.slice(value.start, value.end) ?? "")?.[0].length ?? 0;
     return {
@@ -74,10 +98,17 @@ export function checkIgnoreEntries(
  * Lists the parts of the object's identity that the entry does not match. A part with a variable is left out, since it
  * may match once substituted.
  */
-function listMismatches(list: IgnoreList, entry: Value, request: ApplyRequest): ReturnType<IgnoreList["listMismatches"]> {
+function listMismatches(
+  list: IgnoreList,
+  entry: Value,
+  request: ApplyRequest,
+): ReturnType<IgnoreList["listMismatches"]> {
   return list
     .listMismatches(entry, request)
-    .filter((key) => ![identifyObject(request)[key], stringAt(entry, ...list.targetKeys, key) ?? ""].some(nameContainsPlaceholder));
+    .filter(
+      (key) =>
+        ![identifyObject(request)[key], stringAt(entry, ...list.targetKeys, key) ?? ""].some(nameContainsPlaceholder),
+    );
 }
 
 interface Correction {
@@ -89,7 +120,10 @@ interface Correction {
   readonly isAlwaysWrong: boolean;
 }
 
-/** Says how to make an entry match an object that it seems to be meant for. Undefined if it matches, or is for another kind. */
+/**
+ * Says how to make an entry match an object that it seems to be meant for. Undefined if it matches, or is for another
+ * kind.
+ */
 export function findCorrection(list: IgnoreList, entry: Value, request: ApplyRequest): Correction | undefined {
   const identity = identifyObject(request);
   const read = (key: string): string => stringAt(entry, ...list.targetKeys, key) ?? "";
@@ -99,10 +133,13 @@ export function findCorrection(list: IgnoreList, entry: Value, request: ApplyReq
   const isKindMeant = !keys.includes("kind") || writtenKind === kind || writtenKind === `${kind}s`;
   const isKindNamed = writtenKind !== "" && !writtenKind.includes("*");
   // A core kind and a custom kind may share their name, as Service does.
-  const isGroupMeant = read("group") === "" ? findBundledKind("v1", identity.kind) === undefined : !/^[^/]*\.[^/]*$/.test(read("group"));
-  if (keys.length === 0 || !isKindMeant || !(isKindNamed || (keys.join() === "group" && writtenKind === ""))) return undefined;
+  const isGroupMeant =
+    read("group") === "" ? findBundledKind("v1", identity.kind) === undefined : !/^[^/]*\.[^/]*$/.test(read("group"));
+  if (keys.length === 0 || !isKindMeant || !(isKindNamed || (keys.join() === "group" && writtenKind === "")))
+    return undefined;
   const namespace = identity.namespace || stringAt(request.controller?.value, "spec", "destination", "namespace");
-  const formatField = (key: (typeof keys)[number]): string => `${key}: ${(key === "namespace" ? namespace : identity[key]) || '""'}`;
+  const formatField = (key: (typeof keys)[number]): string =>
+    `${key}: ${(key === "namespace" ? namespace : identity[key]) || '""'}`;
   const faults = keys.map((key) => (read(key) === "" ? `no ${key}` : `the ${key} ${read(key).slice(0, 100)}`));
   return {
     keys,

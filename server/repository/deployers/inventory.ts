@@ -11,7 +11,10 @@ export interface NoLongerRenderedObject {
   readonly key: ObjectKey;
   /** The newly rendered object that appears to replace the missing one. */
   readonly successor: RenderedObjectKey | undefined;
-  /** Set for a generated ConfigMap or Secret that is still rendered, with another hash. Its deletion is expected, and gets no finding. */
+  /**
+   * Set for a generated ConfigMap or Secret that is still rendered, with another hash. Its deletion is expected, and
+   * gets no finding.
+   */
   readonly isRehashed?: true;
 }
 
@@ -38,17 +41,27 @@ export function diffInventory(
     addedKeys.length === renderedKeys.length &&
     addedKeys.some((candidate) => !appliedIndex.kinds.has(getGroupKind(candidate)))
   )
-    return { missing: [], incompleteReason: "it applied none of these objects, so its folder may be in another repository" };
-  const placeholderNamedKinds = new Set(renderedKeys.filter(({ name }) => nameContainsPlaceholder(name)).map(getGroupKind));
+    return {
+      missing: [],
+      incompleteReason: "it applied none of these objects, so its folder may be in another repository",
+    };
+  const placeholderNamedKinds = new Set(
+    renderedKeys.filter(({ name }) => nameContainsPlaceholder(name)).map(getGroupKind),
+  );
   const unmatchedKeys = appliedKeys.filter((key) => !renderedIndex.has(key));
   const missingKeys = unmatchedKeys.filter((key) => !placeholderNamedKinds.has(getGroupKind(key)));
   const missingObjects = missingKeys.slice(0, maxMissingObjects).map((key) => {
-    const addedKeysOfKind = addedKeys.filter((candidate) => candidate.kind === key.kind && getGroupKind(candidate) === getGroupKind(key));
+    const addedKeysOfKind = addedKeys.filter(
+      (candidate) => candidate.kind === key.kind && getGroupKind(candidate) === getGroupKind(key),
+    );
     // An object with another name in another namespace is unrelated.
-    const neighbours = addedKeysOfKind.filter(({ namespace }) => !namespace || !key.namespace || namespace === key.namespace);
+    const neighbours = addedKeysOfKind.filter(
+      ({ namespace }) => !namespace || !key.namespace || namespace === key.namespace,
+    );
     return {
       key,
-      successor: addedKeysOfKind.find(({ name }) => name === key.name) ?? (neighbours.length === 1 ? neighbours[0] : undefined),
+      successor:
+        addedKeysOfKind.find(({ name }) => name === key.name) ?? (neighbours.length === 1 ? neighbours[0] : undefined),
     };
   });
   const exactIndex = indexObjectKeys(renderedKeys);
@@ -57,18 +70,26 @@ export function diffInventory(
     .map((key) => ({ key, successor: undefined, isRehashed: true as const }));
   const missing = [...missingObjects, ...rehashedObjects].slice(0, maxMissingObjects);
   if (missingKeys.length > maxMissingObjects)
-    return { missing, incompleteReason: `${missingKeys.length - maxMissingObjects} more objects are missing than are listed` };
-  return missingKeys.length < unmatchedKeys.length ? { missing, incompleteReason: "some names are only known at apply time" } : { missing };
+    return {
+      missing,
+      incompleteReason: `${missingKeys.length - maxMissingObjects} more objects are missing than are listed`,
+    };
+  return missingKeys.length < unmatchedKeys.length
+    ? { missing, incompleteReason: "some names are only known at apply time" }
+    : { missing };
 }
 
-/** Indexes object keys. A missing namespace matches any, because kustomize also sets one on cluster-scoped custom kinds. */
+/**
+ * Indexes object keys. A missing namespace matches any, because kustomize also sets one on cluster-scoped custom kinds.
+ */
 export function indexObjectKeys(
   keys: readonly ObjectKey[],
   getId: (key: ObjectKey) => string = getGroupKindAndName,
 ): { readonly kinds: ReadonlySet<string>; has(key: ObjectKey): boolean } {
   const getNamespace = ({ namespace = "" }: ObjectKey): string => (nameContainsPlaceholder(namespace) ? "" : namespace);
   const namespacesById = new Map<string, Set<string>>();
-  for (const key of keys) namespacesById.set(getId(key), (namespacesById.get(getId(key)) ?? new Set<string>()).add(getNamespace(key)));
+  for (const key of keys)
+    namespacesById.set(getId(key), (namespacesById.get(getId(key)) ?? new Set<string>()).add(getNamespace(key)));
   return {
     kinds: new Set(keys.map(getGroupKind)),
     has(key) {

@@ -13,14 +13,22 @@ export function setKustomizationField(name: string, newValue: LocatedValue | und
   return newValue === undefined || !hasNonZeroValue(newValue.value) ? [] : [[name, newValue]];
 }
 
-export function appendToListField(fields: KustomizationFields, name: string, items: readonly LocatedValue[]): KustomizationFieldUpdates {
+export function appendToListField(
+  fields: KustomizationFields,
+  name: string,
+  items: readonly LocatedValue[],
+): KustomizationFieldUpdates {
   const [firstItem] = items;
   return firstItem === undefined
     ? []
     : [[name, assembleLocatedList([...itemsAt(fields.get(name)), ...items], fields.get(name) ?? firstItem)]];
 }
 
-export function addToMapField(fields: KustomizationFields, name: string, entries: LocatedValue | undefined): KustomizationFieldUpdates {
+export function addToMapField(
+  fields: KustomizationFields,
+  name: string,
+  entries: LocatedValue | undefined,
+): KustomizationFieldUpdates {
   if (entries === undefined) return [];
   const existingMap = fields.get(name) ?? entries;
   return [[name, assembleLocatedMap(new Map([...getFields(existingMap), ...getFields(entries)]), existingMap)]];
@@ -43,15 +51,23 @@ export function mergeListFieldByName(
   return items.length === 0 ? [] : appendToListField(new Map(), name, mergedItems);
 }
 
-/** Merges an image override into an existing `images` entry. A new tag or digest replaces both the old tag and the old digest. */
+/**
+ * Merges an image override into an existing `images` entry. A new tag or digest replaces both the old tag and the old
+ * digest.
+ */
 export function mergeImage(existingImage: LocatedValue, image: LocatedValue): LocatedValue {
   const changedFields = [...getFields(image)].filter(([, { value }]) => hasNonZeroValue(value));
   const isTagOrDigest = ([name]: readonly [string, LocatedValue]): boolean => name === "newTag" || name === "digest";
-  const keptFields = [...getFields(existingImage)].filter((field) => !(isTagOrDigest(field) && changedFields.some(isTagOrDigest)));
+  const keptFields = [...getFields(existingImage)].filter(
+    (field) => !(isTagOrDigest(field) && changedFields.some(isTagOrDigest)),
+  );
   return assembleLocatedMap(new Map([...keptFields, ...changedFields]), existingImage);
 }
 
-/** Lists the kustomize `components` in a deployer's options, leaving out missing folders if `ignoreMissingComponents` is set. */
+/**
+ * Lists the kustomize `components` in a deployer's options, leaving out missing folders if `ignoreMissingComponents` is
+ * set.
+ */
 export async function listComponents(
   options: LocatedValue | undefined,
   { folder, top }: SourceFolder,

@@ -28,7 +28,9 @@ export function itemsAt(root: LocatedValue | undefined, ...names: readonly strin
 /** Parses a file's YAML documents, expanding each List into its items. Throws `RenderError` on invalid YAML. */
 export function parseLocatedObjects(file: string, text: string): readonly LocatedValue[] {
   return parseLocatedDocuments(text, locateWholeFile(file, text)).flatMap((document) =>
-    stringAt(document.value, "kind")?.endsWith("List") && fieldAt(document, "items") ? itemsAt(document, "items") : document,
+    stringAt(document.value, "kind")?.endsWith("List") && fieldAt(document, "items")
+      ? itemsAt(document, "items")
+      : document,
   );
 }
 
@@ -87,12 +89,17 @@ export interface FieldEdit {
   readonly newValue: LocatedValue;
 }
 
-/** Sets fields on a rendered object. Skips an edit whose parent is not a map, so that the rules report the malformed object unchanged. */
+/**
+ * Sets fields on a rendered object. Skips an edit whose parent is not a map, so that the rules report the malformed
+ * object unchanged.
+ */
 export function setFields(object: RenderedObject, edits: readonly FieldEdit[]): RenderedObject {
   if (edits.length === 0) return object;
   const editedObject = { ...object, sources: new Map(object.sources) };
   for (const { path, newValue } of edits) {
-    const isSettable = path.every((_, depth) => isMap(valueAt(editedObject.value, ...path.slice(0, depth)) ?? new Map()));
+    const isSettable = path.every((_, depth) =>
+      isMap(valueAt(editedObject.value, ...path.slice(0, depth)) ?? new Map()),
+    );
     if (isSettable) setFieldWithSource(editedObject, path, newValue.value, toValueSource(newValue, newValue.value));
   }
   return editedObject;

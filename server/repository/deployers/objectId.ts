@@ -1,6 +1,7 @@
 /**
- * The IDs of an object. Each is a branded string with one constructor, so that no map is searched with the wrong one. Two more build on
- * later groups: `ClusterObjectId` adds the cluster, and `ViewObjectId` is the form that the editor's views exchange.
+ * The IDs of an object. Each is a branded string with one constructor, so that no map is searched with the wrong one.
+ * Two more build on later groups: `ClusterObjectId` adds the cluster, and `ViewObjectId` is the form that the editor's
+ * views exchange.
  */
 
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
@@ -9,14 +10,18 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 /** Identifies an object in a cluster, in whichever API version it is written. */
 export type ObjectId = string & { readonly brand: "ObjectId" };
 
-/** Identifies an object in one API version. Its fields differ between versions, so what is read or cached has this ID. */
+/**
+ * Identifies an object in one API version. Its fields differ between versions, so what is read or cached has this ID.
+ */
 export type VersionedId = string & { readonly brand: "VersionedId" };
 
 /** A deployer may give these a namespace, which the API server drops. */
 const clusterScopedKinds = ["Namespace", "CustomResourceDefinition", "PersistentVolume"];
 
 export function getObjectId(key: ObjectKey): ObjectId {
-  return [getGroupKind(key), clusterScopedKinds.includes(key.kind) ? "" : (key.namespace ?? ""), key.name].join("\n") as ObjectId;
+  return [getGroupKind(key), clusterScopedKinds.includes(key.kind) ? "" : (key.namespace ?? ""), key.name].join(
+    "\n",
+  ) as ObjectId;
 }
 
 export function getVersionedId({ apiVersion, kind, namespace, name }: ObjectKey): VersionedId {

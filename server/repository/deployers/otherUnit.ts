@@ -20,12 +20,17 @@ export interface TrackingUnit {
 
 /** The units that the object's tracking metadata names, if their tool has an entry in it and is not `ownTool`. */
 export function listTrackingUnits(live: LiveObject, ownTool: Deployer | undefined): readonly TrackingUnit[] {
-  const managers = new Set(live.managedFields.flatMap(({ manager, subresource }) => (subresource === "" ? manager : [])));
+  const managers = new Set(
+    live.managedFields.flatMap(({ manager, subresource }) => (subresource === "" ? manager : [])),
+  );
   return [...groupBy(managers, findTool)].flatMap(([deployer, toolManagers]) => {
     // Every tool that embeds Helm writes Helm's release annotations. If the applier is such a tool, they name its own
     // release, not another unit.
     const isOwnRelease = deployer === helmCliDeployer && isHelmManager(ownTool?.manager ?? "");
-    const owner = deployer === undefined || deployer === ownTool || isOwnRelease ? undefined : deployer.findTrackingOwner(live.object, {});
+    const owner =
+      deployer === undefined || deployer === ownTool || isOwnRelease
+        ? undefined
+        : deployer.findTrackingOwner(live.object, {});
     return deployer === undefined || owner === undefined ? [] : { deployer, owner, managers: toolManagers };
   });
 }
@@ -47,19 +52,22 @@ export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject):
   // Flux's helm-controller and the helm command may act on one and the same release.
   const trackingRelease = helmCliDeployer.findTrackingOwner(live.object, {});
   const isOwnRelease =
-    trackingRelease !== undefined && config.release !== undefined && isSameTrackingOwner(trackingRelease, config.release);
+    trackingRelease !== undefined &&
+    config.release !== undefined &&
+    isSameTrackingOwner(trackingRelease, config.release);
 
   for (const deployer of deployers) {
     const tracker = deployer.findTrackingOwner(live.object, deployer === unitDeployer ? config : {});
     if (tracker === undefined) continue;
     const isHelm = isReleaseDeployer(deployer);
-    // A tool's labels stay on an object after it moves to another tool, so they count only if that tool wrote more recently than this
-    // unit's deployer.
+    // A tool's labels stay on an object after it moves to another tool, so they count only if that tool wrote more
+    // recently than this unit's deployer.
     const isOtherUnit =
       deployer === unitDeployer
         ? !isSameTrackingOwner(tracker, unitIdentity)
         : !(isHelm && isOwnRelease) && findLastWriteTime(deployer, live) > findLastWriteTime(unitDeployer, live);
-    const namespacePrefix = tracker.name === unitIdentity.name && tracker.namespace !== undefined ? `${tracker.namespace}/` : "";
+    const namespacePrefix =
+      tracker.name === unitIdentity.name && tracker.namespace !== undefined ? `${tracker.namespace}/` : "";
     if (!isOtherUnit) continue;
     const { keepAnnotation } = deployer.getPrunePolicy({}, null);
     const areTwoReleases = isHelm && !isOwnRelease && isReleaseDeployer(unitDeployer);
@@ -80,7 +88,11 @@ function isReleaseDeployer({ manager }: Deployer): boolean {
 function findManualUpgrade(live: LiveObject): CompetingUnit | undefined {
   const fluxTime = findLastWriteTime(fluxHelmRelease, live);
   if (fluxTime === 0 || findLastWriteTime(helmCliDeployer, live) <= fluxTime) return undefined;
-  return { name: "the helm command", keepAnnotation: helmCliDeployer.getPrunePolicy({}, null).keepAnnotation, release: "same" };
+  return {
+    name: "the helm command",
+    keepAnnotation: helmCliDeployer.getPrunePolicy({}, null).keepAnnotation,
+    release: "same",
+  };
 }
 
 /** The HelmRelease that a live object's labels name. */
@@ -104,13 +116,17 @@ export function isStillUpgrading(answer: LiveLookupResult, release: TrackingOwne
     return hasFluxEntry && findLastWriteTime(fluxHelmRelease, member) >= findLastWriteTime(helmCliDeployer, member);
   }
   const helmRelease = answer.live.object;
-  const [releaseName, targetNamespace] = ["releaseName", "targetNamespace"].map((key) => stringAt(helmRelease, "spec", key));
+  const [releaseName, targetNamespace] = ["releaseName", "targetNamespace"].map((key) =>
+    stringAt(helmRelease, "spec", key),
+  );
   const name = composeReleaseName(stringAt(helmRelease, "metadata", "name") ?? "", releaseName, targetNamespace);
   return name === release.name && valueAt(helmRelease, "spec", "suspend") !== true;
 }
 
 function findLastWriteTime(deployer: Deployer, { managedFields }: LiveObject): number {
   return managedFields
-    .filter(({ manager, subresource }) => subresource === "" && deployer.matchesApplier({ manager, with: "server-side" }))
+    .filter(
+      ({ manager, subresource }) => subresource === "" && deployer.matchesApplier({ manager, with: "server-side" }),
+    )
     .reduce((newestTime, entry) => Math.max(newestTime, getEntryTime(entry)), 0);
 }

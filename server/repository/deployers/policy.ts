@@ -1,4 +1,7 @@
-/** Resolves who applies an object and by which policy. Precedence: the user's configuration, the unit's deployer, then managedFields. */
+/**
+ * Resolves who applies an object and by which policy. Precedence: the user's configuration, the unit's deployer, then
+ * managedFields.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
@@ -6,15 +9,22 @@ import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/own
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import type { MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
-import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTrackingOwner } from "./deployer.ts";
+import {
+  type ApplyRequest,
+  type Deployer,
+  type DeployerConfig,
+  describeController,
+  isSameTrackingOwner,
+} from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { predictRemovalOfHook, type RunningHook } from "./helm/hooks.ts";
 import { predictMoveOfRelease } from "./helm/uninstall.ts";
 import { findDeployer, findDeployerOfApplier, hasCascadingDeletion } from "./registry.ts";
 
 /**
- * Returns the unit's deployer as the applier; undefined if the unit has none. It takes precedence over another tool that managedFields name
- * (`recordedApplier`). `getMajorityApplier` is called only for an object that the deployer has not applied yet.
+ * Returns the unit's deployer as the applier; undefined if the unit has none. It takes precedence over another tool
+ * that managedFields name (`recordedApplier`). `getMajorityApplier` is called only for an object that the deployer has
+ * not applied yet.
  */
 export function findUnitApplier(
   request: ApplyRequest,
@@ -25,9 +35,16 @@ export function findUnitApplier(
   const deployer = findDeployer(request) ?? (lastRelease && helmCliDeployer);
   if (deployer === undefined) return undefined;
   // If another Helm release owns the object, its managedFields say nothing about this release's apply method.
-  const trackingRelease = deployer === helmCliDeployer && live !== undefined ? deployer.findTrackingOwner(live.object, request) : undefined;
-  const isOtherRelease = trackingRelease !== undefined && !isSameTrackingOwner(trackingRelease, release ?? trackingRelease);
-  if (recordedApplier.decided && deployer.matchesApplier(recordedApplier) && !recordedApplier.isMethodAssumed && !isOtherRelease)
+  const trackingRelease =
+    deployer === helmCliDeployer && live !== undefined ? deployer.findTrackingOwner(live.object, request) : undefined;
+  const isOtherRelease =
+    trackingRelease !== undefined && !isSameTrackingOwner(trackingRelease, release ?? trackingRelease);
+  if (
+    recordedApplier.decided &&
+    deployer.matchesApplier(recordedApplier) &&
+    !recordedApplier.isMethodAssumed &&
+    !isOtherRelease
+  )
     return recordedApplier;
   const vote = getMajorityApplier();
   const neighbourApplier = vote !== undefined && deployer.matchesApplier(vote) ? vote : undefined;
@@ -40,13 +57,21 @@ export function findUnitApplier(
   return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence };
 }
 
-/** Adjusts an applier for the deployer's options and the object's annotations. An apply method that the user configured is kept. */
-export function adjustApplierForDeployer(applier: Applier, request: ApplyRequest, isMethodConfigured: boolean): Applier {
+/**
+ * Adjusts an applier for the deployer's options and the object's annotations. An apply method that the user configured
+ * is kept.
+ */
+export function adjustApplierForDeployer(
+  applier: Applier,
+  request: ApplyRequest,
+  isMethodConfigured: boolean,
+): Applier {
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return applier;
   const deployerRequest = restrictRequestToDeployer(deployer, request);
   const choice = deployer.chooseApply(deployerRequest, applier.with);
-  if (choice.skipReason !== undefined) return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
+  if (choice.skipReason !== undefined)
+    return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
   const method = isMethodConfigured ? applier.with : choice.method;
   const isForced = method === "server-side" && choice.isForced === true;
   if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
@@ -62,7 +87,10 @@ export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): App
   return deployer.policy(restrictRequestToDeployer(deployer, request), applier.with);
 }
 
-/** What the unit renders in place of a removed object: another object, or a Helm hook of the same name, which `running` describes if it runs. */
+/**
+ * What the unit renders in place of a removed object: another object, or a Helm hook of the same name, which `running`
+ * describes if it runs.
+ */
 interface Replacement {
   readonly successor?: { readonly namespace: string | undefined } | undefined;
   readonly hook?: { readonly running: RunningHook | undefined } | undefined;
@@ -85,7 +113,8 @@ export function resolvePrunedObjects(
   return objects.map((liveObject) => {
     const policy = predictPruning(liveObject);
     const [key = "", value = ""] = policy.keepAnnotation.split(": ");
-    const annotatedObject = policy.keepsManualAnnotation && withValueAtKeyPath(liveObject, ["metadata", "annotations", key], value);
+    const annotatedObject =
+      policy.keepsManualAnnotation && withValueAtKeyPath(liveObject, ["metadata", "annotations", key], value);
     return {
       ...policy,
       ...(annotatedObject && { isKeptIfAnnotated: predictPruning(annotatedObject).notPrunedReason !== undefined }),

@@ -1,7 +1,12 @@
 /** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
 import type { Conflict } from "../../../shared/apply/model.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { ApplyMethod, LiveLookupResult, LiveSource, ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
+import type {
+  ApplyMethod,
+  LiveLookupResult,
+  LiveSource,
+  ManagerNameSettings,
+} from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { Rendering } from "../render/model.ts";

@@ -5,7 +5,14 @@ import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { argoApplicationDeployer } from "./argo/application.ts";
 import { readApplicationDestination } from "./argo/destination.ts";
-import type { CascadingDeletion, ControllerObject, Deployer, DeployerConfig, MigrationAdvice, SettingsObjectKeys } from "./deployer.ts";
+import type {
+  CascadingDeletion,
+  ControllerObject,
+  Deployer,
+  DeployerConfig,
+  MigrationAdvice,
+  SettingsObjectKeys,
+} from "./deployer.ts";
 import type { Destination } from "./destination.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import { readKubeConfigDestination } from "./flux/destination.ts";
@@ -16,16 +23,32 @@ import { helmfileDiscovery } from "./helmfile/discovery.ts";
 import type { UnitGeneration } from "./unitGeneration.ts";
 import type { InputHandling } from "./unitInputs.ts";
 
-/** All deployers, in matching order. Helm comes last, since it also matches the field managers of programs that embed it. */
-export const deployers: readonly Deployer[] = [fluxKustomization, fluxHelmRelease, argoApplicationDeployer, helmCliDeployer];
+/**
+ * All deployers, in matching order. Helm comes last, since it also matches the field managers of programs that embed
+ * it.
+ */
+export const deployers: readonly Deployer[] = [
+  fluxKustomization,
+  fluxHelmRelease,
+  argoApplicationDeployer,
+  helmCliDeployer,
+];
 
-/** All unit discoveries. helmfile has no deployer of its own: it only declares releases, and the Helm command applies them. */
-export const unitDiscoveries: readonly UnitDiscovery[] = [...deployers.flatMap(({ discovery }) => discovery ?? []), helmfileDiscovery];
+/**
+ * All unit discoveries. helmfile has no deployer of its own: it only declares releases, and the Helm command applies
+ * them.
+ */
+export const unitDiscoveries: readonly UnitDiscovery[] = [
+  ...deployers.flatMap(({ discovery }) => discovery ?? []),
+  helmfileDiscovery,
+];
 
 export const unitGenerations: readonly UnitGeneration[] = deployers.flatMap(({ generation }) => generation ?? []);
 
 /** The kinds whose deployer can answer a change of the controller object with an uninstall. */
-export const reinstallingKinds: readonly string[] = deployers.flatMap(({ kind, mayReinstall }) => (mayReinstall && kind) || []);
+export const reinstallingKinds: readonly string[] = deployers.flatMap(
+  ({ kind, mayReinstall }) => (mayReinstall && kind) || [],
+);
 
 /** The deployer of a unit; undefined for files that kubectl or an unknown tool applies. */
 export function findDeployer({ controller, release }: DeployerConfig): Deployer | undefined {
@@ -59,7 +82,9 @@ export function findInputHandling(controller: ControllerObject | undefined): Inp
 
 /** Lists the ConfigMaps and Secrets from which a unit takes values or variables, by its written spec. */
 export function listValueSources(controller: ControllerObject | undefined): readonly ObjectKey[] {
-  return findInputHandling(controller)?.listValueSources(valueAt(controller?.value, "spec"), controller?.namespace) ?? [];
+  return (
+    findInputHandling(controller)?.listValueSources(valueAt(controller?.value, "spec"), controller?.namespace) ?? []
+  );
 }
 
 /** Whether an object opts out of the substitution of variables, by whichever tool. */

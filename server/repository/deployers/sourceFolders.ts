@@ -17,11 +17,20 @@ import {
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import { createRenderProblemAt, throwFailureAt, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../render/refusals.ts";
+import {
+  createRenderProblemAt,
+  throwFailureAt,
+  throwRenderError,
+  throwRenderErrorAt,
+  toRenderProblem,
+} from "../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 
 export interface GitFolder {
-  /** Set if the deployer object itself comes from this source, which is therefore this repository even without a known URL. */
+  /**
+   * Set if the deployer object itself comes from this source, which is therefore this repository even without a known
+   * URL.
+   */
   readonly isParentsSource?: boolean;
   readonly readBy: Omit<GitSource, "isIgnored">;
   readonly url: string | undefined;
@@ -31,23 +40,31 @@ export interface GitFolder {
   /** Set if the deployer's object says whether `ref` is a branch. Otherwise the clone's refs tell. */
   readonly isPinned?: boolean | undefined;
   readonly path: string;
-  /** How far below the folder the deployer reads submodules, unless a kustomization lists the files. Undefined if it checks none out. */
+  /**
+   * How far below the folder the deployer reads submodules, unless a kustomization lists the files. Undefined if it
+   * checks none out.
+   */
   readonly readsSubmodules?: "all" | "of a chart" | undefined;
 }
 
 const maxWalkedEntries = 10_000;
 
 /**
- * Whether a Git URL may refer to this repository. True also if it cannot be compared: the URL is missing or has a variable, or there are no
- * remotes.
+ * Whether a Git URL may refer to this repository. True also if it cannot be compared: the URL is missing or has a
+ * variable, or there are no remotes.
  */
 export function mayBeThisRepository(url: string | undefined, remotes: readonly string[]): boolean {
-  return url === undefined || url.includes("${") || remotes.length === 0 || remotes.some((remote) => isSameRepository(url, remote));
+  return (
+    url === undefined ||
+    url.includes("${") ||
+    remotes.length === 0 ||
+    remotes.some((remote) => isSameRepository(url, remote))
+  );
 }
 
 /**
- * Opens the folder that a Git source names. A branch of this repository is the working tree, since that is what will be pushed to it. A
- * pinned revision is read from the clone, and anything else from a fetched checkout.
+ * Opens the folder that a Git source names. A branch of this repository is the working tree, since that is what will be
+ * pushed to it. A pinned revision is read from the clone, and anything else from a fetched checkout.
  */
 export async function openGitFolder(
   gitFolder: GitFolder,
@@ -60,7 +77,13 @@ export async function openGitFolder(
   const isOwn = mayBeThisRepository(url, remotes);
   const isPinned = isOwn && url !== undefined && (await isPinnedRef(gitFolder, workspace));
   if (isOwn && !isPinned && sourceCommit !== undefined) {
-    const former = { ...gitFolder, url: url ?? remotes[0] ?? "", ref: sourceCommit, rangeOf: undefined, isPinned: true };
+    const former = {
+      ...gitFolder,
+      url: url ?? remotes[0] ?? "",
+      ref: sourceCommit,
+      rangeOf: undefined,
+      isPinned: true,
+    };
     return openGitFolder(former, remotes, errorLocation, { ...workspace, sourceCommit: undefined });
   }
   const folder = isOwn && !isPinned ? await repository.resolvePath(gitFolder.path) : undefined;
@@ -70,16 +93,27 @@ export async function openGitFolder(
     await checkSubmodules({ folder, top: repository.top }, gitFolder, errorLocation, workspace);
     await workspace.assertReadable(folder, repository.top, errorLocation);
   }
-  if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder))))
+  if (
+    folder !== undefined &&
+    ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder)))
+  )
     return { folder, top: repository.top };
   // Fail instead of fetching a branch of this repository: the remote branch may still have a folder that the working
   // tree has deleted.
   if (url === undefined || (folder !== undefined && remotes.length > 0)) {
-    const alternativeAdvice = isDefaultBranch(ref) ? "check the repository that holds it" : `run the check on the branch ${ref}`;
-    if (!isDefaultBranch(ref) || (url === undefined && !gitFolder.isParentsSource) || url?.includes("${")) workspace.markSourceUncertain();
-    throwFailureAt(errorLocation, `${gitFolder.path} is not in this repository`, `Correct the path, or ${alternativeAdvice}`, {
-      missingPath: folder ?? gitFolder.path,
-    });
+    const alternativeAdvice = isDefaultBranch(ref)
+      ? "check the repository that holds it"
+      : `run the check on the branch ${ref}`;
+    if (!isDefaultBranch(ref) || (url === undefined && !gitFolder.isParentsSource) || url?.includes("${"))
+      workspace.markSourceUncertain();
+    throwFailureAt(
+      errorLocation,
+      `${gitFolder.path} is not in this repository`,
+      `Correct the path, or ${alternativeAdvice}`,
+      {
+        missingPath: folder ?? gitFolder.path,
+      },
+    );
   }
   if (isPinned) workspace.markPinned();
   const remote = {
@@ -97,7 +131,8 @@ export async function openGitFolder(
   });
   const sourceFolder = { folder: joinWithin(top, gitFolder.path), top, remote };
   await checkSubmodules(sourceFolder, gitFolder, errorLocation, workspace);
-  // A tag or commit of this repository does not move. A fetched branch may be out of date, and so may the tags that a range selects among.
+  // A tag or commit of this repository does not move. A fetched branch may be out of date, and so may the tags that a
+  // range selects among.
   const isFixedRevision = isPinned && rangeOf === undefined && remotes.length > 0 && !url.includes("${");
   if (!(await pathExists(sourceFolder.folder)))
     (isFixedRevision ? throwFailureAt : throwRenderErrorAt)(
@@ -127,7 +162,10 @@ export function looksPinned(ref: string): boolean {
   return /^(?:(?=[a-f]*\d)[\da-f]{7,64}$|v?\d+\.\d+\.\d|refs\/tags\/)/.test(ref);
 }
 
-/** Reports the submodules that the deployer would read and that are not checked out, since their objects would look deleted. */
+/**
+ * Reports the submodules that the deployer would read and that are not checked out, since their objects would look
+ * deleted.
+ */
 async function checkSubmodules(
   { folder, top, remote }: SourceFolder,
   { readsSubmodules }: GitFolder,
@@ -142,16 +180,22 @@ async function checkSubmodules(
     const problem = createRenderProblemAt(
       errorLocation,
       `${toSlashes(path.relative(top, submodule))} is a submodule that is not checked out`,
-      remote === undefined ? "Run git submodule update --init --recursive" : "Check it in a clone that has its submodules",
+      remote === undefined
+        ? "Run git submodule update --init --recursive"
+        : "Check it in a clone that has its submodules",
       "remote",
     );
     if (isWithin(folder, submodule)) throwRenderError(problem);
     if (!isWithin(submodule, folder) || (await hasKustomization(folder))) continue;
-    if (readsSubmodules === "all" || (await pathExists(path.join(folder, "Chart.yaml")))) workspace.reportOmission(problem);
+    if (readsSubmodules === "all" || (await pathExists(path.join(folder, "Chart.yaml"))))
+      workspace.reportOmission(problem);
   }
 }
 
-export async function hasKustomization(folder: string, exists: (file: string) => Promise<boolean> = pathExists): Promise<boolean> {
+export async function hasKustomization(
+  folder: string,
+  exists: (file: string) => Promise<boolean> = pathExists,
+): Promise<boolean> {
   return (await Promise.all(kustomizationNames.map((name) => exists(path.join(folder, name))))).includes(true);
 }
 
@@ -183,25 +227,39 @@ export async function walkFolder(
     const diskEntries = await listFolder(folder).catch(() =>
       typesByName.size > 0
         ? []
-        : throwRenderErrorAt(errorLocation, `${path.basename(folder)} is not a readable folder`, "Check the path and its permissions"),
+        : throwRenderErrorAt(
+            errorLocation,
+            `${path.basename(folder)} is not a readable folder`,
+            "Check the path and its permissions",
+          ),
     );
-    for (const entry of diskEntries) typesByName.set(entry.name, entry.isDirectory() ? "folder" : entry.isSymbolicLink() ? "link" : "file");
+    for (const entry of diskEntries)
+      typesByName.set(entry.name, entry.isDirectory() ? "folder" : entry.isSymbolicLink() ? "link" : "file");
     typesByName.delete(".git");
     entryCount += typesByName.size;
     if (entryCount > maxWalkedEntries)
-      throwRenderErrorAt(errorLocation, `${path.basename(root)} holds too many files`, "List its manifests in a kustomization.yaml");
+      throwRenderErrorAt(
+        errorLocation,
+        `${path.basename(root)} holds too many files`,
+        "List its manifests in a kustomization.yaml",
+      );
     for (const [name, type] of [...typesByName].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const file = path.join(folder, name);
-      if ((await visit({ file, name: toSlashes(path.relative(root, file)), type })) && type === "folder") await walk(file);
+      if ((await visit({ file, name: toSlashes(path.relative(root, file)), type })) && type === "folder")
+        await walk(file);
     }
   }
   await walk(root);
 }
 
 /**
- * Moves source locations inside a fetched checkout to the field that references the checkout, so that no finding or fix points into the
- * cache.
+ * Moves source locations inside a fetched checkout to the field that references the checkout, so that no finding or fix
+ * points into the cache.
  */
-export function relocateToDeclaringField(rendering: Rendering, { top, remote }: SourceFolder, declaringField: LocatedValue): Rendering {
+export function relocateToDeclaringField(
+  rendering: Rendering,
+  { top, remote }: SourceFolder,
+  declaringField: LocatedValue,
+): Rendering {
   return remote === undefined ? rendering : relocateSourcesToEntry(rendering, top, declaringField);
 }

@@ -1,6 +1,6 @@
 /**
- * What follows from `ApplyUnit.tool` alone. A `Deployer` models one kind of controller object or command, so Flux has two, and kubectl and
- * helmfile have none. A profile exists for every unit, also before it is rendered.
+ * What follows from `ApplyUnit.tool` alone. A `Deployer` models one kind of controller object or command, so Flux has
+ * two, and kubectl and helmfile have none. A profile exists for every unit, also before it is rendered.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -11,7 +11,10 @@ import type { ControllerObject, DeployerConfig } from "./deployer.ts";
 
 export interface ToolProfile {
   readonly displayName: string;
-  /** Whether the tool is merely assumed, because nothing declares who applies the files. Such a unit is known only by its paths. */
+  /**
+   * Whether the tool is merely assumed, because nothing declares who applies the files. Such a unit is known only by
+   * its paths.
+   */
   readonly isAssumed: boolean;
   /** Whether the tool records what it has applied, so that it can delete what leaves the unit. */
   readonly keepsInventory: boolean;
@@ -39,7 +42,9 @@ export interface FolderHandling {
    * Set if building a folder never needs the cluster's capabilities. A build that inflates Helm charts does need them.
    */
   readonly isClusterIndependent?: true;
-  /** Set if the tool never has a default namespace, so that an object which it applies without one is cluster-scoped. */
+  /**
+   * Set if the tool never has a default namespace, so that an object which it applies without one is cluster-scoped.
+   */
   readonly lacksDefaultNamespace?: true;
   readonly decryptsSops?: true;
   readonly evaluatesJsonnet?: true;
@@ -49,7 +54,10 @@ export interface FolderHandling {
 export interface ChartHandling {
   /** Whether Helm stores a release. Otherwise the chart is only rendered. */
   readonly storesRelease: boolean;
-  /** Set if the unit is one run of the user's own helm program. Its release identifies it, and no other unit is applied first. */
+  /**
+   * Set if the unit is one run of the user's own helm program. Its release identifies it, and no other unit is applied
+   * first.
+   */
   readonly isStandaloneRelease?: true;
   /** Set if an upgrade can reuse the values of the last release. Otherwise the tool sends all of its own. */
   readonly reusesStoredValues?: true;

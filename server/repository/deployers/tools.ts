@@ -1,4 +1,6 @@
-/** The profile of every tool. Code outside this folder reads a profile, and never compares `ApplyUnit.tool` with a name. */
+/**
+ * The profile of every tool. Code outside this folder reads a profile, and never compares `ApplyUnit.tool` with a name.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
@@ -35,7 +37,11 @@ const profilesByTool: Readonly<Record<ApplyUnit["tool"], ToolProfile>> = {
     isAssumed: false,
     keepsInventory: true,
     folders: { alwaysUsesKustomize: true, isClusterIndependent: true, lacksDefaultNamespace: true, decryptsSops: true },
-    charts: { storesRelease: true, overwritesCrds: true, patchAdvice: "with a patch in postRenderers of the HelmRelease" },
+    charts: {
+      storesRelease: true,
+      overwritesCrds: true,
+      patchAdvice: "with a patch in postRenderers of the HelmRelease",
+    },
     records: { listTrackingLabels: listFluxOwnerLabels, createStatus: createFluxStatus },
   },
   argo: {

@@ -1,4 +1,7 @@
-/** Handles inputs that a deployer may render differently than we do, by refusing the unit or marking the affected fields as unknown. */
+/**
+ * Handles inputs that a deployer may render differently than we do, by refusing the unit or marking the affected fields
+ * as unknown.
+ */
 
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
@@ -9,10 +12,14 @@ import { throwRenderErrorAt } from "../render/refusals.ts";
 import { hasNonZeroValue } from "./locatedFields.ts";
 
 /**
- * Throws `RenderError` for an option that is not in `knownOptions`, since it could change any object. `label` names the options in the message,
- * such as "source.helm".
+ * Throws `RenderError` for an option that is not in `knownOptions`, since it could change any object. `label` names the
+ * options in the message, such as "source.helm".
  */
-export function refuseUnknownOptions(options: LocatedValue | undefined, label: string, knownOptions: readonly string[]): void {
+export function refuseUnknownOptions(
+  options: LocatedValue | undefined,
+  label: string,
+  knownOptions: readonly string[],
+): void {
   for (const [name, option] of options === undefined ? [] : getFields(options)) {
     if (!knownOptions.includes(name) && hasNonZeroValue(option.value))
       throwRenderErrorAt(
@@ -25,21 +32,34 @@ export function refuseUnknownOptions(options: LocatedValue | undefined, label: s
 }
 
 /** Returns the path (keys and list indexes) of each string that satisfies the predicate. */
-export function findMatchingStringPaths(value: Value, predicate: (text: string) => boolean, parentKeys: KeyPath = []): readonly KeyPath[] {
+export function findMatchingStringPaths(
+  value: Value,
+  predicate: (text: string) => boolean,
+  parentKeys: KeyPath = [],
+): readonly KeyPath[] {
   if (!isCollection(value)) return typeof value === "string" && predicate(value) ? [parentKeys] : [];
-  return [...value.entries()].flatMap(([key, child]) => findMatchingStringPaths(child, predicate, [...parentKeys, key]));
+  return [...value.entries()].flatMap(([key, child]) =>
+    findMatchingStringPaths(child, predicate, [...parentKeys, key]),
+  );
 }
 
 /**
- * Marks the rendered fields whose strings satisfy `isUnknown` as depending on an unknown input. `inputName` completes the message "depends
- * on …".
+ * Marks the rendered fields whose strings satisfy `isUnknown` as depending on an unknown input. `inputName` completes
+ * the message "depends on …".
  */
-export function markUnknownStrings(rendering: Rendering, inputName: string, isUnknown: (text: string) => boolean): Rendering {
+export function markUnknownStrings(
+  rendering: Rendering,
+  inputName: string,
+  isUnknown: (text: string) => boolean,
+): Rendering {
   const objects = rendering.objects.map((object) => {
     const fieldPointers = findMatchingStringPaths(object.value, isUnknown).map(toJsonPointer);
     return fieldPointers.length === 0
       ? object
-      : { ...object, unknownInputs: [...(object.unknownInputs ?? []), { name: inputName, fields: fieldPointers, incomplete: [] }] };
+      : {
+          ...object,
+          unknownInputs: [...(object.unknownInputs ?? []), { name: inputName, fields: fieldPointers, incomplete: [] }],
+        };
   });
   return { ...rendering, objects };
 }

@@ -1,4 +1,7 @@
-/** How a tool makes controller objects from a generator, such as Applications from an ApplicationSet. They exist only in the cluster. */
+/**
+ * How a tool makes controller objects from a generator, such as Applications from an ApplicationSet. They exist only in
+ * the cluster.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
@@ -8,7 +11,12 @@ import type { ApplyUnit } from "./applyUnit.ts";
 export interface UnitGeneration {
   readonly tool: ApplyUnit["tool"];
   /** The generated controller objects, as they are listed. */
-  readonly resource: { readonly apiVersion: string; readonly kind: string; readonly plural: string; readonly usualNamespace: string };
+  readonly resource: {
+    readonly apiVersion: string;
+    readonly kind: string;
+    readonly plural: string;
+    readonly usualNamespace: string;
+  };
   /** The user's way to see what a generator makes. */
   readonly previewCommand: string;
   isGenerator(object: Value): boolean;
@@ -16,7 +24,9 @@ export interface UnitGeneration {
   deploysFromRepository(liveController: Value, repository: Repository): boolean;
   /** Returns what the generator does with a controller object that it no longer makes. */
   getPrunePolicy(generator: Value): PrunePolicy;
-  /** Finds the owned objects that it no longer makes. `isDeployedHere`: a unit of this cluster applies the generator. */
+  /**
+   * Finds the owned objects that it no longer makes. `isDeployedHere`: a unit of this cluster applies the generator.
+   */
   findUngenerated(
     generator: Value,
     ownedObjects: readonly Value[],

@@ -1,4 +1,7 @@
-/** What a deployer or a check of a whole unit reports, before the user's severities and suppressions make a `Finding` of it. */
+/**
+ * What a deployer or a check of a whole unit reports, before the user's severities and suppressions make a `Finding` of
+ * it.
+ */
 import type { FindingStatement, Severity } from "../../../shared/ownership/model/finding.ts";
 import type { UnitRule } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "./applyUnit.ts";

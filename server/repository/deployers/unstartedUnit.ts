@@ -11,6 +11,8 @@ export function leaveUnstarted(name: string, decision: UnitDecision): UnitRun {
       isRacy && (step.action === "delete" || step.action === "replace")
         ? { when: "maybe", cause: "race", condition: "Suspending the unit in the same commit may come too late" }
         : { when: "later", cause: cause === "suspended" ? "suspended" : "not-started" },
-    findings: [{ rule: deferredApply, verdict: "note", detail: `Nothing of ${name} is applied: ${reason}`, advice, ...severity }],
+    findings: [
+      { rule: deferredApply, verdict: "note", detail: `Nothing of ${name} is applied: ${reason}`, advice, ...severity },
+    ],
   };
 }

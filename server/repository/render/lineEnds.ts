@@ -1,10 +1,14 @@
 /**
- * Gives a tool the line ends that a deployer gets from Git. They matter wherever bytes are hashed or embedded, and not to parsed YAML.
- * Invariant: only what the tool reads is converted. Texts stay as the editor has them, since source ranges are offsets into those.
+ * Gives a tool the line ends that a deployer gets from Git. They matter wherever bytes are hashed or embedded, and not
+ * to parsed YAML. Invariant: only what the tool reads is converted. Texts stay as the editor has them, since source
+ * ranges are offsets into those.
  */
 import type { GitSource } from "../../io/files/public.ts";
 
-/** Whether the deployer gets LF where this content has CRLF. A clone follows `eol=crlf`, and an archive has what was committed. */
+/**
+ * Whether the deployer gets LF where this content has CRLF. A clone follows `eol=crlf`, and an archive has what was
+ * committed.
+ */
 export async function hasLocalCrlf(file: string, content: Buffer, gitSource: GitSource | undefined): Promise<boolean> {
   if (gitSource?.findCrlfHandling === undefined || !content.includes("\r\n") || content.includes(0)) return false;
   const handling = await gitSource.findCrlfHandling(file);

@@ -42,13 +42,22 @@ export interface TextLocation {
 
 export function locateWholeFile(file: string, text: string): TextLocation {
   let lines: LineIndex | undefined;
-  return { file, toFileRange: ({ start, end }) => ({ start, end }), getLineIndex: () => (lines ??= createLineIndex(text)) };
+  return {
+    file,
+    toFileRange: ({ start, end }) => ({ start, end }),
+    getLineIndex: () => (lines ??= createLineIndex(text)),
+  };
 }
 
 /** Returns a location for generated text that maps every range to the value of `anchor`. */
 export function locateGeneratedText(anchor: LocatedValue): TextLocation {
   const valueRange = locateValue(anchor).value;
-  return { file: anchor.text.file, isSingleRange: true, getLineIndex: anchor.text.getLineIndex, toFileRange: () => valueRange };
+  return {
+    file: anchor.text.file,
+    isSingleRange: true,
+    getLineIndex: anchor.text.getLineIndex,
+    toFileRange: () => valueRange,
+  };
 }
 
 /** Assembles a list from values in several locations. The list itself is located at `anchor`. */
@@ -62,20 +71,32 @@ export function assembleLocatedMap(fields: ReadonlyMap<string, LocatedValue>, an
 }
 
 /** Gives each child of a map or list its own location. A scalar is returned as it is. */
-export function locateChildren(parent: LocatedValue, locate: (child: Value, key: string | number) => LocatedValue): LocatedValue {
+export function locateChildren(
+  parent: LocatedValue,
+  locate: (child: Value, key: string | number) => LocatedValue,
+): LocatedValue {
   const { value } = parent;
-  if (isMap(value)) return assembleLocatedMap(new Map([...value].map(([name, child]) => [name, locate(child, name)])), parent);
+  if (isMap(value))
+    return assembleLocatedMap(new Map([...value].map(([name, child]) => [name, locate(child, name)])), parent);
   return isList(value) ? assembleLocatedList(value.map(locate), parent) : parent;
 }
 
 /** Gives the value that results from expanding a template the source locations of the template's matching fields. */
 export function attachTemplateLocations(template: LocatedValue, value: Value): LocatedValue {
-  if (!isCollection(value)) return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };
-  const parts = new Map<string | number, LocatedValue>(isMap(value) ? getFields(template) : listItems(template).entries());
-  return locateChildren({ ...template, value }, (child, key) => attachTemplateLocations(parts.get(key) ?? template, child));
+  if (!isCollection(value))
+    return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };
+  const parts = new Map<string | number, LocatedValue>(
+    isMap(value) ? getFields(template) : listItems(template).entries(),
+  );
+  return locateChildren({ ...template, value }, (child, key) =>
+    attachTemplateLocations(parts.get(key) ?? template, child),
+  );
 }
 
-/** Parses a text's documents. Throws if they are not valid YAML. Of two equal keys the last counts, as in kubectl and Helm. */
+/**
+ * Parses a text's documents. Throws if they are not valid YAML. Of two equal keys the last counts, as in kubectl and
+ * Helm.
+ */
 export function parseLocatedDocuments(text: string, location: TextLocation): readonly LocatedValue[] {
   refuseLockedFile(location.file, text);
   return splitDocuments(text).flatMap((document) => {
@@ -84,10 +105,17 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
     const trees = evaluateTrees(parseResult);
     if (trees instanceof YamlError) {
       const failure = parseResult.error && { detail: `invalid YAML: ${trees.message}` };
-      throw new RenderError("broken", trees.message, { file: location.file, range: documentLocation.toFileRange(trees) }, { failure });
+      throw new RenderError(
+        "broken",
+        trees.message,
+        { file: location.file, range: documentLocation.toFileRange(trees) },
+        { failure },
+      );
     }
     return trees.flatMap(({ value, node, overriddenKeys }) =>
-      value === null ? [] : { value, node, key: undefined, text: documentLocation, ...(overriddenKeys.length > 0 && { overriddenKeys }) },
+      value === null
+        ? []
+        : { value, node, key: undefined, text: documentLocation, ...(overriddenKeys.length > 0 && { overriddenKeys }) },
     );
   });
 }
@@ -99,7 +127,8 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
 export function refuseLockedFile(file: string, text: string): void {
   if (isLfsPointer(text))
     throw new RenderError("broken", `${path.basename(file)} is a Git LFS pointer`, file, { nextStep: fetchLfsAdvice });
-  if (isLockedByGitCrypt(text)) throw new RenderError("encrypted", `${path.basename(file)} is encrypted with git-crypt`, file);
+  if (isLockedByGitCrypt(text))
+    throw new RenderError("encrypted", `${path.basename(file)} is encrypted with git-crypt`, file);
 }
 
 export function shiftLocation({ toFileRange, ...location }: TextLocation, delta: number): TextLocation {
@@ -169,7 +198,10 @@ export function locateStringSuffix(locatedString: LocatedValue, start: number): 
 }
 
 /** Extracts text embedded in a string, such as an inline patch. Only a literal block's lines map back to the file. */
-export function extractEmbeddedText(locatedString: LocatedValue): { readonly text: string; readonly location: TextLocation } {
+export function extractEmbeddedText(locatedString: LocatedValue): {
+  readonly text: string;
+  readonly location: TextLocation;
+} {
   const node = resolveAlias(locatedString.node);
   const text = typeof locatedString.value === "string" ? locatedString.value : "";
   const valueRange = locatedString.text.toFileRange(node);
@@ -180,14 +212,19 @@ export function extractEmbeddedText(locatedString: LocatedValue): { readonly tex
   const embeddedLines = createLineIndex(text);
   const firstLine = fileLines.positionAt(valueRange.start).line + 1;
   const firstNonBlankLine = text.split("\n").findIndex((line) => line.trim() !== "");
-  const indent = fileLines.lineText(firstLine + firstNonBlankLine).length - embeddedLines.lineText(firstNonBlankLine).length;
+  const indent =
+    fileLines.lineText(firstLine + firstNonBlankLine).length - embeddedLines.lineText(firstNonBlankLine).length;
   const toFileOffset = (offset: number): number => {
     const { line, column } = embeddedLines.positionAt(offset);
     return fileLines.offsetAt({ line: firstLine + line, column: indent + column });
   };
   return {
     text,
-    location: { file, getLineIndex, toFileRange: ({ start, end }) => ({ start: toFileOffset(start), end: toFileOffset(end) }) },
+    location: {
+      file,
+      getLineIndex,
+      toFileRange: ({ start, end }) => ({ start: toFileOffset(start), end: toFileOffset(end) }),
+    },
   };
 }
 
@@ -205,11 +242,17 @@ export function sliceLocatedText(locatedString: LocatedValue, start: number, end
   return {
     ...locatedString,
     value,
-    text: range === undefined ? locateGeneratedText(locatedString) : { ...locatedString.text, isText: true, toFileRange: () => range },
+    text:
+      range === undefined
+        ? locateGeneratedText(locatedString)
+        : { ...locatedString.text, isText: true, toFileRange: () => range },
   };
 }
 
-/** Parses a file's YAML documents. Returns none if it is invalid, as it may be during typing or before its variables are substituted. */
+/**
+ * Parses a file's YAML documents. Returns none if it is invalid, as it may be during typing or before its variables are
+ * substituted.
+ */
 export function parseDocumentsIfValid(file: string, text: string): readonly LocatedValue[] {
   return parseIfValid(() => parseLocatedDocuments(text, locateWholeFile(file, text))) ?? [];
 }

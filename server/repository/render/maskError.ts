@@ -1,11 +1,16 @@
-/** Hides Secret values in the error of a rendering tool. Such errors quote their input, and end up in logs and pull request comments. */
+/**
+ * Hides Secret values in the error of a rendering tool. Such errors quote their input, and end up in logs and pull
+ * request comments.
+ */
 
 const mask = "•••";
 
 /** Shorter texts are not masked, since they occur in any message by chance. */
 const minMaskedLength = 4;
 
-/** A shorter word of a longer secret is masked only where it stands alone, since it is part of other words by chance. */
+/**
+ * A shorter word of a longer secret is masked only where it stands alone, since it is part of other words by chance.
+ */
 const minEmbeddedWordLength = 8;
 
 /** Matches the words of at least `minMaskedLength` characters. */
@@ -13,8 +18,8 @@ const wordPattern = /[\p{L}\p{N}_+]{4,}/gu;
 const nonWordPattern = /[^\p{L}\p{N}_+]/u;
 
 /**
- * Patterns and replacements for input that Go's YAML libraries and templates quote in errors. Such input is masked whether or not it is
- * known to be secret.
+ * Patterns and replacements for input that Go's YAML libraries and templates quote in errors. Such input is masked
+ * whether or not it is known to be secret.
  */
 const quotedInputMasks: readonly (readonly [RegExp, string])[] = [
   [/\b(anchor) '.*' (referenced|value)/g, `$1 '${mask}' $2`],
@@ -25,18 +30,36 @@ const quotedInputMasks: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Masks `secrets` (the values that may end up in a Secret) in a message: each of their lines, and each of their words, since the message
- * may quote only part of a value. A word that contains a secret is masked whole, since a template may join values. Text that also occurs in
- * `publicTexts` (names and templates) stays visible; otherwise a user name such as "postgres" would hide what the error is about.
+ * Masks `secrets` (the values that may end up in a Secret) in a message: each of their lines, and each of their words,
+ * since the message may quote only part of a value. A word that contains a secret is masked whole, since a template may
+ * join values. Text that also occurs in `publicTexts` (names and templates) stays visible; otherwise a user name such
+ * as "postgres" would hide what the error is about.
  */
-export function maskSecretsInError(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
-  const withoutQuotedInputs = quotedInputMasks.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), message);
+export function maskSecretsInError(
+  message: string,
+  secrets: readonly string[],
+  publicTexts: readonly string[],
+): string {
+  const withoutQuotedInputs = quotedInputMasks.reduce(
+    (text, [pattern, replacement]) => text.replace(pattern, replacement),
+    message,
+  );
   const lines = new Set(secrets.flatMap((secret) => secret.split("\n")));
-  const quotedForms = [...lines].flatMap(listQuotedForms).filter((form) => form.length >= minMaskedLength && message.includes(form));
-  return maskSecretWords(maskSecretLines(withoutQuotedInputs, quotedForms, publicTexts), secrets, quotedForms, publicTexts);
+  const quotedForms = [...lines]
+    .flatMap(listQuotedForms)
+    .filter((form) => form.length >= minMaskedLength && message.includes(form));
+  return maskSecretWords(
+    maskSecretLines(withoutQuotedInputs, quotedForms, publicTexts),
+    secrets,
+    quotedForms,
+    publicTexts,
+  );
 }
 
-/** Masks the lines of secrets that `maskSecretWords` would leave partly or wholly readable, because they have punctuation or spaces. */
+/**
+ * Masks the lines of secrets that `maskSecretWords` would leave partly or wholly readable, because they have
+ * punctuation or spaces.
+ */
 function maskSecretLines(message: string, quotedForms: readonly string[], publicTexts: readonly string[]): string {
   return [...new Set(quotedForms)]
     .filter((form) => nonWordPattern.test(form) && !publicTexts.some((text) => text.includes(form)))
@@ -45,15 +68,22 @@ function maskSecretLines(message: string, quotedForms: readonly string[], public
 }
 
 /**
- * The forms in which a message may quote a line, or the value of a `key=value` line: as it is, with collapsed spaces, escaped by Go, or as
- * a template's `b64enc` prints it.
+ * The forms in which a message may quote a line, or the value of a `key=value` line: as it is, with collapsed spaces,
+ * escaped by Go, or as a template's `b64enc` prints it.
  */
 function listQuotedForms(line: string): readonly string[] {
   return [...new Set([line.trim(), line.slice(line.indexOf("=") + 1).trim()])].flatMap((text) => {
     const escapedText = JSON.stringify(text).slice(1, -1);
-    const htmlEscapedText = escapedText.replace(/[<>&]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
+    const htmlEscapedText = escapedText.replace(
+      /[<>&]/g,
+      (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
+    );
     const encodedText = text.length < minMaskedLength ? [] : [Buffer.from(text).toString("base64")];
-    return [...new Set([text, escapedText, htmlEscapedText, ...encodedText].flatMap((form) => [form, form.replace(/\s+/g, " ")]))];
+    return [
+      ...new Set(
+        [text, escapedText, htmlEscapedText, ...encodedText].flatMap((form) => [form, form.replace(/\s+/g, " ")]),
+      ),
+    ];
   });
 }
 

@@ -6,7 +6,11 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../../shared/ownership/model/renderFacts.ts";
+import type {
+  DeployerRejection,
+  UnknownTemplateInput,
+  UnsetVariables,
+} from "../../../shared/ownership/model/renderFacts.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -16,22 +20,36 @@ export interface Rendering {
   readonly objects: readonly RenderedObject[];
   /** The texts of all input files. Source ranges are offsets into these. */
   readonly files: ReadonlyMap<string, string>;
-  /** Inputs that set values without belonging to the unit: variable ConfigMaps, and patches of its Flux or Argo CD object. */
+  /**
+   * Inputs that set values without belonging to the unit: variable ConfigMaps, and patches of its Flux or Argo CD
+   * object.
+   */
   readonly outside?: ReadonlySet<string>;
   /**
-   * Set if source ranges were adjusted for edits made after the render. Locations that those edits removed are unknown until the next
-   * render.
+   * Set if source ranges were adjusted for edits made after the render. Locations that those edits removed are unknown
+   * until the next render.
    */
   readonly hasPendingEdits?: true;
-  /** Set if the rendering may be incomplete, because several sources could patch the Flux or Argo CD object that declares the unit. */
+  /**
+   * Set if the rendering may be incomplete, because several sources could patch the Flux or Argo CD object that
+   * declares the unit.
+   */
   readonly mayBeIncomplete?: true;
   /** Set if the source that the deployer reads is known, and not just assumed to be this repository. */
   readonly hasKnownSource?: boolean;
-  /** Set if kustomize inflated a chart, although the repository does not configure the deployer with `--enable-helm`. */
+  /**
+   * Set if kustomize inflated a chart, although the repository does not configure the deployer with `--enable-helm`.
+   */
   readonly assumesHelmEnabled?: true;
-  /** The kinds and names of the sync hooks that are new or edited. Known only against a simulated base, since no hook is compared. */
+  /**
+   * The kinds and names of the sync hooks that are new or edited. Known only against a simulated base, since no hook is
+   * compared.
+   */
   readonly editedHooks?: readonly string[];
-  /** Outlines of the hooks that only another operation runs, such as an uninstall. They serve only to compare two renderings. */
+  /**
+   * Outlines of the hooks that only another operation runs, such as an uninstall. They serve only to compare two
+   * renderings.
+   */
   readonly hookOutlines?: readonly Value[];
   /** Why rendering failed and `objects` is empty. */
   readonly refusal?: RenderProblem;
@@ -52,8 +70,8 @@ export interface Rendering {
   /** A chart's hooks that this operation does not run. They are not in `objects`. */
   readonly idleHooks?: readonly IdleHook[];
   /**
-   * Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered instead. `discarded`: they
-   * were not read either, and flags such as `--set` are all that replaces them.
+   * Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered
+   * instead. `discarded`: they were not read either, and flags such as `--set` are all that replaces them.
    */
   readonly storedValues?: "read" | "unread" | "discarded";
   /** For a chart: lists the values that may stop its templates from printing a key. */
@@ -116,23 +134,29 @@ export interface ChartSwitch {
 export interface RenderedObject {
   readonly value: Value;
   /**
-   * The source of each field by JSON pointer (`/spec/ports/0`); see `findFieldSource`. Fields with several or unknown sources are absent.
+   * The source of each field by JSON pointer (`/spec/ports/0`); see `findFieldSource`. Fields with several or unknown
+   * sources are absent.
    */
   readonly sources: ReadonlyMap<string, FieldSource>;
   /** The inputs that are unknown offline, each with the fields that the real apply may therefore render differently. */
   readonly unknownInputs?: readonly UnknownTemplateInput[];
-  /** The variables that have no value. Present, even if empty, whenever the deployer substitutes variables in the object. */
+  /**
+   * The variables that have no value. Present, even if empty, whenever the deployer substitutes variables in the
+   * object.
+   */
   readonly unsetVariables?: readonly UnsetVariables[];
   /** The entry of `helmCharts` that renders the object, and the kustomization that holds it. */
   readonly chartEntry?: { readonly file: string; readonly value: Value; readonly isFetched?: true };
-  /** Locates a field in a CRD's schema, if `sources` leaves those out. They are most of the fields of many repositories. */
+  /**
+   * Locates a field in a CRD's schema, if `sources` leaves those out. They are most of the fields of many repositories.
+   */
   readonly locateInSchema?: (pointer: string) => FieldSource | undefined;
 }
 
 export interface FieldSource {
   /**
-   * The absolute path of a manifest, patch, kustomization or generator input. Empty if the source text was just deleted; the
-   * value is then unknown until the next render.
+   * The absolute path of a manifest, patch, kustomization or generator input. Empty if the source text was just
+   * deleted; the value is then unknown until the next render.
    */
   readonly file: string;
   /** The value's range in the file. */
@@ -144,8 +168,8 @@ export interface FieldSource {
   /** Set if the source is a strategic merge patch, where null removes the field even if other files set it. */
   readonly isMerged?: true;
   /**
-   * The prefix and suffix that rendering added, such as `prod-` before a name or the image name before a tag. Both are empty for
-   * an unchanged value; undefined if the value was otherwise transformed, so that no edit can be derived.
+   * The prefix and suffix that rendering added, such as `prod-` before a name or the image name before a tag. Both are
+   * empty for an unchanged value; undefined if the value was otherwise transformed, so that no edit can be derived.
    */
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
@@ -157,14 +181,20 @@ export interface FieldSource {
     readonly around: FieldSource["around"];
     /** True if the value comes from the chart's defaults, because the release's own values do not set it. */
     readonly isChartDefault: boolean;
-    /** Set if kustomize changes the field, or part of it, after Helm, so that the chart value alone does not determine it. */
+    /**
+     * Set if kustomize changes the field, or part of it, after Helm, so that the chart value alone does not determine
+     * it.
+     */
     readonly isChangedByKustomize?: true;
   };
-  /** Set if this location only declares the field's origin, such as the line that names a packed or fetched chart. No fix may edit it. */
+  /**
+   * Set if this location only declares the field's origin, such as the line that names a packed or fetched chart. No
+   * fix may edit it.
+   */
   readonly isDeclaration?: true;
   /**
-   * For a field of a kustomization's remote base, its source in the download cache. Fixes read that source to write a patch, and never edit
-   * it.
+   * For a field of a kustomization's remote base, its source in the download cache. Fixes read that source to write a
+   * patch, and never edit it.
    */
   readonly remoteBaseSource?: FieldSource;
 }
@@ -189,15 +219,28 @@ export function hasFieldSetInFile(object: RenderedObject | undefined, file: stri
   return object !== undefined && listSourceFiles(object).has(file);
 }
 
-const listSourceFiles = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
+const listSourceFiles = memoize(
+  ({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)),
+);
 
 /**
- * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`, `encrypted`: the input was refused without
- * running anything. `plugin` also stands for an option that is not modelled. `unread`: a file that only the real apply has.
- * `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
+ * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`, `encrypted`: the input
+ * was refused without running anything. `plugin` also stands for an option that is not modelled. `unread`: a file that
+ * only the real apply has. `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported
+ * an error.
  */
 export interface RenderProblem {
-  readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "encrypted" | "unread" | "kubectl" | "failed";
+  readonly code:
+    | "remote"
+    | "plugin"
+    | "helm"
+    | "outside"
+    | "tooLarge"
+    | "broken"
+    | "encrypted"
+    | "unread"
+    | "kubectl"
+    | "failed";
   /** Set if the real tool fails too, whatever the unknown inputs are. Otherwise the problem is a gap. */
   readonly failure?: CertainFailure;
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
@@ -209,7 +252,10 @@ export interface RenderProblem {
   /** The range in `file`. */
   readonly range: Range;
   readonly nextStep?: string;
-  /** If known, the only kinds whose objects may be missing because of this refusal. Deletions of other kinds can still be predicted. */
+  /**
+   * If known, the only kinds whose objects may be missing because of this refusal. Deletions of other kinds can still
+   * be predicted.
+   */
   readonly kinds?: readonly string[];
   /** Set if the problem does not affect the first install of a release. */
   readonly isUpgradeOnly?: true;
@@ -222,7 +268,10 @@ export interface CertainFailure {
   readonly detail?: string;
   /** The input is sound, but the chart refuses it because of what it looks up in the cluster. */
   readonly isGuard?: true;
-  /** The kind of a `lookup` that the cluster does not serve. `withClusterProblems` checks that nothing installs it first. */
+  /**
+   * The kind of a `lookup` that the cluster does not serve. `withClusterProblems` checks that nothing installs it
+   * first.
+   */
   readonly missingKind?: Pick<ObjectKey, "apiVersion" | "kind"> & { readonly isInChartCrds: boolean };
   /** The file or folder whose absence is the cause. `confirmFailures` checks that not only this checkout lacks it. */
   readonly missingPath?: string;
@@ -243,7 +292,9 @@ export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCa
   failed: "render-failed",
 };
 
-type RenderErrorDetails = { readonly [Key in "nextStep" | "shortMessage" | "failure"]?: RenderProblem[Key] | undefined };
+type RenderErrorDetails = {
+  readonly [Key in "nextStep" | "shortMessage" | "failure"]?: RenderProblem[Key] | undefined;
+};
 
 /** An error that carries a `RenderProblem`. Thrown during rendering and caught by `Renderer.render`. */
 export class RenderError extends Error {
@@ -263,7 +314,10 @@ export class RenderError extends Error {
 export interface ChartIdentity {
   readonly name: string;
   readonly version: string;
-  /** What the deployer appends to the version: the source's revision, something that stays while the spec does, or something unknown. */
+  /**
+   * What the deployer appends to the version: the source's revision, something that stays while the spec does, or
+   * something unknown.
+   */
   readonly versionSuffix: "revision" | "stable" | "unknown" | undefined;
   readonly valuesDigest: string | undefined;
   /** Whether the chart is in this repository. */

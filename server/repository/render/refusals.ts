@@ -12,21 +12,43 @@ export function createRenderProblemAt(
   return { code, message: reason, nextStep, ...locateKey(offendingValue) };
 }
 
-export function throwRenderErrorAt(offendingValue: LocatedValue, reason: string, nextStep: string, code?: RenderProblem["code"]): never {
+export function throwRenderErrorAt(
+  offendingValue: LocatedValue,
+  reason: string,
+  nextStep: string,
+  code?: RenderProblem["code"],
+): never {
   return throwRenderError(createRenderProblemAt(offendingValue, reason, nextStep, code));
 }
 
-export function throwRenderError({ code, message, file, range, nextStep, shortMessage, failure }: RenderProblem): never {
+export function throwRenderError({
+  code,
+  message,
+  file,
+  range,
+  nextStep,
+  shortMessage,
+  failure,
+}: RenderProblem): never {
   throw new RenderError(code, message, { file, range }, { nextStep, shortMessage, failure });
 }
 
 /** Refuses a unit for a reason that stops the real tool too. */
-export function throwFailureAt(offendingValue: LocatedValue, reason: string, nextStep: string, failure: CertainFailure = {}): never {
+export function throwFailureAt(
+  offendingValue: LocatedValue,
+  reason: string,
+  nextStep: string,
+  failure: CertainFailure = {},
+): never {
   return throwRenderError({ ...createRenderProblemAt(offendingValue, reason, nextStep), failure });
 }
 
 /** Describes a read that the policy refuses, at the value that names the file or else at the start of `file`. */
-export function toReadProblem({ message, nextStep, effect }: ReadRefusal, file: string, referrer?: LocatedValue): RenderProblem {
+export function toReadProblem(
+  { message, nextStep, effect }: ReadRefusal,
+  file: string,
+  referrer?: LocatedValue,
+): RenderProblem {
   const location = referrer ? locateValueOnly(referrer) : { file, range: { start: 0, end: 0 } };
   return { code: "outside", message, nextStep, ...location, ...(effect === "fails" && { failure: {} }) };
 }
@@ -42,7 +64,10 @@ export function toRenderProblem(error: unknown): RenderProblem {
 }
 
 /** Describes an unexpected exception. Its message is left out, since it may quote a Secret or name a temporary file. */
-export function describeUnexpectedError(error: unknown, { file, range }: FileRange): RenderProblem & { readonly nextStep: string } {
+export function describeUnexpectedError(
+  error: unknown,
+  { file, range }: FileRange,
+): RenderProblem & { readonly nextStep: string } {
   const name = error instanceof Error ? ("code" in error ? String(error.code) : error.name) : "unknown";
   return {
     code: "failed",
@@ -57,8 +82,13 @@ export function addRenderOmissions(rendering: Rendering, gaps: readonly RenderPr
   return gaps.length === 0 ? rendering : { ...rendering, leftOut: [...(rendering.leftOut ?? []), ...gaps] };
 }
 
-/** Reads a version or revision. Refuses a number: kustomize and the schemas of Flux and Argo CD reject it, and 1.10 would mean 1.1. */
+/**
+ * Reads a version or revision. Refuses a number: kustomize and the schemas of Flux and Argo CD reject it, and 1.10
+ * would mean 1.1.
+ */
 export function readVersionField(field: LocatedValue | undefined): string | undefined {
   if (field === undefined || field.value === null) return undefined;
-  return typeof field.value === "string" ? field.value : throwRenderErrorAt(field, "the version is not a string", "Put it in quotes");
+  return typeof field.value === "string"
+    ? field.value
+    : throwRenderErrorAt(field, "the version is not a string", "Put it in quotes");
 }

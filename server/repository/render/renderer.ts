@@ -18,8 +18,9 @@ export interface RenderContext {
   /** The texts of unsaved files by absolute path. They take precedence over the files on disk. */
   readonly open?: ReadonlyMap<string, string>;
   /**
-   * How much to trace to the sources; by default all of it. `fields` may leave the schemas of CRDs to `locateInSchema`. `objects` locates
-   * where each object begins (the source of pointer "") and at most its `kind`, which needs just one run of the tool.
+   * How much to trace to the sources; by default all of it. `fields` may leave the schemas of CRDs to `locateInSchema`.
+   * `objects` locates where each object begins (the source of pointer "") and at most its `kind`, which needs just one
+   * run of the tool.
    */
   readonly trace?: "objects" | "fields";
   /** Set if a deployer gets the files from Git, which limits what may be read. */
@@ -32,8 +33,14 @@ export interface RenderContext {
   readonly sharedOutputs?: SharedKustomizeOutputs;
   /** The results of Helm that the renderers of several revisions share. */
   readonly sharedHelmRuns?: SharedHelmRuns;
-  /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them, or that a controller may render. */
+  /**
+   * Fetches the target cluster's version and API versions. Called only for a chart that depends on them, or that a
+   * controller may render.
+   */
   readonly capabilities?: () => Promise<HelmCapabilities>;
-  /** Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those values. */
+  /**
+   * Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those
+   * values.
+   */
   readonly readLastRelease?: (release: HelmRelease) => Promise<StoredRelease | undefined>;
 }

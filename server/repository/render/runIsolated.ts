@@ -1,4 +1,7 @@
-/** Runs the user's kubectl or helm on copies in a private folder, without credentials or network, within limits of time, memory and output. */
+/**
+ * Runs the user's kubectl or helm on copies in a private folder, without credentials or network, within limits of time,
+ * memory and output.
+ */
 import { readdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
@@ -33,11 +36,13 @@ const maxCpuSeconds = 10;
 /** Limits the number of concurrent kustomize and Helm processes, counted together. */
 const processSlots = createSemaphore(os.availableParallelism());
 /**
- * Limits concurrent temporary folders. There are more than process slots so that inputs can be copied while other renders run, without
- * copying a whole monorepo at once.
+ * Limits concurrent temporary folders. There are more than process slots so that inputs can be copied while other
+ * renders run, without copying a whole monorepo at once.
  */
 const folderSlots = createSemaphore(4 * os.availableParallelism());
-/** Whether a tool is a wrapper that cannot start without the user's PATH or home folder. Probed after its first failure. */
+/**
+ * Whether a tool is a wrapper that cannot start without the user's PATH or home folder. Probed after its first failure.
+ */
 const isWrapperByTool = new WeakMap<Tool, Promise<boolean>>();
 
 /** Runs `work` in a temporary folder with these files. Calls must not nest. */
@@ -46,7 +51,9 @@ export async function withPrivateFolder<T>(
   work: (folder: string) => Promise<T>,
 ): Promise<T | { readonly unusable: string }> {
   try {
-    return await folderSlots.run(() => withTemporaryFolder((folder) => writeFiles(files, folder).then(() => work(folder))));
+    return await folderSlots.run(() =>
+      withTemporaryFolder((folder) => writeFiles(files, folder).then(() => work(folder))),
+    );
   } catch (error) {
     return { unusable: `the folder for temporary files cannot be used (${getErrorCode(error)})` };
   }
@@ -55,7 +62,12 @@ export async function withPrivateFolder<T>(
 /**
  * Runs a tool in `folder` once a process slot is free. If the signal aborts, the result's `failureCode` is `ABORT_ERR`.
  */
-export async function runIsolated(tool: Tool, args: readonly string[], folder: string, options: RunOptions = {}): Promise<ProgramResult> {
+export async function runIsolated(
+  tool: Tool,
+  args: readonly string[],
+  folder: string,
+  options: RunOptions = {},
+): Promise<ProgramResult> {
   const releaseSlot = await processSlots.acquire(options.signal);
   if (releaseSlot === undefined) return createFailedStartResult("ABORT_ERR");
   try {
@@ -66,7 +78,9 @@ export async function runIsolated(tool: Tool, args: readonly string[], folder: s
       if (!(await isWrapperByTool.get(tool))) return result;
     }
     // A wrapper may call a version manager, which would obey configuration copied from the workspace.
-    if ((await readdir(folder)).some((name) => /^\.(?:tool-versions|prototools|config)$|^\.?(?:mise|aqua)\b/i.test(name)))
+    if (
+      (await readdir(folder)).some((name) => /^\.(?:tool-versions|prototools|config)$|^\.?(?:mise|aqua)\b/i.test(name))
+    )
       return createFailedStartResult("EPERM");
     return await runWithLimits(tool, args, folder, createWrapperEnvironment(folder, tool.env), options);
   } finally {
@@ -75,8 +89,8 @@ export async function runIsolated(tool: Tool, args: readonly string[], folder: s
 }
 
 /**
- * Whether the tool's `version` command fails in the isolated environment. It uses no workspace input, so a failing render cannot get the
- * less restricted wrapper environment.
+ * Whether the tool's `version` command fails in the isolated environment. It uses no workspace input, so a failing
+ * render cannot get the less restricted wrapper environment.
  */
 function detectWrapperScript(tool: Tool): Promise<boolean> {
   const args = tool.name === "kubectl" ? ["version", "--client"] : ["version"];
@@ -94,10 +108,20 @@ function runWithLimits(
   options: RunOptions,
 ): Promise<ProgramResult> {
   const { maxMs = defaultTimeoutMs, signal, input } = options;
-  return runProgram(...addResourceLimits(tool.path, args), { cwd, env, maxMs, maxBytes: maxOutputBytes, signal, input });
+  return runProgram(...addResourceLimits(tool.path, args), {
+    cwd,
+    env,
+    maxMs,
+    maxBytes: maxOutputBytes,
+    signal,
+    input,
+  });
 }
 
-/** Limits CPU time and memory through the shell, since a few template lines can use any amount. macOS has no memory limit. */
+/**
+ * Limits CPU time and memory through the shell, since a few template lines can use any amount. macOS has no memory
+ * limit.
+ */
 function addResourceLimits(program: string, args: readonly string[]): [string, readonly string[]] {
   if (process.platform === "win32") return [program, args];
   const memoryLimitCommand = process.platform === "linux" ? `ulimit -v ${maxMemoryKiB} && ` : "";
@@ -105,13 +129,19 @@ function addResourceLimits(program: string, args: readonly string[]): [string, r
 }
 
 /** Describes why a program did not finish; undefined if it did. */
-export function describeProgramFailure(failure: string | undefined, maxMs: number = defaultTimeoutMs): string | undefined {
+export function describeProgramFailure(
+  failure: string | undefined,
+  maxMs: number = defaultTimeoutMs,
+): string | undefined {
   if (failure === undefined) return undefined;
   if (failure === "ETIMEDOUT") return `did not end within ${maxMs / 1000} s`;
   return failure === "EFBIG" ? "printed more than 64 MiB" : `did not run to its end (${failure})`;
 }
 
-/** Describes a tool's error from the last line of its stderr, which has the root cause. Paths of the temporary folder are removed. */
+/**
+ * Describes a tool's error from the last line of its stderr, which has the root cause. Paths of the temporary folder
+ * are removed.
+ */
 export function describeLastStderrLine(stderr: string): string {
   // kubectl's logger closes an error of several lines with a line that has only ">".
   const lastLine =

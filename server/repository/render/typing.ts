@@ -19,19 +19,24 @@ export function applyEditToRendering(rendering: Rendering, file: string, text: s
 }
 
 /**
- * Maps a range in the old text to the new text. If the edit overlaps a boundary of the range, returns an empty range at the start of the
- * edit.
+ * Maps a range in the old text to the new text. If the edit overlaps a boundary of the range, returns an empty range at
+ * the start of the edit.
  */
 export function mapRangeThroughEdit(range: Range, oldText: string, newText: string): Range {
   if (oldText === newText) return range;
   const change = diffTexts(oldText, newText);
-  return doesEditCrossRangeBoundary(range, change) ? { start: change.start, end: change.start } : shiftRange(range, change);
+  return doesEditCrossRangeBoundary(range, change)
+    ? { start: change.start, end: change.start }
+    : shiftRange(range, change);
 }
 
 /** A text edit: the replaced range in the old text, and the change in text length. */
 interface TextChange extends Range {
   readonly lengthDelta: number;
-  /** Whether the inserted text has a line break. At the start of a value, such text moves the value; other text becomes part of it. */
+  /**
+   * Whether the inserted text has a line break. At the start of a value, such text moves the value; other text becomes
+   * part of it.
+   */
   readonly insertsNewline: boolean;
 }
 
@@ -66,7 +71,10 @@ function applyEditToObject(object: RenderedObject, file: string, text: string, c
   return { ...object, value, sources: new Map([...object.sources, ...newSourcesByPointer]) };
 }
 
-function locateAfterEdit({ key, value }: Pick<FieldSource, "key" | "value">, change: TextChange): Pick<FieldSource, "key" | "value"> {
+function locateAfterEdit(
+  { key, value }: Pick<FieldSource, "key" | "value">,
+  change: TextChange,
+): Pick<FieldSource, "key" | "value"> {
   return { value: shiftRange(value, change), key: key && shiftRange(key, change) };
 }
 
@@ -103,7 +111,8 @@ function parseScalar(yamlText: string): Value | undefined {
  */
 function replaceScalar(value: Value, [key, ...rest]: readonly string[], compute: () => Value | undefined): Value {
   if (key === undefined) return isCollection(value) ? value : (compute() ?? value);
-  const visit = (child: Value, name: string | number): Value => (String(name) === key ? replaceScalar(child, rest, compute) : child);
+  const visit = (child: Value, name: string | number): Value =>
+    String(name) === key ? replaceScalar(child, rest, compute) : child;
   if (isList(value)) return mapItems(value, visit);
   return isMap(value) ? mapValues(value, visit) : value;
 }

@@ -1,8 +1,9 @@
 /**
- * Computes findings for open files in derived steps: each object's applier, its other facts, then the rule results. A keystroke
- * recomputes one document. Snapshots are large, so only those of recently analyzed documents are cached.
- * Cross-document results (the folder's applier vote, the apply set) are published after every document is analyzed; computing
- * them on demand would block a hover on a long file. Work runs in time slices so that other requests are served in between.
+ * Computes findings for open files in derived steps: each object's applier, its other facts, then the rule results. A
+ * keystroke recomputes one document. Snapshots are large, so only those of recently analyzed documents are cached.
+ * Cross-document results (the folder's applier vote, the apply set) are published after every document is analyzed;
+ * computing them on demand would block a hover on a long file. Work runs in time slices so that other requests are
+ * served in between.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -16,7 +17,12 @@ import { checkSnapshot, sameObjectTwice } from "../../checks/rules/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive, locateObjects } from "../openFiles/documentCache.ts";
+import {
+  createPerDocumentCache,
+  deferredParseMinLength,
+  isComparedWithLive,
+  locateObjects,
+} from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
 import type { ObjectOutcome } from "../types/plan.ts";
@@ -123,7 +129,10 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
 
   /** The derived values of one file: its analyses per document and combined. */
   const deriveFile = memoize((file: OpenFile) => {
-    const documentAnalyses = graph.derived(() => file.parts.map((part) => getDerivedDocument(file, part).analysis), hasSameElements);
+    const documentAnalyses = graph.derived(
+      () => file.parts.map((part) => getDerivedDocument(file, part).analysis),
+      hasSameElements,
+    );
     const allAnalyses = graph.derived(() => documentAnalyses.get().map((analysis) => analysis.get()), hasSameElements);
     return { documentAnalyses, allAnalyses };
   });
@@ -135,7 +144,10 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     ),
   );
 
-  /** Returns a document's derived values. They are keyed by its last valid parse, so that it keeps its results while the user types. */
+  /**
+   * Returns a document's derived values. They are keyed by its last valid parse, so that it keeps its results while the
+   * user types.
+   */
   function getDerivedDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
     const analyzedDocument = documentCache.getDocumentToAnalyze(document);
     return getOrCompute(derivedByDocument, analyzedDocument, () => deriveDocument(file, analyzedDocument));
@@ -155,7 +167,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
         });
       },
       (before, after) =>
-        before.length === after.length && before.every((objectFacts, objectIndex) => isSameFacts(objectFacts, after[objectIndex])),
+        before.length === after.length &&
+        before.every((objectFacts, objectIndex) => isSameFacts(objectFacts, after[objectIndex])),
     );
     return { snapshotFacts: facts, analysis: graph.derived(() => analyzeDocument(file, document, facts.get())) };
   }
@@ -169,7 +182,11 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
 
   /** Files that are applied together share one state, keyed by the first file. */
   const deriveApplySet = memoize((firstFile: OpenFile): SharedApplySet => {
-    const getGroup = () => ({ files: listFilesCheckedWith(firstFile), documentCache, isSingleCommand: applySetMode === "applied" });
+    const getGroup = () => ({
+      files: listFilesCheckedWith(firstFile),
+      documentCache,
+      isSingleCommand: applySetMode === "applied",
+    });
     const applySetIds = graph.derived(() => collectApplySetIds(getGroup()), isDeepStrictEqual);
     return {
       computedApplySet: graph.derived(() => buildApplySet(applySetIds.get(), getGroup()), isSameApplySet),
@@ -189,7 +206,11 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     });
   }
 
-  function analyzeDocument(file: OpenFile, document: YamlDocument, facts: readonly (SnapshotFacts | undefined)[]): DocumentAnalysis {
+  function analyzeDocument(
+    file: OpenFile,
+    document: YamlDocument,
+    facts: readonly (SnapshotFacts | undefined)[],
+  ): DocumentAnalysis {
     const { gaps } = document;
     const objectSnapshots = buildSnapshots(file, document, facts);
     const findings = objectSnapshots.flatMap((snapshot, objectIndex) => {
@@ -197,16 +218,25 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
       const validFindings = checkSnapshot(snapshot).filter(
         (finding) => gaps === undefined || isValidDespiteSyntaxErrors(snapshot, finding, gaps),
       );
-      return validFindings.map((finding) => toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate));
+      return validFindings.map((finding) =>
+        toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate),
+      );
     });
     for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
     const isAbsent = objectSnapshots.every((snapshot) => snapshot?.live.state === "absent");
-    const indexesWithErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex));
-    const outcomes = objectSnapshots.map(
-      (snapshot, objectIndex) => snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+    const indexesWithErrors = new Set(
+      findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex),
     );
-    const indexesNeedingBase = new Set(findings.filter(({ finding }) => needsBase(finding)).map(({ objectIndex }) => objectIndex));
-    const historyRequest = requestHistory([...indexesNeedingBase].flatMap((objectIndex) => objectSnapshots[objectIndex] ?? []));
+    const outcomes = objectSnapshots.map(
+      (snapshot, objectIndex) =>
+        snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+    );
+    const indexesNeedingBase = new Set(
+      findings.filter(({ finding }) => needsBase(finding)).map(({ objectIndex }) => objectIndex),
+    );
+    const historyRequest = requestHistory(
+      [...indexesNeedingBase].flatMap((objectIndex) => objectSnapshots[objectIndex] ?? []),
+    );
     const documentAnalysis = { findings, outcomes, isAbsent, historyRequest };
     snapshotCache.set(documentAnalysis, objectSnapshots);
     return documentAnalysis;
@@ -235,8 +265,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   }
 
   /**
-   * Yields to the event loop. All callers for one file share the next time slice; with one slice each, N callers would delay a response by
-   * N slices.
+   * Yields to the event loop. All callers for one file share the next time slice; with one slice each, N callers would
+   * delay a response by N slices.
    */
   function waitForNextSlice(file: OpenFile): Promise<void> {
     return getOrCompute(nextSliceByFile, file, async () => {
@@ -315,11 +345,12 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     for (;;) {
       if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
         await waitForDebounce(file, sources.debounceMs);
-      // The editor computes findings while each document is still parsed, then redoes those that depend on cross-document results. A
-      // batch run has parsed its documents already, to read their live objects.
+      // The editor computes findings while each document is still parsed, then redoes those that depend on
+      // cross-document results. A batch run has parsed its documents already, to read their live objects.
       if (!sources.isBatch && !(await runInTimeSlices(file, analyzeInSteps(file)))) continue;
       if (!(await publishCrossDocumentResults(file))) continue;
-      if (sources.isBatch && file.parts.length > 1 && !deriveFile(file).allAnalyses.isFresh()) await readHistoryEarly(file);
+      if (sources.isBatch && file.parts.length > 1 && !deriveFile(file).allAnalyses.isFresh())
+        await readHistoryEarly(file);
       if (await runInTimeSlices(file, analyzeInSteps(file))) return;
     }
   }
@@ -331,7 +362,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     while (await readHistory(file, collectRequest()));
   }
 
-  const getFileRequest = (file: OpenFile): HistoryRequest | undefined => combineDocumentRequests(deriveFile(file).allAnalyses.get());
+  const getFileRequest = (file: OpenFile): HistoryRequest | undefined =>
+    combineDocumentRequests(deriveFile(file).allAnalyses.get());
 
   /**
    * Reads the Git history once typing pauses. It arrives as a graph input, which makes the editor query the file again.
@@ -349,7 +381,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   async function analyzeWithoutHistory(file: OpenFile): Promise<void> {
     await analyze(file);
     const request = getFileRequest(file);
-    if (request !== undefined && !filesAwaitingHistory.has(file) && commits.lacks(file, request)) void readHistoryWhenIdle(file);
+    if (request !== undefined && !filesAwaitingHistory.has(file) && commits.lacks(file, request))
+      void readHistoryWhenIdle(file);
   }
 
   const getSnapshot: FileAnalyzer["getSnapshot"] = ({ file, yamlDocument, objectIndex, summary }) =>
@@ -377,11 +410,20 @@ const combineDocumentRequests = memoize((analyses: readonly DocumentAnalysis[]) 
   combineRequests(analyses.map(({ historyRequest }) => historyRequest)),
 );
 
-function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {
+function toDocumentFinding(
+  finding: Finding,
+  file: OpenFile,
+  objectIndex: number,
+  duplicate: DuplicateObject | undefined,
+): DocumentFinding {
   if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, objectIndex };
   const { firstOccurrence } = duplicate;
   const { uri } = firstOccurrence.file;
-  return { finding, objectIndex, firstOccurrence: { ...firstOccurrence, ...(firstOccurrence.file !== file && { uri }) } };
+  return {
+    finding,
+    objectIndex,
+    firstOccurrence: { ...firstOccurrence, ...(firstOccurrence.file !== file && { uri }) },
+  };
 }
 
 /** Resolves once the file has not been edited for `debounceMs`. */

@@ -1,15 +1,27 @@
 /**
- * Infers which field manager applies each object of the open files. An object's own managedFields decide first. Objects that they leave
- * undecided fall back on a vote among the decided objects of the same folder, and then on the nearest files of the repository. Only an
- * object's own evidence votes, so there is no circular dependency.
+ * Infers which field manager applies each object of the open files. An object's own managedFields decide first. Objects
+ * that they leave undecided fall back on a vote among the decided objects of the same folder, and then on the nearest
+ * files of the repository. Only an object's own evidence votes, so there is no circular dependency.
  */
 
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
+import {
+  type Applier,
+  getUpToDateLiveObject,
+  isSimulated,
+  type LiveLookupResult,
+} from "../../../shared/ownership/model/snapshot.ts";
 import { chooseApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
-import { createFolderApplierTally, type MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
+import {
+  createFolderApplierTally,
+  type MajorityApplier,
+} from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
-import { inferFromNeighbours, mayVote, needsNeighbours } from "../../../shared/ownership/owners/appliers/neighbourVotes.ts";
+import {
+  inferFromNeighbours,
+  mayVote,
+  needsNeighbours,
+} from "../../../shared/ownership/owners/appliers/neighbourVotes.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type Derived, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
@@ -67,7 +79,9 @@ export function createApplierResolver(sources: SessionSources, placements: Place
   function createFolderVoteState() {
     // Ignore the vote count: it only appears in a message, and opening any file would otherwise invalidate all others.
     const isSameVote = (before: MajorityApplier | undefined, after: MajorityApplier | undefined): boolean =>
-      before?.manager === after?.manager && before?.with === after?.with && before?.isClearMajority === after?.isClearMajority;
+      before?.manager === after?.manager &&
+      before?.with === after?.with &&
+      before?.isClearMajority === after?.isClearMajority;
     return {
       votes: createFolderApplierTally(),
       byFile: new Map<string, readonly Applier[]>(),
@@ -75,11 +89,12 @@ export function createApplierResolver(sources: SessionSources, placements: Place
     };
   }
 
-  const getFolderVoteState = (file: OpenFile) => getOrCompute(voteStateByFolder, getFolderKey(file), createFolderVoteState);
+  const getFolderVoteState = (file: OpenFile) =>
+    getOrCompute(voteStateByFolder, getFolderKey(file), createFolderVoteState);
 
   /**
-   * Infers the applier from the object's own managedFields. Uses the saved text and is cached until the live object's managers
-   * change, so that the result doesn't flicker during typing.
+   * Infers the applier from the object's own managedFields. Uses the saved text and is cached until the live object's
+   * managers change, so that the result doesn't flicker during typing.
    */
   function inferFromManagedFields(file: OpenFile, { id, key }: ObjectSummary): Applier {
     const inference = getOrCompute(getInferenceCache(file), id, () =>
@@ -117,7 +132,9 @@ export function createApplierResolver(sources: SessionSources, placements: Place
   const deriveApplierVotes = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
       const objects = documentCache.listObjects(file).flat();
-      const voters = objects.filter((object) => isComparedWithLive(object, file.role) && !belongsToOtherRelease(file, object));
+      const voters = objects.filter(
+        (object) => isComparedWithLive(object, file.role) && !belongsToOtherRelease(file, object),
+      );
       return [...new Set(voters.map((object) => inferFromManagedFields(file, object)))];
     }, hasSameElements),
   );
@@ -135,7 +152,8 @@ export function createApplierResolver(sources: SessionSources, placements: Place
     const isInCluster = (deployer: DeployerObject): boolean => readLiveController(live, target, deployer) !== undefined;
     const trackingDeployer = findTrackingController(deployers, object);
     if (trackingDeployer !== undefined) return trackingDeployer;
-    // If only one of the candidate deployers exists in this cluster, it applies the object, even if another deployer applied it last.
+    // If only one of the candidate deployers exists in this cluster, it applies the object, even if another deployer
+    // applied it last.
     const deployersInCluster = deployers.filter(isInCluster);
     // A file's only deployer also applies the object if the cluster does not have that deployer yet, as after a rename.
     const [onlyKey] = deployers.length === 1 ? deployers.map(getControllerKey) : [];
@@ -164,18 +182,25 @@ export function createApplierResolver(sources: SessionSources, placements: Place
       const deployer = findDeployer(file, answer);
       const applierFromEntries = inferFromManagedFields(file, summary);
       const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
-      const config = releases.complete(readDeployerConfig(live, file, deployer), { target: file.target, key: summary.key });
+      const config = releases.complete(readDeployerConfig(live, file, deployer), {
+        target: file.target,
+        key: summary.key,
+      });
       const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
-      // Helm has no kubectl-style client-side apply, so a file configured as client-side means `helm template | kubectl apply`.
+      // Helm has no kubectl-style client-side apply, so a file configured as client-side means
+      // `helm template | kubectl apply`.
       const isPipedToKubectl = deployer === undefined && file.applier.with === "client-side";
       const detectedApplier =
-        (isPipedToKubectl ? undefined : findUnitApplier(request, applierFromEntries, () => getFolderVoteState(file).vote.get())) ??
+        (isPipedToKubectl
+          ? undefined
+          : findUnitApplier(request, applierFromEntries, () => getFolderVoteState(file).vote.get())) ??
         applierFromEntries;
       const vote = detectedApplier.decided ? undefined : getFolderVoteState(file).vote.get();
       const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
       // A simulated object whose manifest has only a name gets no managedFields, so treat it as a first apply too.
       const isBareInBase = answer.state === "live" && isSimulated(answer) && answer.live.managedFields.length === 0;
-      const isFirstApply = !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined || isBareInBase);
+      const isFirstApply =
+        !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined || isBareInBase);
       const applierInFolder = isFirstApply
         ? inferApplierForFirstApply(vote, createdBy)
         : vote === undefined
@@ -186,7 +211,10 @@ export function createApplierResolver(sources: SessionSources, placements: Place
         : applierInFolder;
       const directives = { ...file.head, ...summary.directives };
       const isPlainFile =
-        file.path !== undefined && file.rendered === undefined && deployer === undefined && config.lastRelease === undefined;
+        file.path !== undefined &&
+        file.rendered === undefined &&
+        deployer === undefined &&
+        config.lastRelease === undefined;
       const chosenApplier = chooseApplier(directives, file.applier, inferredApplier, isPlainFile);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
       return adjustApplierForDeployer(chosenApplier, request, isMethodConfigured);
@@ -208,7 +236,8 @@ export function createApplierResolver(sources: SessionSources, placements: Place
     onFileClosed(file, openFiles) {
       closedFiles.add(file);
       forgetNeighbours(file.uri);
-      if (!openFiles.some((openFile) => getFolderKey(openFile) === getFolderKey(file))) voteStateByFolder.delete(getFolderKey(file));
+      if (!openFiles.some((openFile) => getFolderKey(openFile) === getFolderKey(file)))
+        voteStateByFolder.delete(getFolderKey(file));
     },
     removeApplierVote(file) {
       closedFiles.add(file);
@@ -234,7 +263,9 @@ function dependsOnNeighbours(outcome: ObjectOutcome | undefined): boolean {
 /** A cache key for the live object's managers. Omits timestamps and fields, which change with every write. */
 function getManagersKey(answer: LiveLookupResult): string | undefined {
   if (answer.state !== "live") return undefined;
-  const managerKeys = answer.live.managedFields.map(({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`);
+  const managerKeys = answer.live.managedFields.map(
+    ({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`,
+  );
   return managerKeys.sort().join("\n");
 }
 

@@ -1,6 +1,6 @@
 /**
- * Analyzes a set of objects that are applied together: finds duplicates, and the namespaces and kinds that the set creates. Works
- * from document summaries, so unique objects cost nothing.
+ * Analyzes a set of objects that are applied together: finds duplicates, and the namespaces and kinds that the set
+ * creates. Works from document summaries, so unique objects cost nothing.
  */
 import { isDeepStrictEqual } from "node:util";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -36,7 +36,12 @@ export interface DuplicateObject {
   readonly laterOccurrenceCount: number;
 }
 
-export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set(), beforeNamespace: new Set(), podPolicies: [] };
+export const emptyApplySet: ApplySet = {
+  duplicates: new Map(),
+  provided: new Set(),
+  beforeNamespace: new Set(),
+  podPolicies: [],
+};
 
 /** The part of an apply set that depends only on object names, which few edits change. */
 export interface ApplySetNames extends Pick<ApplySet, "provided" | "beforeNamespace"> {
@@ -44,7 +49,10 @@ export interface ApplySetNames extends Pick<ApplySet, "provided" | "beforeNamesp
   readonly duplicateIds: ReadonlySet<string>;
 }
 
-/** Files that are checked together. `isSingleCommand`: one command applies them all, except those listed in a kustomization. */
+/**
+ * Files that are checked together. `isSingleCommand`: one command applies them all, except those listed in a
+ * kustomization.
+ */
 interface FileGroup {
   readonly files: readonly OpenFile[];
   readonly documentCache: DocumentCache;
@@ -61,7 +69,8 @@ export function collectApplySetIds({ files, documentCache, isSingleCommand }: Fi
   const duplicateIds = new Set<string>();
   for (const [position, { file, summary }] of objects.entries()) {
     if (file.role.kind === "manifest")
-      for (const id of summary.definedNamespaceAndKindIds) getOrCompute(firstDeclarationById, id, () => ({ file, position }));
+      for (const id of summary.definedNamespaceAndKindIds)
+        getOrCompute(firstDeclarationById, id, () => ({ file, position }));
     const id = getIdInApplySet(file, summary, isSingleCommand);
     if (seenIds.has(id) && mayBeDuplicate(summary, file)) duplicateIds.add(id);
     seenIds.add(id);
@@ -70,8 +79,14 @@ export function collectApplySetIds({ files, documentCache, isSingleCommand }: Fi
   const beforeNamespace = new Set<string>();
   for (const [position, { file, summary }] of objects.entries()) {
     const declaration = firstDeclarationById.get(toNamespaceId(summary.key.namespace ?? file.target.namespace ?? ""));
-    if (declaration === undefined || declaration.position <= position || !(isSingleCommand || declaration.file === file)) continue;
-    if (isAppliedInTextOrder(file) && isAppliedInTextOrder(declaration.file)) beforeNamespace.add(getIdInFile(file, summary));
+    if (
+      declaration === undefined ||
+      declaration.position <= position ||
+      !(isSingleCommand || declaration.file === file)
+    )
+      continue;
+    if (isAppliedInTextOrder(file) && isAppliedInTextOrder(declaration.file))
+      beforeNamespace.add(getIdInFile(file, summary));
   }
   return { provided: new Set(firstDeclarationById.keys()), duplicateIds, beforeNamespace };
 }
@@ -85,7 +100,10 @@ export function getIdInFile({ uri }: OpenFile, { id }: ObjectSummary): string {
   return `${uri}\n${id}`;
 }
 
-export function buildApplySet({ duplicateIds, ...names }: ApplySetNames, { files, documentCache, isSingleCommand }: FileGroup): ApplySet {
+export function buildApplySet(
+  { duplicateIds, ...names }: ApplySetNames,
+  { files, documentCache, isSingleCommand }: FileGroup,
+): ApplySet {
   const podPolicies = listPodPolicies(files, documentCache);
   if (duplicateIds.size === 0) return { ...names, podPolicies, duplicates: emptyApplySet.duplicates };
   const locationsById = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
@@ -104,14 +122,20 @@ export function buildApplySet({ duplicateIds, ...names }: ApplySetNames, { files
 function listPodPolicies(files: readonly OpenFile[], documentCache: DocumentCache): readonly PodPolicyChange[] {
   const policies = files
     .filter(
-      (file) => file.role.kind === "manifest" && documentCache.listObjects(file).some((part) => part.some(({ key }) => isPodPolicy(key))),
+      (file) =>
+        file.role.kind === "manifest" &&
+        documentCache.listObjects(file).some((part) => part.some(({ key }) => isPodPolicy(key))),
     )
     .flatMap((file) =>
-      documentCache.findManifests(file, isPodPolicy).flatMap(({ key, value }) => toPodPolicyChange(key, file.target.namespace, value)),
+      documentCache
+        .findManifests(file, isPodPolicy)
+        .flatMap(({ key, value }) => toPodPolicyChange(key, file.target.namespace, value)),
     );
   const copies = groupBy(policies, ({ kind, namespace, name }) => `${kind} ${namespace} ${name}`);
   return [...copies.values()].map(([first, ...others]) =>
-    others.every((other) => equalValues(first.value ?? null, other.value ?? null)) ? first : { ...first, value: undefined },
+    others.every((other) => equalValues(first.value ?? null, other.value ?? null))
+      ? first
+      : { ...first, value: undefined },
   );
 }
 
@@ -120,7 +144,10 @@ function mayBeDuplicate(summary: ObjectSummary, { role }: OpenFile): boolean {
   return isComparedWithLive(summary, role) && summary.hook === undefined;
 }
 
-function indexDuplicates(locationGroups: Iterable<readonly ObjectLocation[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
+function indexDuplicates(
+  locationGroups: Iterable<readonly ObjectLocation[]>,
+  documentCache: DocumentCache,
+): ApplySet["duplicates"] {
   const duplicates = new Map<YamlDocument, Map<number, DuplicateObject>>();
   for (const locations of locationGroups) {
     const [first] = locations;
@@ -137,17 +164,24 @@ function indexDuplicates(locationGroups: Iterable<readonly ObjectLocation[]>, do
 }
 
 /** An ID that is equal for two declarations of one object within an apply set. */
-function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, isSingleCommand: boolean): string {
+function getIdInApplySet(
+  { role, uri, target }: OpenFile,
+  { id, key }: ObjectSummary,
+  isSingleCommand: boolean,
+): string {
   const isInKustomization = role.kind === "manifest" && role.listedBy !== undefined;
   const applyScope = isInKustomization ? role.listedBy : isSingleCommand ? "" : uri;
   // An object without a namespace gets the namespace of its file's target.
   const namespacedId =
-    key.namespace !== undefined || target.namespace === undefined ? id : getVersionedId({ ...key, namespace: target.namespace });
+    key.namespace !== undefined || target.namespace === undefined
+      ? id
+      : getVersionedId({ ...key, namespace: target.namespace });
   return `${applyScope}\n${namespacedId}`;
 }
 
 export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
-  if (!isDeepStrictEqual({ ...a, duplicates: a.duplicates.size }, { ...b, duplicates: b.duplicates.size })) return false;
+  if (!isDeepStrictEqual({ ...a, duplicates: a.duplicates.size }, { ...b, duplicates: b.duplicates.size }))
+    return false;
   return [...a.duplicates].every(([document, duplicatesInA]) => {
     const duplicatesInB = b.duplicates.get(document);
     return (

@@ -1,4 +1,7 @@
-/** Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further deployer objects. */
+/**
+ * Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further
+ * deployer objects.
+ */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -18,7 +21,10 @@ import type { RemovedObject } from "./removalFindings.ts";
 export interface CascadedRemovals {
   /** The objects deleted by cascade. Each has the source location of the removal that causes it. */
   readonly objects: readonly RemovedObject[];
-  /** The keys of the objects that the caller must read from the cluster. Their live state may reveal more cascaded objects. */
+  /**
+   * The keys of the objects that the caller must read from the cluster. Their live state may reveal more cascaded
+   * objects.
+   */
   readonly keysToRead: readonly ObjectKey[];
   readonly gap: NotCheckedReason | undefined;
 }
@@ -27,7 +33,10 @@ export interface CascadedRemovals {
 const maxObjects = 5_000;
 const maxRounds = 10;
 
-/** Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects, which it adopts before it prunes. */
+/**
+ * Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects, which it adopts
+ * before it prunes.
+ */
 export function findCascadedRemovals(
   live: Pick<LiveObjectStore, "answer">,
   target: ClusterTarget,
@@ -53,7 +62,8 @@ export function findCascadedRemovals(
       const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
       if (answer !== undefined) keysToRead.push(key);
       const object = answer && getUpToDateLiveObject(answer);
-      if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind") incompleteOwners.add(ownerName);
+      if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind")
+        incompleteOwners.add(ownerName);
       if (object === undefined || answer === undefined || !("source" in answer)) continue;
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined) continue;
       const isDeleted = cascade.deletesObject(object);

@@ -20,7 +20,11 @@ export interface ChangeEvents {
 /** Changes within this window are batched into one event. */
 const batchMs = 15;
 
-export function createChangeEvents(sources: SessionSources, analysis: FileAnalyzer, waitForDiskReads: () => Promise<void>): ChangeEvents {
+export function createChangeEvents(
+  sources: SessionSources,
+  analysis: FileAnalyzer,
+  waitForDiskReads: () => Promise<void>,
+): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
   /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
   const deliveredDependencies = new WeakMap<OpenFile, unknown>();

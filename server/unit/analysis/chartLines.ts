@@ -1,4 +1,7 @@
-/** Finds the source lines that name a unit's charts. A deletion that cannot be traced to a Helm value is reported on one of these lines. */
+/**
+ * Finds the source lines that name a unit's charts. A deletion that cannot be traced to a Helm value is reported on one
+ * of these lines.
+ */
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readChartLabel } from "../../../shared/manifest/helmMetadata.ts";
@@ -36,7 +39,11 @@ export function locateChartLine({ chart, remote }: Release, files: Rendering["fi
 export function listIncludedCharts({ release, rendering }: RenderedUnit): readonly IncludedChart[] {
   const { files, objects } = rendering;
   if (release === undefined) {
-    return [...new Set(objects.flatMap(({ chartEntry }) => (chartEntry === undefined || chartEntry.isFetched ? [] : chartEntry.file)))]
+    return [
+      ...new Set(
+        objects.flatMap(({ chartEntry }) => (chartEntry === undefined || chartEntry.isFetched ? [] : chartEntry.file)),
+      ),
+    ]
       .flatMap((file) => itemsAt(parseFile(files, file), "helmCharts"))
       .map((entry) => toIncludedChart(entry, false));
   }
@@ -49,7 +56,9 @@ export function listIncludedCharts({ release, rendering }: RenderedUnit): readon
   return dependencies.map((entry) => toIncludedChart(entry, dependencies.length === 1 && !hasOwnObjects));
 }
 
-/** Finds the chart that rendered a live object from Helm's standard labels; undefined if they match no chart or several. */
+/**
+ * Finds the chart that rendered a live object from Helm's standard labels; undefined if they match no chart or several.
+ */
 export function findChartOfLiveObject(charts: readonly IncludedChart[], liveObject: Value): IncludedChart | undefined {
   const getLabel = (name: string): string | undefined => stringAt(liveObject, "metadata", "labels", name);
   const chartLabel = readChartLabel(liveObject);

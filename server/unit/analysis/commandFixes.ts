@@ -6,9 +6,9 @@ import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 
 /**
- * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. A command that must
- * run before the apply comes first, and fixes with a drawback stay last. `listAllFindings` covers the other open files too, since all
- * share one clipboard.
+ * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. A
+ * command that must run before the apply comes first, and fixes with a drawback stay last. `listAllFindings` covers the
+ * other open files too, since all share one clipboard.
  */
 export function addCopyCommandFixes(
   fixes: readonly FileFix[],
@@ -25,10 +25,15 @@ export function addCopyCommandFixes(
     if (command === undefined || !rangesTouch(finding.range, range) || copiedLines.has(command.line)) return [];
     copiedLines.add(command.line);
     const title = `Copy command to ${command.purpose}`;
-    return [{ id: "copy-command", title, preferred: false, findings: [finding], edits: [], copies: command.line, version }];
+    return [
+      { id: "copy-command", title, preferred: false, findings: [finding], edits: [], copies: command.line, version },
+    ];
   });
-  const runsFirst = ({ id, findings: [finding] }: FileFix): boolean => id === "copy-command" && finding?.command?.runsFirst === true;
-  const menu = [...fixes, ...copyFixes].sort((a, b) => Number(runsFirst(b)) - Number(runsFirst(a)) || compareByDrawback(a, b));
+  const runsFirst = ({ id, findings: [finding] }: FileFix): boolean =>
+    id === "copy-command" && finding?.command?.runsFirst === true;
+  const menu = [...fixes, ...copyFixes].sort(
+    (a, b) => Number(runsFirst(b)) - Number(runsFirst(a)) || compareByDrawback(a, b),
+  );
   return menu.map((fix) =>
     fix.copies !== undefined && (fix.edits.length > 0 || runsFirst(fix))
       ? { ...fix, copies: joinCommandsToRunFirst([fix.copies], listAllFindings()) }
@@ -37,10 +42,16 @@ export function addCopyCommandFixes(
 }
 
 /** Joins new commands with those that earlier edits still need, since copying the new ones overwrites the clipboard. */
-export function joinCommandsToRunFirst(lines: readonly string[], findings: readonly Pick<ObjectFinding<FileFinding>, "command">[]): string {
+export function joinCommandsToRunFirst(
+  lines: readonly string[],
+  findings: readonly Pick<ObjectFinding<FileFinding>, "command">[],
+): string {
   const earlierLines = findings.flatMap(({ command }) => (command?.runsFirst ? command.line : []));
   const otherLines = lines.filter((line) => !earlierLines.includes(line));
-  return [...new Set([...earlierLines.filter((earlier) => !otherLines.some((line) => line.includes(earlier))), ...otherLines])].join(
-    " && ",
-  );
+  return [
+    ...new Set([
+      ...earlierLines.filter((earlier) => !otherLines.some((line) => line.includes(earlier))),
+      ...otherLines,
+    ]),
+  ].join(" && ");
 }

@@ -7,14 +7,26 @@ import { findMetadataTypeError } from "../../../shared/manifest/kubectlValues.ts
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { compareAsDeployer } from "../../../shared/ownership/consequences/comparison/compareAsDeployer.ts";
 import { findComparisonError } from "../../../shared/ownership/consequences/comparison/comparisonError.ts";
-import { isDiscardedField, listRemainingDifferences } from "../../../shared/ownership/consequences/comparison/settling.ts";
-import { findSettlingRisk, listComparedRandomFields } from "../../../shared/ownership/consequences/comparison/settlingRisk.ts";
+import {
+  isDiscardedField,
+  listRemainingDifferences,
+} from "../../../shared/ownership/consequences/comparison/settling.ts";
+import {
+  findSettlingRisk,
+  listComparedRandomFields,
+} from "../../../shared/ownership/consequences/comparison/settlingRisk.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { lacksRequiredNamespace } from "../../../shared/ownership/refusals/outcome.ts";
 import { listIgnoredEdits } from "../../checks/rules/public.ts";
-import { type ComparisonFacts, deployers, findDeployer, isProjectKind, toControllerObject } from "../../repository/deployers/public.ts";
+import {
+  type ComparisonFacts,
+  deployers,
+  findDeployer,
+  isProjectKind,
+  toControllerObject,
+} from "../../repository/deployers/public.ts";
 import type { ObjectOutcome, PlanAction } from "../types/plan.ts";
 
 /** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */
@@ -31,10 +43,18 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   const group = stringAt(object.value, "spec", "group");
   const definedKind = stringAt(object.value, "spec", "names", "kind");
   return {
-    state: isUnsendable || isUnnamed || hasRejectedValues ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
+    state:
+      isUnsendable || isUnnamed || hasRejectedValues
+        ? "differs"
+        : error !== undefined
+          ? "fails"
+          : chooseState(snapshot, action),
     ...(error && { error }),
     differsAfterApply: action !== "fail" && (isUnnamed || differences.length > 0),
-    differsAfterOwnSync: action === "update" && differences.length > 0 && differences.every(({ path }) => isDiscardedField(snapshot, path)),
+    differsAfterOwnSync:
+      action === "update" &&
+      differences.length > 0 &&
+      differences.every(({ path }) => isDiscardedField(snapshot, path)),
     settlingRisk: action === "fail" ? undefined : findSettlingRisk(snapshot)?.reason,
     hasHookAnnotation,
     hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0 || (action === "update" && isStillHook(snapshot)),
@@ -67,7 +87,9 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
     key !== "suspend" &&
     predict(snapshot).result?.managedFields.some(
       ({ manager, fields }) =>
-        snapshot.applier.decided && manager !== snapshot.applier.manager && hasAtOrBelow(fields, fieldPath("spec", key)),
+        snapshot.applier.decided &&
+        manager !== snapshot.applier.manager &&
+        hasAtOrBelow(fields, fieldPath("spec", key)),
     ) === true;
   const keptFields = isMap(after) ? [...after].filter(([key]) => isKept(key)) : [];
   if (keptFields.length === 0 || !isMap(written)) return {};
@@ -85,12 +107,15 @@ function collectStoredData(snapshot: Snapshot): Pick<ObjectOutcome, "storedData"
   if (!isMap(liveData) || object.hasMaskedValues) return {};
   if (!applier.decided) return applier.isExempt ? { storedData: liveData } : {};
   const keptEntries = [...liveData].filter(
-    ([key]) => valueAt(written, key) === undefined && valueAt(predict(snapshot).result?.object, "data", key) !== undefined,
+    ([key]) =>
+      valueAt(written, key) === undefined && valueAt(predict(snapshot).result?.object, "data", key) !== undefined,
   );
   return keptEntries.length === 0 ? {} : { storedData: new Map([...(isMap(written) ? written : []), ...keptEntries]) };
 }
 
-/** Combines the comparison with the predicted apply, which also accounts for unknown template inputs and for validation. */
+/**
+ * Combines the comparison with the predicted apply, which also accounts for unknown template inputs and for validation.
+ */
 function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["state"] {
   const { applier, live, policy, renderFacts } = snapshot;
   const state = compareAsDeployer(snapshot)?.state ?? "unknown";

@@ -1,4 +1,7 @@
-/** Gathers what the cluster and the project config say about the data of deleted objects: the claims that they own, and their volumes. */
+/**
+ * Gathers what the cluster and the project config say about the data of deleted objects: the claims that they own, and
+ * their volumes.
+ */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
@@ -28,7 +31,11 @@ export interface JudgedRemovals {
 const claimKind = "PersistentVolumeClaim";
 
 /** Sets each removal's `dataFate`, which says whether the deletion loses data. */
-export function judgeRemovals(sources: SessionSources, scope: DataScope, removals: readonly RemovedObject[]): JudgedRemovals {
+export function judgeRemovals(
+  sources: SessionSources,
+  scope: DataScope,
+  removals: readonly RemovedObject[],
+): JudgedRemovals {
   const { target, dataKinds, deletingVolumes = [] } = scope;
   const keysToRead: ObjectKey[] = [];
   const unresolvedNames: string[] = [];
@@ -53,7 +60,9 @@ export function judgeRemovals(sources: SessionSources, scope: DataScope, removal
         retainedVolume: successor === undefined ? findRetainedVolume(claim) : undefined,
       }),
     );
-    const type = dependsOnOwnedClaims(live) ? sources.kinds.getKindInfo(target, key.apiVersion, key.kind).type : undefined;
+    const type = dependsOnOwnedClaims(live)
+      ? sources.kinds.getKindInfo(target, key.apiVersion, key.kind).type
+      : undefined;
     const dataFate = judgeDeletion(live, { dataKinds, type, claims });
     if (claims === undefined && restsOnMissingEvidence(dataFate)) unresolvedNames.push(formatObjectKey(key));
     return { ...removal, dataFate };
@@ -95,11 +104,17 @@ export async function fetchOwnedClaims(
 
 /** A simulated cluster runs no operator, so it has no owned claims. */
 function needsClaimList({ source, live, notPrunedReason }: RemovedObject): boolean {
-  return notPrunedReason === undefined && source.from === "cluster" && !source.isSimulated && dependsOnOwnedClaims(live);
+  return (
+    notPrunedReason === undefined && source.from === "cluster" && !source.isSimulated && dependsOnOwnedClaims(live)
+  );
 }
 
 /** Undefined if the cluster's claims could not be listed. */
-function listDeletedClaims(sources: SessionSources, target: ClusterTarget, removal: RemovedObject): readonly Value[] | undefined {
+function listDeletedClaims(
+  sources: SessionSources,
+  target: ClusterTarget,
+  removal: RemovedObject,
+): readonly Value[] | undefined {
   const { key, live } = removal;
   if (key.kind === claimKind) return [live];
   if (!dependsOnOwnedClaims(live)) return [];

@@ -18,14 +18,21 @@ export interface EvidentControllerStore {
   onFileClosed(): void;
 }
 
-export function createEvidentControllerStore({ graph, live, documentCache, openFiles }: SessionSources): EvidentControllerStore {
+export function createEvidentControllerStore({
+  graph,
+  live,
+  documentCache,
+  openFiles,
+}: SessionSources): EvidentControllerStore {
   const published = graph.input<readonly string[]>([], hasSameElements);
   const namesByUri = new Map<string, readonly string[]>();
   // A plain file is read as saved, so that a keystroke costs nothing here.
   const deriveNames = memoize((file: OpenFile) =>
     graph.derived<readonly string[]>(() => {
       const summaries = documentCache.listSummaries(file.rendered === undefined ? file.savedParts : file.parts);
-      const answers = summaries.filter((summary) => isComparedWithLive(summary, file.role)).map(({ key }) => live.answer(file.target, key));
+      const answers = summaries
+        .filter((summary) => isComparedWithLive(summary, file.role))
+        .map(({ key }) => live.answer(file.target, key));
       return [...new Set(answers.flatMap((answer) => (answer.state === "live" ? getNames(answer.live) : [])))];
     }, hasSameElements),
   );

@@ -7,7 +7,13 @@ import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
-import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile, simulateEdits } from "../../checks/fixes/public.ts";
+import {
+  type FindingToFix,
+  fixAll,
+  listSimulatedFixes,
+  type SavedFile,
+  simulateEdits,
+} from "../../checks/fixes/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
@@ -19,18 +25,21 @@ import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts
 const maxFindingsPerMenu = 50;
 
 /**
- * A budget of characters to parse per fix menu. Simulating a fix reparses its document, so longer documents get fixes for fewer findings.
+ * A budget of characters to parse per fix menu. Simulating a fix reparses its document, so longer documents get fixes
+ * for fewer findings.
  */
 const maxSimulatedChars = 500_000;
 
 /** Whether applying the file would conflict, in which case a fix may offer a command that names the file. */
 export function hasConflict(analysis: FileAnalyzer, file: OpenFile): boolean {
-  return analysis.getFileAnalysis(file).some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
+  return analysis
+    .getFileAnalysis(file)
+    .some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
 }
 
 /**
- * Returns the distinct fixes for the findings in a range. `savedSource` is how a suggested command refers to the file; undefined if the
- * text is unsaved.
+ * Returns the distinct fixes for the findings in a range. `savedSource` is how a suggested command refers to the file;
+ * undefined if the text is unsaved.
  */
 export function listFixesInRange(
   analysis: FileAnalyzer,
@@ -47,14 +56,22 @@ export function listFixesInRange(
       .filter((_, index) => documentAnalyses[index]?.outcomes.some((outcome) => outcome?.verdict === "conflict"))
       .slice(0, maxFindingsPerMenu)
       .flatMap((document) => analysis.getSnapshots(file, document).filter((snapshot) => snapshot !== undefined));
-  const context = { file: () => getSavedFile(file), listConflictingSnapshots: listConflictSnapshots, simulate: simulateEditsCached };
+  const context = {
+    file: () => getSavedFile(file),
+    listConflictingSnapshots: listConflictSnapshots,
+    simulate: simulateEditsCached,
+  };
   for (const [index, document] of file.parts.entries()) {
     if (!rangesTouch({ start: document.start, end: document.start + document.text.length }, range)) continue;
     const documentFindings = locateDocumentFindings(documentAnalyses[index], document, index);
     const findingsByKey = indexFindings(documentFindings);
     const maxFindings = Math.min(maxFindingsPerMenu, Math.ceil(maxSimulatedChars / document.text.length));
-    const findingsInRange = documentFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFindings);
-    for (const target of findingsInRange.length === 0 ? [] : listFixTargets(analysis, file, document, findingsInRange)) {
+    const findingsInRange = documentFindings
+      .filter((finding) => rangesTouch(finding.range, range))
+      .slice(0, maxFindings);
+    for (const target of findingsInRange.length === 0
+      ? []
+      : listFixTargets(analysis, file, document, findingsInRange)) {
       for (const offer of listFixOffers({ ...target, ...context })) {
         const fix = locateFix(file, document, offer, findingsByKey);
         fixesByKey.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
@@ -69,7 +86,13 @@ export function listSafeFixes(analysis: FileAnalyzer, file: OpenFile, isExplicit
   const documentAnalyses = analysis.getFileAnalysis(file);
   return file.parts.flatMap(
     (document, index) =>
-      findSafeFix(analysis, file, index, locateDocumentFindings(documentAnalyses[index], document, index), isExplicit) ?? [],
+      findSafeFix(
+        analysis,
+        file,
+        index,
+        locateDocumentFindings(documentAnalyses[index], document, index),
+        isExplicit,
+      ) ?? [],
   );
 }
 
@@ -84,7 +107,9 @@ export function findSafeFix(
   const yamlDocument = file.parts[documentIndex];
   if (yamlDocument === undefined || findings.length === 0) return undefined;
   const fix = fixAll(listFixTargets(analysis, file, yamlDocument, findings), isExplicit);
-  return fix && locateFix(file, yamlDocument, { ...fix, id: "fix-all", title: "", preferred: true }, indexFindings(findings));
+  return (
+    fix && locateFix(file, yamlDocument, { ...fix, id: "fix-all", title: "", preferred: true }, indexFindings(findings))
+  );
 }
 
 /** Merges fixes into one; undefined if there are none. */
@@ -112,8 +137,8 @@ function listFixTargets(
 }
 
 /**
- * Describes the file for use in a command; undefined if it is unsaved, is applied with other files, or has content other than
- * objects to apply.
+ * Describes the file for use in a command; undefined if it is unsaved, is applied with other files, or has content
+ * other than objects to apply.
  */
 export function describeFileForCommand(
   analysis: FileAnalyzer,
@@ -121,7 +146,8 @@ export function describeFileForCommand(
   source: SavedFile["source"] | undefined,
 ): SavedFile | undefined {
   const isAppliedAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
-  const cannotBeNamed = source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable);
+  const cannotBeNamed =
+    source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable);
   const locatedObjects = cannotBeNamed ? [] : listObjects(analysis, file);
   const snapshots = locatedObjects.flatMap((object) => analysis.getSnapshot(object) ?? []);
   return source === undefined || snapshots.length === 0 || snapshots.length < locatedObjects.length
@@ -146,8 +172,9 @@ interface CachedFixSimulation {
 const simulationsByText = new LRUCache<string, CachedFixSimulation>({ max: maxSimulations });
 
 /**
- * Returns the snapshot after the edits, cached across keystrokes. The editor asks for fixes after each keystroke in a conflicting value, and
- * removing the field or using the live value gives the same text every time. Findings are memoized by identity, so a hit also saves the rules.
+ * Returns the snapshot after the edits, cached across keystrokes. The editor asks for fixes after each keystroke in a
+ * conflicting value, and removing the field or using the live value gives the same text every time. Findings are
+ * memoized by identity, so a hit also saves the rules.
  */
 export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit[]): Snapshot | undefined {
   const { document, object, earlier, committed, ...otherInputs } = snapshot;
@@ -157,7 +184,8 @@ export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit
   const text = applyEdits(document.text, edits);
   const context = [otherInputs, earlier?.(), committed?.(), object.substituted];
   const cachedSimulation = simulationsByText.get(text);
-  if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context)) return cachedSimulation.snapshotAfterEdits;
+  if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context))
+    return cachedSimulation.snapshotAfterEdits;
   const result = simulateEdits([snapshot], edits)?.[0];
   simulationsByText.set(text, { context, snapshotAfterEdits: result });
   return result;

@@ -15,7 +15,9 @@ export function findObjectAt(analysis: FileAnalyzer, file: OpenFile, offset: num
   const document = findDocumentAt(file, offset);
   if (document === undefined) return undefined;
   const objects = analysis.listObjects(file, document);
-  return objects.length === 1 ? objects[0] : objects.find(({ range }) => containsOffset(range, offset - document.start));
+  return objects.length === 1
+    ? objects[0]
+    : objects.find(({ range }) => containsOffset(range, offset - document.start));
 }
 
 export function listObjectFindings(analysis: FileAnalyzer, file: OpenFile): readonly ObjectFinding<FileFinding>[] {

@@ -1,4 +1,7 @@
-/** Decides whether an object with a hook annotation is a hook. That depends on the tool that applies it: see `Deployer.hooks`. */
+/**
+ * Decides whether an object with a hook annotation is a hook. That depends on the tool that applies it: see
+ * `Deployer.hooks`.
+ */
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -23,7 +26,10 @@ type HookSources = Pick<SessionSources, "live" | "documentCache">;
 /** How many of a file's documents are searched for the applier of an object that does not exist yet. */
 const maxNeighbours = 20;
 
-/** Explains why an object is not compared with a live object: it has no name to look up, or it is a hook. Undefined if it is compared. */
+/**
+ * Explains why an object is not compared with a live object: it has no name to look up, or it is a hook. Undefined if
+ * it is compared.
+ */
 export function explainUncompared(sources: HookSources, file: OpenFile, summary: ObjectSummary): string | undefined {
   return summary.namelessReason ?? (isHook(sources, file, summary) ? summary.hook?.description : undefined);
 }
@@ -40,13 +46,18 @@ export function isCreatedHook(sources: HookSources, file: OpenFile, summary: Obj
  * Returns a hook's live state, which is "absent" even if an earlier run left it behind. A hook that cannot be looked up
  * counts as absent too, if its deployer object could be read.
  */
-export function getHookAnswer({ live }: HookSources, { target, deployers }: OpenFile, key: ObjectKey): LiveLookupResult {
+export function getHookAnswer(
+  { live }: HookSources,
+  { target, deployers }: OpenFile,
+  key: ObjectKey,
+): LiveLookupResult {
   const answer = live.answer(target, key);
   if ("live" in answer) return { state: "absent", source: answer.source };
   if ("source" in answer) return answer;
   const controllerKey = deployers[0] && getControllerKey(deployers[0]);
   const controllerAnswer = controllerKey && live.answer(target, controllerKey);
-  if (controllerAnswer === undefined || !("live" in controllerAnswer || controllerAnswer.state === "absent")) return answer;
+  if (controllerAnswer === undefined || !("live" in controllerAnswer || controllerAnswer.state === "absent"))
+    return answer;
   const { source } = controllerAnswer;
   return { state: "absent", source: source.from === "cluster" ? { ...source, namespace: key.namespace } : source };
 }
@@ -69,10 +80,14 @@ export function isHook(sources: HookSources, file: OpenFile, summary: ObjectSumm
 }
 
 /**
- * Takes the tool from the configured field manager, else from the file's deployers or release, else from the last apply of the live object
- * or its neighbours. An undefined entry is kubectl or another tool without hooks.
+ * Takes the tool from the configured field manager, else from the file's deployers or release, else from the last apply
+ * of the live object or its neighbours. An undefined entry is kubectl or another tool without hooks.
  */
-function listPossibleTools(sources: HookSources, file: OpenFile, { key, directives }: ObjectSummary): readonly (Deployer | undefined)[] {
+function listPossibleTools(
+  sources: HookSources,
+  file: OpenFile,
+  { key, directives }: ObjectSummary,
+): readonly (Deployer | undefined)[] {
   const { live, documentCache } = sources;
   const { manager = file.applier.manager, applyWith = file.applier.with } = { ...file.head, ...directives };
   if (applyWith === "helm3") return [helmCliDeployer];
@@ -105,6 +120,7 @@ function findLastApplier(answer: LiveLookupResult): string | undefined {
 
 function isWrittenByApply({ manager, operation, subresource }: ManagedFieldsEntry): boolean {
   return (
-    subresource === "" && (operation === "Apply" || manager === kubectlClientSideManager || findDeployerOfManager(manager) !== undefined)
+    subresource === "" &&
+    (operation === "Apply" || manager === kubectlClientSideManager || findDeployerOfManager(manager) !== undefined)
   );
 }

@@ -11,7 +11,11 @@ import { unknownValuePlaceholder } from "../../repository/render/public.ts";
 export function withLiteralTexts(object: ManifestObject, answer: LiveLookupResult, isFinal: boolean): ManifestObject {
   if (!mayHavePlaceholder(object)) return object;
   if (isFinal && !object.source.text.includes(unknownValuePlaceholder)) return { ...object, literalTexts: "all" };
-  return "live" in answer && containsPlaceholder(object) ? { ...object, literalTexts: collectAppliedTexts(answer.live) } : object;
+  return "live" in answer && containsPlaceholder(object)
+    ? { ...object, literalTexts: collectAppliedTexts(answer.live) }
+    : object;
 }
 
-const collectAppliedTexts = memoize((live: LiveObject) => collectTexts([live.object, readLastAppliedObject(live) ?? null]));
+const collectAppliedTexts = memoize((live: LiveObject) =>
+  collectTexts([live.object, readLastAppliedObject(live) ?? null]),
+);

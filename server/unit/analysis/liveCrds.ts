@@ -12,13 +12,22 @@ import { listOtherApiVersions } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 
-function findCrdKey({ live, kinds, crds }: SessionSources, { target }: OpenFile, key: ObjectKey): ObjectKey | undefined {
+function findCrdKey(
+  { live, kinds, crds }: SessionSources,
+  { target }: OpenFile,
+  key: ObjectKey,
+): ObjectKey | undefined {
   const { apiVersion, kind } = key;
-  if (findBundledKind(apiVersion, kind) !== undefined || listOtherApiVersions(live.answer(target, key), key).length === 0) return undefined;
+  if (
+    findBundledKind(apiVersion, kind) !== undefined ||
+    listOtherApiVersions(live.answer(target, key), key).length === 0
+  )
+    return undefined;
   // The cluster's CRD decides nothing if the same commit replaces it first.
   if (crds.findKindAppliedEarlier(apiVersion, kind) !== undefined) return undefined;
   const plural =
-    (kinds.getClusterKind(target, apiVersion, kind) ?? crds.findCustomKind(apiVersion, kind))?.resource ?? `${kind.toLowerCase()}s`;
+    (kinds.getClusterKind(target, apiVersion, kind) ?? crds.findCustomKind(apiVersion, kind))?.resource ??
+    `${kind.toLowerCase()}s`;
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -28,7 +37,11 @@ function findCrdKey({ live, kinds, crds }: SessionSources, { target }: OpenFile,
 }
 
 /** Lists the CRDs to read. `keys` are those of the file's objects whose live objects have been read. */
-export function listCrdsOfVersionedObjects(sources: SessionSources, file: OpenFile, keys: readonly ObjectKey[]): readonly ObjectKey[] {
+export function listCrdsOfVersionedObjects(
+  sources: SessionSources,
+  file: OpenFile,
+  keys: readonly ObjectKey[],
+): readonly ObjectKey[] {
   const crdKeys = keys.flatMap((key) => findCrdKey(sources, file, key) ?? []);
   return [...new Map(crdKeys.map((key) => [key.name, key])).values()];
 }

@@ -14,14 +14,30 @@ export function locateDocumentFindings(
   document: YamlDocument,
   index: number,
 ): readonly ObjectFinding<FileFinding>[] {
-  const toFileRange = (range: Range): Range => shiftRange(mapRangeToCurrentText(document.lastValidParse, range), document.start);
+  const toFileRange = (range: Range): Range =>
+    shiftRange(mapRangeToCurrentText(document.lastValidParse, range), document.start);
   return (analysis?.findings ?? []).flatMap(({ finding, objectIndex, firstOccurrence: first }) => {
     const objectKey = document.summary?.objects[objectIndex]?.key;
     if (objectKey === undefined) return [];
-    const relatedNotes: RelatedLocation[] = finding.related.map(({ message, range }) => ({ message, range: toFileRange(range) }));
-    if (first) relatedNotes.push({ message: "the first one", range: locateFirstLine(first), ...(first.uri && { uri: first.uri }) });
+    const relatedNotes: RelatedLocation[] = finding.related.map(({ message, range }) => ({
+      message,
+      range: toFileRange(range),
+    }));
+    if (first)
+      relatedNotes.push({
+        message: "the first one",
+        range: locateFirstLine(first),
+        ...(first.uri && { uri: first.uri }),
+      });
     return [
-      { ...finding, object: objectKey, document: index, item: objectIndex, range: toFileRange(finding.range), related: relatedNotes },
+      {
+        ...finding,
+        object: objectKey,
+        document: index,
+        item: objectIndex,
+        range: toFileRange(finding.range),
+        related: relatedNotes,
+      },
     ];
   });
 }
@@ -34,7 +50,9 @@ function locateFirstLine({ document, objectIndex }: ObjectLocation): Range {
 }
 
 /** Indexes a document's findings by the key that fixes use to refer to them. */
-export function indexFindings(findings: readonly ObjectFinding<FileFinding>[]): ReadonlyMap<string, ObjectFinding<FileFinding>> {
+export function indexFindings(
+  findings: readonly ObjectFinding<FileFinding>[],
+): ReadonlyMap<string, ObjectFinding<FileFinding>> {
   return new Map(findings.map((finding) => [getFindingKey(finding), finding]));
 }
 

@@ -1,6 +1,7 @@
 /**
- * Finds out who applies the manifests nearest to a file, open or not. It searches the file's folder, and then each folder above it, until
- * some live objects show their applier. The files and objects that it reads are limited, and no Secret is among them.
+ * Finds out who applies the manifests nearest to a file, open or not. It searches the file's folder, and then each
+ * folder above it, until some live objects show their applier. The files and objects that it reads are limited, and no
+ * Secret is among them.
  */
 
 import path from "node:path";
@@ -10,7 +11,13 @@ import { inferApplier } from "../../../shared/ownership/owners/appliers/inferApp
 import { mayVote } from "../../../shared/ownership/owners/appliers/neighbourVotes.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { findMatchingFiles, findReadRefusal, isWithin, listFolderAndAncestors, readTextFile } from "../../io/files/public.ts";
+import {
+  findMatchingFiles,
+  findReadRefusal,
+  isWithin,
+  listFolderAndAncestors,
+  readTextFile,
+} from "../../io/files/public.ts";
 import { helmCliDeployer } from "../../repository/deployers/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
@@ -37,9 +44,11 @@ const maxAgeMs = 5 * 60_000;
 
 export function createNeighbourReader(sources: SessionSources): NeighbourReader {
   const { files, openFiles, documentCache, live, kinds, now } = sources;
-  const searches = new LRUCache<string, { readonly startedAt: number; readonly appliers: Promise<readonly Applier[]> }>({
-    max: maxCachedFiles,
-  });
+  const searches = new LRUCache<string, { readonly startedAt: number; readonly appliers: Promise<readonly Applier[]> }>(
+    {
+      max: maxCachedFiles,
+    },
+  );
 
   /** Whether a neighbour is evidence for the file. It is not if it has its own deployer or targets another cluster. */
   function isAppliedAlike(neighbour: OpenFile, { target }: OpenFile): boolean {
@@ -55,7 +64,9 @@ export function createNeighbourReader(sources: SessionSources): NeighbourReader 
     if (!isAppliedAlike(neighbour, file)) return [];
     return documentCache
       .listSummaries(neighbour.parts.slice(0, maxObjectsPerFolder))
-      .filter(({ key, namelessReason, hook }) => namelessReason === undefined && hook === undefined && key.kind !== "Secret")
+      .filter(
+        ({ key, namelessReason, hook }) => namelessReason === undefined && hook === undefined && key.kind !== "Secret",
+      )
       .map((summary) => ({ file: neighbour, summary }));
   }
 
@@ -111,7 +122,8 @@ export function createNeighbourReader(sources: SessionSources): NeighbourReader 
       if (root === undefined || !trusted) return [];
       const searchKey = `${getTargetId(target)}\n${filePath}`;
       if (now() - (searches.get(searchKey)?.startedAt ?? now()) > maxAgeMs) searches.delete(searchKey);
-      return getOrCompute(searches, searchKey, () => ({ startedAt: now(), appliers: search(file, filePath, root) })).appliers;
+      return getOrCompute(searches, searchKey, () => ({ startedAt: now(), appliers: search(file, filePath, root) }))
+        .appliers;
     },
     clear: () => searches.clear(),
   };

@@ -20,7 +20,10 @@ import {
 import { unknownLastReleaseCaveat } from "../../../shared/ownership/prediction/fields/unpatchedFields.ts";
 import { listOverwrittenFields, predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findMissingRequiredSecretKey } from "../../../shared/ownership/prediction/unknownInputs.ts";
-import { findUnservedVersionOfRelease, listFieldsHelm3MayRemove } from "../../../shared/ownership/prediction/unreadRelease.ts";
+import {
+  findUnservedVersionOfRelease,
+  listFieldsHelm3MayRemove,
+} from "../../../shared/ownership/prediction/unreadRelease.ts";
 import { unknownRemovalCaveat } from "../../../shared/ownership/refusals/excludedFields.ts";
 import {
   type FinalApplyOutcome,
@@ -42,14 +45,18 @@ import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plan.ts";
 import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
 
-/** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
+/**
+ * Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of
+ * the document.
+ */
 export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, hasError: boolean): ObjectOutcome {
   const { applier, live, kind } = snapshot;
   const isRedefinitionRefused = listRefusedRedefinitions(snapshot).length > 0;
   const outcome: FinalApplyOutcome = isRedefinitionRefused
     ? { verdict: "refused", serverMessage: undefined, uncertain: [] }
     : getFinalApplyOutcome(snapshot);
-  // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the manifest.
+  // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the
+  // manifest.
   const isVerdictKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
   const verdict = isVerdictKnown && isFullyParsed ? outcome.verdict : undefined;
   const undeployed = verdict === "refused" ? undefined : findUndeployedReason(snapshot);
@@ -57,12 +64,15 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   const release = findHelm3ReleaseOfObject(snapshot);
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const missingKey = findMissingRequiredSecretKey(snapshot);
-  const [possibleReset] = release === undefined ? [] : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot));
+  const [possibleReset] =
+    release === undefined ? [] : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot));
   return {
     action,
     ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
     verdict,
-    ...(action === "fail" && isRecreatedByDeployer(snapshot) && predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
+    ...(action === "fail" &&
+      isRecreatedByDeployer(snapshot) &&
+      predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
     // After a move to another namespace, only the chart shows what is deleted.
     ...(snapshot.reinstall &&
       snapshot.reinstall.newNamespace === undefined && {
@@ -88,7 +98,9 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
-    ...(action === "notChecked" && { notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome.uncertain) : unparsedReason }),
+    ...(action === "notChecked" && {
+      notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome.uncertain) : unparsedReason,
+    }),
     ...(undeployed && { notChecked: { cause: "undeployed", reason: undeployed.reason, nextStep: undeployed.advice } }),
     ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
   };
@@ -104,7 +116,11 @@ function canBeCreatedAnew(snapshot: Snapshot): boolean {
   return getFinalApplyOutcome({ ...snapshot, live: { state: "absent", source: live.source } }).verdict === "creates";
 }
 
-const unparsedReason: NotCheckedReason = { cause: "invalid-input", reason: "its text does not parse", nextStep: "Correct its syntax" };
+const unparsedReason: NotCheckedReason = {
+  cause: "invalid-input",
+  reason: "its text does not parse",
+  nextStep: "Correct its syntax",
+};
 const noExtent: ApplyExtent = { conflicts: 0, errors: 0, fields: 0 };
 
 function measureExtent(snapshot: Snapshot, action: PlanAction): Pick<ObjectOutcome, "extent" | "restartsPods"> {
@@ -112,7 +128,8 @@ function measureExtent(snapshot: Snapshot, action: PlanAction): Pick<ObjectOutco
     const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
     return { extent: { ...noExtent, errors, conflicts: predict(snapshot).conflicts.length } };
   }
-  // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as removed.
+  // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as
+  // removed.
   const change = action !== "update" || isPartialManifest(snapshot) ? undefined : measureChangeExtent(snapshot);
   return change === undefined
     ? { extent: noExtent }
@@ -121,7 +138,11 @@ function measureExtent(snapshot: Snapshot, action: PlanAction): Pick<ObjectOutco
 
 const readReleaseAdvice = "Read it with --read-release";
 
-function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: string | undefined): readonly NotCheckedReason[] {
+function listCaveats(
+  snapshot: Snapshot,
+  action: PlanAction,
+  possibleReset: string | undefined,
+): readonly NotCheckedReason[] {
   const caveats: NotCheckedReason[] = [];
   const { kind, live, object } = snapshot;
   if (possibleReset !== undefined)
@@ -133,13 +154,25 @@ function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: stri
   const [removablePath] = listFieldsHelm3MayRemove(snapshot, action === "update");
   const unservedVersion = findUnservedVersionOfRelease(snapshot);
   const releaseQuestions = [
-    removablePath === undefined ? [] : `Helm 3 deletes ${formatShortFieldPath(removablePath)} if its last release had it`,
+    removablePath === undefined
+      ? []
+      : `Helm 3 deletes ${formatShortFieldPath(removablePath)} if its last release had it`,
     unservedVersion === undefined ? [] : `the upgrade fails if Helm's last release still has ${unservedVersion}`,
   ];
   for (const question of releaseQuestions.flat())
-    caveats.push({ cause: "unknown-input", reason: `${question}, and that release was not read`, nextStep: readReleaseAdvice });
-  // Without a schema, a conflict inside a list goes unnoticed. That takes a change, and a list in which another manager owns items.
-  if (action === "update" && kind.schemaSource === "deduced" && live.state === "live" && hasForeignListItems(snapshot, live.live))
+    caveats.push({
+      cause: "unknown-input",
+      reason: `${question}, and that release was not read`,
+      nextStep: readReleaseAdvice,
+    });
+  // Without a schema, a conflict inside a list goes unnoticed. That takes a change, and a list in which another manager
+  // owns items.
+  if (
+    action === "update" &&
+    kind.schemaSource === "deduced" &&
+    live.state === "live" &&
+    hasForeignListItems(snapshot, live.live)
+  )
     caveats.push({
       cause: "no-schema",
       reason: `its lists may conflict: no schema found for ${object.kind}`,
@@ -149,7 +182,12 @@ function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: stri
 }
 
 function describeUnreadSecret({ replacedSecret, object }: Snapshot): readonly NotCheckedReason[] {
-  if (replacedSecret === undefined || replacedSecret.state === "absent" || getUpToDateLiveObject(replacedSecret) !== undefined) return [];
+  if (
+    replacedSecret === undefined ||
+    replacedSecret.state === "absent" ||
+    getUpToDateLiveObject(replacedSecret) !== undefined
+  )
+    return [];
   return [
     {
       cause: getGapCauseOfRead(replacedSecret),
@@ -162,7 +200,9 @@ function describeUnreadSecret({ replacedSecret, object }: Snapshot): readonly No
 
 /** Names the controllers whose values the apply overwrites. */
 function nameOverwrittenControllers(snapshot: Snapshot): Pick<ObjectOutcome, "overwrittenControllers"> {
-  const managers = listOverwrittenFields(snapshot).flatMap((field) => (areControllers(snapshot, field.managers) ? field.managers : []));
+  const managers = listOverwrittenFields(snapshot).flatMap((field) =>
+    areControllers(snapshot, field.managers) ? field.managers : [],
+  );
   return managers.length === 0 ? {} : { overwrittenControllers: formatOwnerNames(snapshot, managers) };
 }
 
@@ -170,10 +210,13 @@ function hasForeignListItems(snapshot: Snapshot, { managedFields }: LiveObject):
   const ownEntry = findAppliersManagedFieldsEntry(snapshot);
   const isInSentList = (path: FieldPath): boolean => {
     const itemIndex = path.findIndex(({ kind }) => kind !== "field");
-    return itemIndex >= 0 && valueAtPath(snapshot.object.value, path.slice(0, itemIndex), snapshot.kind.type) !== undefined;
+    return (
+      itemIndex >= 0 && valueAtPath(snapshot.object.value, path.slice(0, itemIndex), snapshot.kind.type) !== undefined
+    );
   };
   return managedFields.some(
-    (entry) => entry !== ownEntry && entry.subresource !== "status" && [...iteratePaths(entry.fields)].some(isInSentList),
+    (entry) =>
+      entry !== ownEntry && entry.subresource !== "status" && [...iteratePaths(entry.fields)].some(isInSentList),
   );
 }
 
@@ -183,14 +226,21 @@ function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"]
   const otherEntries = entries.filter((entry) => entry.subresource !== "status" && !isHelmManager(entry.manager));
   if (otherEntries.length === 0) return undefined;
   // Only a server-side apply records every field that it sends.
-  const ownEntry = applier.decided && applier.with === "server-side" ? findAppliersManagedFieldsEntry(snapshot) : undefined;
+  const ownEntry =
+    applier.decided && applier.with === "server-side" ? findAppliersManagedFieldsEntry(snapshot) : undefined;
   const lostFields = ownEntry && difference(computeAppliedLeafFields([object.value], kind), ownEntry.fields);
-  return lostFields && otherEntries.some(({ fields }) => !isEmpty(intersection(lostFields, fields))) ? "displaced" : "elsewhere";
+  return lostFields && otherEntries.some(({ fields }) => !isEmpty(intersection(lostFields, fields)))
+    ? "displaced"
+    : "elsewhere";
 }
 
 function toLiveStatus(answer: LiveLookupResult): LiveStatus {
   if (!("live" in answer)) return answer;
-  return { state: answer.state, source: answer.source, ...(answer.state === "live" && answer.stale && { stale: answer.stale }) };
+  return {
+    state: answer.state,
+    source: answer.source,
+    ...(answer.state === "live" && answer.stale && { stale: answer.stale }),
+  };
 }
 
 function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): PlanAction {
@@ -206,12 +256,19 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
   const reason = uncertainReasons[0] ?? "the result cannot be predicted";
   const cause = getGapCauseOfRead(live);
   if (!applier.decided && applier.isForOtherCluster)
-    return { cause: "other-target", reason: applier.evidence, nextStep: adviseOnOtherCluster({ evidence: "destination" }) };
-  if (live.state === "ownersUnknown") return { cause, reason, nextStep: "Save the live object again with --show-managed-fields" };
-  if (live.state === "off" && live.nextStep !== undefined) return { cause, reason: live.message, nextStep: live.nextStep };
+    return {
+      cause: "other-target",
+      reason: applier.evidence,
+      nextStep: adviseOnOtherCluster({ evidence: "destination" }),
+    };
+  if (live.state === "ownersUnknown")
+    return { cause, reason, nextStep: "Save the live object again with --show-managed-fields" };
+  if (live.state === "off" && live.nextStep !== undefined)
+    return { cause, reason: live.message, nextStep: live.nextStep };
   if (live.state === "off" || live.state === "untrusted")
     return { cause, reason, nextStep: "Connect to its cluster, or save its live object" };
-  if (live.state === "pending") return { cause, reason: "its live object has not been read yet", nextStep: "Check it again" };
+  if (live.state === "pending")
+    return { cause, reason: "its live object has not been read yet", nextStep: "Check it again" };
   if ("message" in live) return { cause, reason: live.message, nextStep: "Check that kubectl can get this object" };
   if (findPendingCrdCaveat(snapshot) !== undefined) return { cause: "other-files", reason, nextStep: pendingCrdAdvice };
   if (findOutdatedCrdCaveat(snapshot) !== undefined)
@@ -220,12 +277,20 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
       reason,
       nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
     };
-  if ([unknownLastReleaseCaveat, unknownRemovalCaveat, unknownMembershipCaveat, findGuessedValuesCaveat(snapshot)].includes(reason))
+  if (
+    [
+      unknownLastReleaseCaveat,
+      unknownRemovalCaveat,
+      unknownMembershipCaveat,
+      findGuessedValuesCaveat(snapshot),
+    ].includes(reason)
+  )
     return { cause: "unknown-input", reason, nextStep: readReleaseAdvice };
   if (!applier.decided) return { cause: "unknown-applier", reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined)
     return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
-  if (kind.schemaSource === "deduced") return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
+  if (kind.schemaSource === "deduced")
+    return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
   const inputStep = renderFacts?.unknownInputs?.find(({ name }) => reason.endsWith(name))?.nextStep;
   if (inputStep !== undefined) return { cause: "unknown-input", reason, nextStep: inputStep };
   // Suggest the deployer's dry run: this tool's own would send the same rendering, with the same unknown fields.

@@ -1,11 +1,17 @@
 /**
- * Finds the release, Kustomization, HelmRelease or Application of another tool that has deployed an object, and whether it still lists it.
- * Nothing is read for an object that only its own deployer has applied.
- * Invariant: a unit that is not found is `unknown`, never gone, because Flux and Argo CD can deploy from another cluster.
+ * Finds the release, Kustomization, HelmRelease or Application of another tool that has deployed an object, and whether
+ * it still lists it. Nothing is read for an object that only its own deployer has applied.
+ * Invariant: a unit that is not found is `unknown`, never gone, because Flux and Argo CD can deploy from another
+ * cluster.
  */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import { type Applier, getUpToDateLiveObject, type LiveObject, type RetirableUnit } from "../../../shared/ownership/model/snapshot.ts";
+import {
+  type Applier,
+  getUpToDateLiveObject,
+  type LiveObject,
+  type RetirableUnit,
+} from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findCascadingDeletion,
@@ -35,7 +41,11 @@ export function findOtherUnits(
   }));
 }
 
-function findPresence({ live, releases }: SessionSources, { file, summary }: LocatedObject, unit: TrackingUnit): RetirableUnit["presence"] {
+function findPresence(
+  { live, releases }: SessionSources,
+  { file, summary }: LocatedObject,
+  unit: TrackingUnit,
+): RetirableUnit["presence"] {
   const controllerKey = unit.deployer.getControllerKey?.(unit.owner);
   if (controllerKey === undefined) {
     const release = toRelease(unit);
@@ -69,7 +79,8 @@ export function listOtherUnitReads(
   const units = objects.flatMap((object) => {
     const answer = live.stored(file.target, object.summary.key);
     // Resolving the applier parses the manifest, so the usual case of no other tool is ruled out first.
-    if (!("state" in answer) || answer.state !== "live" || listTrackingUnits(answer.live, fileTool).length === 0) return [];
+    if (!("state" in answer) || answer.state !== "live" || listTrackingUnits(answer.live, fileTool).length === 0)
+      return [];
     const applier = appliers.resolve(object);
     return applier.decided ? listTrackingUnits(answer.live, findDeployerOfApplier(applier)) : [];
   });

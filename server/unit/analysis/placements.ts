@@ -1,6 +1,6 @@
 /**
- * Decides whether a file's Flux and Argo CD objects deploy to the cluster that the file is compared with. If none does, its objects are
- * validated as without a cluster, and nothing is compared or pruned.
+ * Decides whether a file's Flux and Argo CD objects deploy to the cluster that the file is compared with. If none does,
+ * its objects are validated as without a cluster, and nothing is compared or pruned.
  */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
@@ -42,7 +42,10 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
   const { graph, live, documentCache, files, openFiles, clusters, options } = sources;
   const contextMatches = graph.createInputTable<boolean>(Object.is);
   const getVerdicts = memoize((_: OpenFile) =>
-    graph.input<{ readonly targetId: string; readonly otherCluster: OtherCluster | undefined } | undefined>(undefined, isSameJson),
+    graph.input<{ readonly targetId: string; readonly otherCluster: OtherCluster | undefined } | undefined>(
+      undefined,
+      isSameJson,
+    ),
   );
   const trackingByDeployerId = new Map<string, Derived<boolean>>();
 
@@ -64,7 +67,9 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
           return "live" in answer && isTrackedBy(deployer, answer.live.object);
         }),
       );
-    return getOrCompute(trackingByDeployerId, id, () => graph.derived(() => openFiles.listAll().some(hasTrackedObject))).get();
+    return getOrCompute(trackingByDeployerId, id, () =>
+      graph.derived(() => openFiles.listAll().some(hasTrackedObject)),
+    ).get();
   }
 
   function place({ target, unit }: OpenFile, deployer: DeployerObject): Placement | undefined {
@@ -74,15 +79,26 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
     );
     const destination = findDestination(deployer.value);
     const liveAnswer = readController(target, deployer);
-    const deploysToOwnCluster = liveAnswer !== undefined && "live" in liveAnswer && findDestination(liveAnswer.live.object) === undefined;
+    const deploysToOwnCluster =
+      liveAnswer !== undefined && "live" in liveAnswer && findDestination(liveAnswer.live.object) === undefined;
     // If the live deployer object still deploys to its own cluster, its labels here do not prove the new destination.
     const isDestinationHere = (): boolean =>
-      contextMatches.get(getDeployerId(target, deployer)) === true || (!deploysToOwnCluster && tracksLiveObject(target, deployer));
+      contextMatches.get(getDeployerId(target, deployer)) === true ||
+      (!deploysToOwnCluster && tracksLiveObject(target, deployer));
     if (destination !== undefined && !isDestinationHere())
-      return { runsHere: false, evidence: "destination", reason: `${describeController(deployer)} ${destination.description}` };
+      return {
+        runsHere: false,
+        evidence: "destination",
+        reason: `${describeController(deployer)} ${destination.description}`,
+      };
     if (namesake !== undefined)
-      return { runsHere: false, evidence: "same-name", reason: `${describeController(namesake)} applies another folder in this cluster` };
-    return destination !== undefined || (deploysToOwnCluster && readLiveController(live, target, deployer) !== undefined)
+      return {
+        runsHere: false,
+        evidence: "same-name",
+        reason: `${describeController(namesake)} applies another folder in this cluster`,
+      };
+    return destination !== undefined ||
+      (deploysToOwnCluster && readLiveController(live, target, deployer) !== undefined)
       ? here
       : undefined;
   }
@@ -113,17 +129,22 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
     },
     setOtherCluster: (file, targetId, otherCluster) => getVerdicts(file).set({ targetId, otherCluster }),
     listPossibleDeployers: (file) =>
-      findVerdict(file) ? [] : file.deployers.filter((_, index) => derivePlacements(file).get()[index]?.runsHere !== false),
+      findVerdict(file)
+        ? []
+        : file.deployers.filter((_, index) => derivePlacements(file).get()[index]?.runsHere !== false),
     async matchContext({ target, deployers, path }) {
       for (const deployer of deployers) {
         const destination = findDestination(deployer.value);
         if (destination === undefined) continue;
         const description = await clusters.openTarget(target).catch(() => undefined);
-        const [ownContext, deployerContext] = [path, deployer.file].map((file) => file && files.getRules(file)?.context);
+        const [ownContext, deployerContext] = [path, deployer.file].map(
+          (file) => file && files.getRules(file)?.context,
+        );
         const isMatch =
           description !== undefined &&
           // A context that is set for the whole repository does not tell one destination from another.
-          (namesCluster(destination, description) || (ownContext === description.context && ownContext !== deployerContext));
+          (namesCluster(destination, description) ||
+            (ownContext === description.context && ownContext !== deployerContext));
         contextMatches.set(getDeployerId(target, deployer), isMatch);
       }
     },
@@ -131,7 +152,10 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
 }
 
 /** Whether a destination is this context. `argocd cluster add` copies the context's name and server address. */
-function namesCluster({ name, server }: Destination, context: { readonly context: string; readonly server: string }): boolean {
+function namesCluster(
+  { name, server }: Destination,
+  context: { readonly context: string; readonly server: string },
+): boolean {
   const normalize = (address: string): string => address.toLowerCase().replace(/(?::443)?\/?$/, "");
   return name === context.context || (server !== undefined && normalize(server) === normalize(context.server));
 }

@@ -1,4 +1,7 @@
-/** Collects the Namespace, quotas and LimitRanges that a workload's pods must pass: from saved objects or the cluster, and from the commit. */
+/**
+ * Collects the Namespace, quotas and LimitRanges that a workload's pods must pass: from saved objects or the cluster,
+ * and from the commit.
+ */
 
 import { decodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -30,16 +33,29 @@ export interface PodPolicySources extends SessionSources {
   readonly pruning: PruneAnalyzer;
 }
 
-/** The namespace in which an object starts pods or is charged to a quota; undefined for any other object, or if that is not known. */
-export function findPodNamespace({ live, placements }: PodPolicySources, file: OpenFile, { key, hook }: ObjectSummary): string | undefined {
+/**
+ * The namespace in which an object starts pods or is charged to a quota; undefined for any other object, or if that is
+ * not known.
+ */
+export function findPodNamespace(
+  { live, placements }: PodPolicySources,
+  file: OpenFile,
+  { key, hook }: ObjectSummary,
+): string | undefined {
   const isJudged = findTemplateKeys(key) !== undefined || isChargedToQuota(key);
   if (!isJudged || hook?.isNeverDeployed || placements.findOtherCluster(file) !== undefined) return undefined;
   const answer = live.stored(file.target, key);
   if (!("state" in answer)) return answer.namespace;
-  return ("source" in answer && answer.source.from === "cluster" && answer.source.namespace) || (key.namespace ?? file.target.namespace);
+  return (
+    ("source" in answer && answer.source.from === "cluster" && answer.source.namespace) ||
+    (key.namespace ?? file.target.namespace)
+  );
 }
 
-/** Returns undefined if nothing restricts the object's pods. `declared` has the policies that are applied together with it. */
+/**
+ * Returns undefined if nothing restricts the object's pods. `declared` has the policies that are applied together with
+ * it.
+ */
 export function collectPodPolicies(
   sources: PodPolicySources,
   file: OpenFile,
@@ -70,10 +86,13 @@ export function collectPodPolicies(
     ...(options.commit?.podPolicies ?? []),
     ...(options.podPolicies ?? []),
     ...declared,
-  ].filter((change) => (change.namespace ?? (summary.key.namespace === undefined ? namespace : undefined)) === namespace);
+  ].filter(
+    (change) => (change.namespace ?? (summary.key.namespace === undefined ? namespace : undefined)) === namespace,
+  );
   const policiesByName = new Map<string, Value | undefined>(before.map((policy) => [getPolicyName(policy), policy]));
   for (const { kind, name, value } of changes)
-    if (kind !== "Namespace" || hasLevel(value) || !hasLevelSetByHand(liveNamespace)) policiesByName.set(`${kind} ${name}`, value);
+    if (kind !== "Namespace" || hasLevel(value) || !hasLevelSetByHand(liveNamespace))
+      policiesByName.set(`${kind} ${name}`, value);
   const after = [...policiesByName.values()].flatMap((policy) =>
     policy === undefined || (stringAt(policy, "kind") === "Namespace" && !hasLevel(policy)) ? [] : [policy],
   );

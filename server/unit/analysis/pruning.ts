@@ -1,7 +1,8 @@
 /**
- * Finds the objects that a deployer would prune: those it applied earlier that its unit no longer contains. They are in no file, so the
- * whole unit is rendered and compared with the deployer's inventory. Each missing object is then read from the cluster, since an annotation
- * may protect it. Invariants: no other result waits for this work, and a folder is not rendered until its inventory is known.
+ * Finds the objects that a deployer would prune: those it applied earlier that its unit no longer contains. They are in
+ * no file, so the whole unit is rendered and compared with the deployer's inventory. Each missing object is then read
+ * from the cluster, since an annotation may protect it. Invariants: no other result waits for this work, and a folder
+ * is not rendered until its inventory is known.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -53,12 +54,13 @@ export interface PruneAnalyzer extends RemovalFindings {
   /** Call when a text changed, in the editor or on disk. Returns whether anything must be rendered again. */
   invalidate(): boolean;
   /**
-   * Lists the objects that a file's unit no longer contains, and those deleted with them by cascade. The caller reads them from the
-   * cluster.
+   * Lists the objects that a file's unit no longer contains, and those deleted with them by cascade. The caller reads
+   * them from the cluster.
    */
   listPruneCandidates(file: OpenFile): readonly ClusterObjectKey[];
   /**
-   * Returns what applying the file removes, as the same object while the content is unchanged. Undefined if no deployer applies the file.
+   * Returns what applying the file removes, as the same object while the content is unchanged. Undefined if no deployer
+   * applies the file.
    */
   getRemovals(file: OpenFile): Removals | undefined;
   listObjectsReplacedBy(file: OpenFile, key: ObjectKey): readonly RemovedObject[];
@@ -68,10 +70,14 @@ export interface PruneAnalyzer extends RemovalFindings {
 
 export interface Removals {
   /**
-   * The removals that each get a finding: objects missing from the unit but still in the cluster, and cascaded deletions that lose data.
+   * The removals that each get a finding: objects missing from the unit but still in the cluster, and cascaded
+   * deletions that lose data.
    */
   readonly objects: readonly RemovedObject[];
-  /** The removals that get no finding: the remaining objects deleted by cascade, and generated objects that only get another hash. */
+  /**
+   * The removals that get no finding: the remaining objects deleted by cascade, and generated objects that only get
+   * another hash.
+   */
   readonly expected: readonly RemovedObject[];
   /** The objects that the caller must read: those of a cascade, and the volumes of deleted claims. */
   readonly cascadeKeysToRead: readonly ObjectKey[];
@@ -79,8 +85,14 @@ export interface Removals {
   readonly gaps: readonly NotCheckedReason[];
 }
 
-/** Renders a file's whole unit. Gives undefined if some objects cannot be rendered, and "unfinished" while a line is half typed. */
-export type RenderWholeUnit = (file: OpenFile, controller: DeployerObject | undefined) => Promise<RenderedUnit | "unfinished" | undefined>;
+/**
+ * Renders a file's whole unit. Gives undefined if some objects cannot be rendered, and "unfinished" while a line is
+ * half typed.
+ */
+export type RenderWholeUnit = (
+  file: OpenFile,
+  controller: DeployerObject | undefined,
+) => Promise<RenderedUnit | "unfinished" | undefined>;
 
 /** One apply unit in one target cluster, whose inventory is compared with its rendering. */
 interface UnitInCluster {
@@ -102,14 +114,23 @@ interface InventoryComparison extends UnitInCluster {
   readonly removals: Derived<Removals>;
 }
 
-export function createPruneAnalyzer(sources: SessionSources, placements: PlacementResolver, renderUnit: RenderWholeUnit): PruneAnalyzer {
+export function createPruneAnalyzer(
+  sources: SessionSources,
+  placements: PlacementResolver,
+  renderUnit: RenderWholeUnit,
+): PruneAnalyzer {
   const { graph, live, inventories, documentCache } = sources;
   const unitSummaries = graph.createInputTable<RenderedUnitSummary & Pick<DataScope, "deletingVolumes">>(
     (before, after) => before.findDisablingHelmValue === after.findDisablingHelmValue && isSameJson(before, after),
   );
-  /** The running or finished render of each unit, by subject ID. The value is undefined once the render is out of date. */
+  /**
+   * The running or finished render of each unit, by subject ID. The value is undefined once the render is out of date.
+   */
   const renderPromisesById = new Map<string, Promise<void> | undefined>();
-  /** Returns the cache of inventory comparisons for a controller, which all its files share, or for a file without a controller. */
+  /**
+   * Returns the cache of inventory comparisons for a controller, which all its files share, or for a file without a
+   * controller.
+   */
   const getComparisonCache = memoize((_: DeployerObject | OpenFile) => new Map<string, InventoryComparison>());
 
   function createInventoryComparison(subject: UnitInCluster): InventoryComparison {
@@ -117,17 +138,25 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
     const renderedKeys = graph.derived(() => unitSummaries.get(id)?.objects, isSameJson);
     const inventory = graph.derived<Inventory>(() => {
       if (release !== undefined) return inventories.getForRelease(target, release, renderedKeys.get() ?? []);
-      return controller === undefined ? { appliedObjectKeys: [] } : inventories.getForController(target, deployer, controller);
+      return controller === undefined
+        ? { appliedObjectKeys: [] }
+        : inventories.getForController(target, deployer, controller);
     }, isSameJson);
     const diff = graph.derived<InventoryDiff>(() => {
-      // Helm puts an object without a namespace into the release's, which may differ from that of the uninstalled release.
-      const withNamespace = (key: RenderedObjectKey): RenderedObjectKey => ({ ...key, namespace: key.namespace ?? subject.newNamespace });
+      // Helm puts an object without a namespace into the release's, which may differ from that of the uninstalled
+      // release.
+      const withNamespace = (key: RenderedObjectKey): RenderedObjectKey => ({
+        ...key,
+        namespace: key.namespace ?? subject.newNamespace,
+      });
       const { appliedObjectKeys } = inventory.get();
       const objects = renderedKeys.get()?.map(withNamespace);
       if (appliedObjectKeys.length === 0) return { missing: [] };
       if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
       // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.
-      const comparableKeys = appliedObjectKeys.filter(({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind));
+      const comparableKeys = appliedObjectKeys.filter(
+        ({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind),
+      );
       const folderKind = unitSummaries.get(id)?.isSourceAssumed === false ? "folder" : "assumed folder";
       return diffInventory(comparableKeys, objects, subject.unit?.source.kind === "chart" ? "chart" : folderKind);
     }, isSameJson);
@@ -135,7 +164,11 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
     return { ...subject, inventory, diff, removals };
   }
 
-  function findRemovals(subject: UnitInCluster, inventory: Inventory, { missing, incompleteReason }: InventoryDiff): Removals {
+  function findRemovals(
+    subject: UnitInCluster,
+    inventory: Inventory,
+    { missing, incompleteReason }: InventoryDiff,
+  ): Removals {
     const { target, deployer, controller, release } = subject;
     const config = readDeployerConfig(live, subject, controller);
     const summary = unitSummaries.get(subject.id);
@@ -151,53 +184,96 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
       if (object === undefined && !isRehashed && answer.state !== "absent" && answer.state !== "noSuchKind")
         getOrCompute(unreadKeysByCause, getGapCauseOfRead(answer), () => []).push(key);
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
-      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
+      if (
+        stringAt(object, "metadata", "deletionTimestamp") !== undefined ||
+        !(inventory.ignoresTracking || isTracked(object))
+      )
+        return [];
       const hook = findHookOfSameName(summary, key);
       if (hook !== undefined) {
         const { file, range } = hook;
         // If the upgrade keeps the object and runs the hook, the hook's own entry in the plan reports the effect.
         return resolvePrunedObjects(config, [object], { hook })
           .filter(({ notPrunedReason }) => notPrunedReason === undefined || hook.running === undefined)
-          .map((pruned) => ({ ...pruned, file, ...(range && { range }), successor: undefined, key, source: answer.source }));
+          .map((pruned) => ({
+            ...pruned,
+            file,
+            ...(range && { range }),
+            successor: undefined,
+            key,
+            source: answer.source,
+          }));
       }
       const cause = summary.findDisablingHelmValue?.(key);
-      const location = { ...(cause ?? locateUntracedRemoval(summary, object)), successor: cause === undefined ? successor : undefined };
-      const asRendered = successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
+      const location = {
+        ...(cause ?? locateUntracedRemoval(summary, object)),
+        successor: cause === undefined ? successor : undefined,
+      };
+      const asRendered =
+        successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
       // Stored values often switch on an object that the defaults leave out.
       const mayBeEnabled = summary.hasGuessedValues && location.successor === undefined;
-      const doubt = mayBeEnabled ? { race: "It stays if the release's own values, which were not read, enable it" } : {};
+      const doubt = mayBeEnabled
+        ? { race: "It stays if the release's own values, which were not read, enable it" }
+        : {};
       const removal = { ...location, ...doubt, ...(isRehashed && { isRehashed }), key, source: answer.source };
-      return resolvePrunedObjects(config, [object], { successor: asRendered }).map((pruned) => ({ ...pruned, ...removal }));
+      return resolvePrunedObjects(config, [object], { successor: asRendered }).map((pruned) => ({
+        ...pruned,
+        ...removal,
+      }));
     });
     const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
     // All gaps are listed, so that putting one out of scope hides no other.
     const gaps = isPruningEnabled
-      ? [...Array.from(unreadKeysByCause, describeUnreadObjects), inventory.gap, describeIncompleteDiff(incompleteReason)]
+      ? [
+          ...Array.from(unreadKeysByCause, describeUnreadObjects),
+          inventory.gap,
+          describeIncompleteDiff(incompleteReason),
+        ]
       : [];
     const scope = { target, dataKinds: subject.dataKinds, deletingVolumes: summary?.deletingVolumes };
-    return mergeCascadedRemovals(sources, scope, objects, findCascadedRemovals(live, target, objects, summary?.objects ?? []), gaps);
+    return mergeCascadedRemovals(
+      sources,
+      scope,
+      objects,
+      findCascadedRemovals(live, target, objects, summary?.objects ?? []),
+      gaps,
+    );
   }
 
-  function getInventoryComparison(file: OpenFile, controller: DeployerObject | undefined): InventoryComparison | undefined {
+  function getInventoryComparison(
+    file: OpenFile,
+    controller: DeployerObject | undefined,
+  ): InventoryComparison | undefined {
     const { target, unit, dataKinds } = file;
     const config = readDeployerConfig(live, file, controller);
     const deployer = findDeployer(config);
     if (deployer === undefined) return undefined;
     const uninstalledRelease = config.decision?.uninstall?.release;
-    const release = deployer.inventory === undefined ? config.release && (uninstalledRelease ?? config.release) : undefined;
+    const release =
+      deployer.inventory === undefined ? config.release && (uninstalledRelease ?? config.release) : undefined;
     const newNamespace = uninstalledRelease && config.release?.namespace;
     // Overlays can give one HelmRelease or Application different values, so each rendered chart is compared by itself.
     const chartUnitId = unit?.source.kind === "chart" ? unit.id : "";
     const id =
-      controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name, chartUnitId].join("\n");
-    const key = [getTargetId(target), release?.namespace, release?.name, newNamespace, chartUnitId, JSON.stringify(dataKinds)].join("\n");
+      controller === undefined
+        ? file.uri
+        : [controller.file, deployer.kind, controller.namespace, controller.name, chartUnitId].join("\n");
+    const key = [
+      getTargetId(target),
+      release?.namespace,
+      release?.name,
+      newNamespace,
+      chartUnitId,
+      JSON.stringify(dataKinds),
+    ].join("\n");
     const subject = { id, target, dataKinds, unit, deployer, controller, release, newNamespace };
     return getOrCompute(getComparisonCache(controller ?? file), key, () => createInventoryComparison(subject));
   }
 
   /**
-   * Picks a file's inventory comparison: that of the first candidate controller with a non-empty inventory in this cluster, or else of the
-   * first candidate.
+   * Picks a file's inventory comparison: that of the first candidate controller with a non-empty inventory in this
+   * cluster, or else of the first candidate.
    */
   const deriveInventoryComparison = memoize((file: OpenFile) =>
     graph.derived(() => {
@@ -223,11 +299,16 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
         renderUnit(file, controller).then((renderedUnit) => {
           if (renderPromisesById.get(id) !== renderPromise || renderedUnit === "unfinished") return;
           if (renderedUnit === undefined) unitSummaries.delete(id);
-          else unitSummaries.set(id, { ...summarizeUnit(renderedUnit), deletingVolumes: listDeletingVolumes(renderedUnit.rendering) });
+          else
+            unitSummaries.set(id, {
+              ...summarizeUnit(renderedUnit),
+              deletingVolumes: listDeletingVolumes(renderedUnit.rendering),
+            });
         });
       renderPromisesById.set(id, renderPromise);
       await renderPromise;
-      if (release !== undefined) await inventories.searchReleaseObjects(target, release, unitSummaries.get(id)?.objects ?? []);
+      if (release !== undefined)
+        await inventories.searchReleaseObjects(target, release, unitSummaries.get(id)?.objects ?? []);
     },
     invalidate() {
       for (const id of renderPromisesById.keys()) renderPromisesById.set(id, undefined);
@@ -240,11 +321,14 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
     listObjectsReplacedBy: (file, { kind, name, namespace }) =>
       (getRemovals(file)?.objects ?? []).filter(
         ({ successor }) =>
-          successor?.kind === kind && successor.name === name && (namespace === undefined || namespace === successor.namespace),
+          successor?.kind === kind &&
+          successor.name === name &&
+          (namespace === undefined || namespace === successor.namespace),
       ),
     async fetchOwnedClaims(file, maxAgeMs) {
       const removals = getRemovals(file);
-      if (removals !== undefined) await fetchOwnedClaims(sources, file.target, [...removals.objects, ...removals.expected], maxAgeMs);
+      if (removals !== undefined)
+        await fetchOwnedClaims(sources, file.target, [...removals.objects, ...removals.expected], maxAgeMs);
     },
   };
 }
@@ -260,9 +344,11 @@ export function mergeCascadedRemovals(
   const judged = judgeRemovals(sources, scope, [...removals, ...cascade.objects]);
   const direct = judged.objects.slice(0, removals.length);
   const cascaded = judged.objects.slice(removals.length);
-  const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean => isRehashed === true && leftover === undefined;
+  const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean =>
+    isRehashed === true && leftover === undefined;
   // Report a deletion that the project config exempts from data loss: the change under review may add that exemption.
-  const isReported = (removal: RemovedObject): boolean => deletionLosesData(removal) || removal.dataFate?.kind === "exempt";
+  const isReported = (removal: RemovedObject): boolean =>
+    deletionLosesData(removal) || removal.dataFate?.kind === "exempt";
   return {
     objects: [...direct.filter((removal) => !isExpected(removal)), ...cascaded.filter(isReported)],
     expected: [...cascaded.filter((removal) => !isReported(removal)), ...direct.filter(isExpected)],
@@ -281,7 +367,9 @@ function describeUnreadObjects([cause, keys]: readonly [GapCause, readonly Objec
 }
 
 function describeIncompleteDiff(reason: string | undefined): NotCheckedReason | undefined {
-  return reason === undefined ? undefined : { cause: "unknown-input", reason, nextStep: "Compare with the deployer's own diff" };
+  return reason === undefined
+    ? undefined
+    : { cause: "unknown-input", reason, nextStep: "Compare with the deployer's own diff" };
 }
 
 function areSameRemovals(before: Removals, after: Removals): boolean {

@@ -1,10 +1,18 @@
-/** Finds out whether the change to a deployer's own object, such as a HelmRelease, makes it uninstall its release. No chart is needed. */
+/**
+ * Finds out whether the change to a deployer's own object, such as a HelmRelease, makes it uninstall its release. No
+ * chart is needed.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { mayHoldData } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { findCascadingDeletion, findDeployer, reinstallingKinds, toControllerObject } from "../../repository/deployers/public.ts";
+import {
+  findCascadingDeletion,
+  findDeployer,
+  reinstallingKinds,
+  toControllerObject,
+} from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -20,7 +28,8 @@ export function findReinstall(
   const decide = findDeployer({ controller })?.decide;
   const liveController = decide && getUpToDateLiveObject(live.answer(target, key));
   const decision = liveController && decide?.({ controller, liveController });
-  if (!liveController || !decision || decision.uninstall === undefined || decision.action !== "reinstall") return undefined;
+  if (!liveController || !decision || decision.uninstall === undefined || decision.action !== "reinstall")
+    return undefined;
   const cascade = findCascadingDeletion(liveController);
   const deletedObjects = (cascade?.managedObjectKeys ?? [])
     .filter((memberKey) => mayHoldData(memberKey, { dataKinds }))
@@ -41,5 +50,7 @@ export function listObjectsAtRisk({ live, documentCache }: SessionSources, file:
   if (!reinstallingKinds.some((kind) => file.text.includes(kind))) return [];
   return documentCache
     .findManifests(file, ({ kind }) => reinstallingKinds.includes(kind))
-    .flatMap(({ key, value }) => findReinstall(live, file, key, value)?.deletedObjects.map((object) => object.key) ?? []);
+    .flatMap(
+      ({ key, value }) => findReinstall(live, file, key, value)?.deletedObjects.map((object) => object.key) ?? [],
+    );
 }

@@ -10,7 +10,12 @@ import { composeFindingHeadline } from "../../../shared/ownership/model/finding.
 import type { LiveSource } from "../../../shared/ownership/model/snapshot.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
-import { createFindingUnlessSuppressed, describePrunedObjects, explainPrunedObject, removesObject } from "../../checks/rules/public.ts";
+import {
+  createFindingUnlessSuppressed,
+  describePrunedObjects,
+  explainPrunedObject,
+  removesObject,
+} from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { hasGuessedValues, type RenderedUnit } from "../../repository/catalog/public.ts";
 import {
@@ -27,7 +32,13 @@ import type { DocumentCache } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, ObjectFinding } from "../types/findings.ts";
 import type { LocatedHover } from "../types/session.ts";
-import { findChartOfLiveObject, type IncludedChart, listIncludedCharts, locateChartLine, toSourceLocation } from "./chartLines.ts";
+import {
+  findChartOfLiveObject,
+  type IncludedChart,
+  listIncludedCharts,
+  locateChartLine,
+  toSourceLocation,
+} from "./chartLines.ts";
 
 interface RemovalLocation {
   readonly file: string;
@@ -58,7 +69,10 @@ export interface RenderedUnitSummary {
   readonly partlyRenderedKinds: readonly string[];
   /** See `Rendering.hasKnownSource`. */
   readonly isSourceAssumed: boolean;
-  /** Whether SOPS has encrypted an input of Flux, which hashes the decrypted text, so a generated object's name is not known here. */
+  /**
+   * Whether SOPS has encrypted an input of Flux, which hashes the decrypted text, so a generated object's name is not
+   * known here.
+   */
   readonly hasEncryptedInput: boolean;
   /** See `RenderFacts.hasGuessedValues`. */
   readonly hasGuessedValues: boolean;
@@ -70,14 +84,24 @@ export interface RenderedUnitSummary {
 }
 
 /**
- * Findings and hovers for removed objects. In each method, `appliedFile` is the file itself, or the rendered unit that the file is an input
- * of.
+ * Findings and hovers for removed objects. In each method, `appliedFile` is the file itself, or the rendered unit that
+ * the file is an input of.
  */
 export interface RemovalFindings {
-  /** Lists the removal findings to show in `file`. A replaced object is left out: the rule reports it on the object that replaces it. */
+  /**
+   * Lists the removal findings to show in `file`. A replaced object is left out: the rule reports it on the object that
+   * replaces it.
+   */
   listFindingsIn(file: OpenFile, appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[];
-  /** Lists the findings that belong in `originPath` and that `listFindingsIn` omits for `file`, relocated to the top of `file`. */
-  listRelocatedFindings(originPath: string, file: OpenFile, appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[];
+  /**
+   * Lists the findings that belong in `originPath` and that `listFindingsIn` omits for `file`, relocated to the top of
+   * `file`.
+   */
+  listRelocatedFindings(
+    originPath: string,
+    file: OpenFile,
+    appliedFile: OpenFile,
+  ): readonly ObjectFinding<FileFinding>[];
   hoverAt(file: OpenFile, appliedFile: OpenFile, offset: number): LocatedHover | undefined;
   /** A sentence on the objects that the apply deletes, if there are any. */
   describeDeletions(appliedFile: OpenFile): string | undefined;
@@ -89,7 +113,8 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   const { path, rendering, release, unit } = renderedUnit;
   const { files } = rendering;
   // A hook is not part of its release, so Helm deletes an object that turns into one.
-  const isHelmHook = (value: Value): boolean => release !== undefined && plansHooks(release) && readHookEvents(value) !== undefined;
+  const isHelmHook = (value: Value): boolean =>
+    release !== undefined && plansHooks(release) && readHookEvents(value) !== undefined;
   const deployer = findDeployer({ controller: renderedUnit.deployer });
   const members = rendering.objects.filter(({ value }) => !isHelmHook(value) && deployer?.hooks?.drops(value) !== true);
   const objects = members.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
@@ -103,7 +128,11 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
     .filter(({ value }) => isHelmHook(value))
     .map(({ value, sources }): ReleaseHook => {
       const source = sources.get(hookAnnotationPointer) ?? sources.get("");
-      return { key: readObjectKey(value), running: readRunningHook(value), ...(source?.file ? toSourceLocation(source) : defaultLocation) };
+      return {
+        key: readObjectKey(value),
+        running: readRunningHook(value),
+        ...(source?.file ? toSourceLocation(source) : defaultLocation),
+      };
     });
   // An encrypted manifest is an object of its own, and no generator's input.
   const encryptedManifests = new Set(
@@ -132,7 +161,10 @@ export function findHookOfSameName({ hooks }: RenderedUnitSummary, key: ObjectKe
 }
 
 /** Returns where to report the removal of a live object that cannot be traced to a Helm value. */
-export function locateUntracedRemoval({ includedCharts, defaultLocation }: RenderedUnitSummary, liveObject: Value): RemovalLocation {
+export function locateUntracedRemoval(
+  { includedCharts, defaultLocation }: RenderedUnitSummary,
+  liveObject: Value,
+): RemovalLocation {
   const { file, range } = findChartOfLiveObject(includedCharts, liveObject) ?? defaultLocation;
   return { file, ...(range && { range }), isCauseUnknown: true };
 }
@@ -148,8 +180,12 @@ export function createRemovalFindings(
     // An overlay may put a prefix or suffix around the name.
     const isMatch = ({ key: declaredKey }: { readonly key: ObjectKey }): boolean =>
       declaredKey.kind === key.kind && key.name.includes(declaredKey.name);
-    const countMatches = (documents: OpenFile["parts"]): number => documentCache.listSummaries(documents).filter(isMatch).length;
-    return ["kustomization", "values", "template"].includes(file.role.kind) || countMatches(documentsAtOpen) > countMatches(file.parts);
+    const countMatches = (documents: OpenFile["parts"]): number =>
+      documentCache.listSummaries(documents).filter(isMatch).length;
+    return (
+      ["kustomization", "values", "template"].includes(file.role.kind) ||
+      countMatches(documentsAtOpen) > countMatches(file.parts)
+    );
   }
 
   function listFindingsIn(file: OpenFile, appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[] {
@@ -168,7 +204,10 @@ export function createRemovalFindings(
     listFindingsIn,
     listRelocatedFindings: (originPath, file, appliedFile) =>
       getRemovals(appliedFile)
-        .filter((removal) => removal.file === originPath && removal.successor === undefined && !mayBeRemovedByEditIn(file, removal))
+        .filter(
+          (removal) =>
+            removal.file === originPath && removal.successor === undefined && !mayBeRemovedByEditIn(file, removal),
+        )
         .flatMap((removal) => createRemovalFinding(file, removal) ?? []),
     hoverAt(file, appliedFile, offset) {
       const finding = listFindingsIn(file, appliedFile).find(({ range }) => containsOffset(range, offset));

@@ -1,6 +1,6 @@
 /**
- * Looks up what shows a second owner outside a file's own objects: the Secret that an ExternalSecret takes over, the ExternalSecret that
- * writes a Secret, a release's HelmRelease, and the manifests of other releases.
+ * Looks up what shows a second owner outside a file's own objects: the Secret that an ExternalSecret takes over, the
+ * ExternalSecret that writes a Secret, a release's HelmRelease, and the manifests of other releases.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -28,9 +28,15 @@ import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 
 /** The objects to read once those of the file have been. */
 export function listSecondOwnerReads(sources: SessionSources, file: OpenFile): readonly ObjectKey[] {
-  const externalSecrets = file.text.includes("ExternalSecret") ? sources.documentCache.findManifests(file, isExternalSecret) : [];
-  const secretKeys = externalSecrets.flatMap(({ key, value }) => findReplacedSecretKey(sources, file, key, value) ?? []);
-  const objects = file.text.includes("Secret") ? file.parts.flatMap((part) => sources.documentCache.summary(part).objects) : [];
+  const externalSecrets = file.text.includes("ExternalSecret")
+    ? sources.documentCache.findManifests(file, isExternalSecret)
+    : [];
+  const secretKeys = externalSecrets.flatMap(
+    ({ key, value }) => findReplacedSecretKey(sources, file, key, value) ?? [],
+  );
+  const objects = file.text.includes("Secret")
+    ? file.parts.flatMap((part) => sources.documentCache.summary(part).objects)
+    : [];
   const externalSecretKeys = objects.flatMap(({ key }) => findWritingExternalSecretKey(sources, file, key) ?? []);
   const trace = findHelmReleaseTrace(sources, file);
   return [...secretKeys, ...externalSecretKeys, ...(trace === undefined ? [] : [trace.helmReleaseKey])];
@@ -44,7 +50,9 @@ function findReplacedSecretKey(
   manifest: Value | undefined,
 ): ObjectKey | undefined {
   const name = findNewlyReplacedSecretName(manifest, getUpToDateLiveObject(live.answer(file.target, key)));
-  return name && objectNamePattern.test(name) ? { apiVersion: "v1", kind: "Secret", namespace: key.namespace, name } : undefined;
+  return name && objectNamePattern.test(name)
+    ? { apiVersion: "v1", kind: "Secret", namespace: key.namespace, name }
+    : undefined;
 }
 
 /**
@@ -61,23 +69,36 @@ function findWritingExternalSecretKey({ live }: SessionSources, file: OpenFile, 
 
 const objectNamePattern = /^[a-z0-9][a-z0-9.-]*$/;
 
-export type SecondOwnerFacts = Pick<Snapshot, "replacedSecret" | "writingExternalSecret" | "upgradingHelmRelease" | "otherListingRelease">;
+export type SecondOwnerFacts = Pick<
+  Snapshot,
+  "replacedSecret" | "writingExternalSecret" | "upgradingHelmRelease" | "otherListingRelease"
+>;
 
-export function collectSecondOwners(sources: SessionSources, object: LocatedObject, { release }: DeployerConfig): SecondOwnerFacts {
+export function collectSecondOwners(
+  sources: SessionSources,
+  object: LocatedObject,
+  { release }: DeployerConfig,
+): SecondOwnerFacts {
   const { file, summary } = object;
   const externalSecretKey = findWritingExternalSecretKey(sources, file, summary.key);
   return {
     replacedSecret: findReplacedSecret(sources, object),
     writingExternalSecret: externalSecretKey && sources.live.answer(file.target, externalSecretKey),
     upgradingHelmRelease: findUpgradingHelmRelease(sources, object),
-    otherListingRelease: release && sources.releases.findOtherListingRelease(release, { target: file.target, key: summary.key })?.name,
+    otherListingRelease:
+      release && sources.releases.findOtherListingRelease(release, { target: file.target, key: summary.key })?.name,
   };
 }
 
 function findReplacedSecret(sources: SessionSources, object: LocatedObject): Snapshot["replacedSecret"] {
   const { file, yamlDocument, objectIndex, summary } = object;
   if (!isExternalSecret(summary.key)) return undefined;
-  const key = findReplacedSecretKey(sources, file, summary.key, sources.documentCache.document(yamlDocument).objects[objectIndex]?.value);
+  const key = findReplacedSecretKey(
+    sources,
+    file,
+    summary.key,
+    sources.documentCache.document(yamlDocument).objects[objectIndex]?.value,
+  );
   return key && sources.live.answer(file.target, key);
 }
 
@@ -106,7 +127,9 @@ const tracesByFile = new WeakMap<OpenFile, Derived<HelmReleaseTrace | undefined>
 
 function findHelmReleaseTrace(sources: SessionSources, file: OpenFile): HelmReleaseTrace | undefined {
   if (file.unit?.source.kind !== "chart" || file.deployers.length > 0) return undefined;
-  return getOrCompute(tracesByFile, file, () => sources.graph.derived(() => searchHelmReleaseTrace(sources, file), isSameJson)).get();
+  return getOrCompute(tracesByFile, file, () =>
+    sources.graph.derived(() => searchHelmReleaseTrace(sources, file), isSameJson),
+  ).get();
 }
 
 /** Looks for a HelmRelease's labels on the release's first live object, which is enough since Flux labels them all. */

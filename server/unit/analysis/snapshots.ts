@@ -1,6 +1,6 @@
 /**
- * Builds an object's snapshot, the immutable input of the rules. Its facts (every input except text, schema and settings) are
- * small enough to cache per object, so that nothing is recomputed while they are unchanged.
+ * Builds an object's snapshot, the immutable input of the rules. Its facts (every input except text, schema and
+ * settings) are small enough to cache per object, so that nothing is recomputed while they are unchanged.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -88,14 +88,24 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
   /** The inputs that are copied into the snapshot unchanged. Each is compared by identity. */
   readonly plainInputs?: Pick<
     Snapshot,
-    "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun" | "otherUnits" | "liveCrd" | "evidentControllers"
+    | "precedesNamespace"
+    | "definesKind"
+    | "keepsLiveCrd"
+    | "storageClass"
+    | "dryRun"
+    | "otherUnits"
+    | "liveCrd"
+    | "evidentControllers"
   > &
     ReleaseHistory &
     SecondOwnerFacts;
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly RemovedObject[];
-  /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD, from a chart's `crds/` or an earlier unit. */
+  /**
+   * Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD, from a chart's
+   * `crds/` or an earlier unit.
+   */
   readonly installsCrdFirst?: true;
   /** Set for a hook that is checked like a new object. */
   readonly isHook?: true;
@@ -110,19 +120,30 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
 }
 
 /**
- * Resolves an object's applier; undefined if the object is neither compared nor validated. Separate from the other facts because
- * it needs the parsed text and the full live object, which a clock tick should not reload.
+ * Resolves an object's applier; undefined if the object is neither compared nor validated. Separate from the other
+ * facts because it needs the parsed text and the full live object, which a clock tick should not reload.
  */
-export function resolveObjectApplier(sources: SnapshotDependencies, object: LocatedObject): ResolvedApplier | undefined {
+export function resolveObjectApplier(
+  sources: SnapshotDependencies,
+  object: LocatedObject,
+): ResolvedApplier | undefined {
   const { live, appliers } = sources;
   const { file, summary } = object;
   if (isLiveDumpWithoutFindings(live, file, summary) || file.role.kind !== "manifest") return undefined;
   const otherCluster = sources.placements.findOtherCluster(file);
   const evidence = otherCluster?.reason ?? explainUncompared(sources, file, summary);
   if (evidence !== undefined) {
-    const applier: Applier = { decided: false, ask: false, candidates: [], evidence, ...(otherCluster && { isForOtherCluster: true }) };
+    const applier: Applier = {
+      decided: false,
+      ask: false,
+      candidates: [],
+      evidence,
+      ...(otherCluster && { isForOtherCluster: true }),
+    };
     const hookApplier =
-      otherCluster === undefined && isCreatedHook(sources, file, summary) ? findHookApplier(sources, object, applier) : undefined;
+      otherCluster === undefined && isCreatedHook(sources, file, summary)
+        ? findHookApplier(sources, object, applier)
+        : undefined;
     return { applier: hookApplier ?? applier, deployerIndex: hookApplier === undefined ? -1 : 0, timestamps: [] };
   }
   const answer = live.answer(file.target, summary.key);
@@ -150,7 +171,10 @@ function findHookApplier(
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
 function listShownTimestamps({ live, readAt, ...answer }: LiveAnswerWithObject): readonly (string | number)[] {
   const deletedAt = stringAt(live.object, "metadata", "deletionTimestamp");
-  return [...(deletedAt === undefined ? [] : [deletedAt]), ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : [])];
+  return [
+    ...(deletedAt === undefined ? [] : [deletedAt]),
+    ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : []),
+  ];
 }
 
 export function collectSnapshotFacts(
@@ -163,9 +187,11 @@ export function collectSnapshotFacts(
   const now = sources.clock();
   const { file, yamlDocument, objectIndex, summary } = object;
   const { key } = summary;
-  const uncomparedReason = sources.placements.findOtherCluster(file)?.reason ?? explainUncompared(sources, file, summary);
+  const uncomparedReason =
+    sources.placements.findOtherCluster(file)?.reason ?? explainUncompared(sources, file, summary);
   const podPolicies = collectPodPolicies(sources, file, summary, declaredPolicies);
-  // A hook, or an object that is for another cluster or whose name is not yet known, can be validated but has no live object to compare with.
+  // A hook, or an object that is for another cluster or whose name is not yet known, can be validated but has no live
+  // object to compare with.
   if (uncomparedReason !== undefined && !applier.decided) {
     const storedLiveAnswer = { state: "off", message: uncomparedReason } as const;
     return { applier, config: {}, storedLiveAnswer, duplicate: undefined, now, formattedAges: "", podPolicies };
@@ -174,13 +200,19 @@ export function collectSnapshotFacts(
   const replacedObjects = pruning.listObjectsReplacedBy(file, key);
   const liveState = "state" in storedAnswer ? storedAnswer.state : "live";
   // Don't report a missing namespace while it is unknown whether the workspace creates it.
-  const isNamespaceProvided = (name: string): boolean => provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
-  const namespaceProblem = liveState === "absent" ? namespaces.findProblem({ target: file.target, key }, isNamespaceProvided) : undefined;
+  const isNamespaceProvided = (name: string): boolean =>
+    provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
+  const namespaceProblem =
+    liveState === "absent" ? namespaces.findProblem({ target: file.target, key }, isNamespaceProvided) : undefined;
   const precedesNamespace =
-    beforeNamespace.has(getIdInFile(file, summary)) && namespaces.findProblem({ target: file.target, key }, () => false) === "missing";
+    beforeNamespace.has(getIdInFile(file, summary)) &&
+    namespaces.findProblem({ target: file.target, key }, () => false) === "missing";
   const isKindDefined = (): boolean =>
     provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasCrdForKind(key.apiVersion, key.kind) !== false;
-  const config = sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), { target: file.target, key });
+  const config = sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), {
+    target: file.target,
+    key,
+  });
   const isPatchedFromUnreadRelease = applier.decided && applier.with === "helm3" && config.lastRelease === undefined;
   return {
     applier,
@@ -200,21 +232,31 @@ export function collectSnapshotFacts(
       ...findReleaseHistory(sources, file, config),
       ...collectSecondOwners(sources, object, config),
       ...(precedesNamespace && { precedesNamespace }),
-      ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
-      ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
+      ...(liveState === "noSuchKind" &&
+        isKindDefined() &&
+        !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
+      ...((liveState === "live" || liveState === "absent") &&
+        keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
     },
     ...(uncomparedReason !== undefined && { isHook: true }),
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
     ...(liveState === "noSuchKind" &&
-      (crds.findKindAppliedEarlier(key.apiVersion, key.kind)?.isNew || (installsChartCrd(sources, object) && isKindDefined())) && {
+      (crds.findKindAppliedEarlier(key.apiVersion, key.kind)?.isNew ||
+        (installsChartCrd(sources, object) && isKindDefined())) && {
         installsCrdFirst: true,
       }),
   };
 }
 
-function findReleaseHistory({ releases }: SessionSources, { target }: OpenFile, { release }: DeployerConfig): ReleaseHistory {
-  return release?.namespace === undefined ? {} : releases.getHistory(target, { name: release.name, namespace: release.namespace });
+function findReleaseHistory(
+  { releases }: SessionSources,
+  { target }: OpenFile,
+  { release }: DeployerConfig,
+): ReleaseHistory {
+  return release?.namespace === undefined
+    ? {}
+    : releases.getHistory(target, { name: release.name, namespace: release.namespace });
 }
 
 /** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */
@@ -224,26 +266,36 @@ function isCrdSkippedOnUpgrade(sources: SnapshotDependencies, { file, summary }:
 
 function installsChartCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject): boolean {
   const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
-  return crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalledByChart);
+  return (
+    crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalledByChart)
+  );
 }
 
 /**
  * Whether the apply leaves an existing CRD of the chart's `crds/` as it is. Among first installs, only a server-side
  * install by Helm 4 overwrites it.
  */
-function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject, applier: Applier, config: DeployerConfig): boolean {
+function keepsLiveCrd(
+  sources: SnapshotDependencies,
+  { file, summary }: LocatedObject,
+  applier: Applier,
+  config: DeployerConfig,
+): boolean {
   const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
   if (crdOnUpgrade === undefined || crdOnUpgrade === "replace") return false;
   // Applied server-side, Flux's policy Create overwrites a CRD that exists.
   if (crdOnUpgrade === "create" && applier.decided && applier.with === "server-side") return false;
-  const isAppliedOnInstall = isCrdInstalledByChart && config.controller === undefined && applier.decided && applier.with === "server-side";
+  const isAppliedOnInstall =
+    isCrdInstalledByChart && config.controller === undefined && applier.decided && applier.with === "server-side";
   return !isAppliedOnInstall || hasLiveObjects(sources, file);
 }
 
 /** Whether any of the file's objects is in the cluster. Hooks do not count, since they outlive their release. */
 export function hasLiveObjects({ live, documentCache }: SnapshotDependencies, file: OpenFile): boolean {
   return file.parts.some((part) =>
-    documentCache.summary(part).objects.some(({ key, hook }) => hook === undefined && "live" in live.answer(file.target, key)),
+    documentCache
+      .summary(part)
+      .objects.some(({ key, hook }) => hook === undefined && "live" in live.answer(file.target, key)),
   );
 }
 
@@ -251,7 +303,9 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
   if (a === undefined || b === undefined) return a === b;
   return (
     (a.storedLiveAnswer === b.storedLiveAnswer ||
-      ("state" in a.storedLiveAnswer && a.storedLiveAnswer.state === "off" && isSameJson(a.storedLiveAnswer, b.storedLiveAnswer))) &&
+      ("state" in a.storedLiveAnswer &&
+        a.storedLiveAnswer.state === "off" &&
+        isSameJson(a.storedLiveAnswer, b.storedLiveAnswer))) &&
     a.applier === b.applier &&
     isSameDeployerConfig(a.config, b.config) &&
     hasSameElements(a.replaces ?? [], b.replaces ?? []) &&
@@ -272,7 +326,8 @@ export function buildSnapshot(
   facts: SnapshotFacts,
 ): Snapshot | undefined {
   const { live, kinds, documentCache, history, commits, options } = sources;
-  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
+  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an
+  // object's own namespace.
   const namespaceFlag = options.flags && !options.allowsAnyNamespace ? options.settings["cluster.namespace"] : "";
   const document = documentCache.document(yamlDocument);
   const writtenObject = document.objects[objectIndex];
@@ -280,7 +335,10 @@ export function buildSnapshot(
   const manifestObject = facts.isHook ? withHookName(writtenObject) : writtenObject;
   const { levels, ignores, names, target, rendered } = file;
   const { applier, duplicate, storedLiveAnswer, now } = facts;
-  const ownAnswer = "state" in storedLiveAnswer && storedLiveAnswer.state === "off" ? storedLiveAnswer : live.answer(target, summary.key);
+  const ownAnswer =
+    "state" in storedLiveAnswer && storedLiveAnswer.state === "off"
+      ? storedLiveAnswer
+      : live.answer(target, summary.key);
   const answer = facts.isHook ? getHookAnswer(sources, file, summary.key) : ownAnswer;
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
   const kind = kinds.getKindInfo(target, manifestObject.apiVersion, manifestObject.kind);
@@ -293,7 +351,11 @@ export function buildSnapshot(
     object:
       renderFacts?.unsetVariables !== undefined || hasDeployerVariables(sources, file, manifestObject)
         ? { ...manifestObject, substituted: true }
-        : withLiteralTexts(manifestObject, effectiveAnswer, rendered === "as deployed" && renderFacts?.unknownInputs === undefined),
+        : withLiteralTexts(
+            manifestObject,
+            effectiveAnswer,
+            rendered === "as deployed" && renderFacts?.unknownInputs === undefined,
+          ),
     kind,
     live: effectiveAnswer,
     applier,
@@ -335,15 +397,19 @@ function findInLastRelease(
   const releasedManifest = lastRelease?.findManifest(key);
   if (releasedManifest !== undefined) return { released: releasedManifest, isInLastRelease: true };
   // For an object that is not in the last release, Helm adopts it and uses the new manifest as the old one.
-  return lastRelease && releases.isManifestOf(target, release, lastRelease) ? { released: manifest, isInLastRelease: false } : {};
+  return lastRelease && releases.isManifestOf(target, release, lastRelease)
+    ? { released: manifest, isInLastRelease: false }
+    : {};
 }
 
 /**
- * Falls back on the file's only controller if the config names none. A controller is not chosen as the deployer of an object that another
- * controller tracks, but that is exactly the case of an object shared between units.
+ * Falls back on the file's only controller if the config names none. A controller is not chosen as the deployer of an
+ * object that another controller tracks, but that is exactly the case of an object shared between units.
  */
 function fallBackToOnlyController(live: LiveObjectStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
-  return config.controller === undefined && file.deployers.length === 1 ? readDeployerConfig(live, file, file.deployers[0]) : config;
+  return config.controller === undefined && file.deployers.length === 1
+    ? readDeployerConfig(live, file, file.deployers[0])
+    : config;
 }
 
 /** The parts of a snapshot that depend on the deployer. */
@@ -356,11 +422,15 @@ function resolveDeployerFields(
   const policy = resolveApplyPolicy(applier, request);
   const successor = { namespace: stringAt(manifest, "metadata", "namespace") };
   const createsNamespace =
-    namespaceProblem === "missing" && answer.state === "absent" && policy?.createdNamespace === getClusterLookupNamespace(answer.source);
+    namespaceProblem === "missing" &&
+    answer.state === "absent" &&
+    policy?.createdNamespace === getClusterLookupNamespace(answer.source);
   return {
     policy,
     ...(!applier.decided &&
-      applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)) }),
+      applier.possible && {
+        possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)),
+      }),
     ...(replaces !== undefined && {
       replaces: replaces.flatMap(({ live, dataFate }) =>
         resolvePrunedObjects(config, [live], { successor }).map((pruned) => ({ ...pruned, dataFate })),
@@ -406,6 +476,11 @@ function findDuplicates(
   { previousOccurrence, laterOccurrenceCount }: DuplicateObject,
 ): NonNullable<Snapshot["duplicates"]> {
   if (previousOccurrence === undefined) return { before: undefined, after: laterOccurrenceCount };
-  const value: Value = documentCache.document(previousOccurrence.document).objects[previousOccurrence.objectIndex]?.value ?? null;
-  return { before: value, after: laterOccurrenceCount, ...(previousOccurrence.file !== file && { beforeIn: previousOccurrence.file.uri }) };
+  const value: Value =
+    documentCache.document(previousOccurrence.document).objects[previousOccurrence.objectIndex]?.value ?? null;
+  return {
+    before: value,
+    after: laterOccurrenceCount,
+    ...(previousOccurrence.file !== file && { beforeIn: previousOccurrence.file.uri }),
+  };
 }

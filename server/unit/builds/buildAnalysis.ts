@@ -16,7 +16,10 @@ export interface AnalyzedFiles {
   readonly builds: UnitBuilds;
 }
 
-/** Extends an analysis so that a file's dependencies include its units, and what their CRDs and unit findings read from the cluster. */
+/**
+ * Extends an analysis so that a file's dependencies include its units, and what their CRDs and unit findings read from
+ * the cluster.
+ */
 export function extendAnalysisWithBuilds({ sources, analysis, builds }: AnalyzedFiles): FileAnalyzer {
   const listBuildDependencies = (build: UnitBuild): readonly unknown[] => [
     analysis.dependencies(build.file),

@@ -21,8 +21,14 @@ export function locateRenderProblem({ declaredAt }: ApplyUnit, { file, range }: 
   return /\.\w+$|Kustomization$/.test(file) ? { file, range } : declaredAt;
 }
 
-/** `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy. */
-export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true, decision?: UnitDecision): readonly UnitFindingDraft[] {
+/**
+ * `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy.
+ */
+export function listBuildFailures(
+  renderedUnit: RenderedUnit,
+  isNamed = true,
+  decision?: UnitDecision,
+): readonly UnitFindingDraft[] {
   const { unit, name, rendering } = renderedUnit;
   const condition = findFailureCondition(unit, isNamed, decision);
   return listRenderProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
@@ -48,9 +54,12 @@ function findFailureCondition(
   isNamed: boolean,
   decision: UnitDecision | undefined,
 ): string | undefined {
-  if (decision?.cause === "suspended" || valueAt(deployer?.value, "spec", "suspend") === true) return "once it is resumed";
+  if (decision?.cause === "suspended" || valueAt(deployer?.value, "spec", "suspend") === true)
+    return "once it is resumed";
   if (decision?.cause === "unchanged" && decision.isChartEditable) return "once the chart version or the values change";
-  return isNamed || declaration !== undefined || isBootstrap || source.kind === "chart" ? undefined : "if it is deployed";
+  return isNamed || declaration !== undefined || isBootstrap || source.kind === "chart"
+    ? undefined
+    : "if it is deployed";
 }
 
 function nameOperation({ unit, release }: RenderedUnit): UnitFindingDraft["operation"] {

@@ -26,7 +26,11 @@ export interface BuildFiles {
   remove(file: OpenFile): void;
 }
 
-export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, onBuildUpdated: (file: OpenFile) => void): BuildFiles {
+export function createBuildFiles(
+  graph: IncrementalGraph,
+  openFiles: OpenFiles,
+  onBuildUpdated: (file: OpenFile) => void,
+): BuildFiles {
   /** The deployer, unit, namespace and rules with which each build is applied. */
   const applyContextByUri = graph.createInputTable<FileApplyContext>(
     (before, after) =>
@@ -52,7 +56,9 @@ export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, 
       helmMajor: rendering.helmMajor,
       rendered: renderMode,
     });
-    const file = existingFile ?? openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
+    const file =
+      existingFile ??
+      openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
     if (existingFile?.text === text) return file;
     showRendering(file, rendering, text);
     onBuildUpdated(file);
@@ -69,10 +75,15 @@ export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, 
 }
 
 /** Gives a build's file the text of a rendering, and the values that it was printed from, which spares parsing it. */
-export function showRendering(file: OpenFile, rendering: Rendering, text: string = serializeRendering(rendering)): void {
+export function showRendering(
+  file: OpenFile,
+  rendering: Rendering,
+  text: string = serializeRendering(rendering),
+): void {
   if (file.text !== text) file.updateText(text, file.version + 1);
   if (file.parts.length === rendering.objects.length)
-    for (const [index, yamlDocument] of file.parts.entries()) yamlDocument.printedValue = rendering.objects[index]?.value;
+    for (const [index, yamlDocument] of file.parts.entries())
+      yamlDocument.printedValue = rendering.objects[index]?.value;
 }
 
 function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {
@@ -86,8 +97,11 @@ function isSameDeployer(before: DeployerObject | undefined, after: DeployerObjec
 
 /** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
 export function serializeRendering(rendering: Rendering): string {
-  const serialize = (object: RenderedObject): string => `${recoverDirectiveComments(object, rendering)}${printLine(object.value)}`;
-  return rendering.objects.map((object) => getOrCompute(serializedTextByObject, object, () => serialize(object))).join("---\n");
+  const serialize = (object: RenderedObject): string =>
+    `${recoverDirectiveComments(object, rendering)}${printLine(object.value)}`;
+  return rendering.objects
+    .map((object) => getOrCompute(serializedTextByObject, object, () => serialize(object)))
+    .join("---\n");
 }
 
 /** `join` makes one flat string. The printer's own result is a tree of its pieces, which takes ten times the memory. */
@@ -116,8 +130,14 @@ function getChartIdentity({ unit }: FileApplyContext): unknown {
   return unit?.source.kind === "chart" ? unit.source.release.identity : undefined;
 }
 
-/** Returns the render facts by object id, omitting objects that have none. Errors of the whole unit are attached to its first object. */
-function collectRenderFacts(rendering: RenderedUnit["rendering"], release: RenderedUnit["release"]): Readonly<Record<string, RenderFacts>> {
+/**
+ * Returns the render facts by object id, omitting objects that have none. Errors of the whole unit are attached to its
+ * first object.
+ */
+function collectRenderFacts(
+  rendering: RenderedUnit["rendering"],
+  release: RenderedUnit["release"],
+): Readonly<Record<string, RenderFacts>> {
   const { objects, errors, crds = [] } = rendering;
   // Search the text instead of parsing it: the CRDs of large charts take seconds to parse.
   const crdKindsAndGroups = new Set(

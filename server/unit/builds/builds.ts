@@ -1,4 +1,7 @@
-/** Keeps the units of the open files rendered. `sourceLocations.ts` maps the findings of a build back to its source files. */
+/**
+ * Keeps the units of the open files rendered. `sourceLocations.ts` maps the findings of a build back to its source
+ * files.
+ */
 
 import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
 import { memoize } from "../../../shared/util/collections.ts";
@@ -41,26 +44,38 @@ export interface UnitBuilds {
   /** The open source files of a build; empty for an ordinary file. */
   listSourceFiles(buildFile: OpenFile): readonly OpenFile[];
   /**
-   * Opens a build for a unit that the caller has already rendered. The build has only the objects that `isWanted` accepts, but `appliedBy`
-   * still returns all of them.
+   * Opens a build for a unit that the caller has already rendered. The build has only the objects that `isWanted`
+   * accepts, but `appliedBy` still returns all of them.
    */
   openPrerenderedBuild(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
   /**
-   * Analyzes a rendering that no open file shows, for as long as `use` runs. Its live objects are read like those of `sourceFile`'s own
-   * builds.
+   * Analyzes a rendering that no open file shows, for as long as `use` runs. Its live objects are read like those of
+   * `sourceFile`'s own builds.
    */
-  withTemporaryBuild<T>(rendered: RenderedUnit, sourceFile: OpenFile | undefined, use: (build: UnitBuild) => Promise<T>): Promise<T>;
+  withTemporaryBuild<T>(
+    rendered: RenderedUnit,
+    sourceFile: OpenFile | undefined,
+    use: (build: UnitBuild) => Promise<T>,
+  ): Promise<T>;
   /** The build whose rendered text is in this file. */
   findBuild(buildFile: OpenFile): UnitBuild | undefined;
   /** Renders the changed units of the open files. Returns whether new builds were added. */
   refresh(): Promise<boolean>;
   /** Patches a file's new text into its last builds. */
   onEdit(file: OpenFile): void;
-  /** Like `OpenFileUnitQueries.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
+  /**
+   * Like `OpenFileUnitQueries.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed.
+   */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
-  /** Renders the kustomization that lists a manifest without changing it. Undefined if there is none, or if it does not render. */
+  /**
+   * Renders the kustomization that lists a manifest without changing it. Undefined if there is none, or if it does not
+   * render.
+   */
   renderListing(file: OpenFile): Promise<RenderedUnit | undefined>;
-  /** Whether this outdated build is kept because a half-typed line breaks rendering. No edit, command or dry run may be based on it. */
+  /**
+   * Whether this outdated build is kept because a half-typed line breaks rendering. No edit, command or dry run may be
+   * based on it.
+   */
   isStaleBuildKeptWhileTyping(buildFile: OpenFile): boolean;
   /** Whether a build holds only part of its unit. Such a build is not analyzed together with other files. */
   isPartial(buildFile: OpenFile): boolean;
@@ -85,12 +100,14 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   let temporaryBuildCount = 0;
 
   const isSourceFile = (file: OpenFile): boolean => file.path !== undefined && !isBuildFile(file);
-  const isUnitInput = (file: OpenFile): boolean => isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
+  const isUnitInput = (file: OpenFile): boolean =>
+    isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
   const listOpenSourceFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isSourceFile);
   /** Queries with the same map share their renderings. */
   const getOpenTexts = (): ReadonlyMap<string, string> =>
     (openTextsByPath ??= new Map(listOpenSourceFiles().map(({ path = "", text }) => [path, text])));
-  const findOpenFileUri = (path: string): string | undefined => listOpenSourceFiles().find((file) => file.path === path)?.uri;
+  const findOpenFileUri = (path: string): string | undefined =>
+    listOpenSourceFiles().find((file) => file.path === path)?.uri;
 
   function listRenderedUnits(file: OpenFile): readonly FileUnit[] {
     // Read the table first to register the dependency: chart membership is not tracked in the graph.
@@ -100,22 +117,32 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   const listAllBuilds = (file: OpenFile): readonly UnitBuild[] => listBuilds(listRenderedUnits(file));
   const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] =>
     temporaryBuilds.get(buildFile)?.sourceFiles ??
-    (isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : []);
+    (isBuildFile(buildFile)
+      ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile))
+      : []);
   const findBuild = (buildFile: OpenFile): UnitBuild | undefined =>
     temporaryBuilds.get(buildFile)?.build ??
-    [prerenderedBuild?.build, ...listSourceFiles(buildFile).flatMap(listAllBuilds)].find((build) => build?.file === buildFile);
+    [prerenderedBuild?.build, ...listSourceFiles(buildFile).flatMap(listAllBuilds)].find(
+      (build) => build?.file === buildFile,
+    );
 
   const listObjectsInCluster = ({ file, rendering }: UnitBuild): readonly ObjectInCluster[] =>
-    documentCache
-      .listSummaries(file.parts)
-      .map(({ key }, index) => ({ live: live.answer(file.target, key), value: rendering.objects[index]?.value ?? null }));
+    documentCache.listSummaries(file.parts).map(({ key }, index) => ({
+      live: live.answer(file.target, key),
+      value: rendering.objects[index]?.value ?? null,
+    }));
 
-  /** The file's own units, as far as the live objects tell: they confirm included overlays, and may single out one candidate. */
+  /**
+   * The file's own units, as far as the live objects tell: they confirm included overlays, and may single out one
+   * candidate.
+   */
   const deriveOwnUnits = memoize((file: OpenFile) =>
     graph.derived<readonly FileUnit[]>(() => {
       const ownUnits = listRenderedUnits(file).filter(isOwnUnit);
       const outerUnits = ownUnits.filter(({ isAppliedAlone }) => isAppliedAlone === undefined);
-      const innerUnits = ownUnits.filter(({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build)));
+      const innerUnits = ownUnits.filter(
+        ({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build)),
+      );
       const units = innerUnits.length === 0 ? outerUnits : toCandidates([...innerUnits, ...outerUnits]);
       const candidates = listBuilds(units, "candidate");
       const chosenIndex = chooseOverlayByCluster(
@@ -165,25 +192,44 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     const currentBuildsByUri = new Map<string, Pick<UnitBuild, "rendering" | "file">>();
     const openBuild: BuildOpener = (renderedUnit, partOfPath) => {
       const { release, unit } = renderedUnit;
-      const uri = partOfPath === undefined ? `${buildUriPrefix}${unit.id}` : `${partialBuildUriPrefix}${unit.id}#${partOfPath}`;
+      const uri =
+        partOfPath === undefined ? `${buildUriPrefix}${unit.id}` : `${partialBuildUriPrefix}${unit.id}#${partOfPath}`;
       // The user may have typed while the unit was rendered.
       const rendering =
         currentBuildsByUri.get(uri)?.rendering ??
-        openSources.reduce((edited, { path = "", text }) => applyEditToRendering(edited, path, text), renderedUnit.rendering);
+        openSources.reduce(
+          (edited, { path = "", text }) => applyEditToRendering(edited, path, text),
+          renderedUnit.rendering,
+        );
       const file = currentBuildsByUri.get(uri)?.file ?? buildFiles.open(uri, { ...renderedUnit, rendering });
       currentBuildsByUri.set(uri, { rendering, file });
       const configPath = release?.remote && release.rules?.file;
-      const isConfigShown = configuredUnits.get(configPath ?? "")?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
-      return { ...renderedUnit, rendering, file, findOpenFileUri, unopenedProjectConfigPath: isConfigShown ? undefined : configPath };
+      const isConfigShown = configuredUnits
+        .get(configPath ?? "")
+        ?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
+      return {
+        ...renderedUnit,
+        rendering,
+        file,
+        findOpenFileUri,
+        unopenedProjectConfigPath: isConfigShown ? undefined : configPath,
+      };
     };
     const unfinishedFiles = openSources.filter((file) => initiallyUnfinishedFiles.has(file) || mayBeHalfTyped(file));
     const keptBuildFiles = new Set<OpenFile>();
-    /** Keeps the previous units if a half-typed line breaks rendering, so that findings don't vanish while the user types. */
-    const keepWhileTyping = (previousUnits: readonly FileUnit[], nextUnits: readonly FileUnit[]): readonly FileUnit[] => {
+    /**
+     * Keeps the previous units if a half-typed line breaks rendering, so that findings don't vanish while the user
+     * types.
+     */
+    const keepWhileTyping = (
+      previousUnits: readonly FileUnit[],
+      nextUnits: readonly FileUnit[],
+    ): readonly FileUnit[] => {
       const previousBuilds = listBuilds(previousUnits);
       const isBeingEdited = ({ rendering, file }: UnitBuild): boolean =>
         unfinishedFiles.some(({ path = "" }) => rendering.files.has(path)) && openFiles.get(file.uri) === file;
-      if (listBuilds(nextUnits).length >= previousBuilds.length || !previousBuilds.some(isBeingEdited)) return nextUnits;
+      if (listBuilds(nextUnits).length >= previousBuilds.length || !previousBuilds.some(isBeingEdited))
+        return nextUnits;
       for (const { file } of previousBuilds) keptBuildFiles.add(file);
       return previousUnits;
     };
@@ -192,7 +238,9 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       const previousUnits = listRenderedUnits(file);
       const lookup = lookupsByPath.get(path);
       const units = [
-        ...(lookup === undefined ? [] : keepWhileTyping(previousUnits.filter(isOwnUnit), toOwnUnits(lookup, path, openBuild))),
+        ...(lookup === undefined
+          ? []
+          : keepWhileTyping(previousUnits.filter(isOwnUnit), toOwnUnits(lookup, path, openBuild))),
         ...keepWhileTyping(
           previousUnits.filter((unit) => !isOwnUnit(unit)),
           toConfiguredUnits(configuredUnits.get(path) ?? [], path, openBuild),
@@ -205,7 +253,13 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     }
     staleBuildFiles = keptBuildFiles;
     for (const file of openFiles.listAll()) {
-      if (!isBuildFile(file) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file) || temporaryBuilds.has(file)) continue;
+      if (
+        !isBuildFile(file) ||
+        currentBuildsByUri.has(file.uri) ||
+        staleBuildFiles.has(file) ||
+        temporaryBuilds.has(file)
+      )
+        continue;
       buildFiles.remove(file);
       appliers.removeApplierVote(file);
     }
@@ -228,7 +282,10 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     },
     async withTemporaryBuild(rendered, sourceFile, use) {
       // As a partial build, it is not taken for a second copy of the unit's objects.
-      const file = buildFiles.open(`${partialBuildUriPrefix}${rendered.unit.id}#temporary-${++temporaryBuildCount}`, rendered);
+      const file = buildFiles.open(
+        `${partialBuildUriPrefix}${rendered.unit.id}#temporary-${++temporaryBuildCount}`,
+        rendered,
+      );
       const build = { ...rendered, file, findOpenFileUri };
       temporaryBuilds.set(file, { build, sourceFiles: sourceFile === undefined ? [] : [sourceFile] });
       try {
@@ -262,12 +319,14 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       }
     },
     async appliedBy(file, deployer) {
-      if (prerenderedBuild !== undefined) return isRenderingComplete(prerenderedBuild.complete) ? prerenderedBuild.complete : undefined;
+      if (prerenderedBuild !== undefined)
+        return isRenderingComplete(prerenderedBuild.complete) ? prerenderedBuild.complete : undefined;
       const build = findBuild(file);
       if (build?.release !== undefined) return isRenderingComplete(build) ? build : undefined;
       if (deployer === undefined) return undefined;
       return (
-        (await renderings?.appliedBy(deployer, getOpenTexts())) ?? (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
+        (await renderings?.appliedBy(deployer, getOpenTexts())) ??
+        (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
       );
     },
     async renderListing({ role }) {
@@ -282,16 +341,19 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
 
 const noPaths: readonly string[] = [];
 
-/** Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds. */
+/**
+ * Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds.
+ */
 function isRenderingComplete({ rendering: { leftOut = [], mayBeIncomplete } }: RenderedUnit): boolean {
   return leftOut.every(({ kinds }) => kinds !== undefined) && mayBeIncomplete !== true;
 }
 
 /**
- * Whether a file may be half typed: it has unsaved changes, and either an edited document doesn't parse or it is a template, which is never
- * valid YAML.
+ * Whether a file may be half typed: it has unsaved changes, and either an edited document doesn't parse or it is a
+ * template, which is never valid YAML.
  */
 function mayBeHalfTyped(file: OpenFile): boolean {
-  const isBroken = ({ isEdited, text }: YamlDocument): boolean => isEdited && parseDocumentTrees(text).error !== undefined;
+  const isBroken = ({ isEdited, text }: YamlDocument): boolean =>
+    isEdited && parseDocumentTrees(text).error !== undefined;
   return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
 }

@@ -1,5 +1,6 @@
 /**
- * Finds the CRDs in a chart's `crds/` folders that an apply creates if the cluster lacks them. These CRDs are not part of the Helm release.
+ * Finds the CRDs in a chart's `crds/` folders that an apply creates if the cluster lacks them. These CRDs are not part
+ * of the Helm release.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -24,8 +25,9 @@ export interface ChartCrd {
 }
 
 /**
- * Lists the chart's CRDs that the apply may create or change. Unless Flux starts an upgrade, lists only those whose kinds the release needs
- * and the cluster lacks, so that checking an installed release normally reads and parses no CRDs.
+ * Lists the chart's CRDs that the apply may create or change. Unless Flux starts an upgrade, lists only those whose
+ * kinds the release needs and the cluster lacks, so that checking an installed release normally reads and parses no
+ * CRDs.
  */
 export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): readonly ChartCrd[] {
   const { file, release, rendering, omittedObjectCount } = build;
@@ -52,16 +54,22 @@ export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): 
 /** Whether the cluster is known to lack the release, and its install applies the chart's CRDs. */
 export function isFirstInstallWithCrds(sources: SnapshotDependencies, build: UnitBuild): boolean {
   const { file, release, rendering, omittedObjectCount } = build;
-  if (release === undefined || rendering.crds === undefined || omittedObjectCount || !installsCrds(release)) return false;
+  if (release === undefined || rendering.crds === undefined || omittedObjectCount || !installsCrds(release))
+    return false;
   const states = listLiveAnswers(sources, file).map(({ answer }) => answer.state);
-  return (states.length === 0 || states.includes("noSuchKind") || states.includes("absent")) && !isReleaseInstalled(sources, file);
+  return (
+    (states.length === 0 || states.includes("noSuchKind") || states.includes("absent")) &&
+    !isReleaseInstalled(sources, file)
+  );
 }
 
 /** Lists the CRDs that an upgrade by the helm command leaves out, unless the user has chosen to skip them. */
 export function listSkippedChartCrds(sources: SnapshotDependencies, build: UnitBuild): readonly ParsedChartCrd[] {
   const { file, release, rendering, omittedObjectCount } = build;
   if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
-  return release.deployer === undefined && installsCrds(release) && isReleaseInstalled(sources, file) ? parseChartCrds(rendering.crds) : [];
+  return release.deployer === undefined && installsCrds(release) && isReleaseInstalled(sources, file)
+    ? parseChartCrds(rendering.crds)
+    : [];
 }
 
 /** Hooks are left out, since they outlive their release. */
@@ -74,7 +82,8 @@ function listLiveAnswers({ live, documentCache }: SnapshotDependencies, file: Op
 
 function isReleaseInstalled(sources: SnapshotDependencies, file: OpenFile): boolean {
   return (
-    listLiveAnswers(sources, file).some(({ answer }) => "live" in answer) || (sources.pruning.getRemovals(file)?.objects.length ?? 0) > 0
+    listLiveAnswers(sources, file).some(({ answer }) => "live" in answer) ||
+    (sources.pruning.getRemovals(file)?.objects.length ?? 0) > 0
   );
 }
 
@@ -86,7 +95,11 @@ const crdsByText = new LRUCache<string, readonly ParsedChartCrd[]>({ max: 128 })
 export const parseChartCrds: (texts: readonly string[]) => readonly ParsedChartCrd[] = memoize((texts) => {
   const crds = texts.flatMap((text) =>
     getOrCompute(crdsByText, text, () =>
-      parseCrds(text, undefined).definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd, text })),
+      parseCrds(text, undefined).definitions.map(({ crd }) => ({
+        key: { ...readObjectKey(crd), namespace: undefined },
+        value: crd,
+        text,
+      })),
     ),
   );
   // Several subcharts may bring the same CRD.

@@ -1,4 +1,7 @@
-/** Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their field. */
+/**
+ * Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their
+ * field.
+ */
 
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
@@ -40,7 +43,15 @@ export interface TracedFinding {
 
 /** The rules that only tell a chart's author how to write it, unless the apply fails or other managers are affected. */
 const authoringRuleCodes: ReadonlySet<string> = new Set([
-  ...["null-value", "unknown-field", "duplicate-item", "yaml-duplicate-key", "partial-key", "generate-name", "reorders-list"],
+  ...[
+    "null-value",
+    "unknown-field",
+    "duplicate-item",
+    "yaml-duplicate-key",
+    "partial-key",
+    "generate-name",
+    "reorders-list",
+  ],
 ]);
 
 /** The rules whose advice is to correct the text of the manifest. */
@@ -58,13 +69,22 @@ export function isChartNoise(traced: TracedFinding): boolean {
   // A new chart version is expected to drop fields. Within one version, only the user's values can be the cause.
   if (code === removesField.code) return severity === "information" && !keepsChartVersion(snapshot);
   if (severity === "hint") return true;
-  return authoringRuleCodes.has(code) && managers.length === 0 && isHardCodedInChart(traced) && predict(snapshot).verdict !== "refused";
+  return (
+    authoringRuleCodes.has(code) &&
+    managers.length === 0 &&
+    isHardCodedInChart(traced) &&
+    predict(snapshot).verdict !== "refused"
+  );
 }
 
 function keepsChartVersion({ object, live }: Snapshot): boolean {
   return ["helm.sh/chart", "chart"].some((label) => {
     const chartLabel = stringAt(object.value, "metadata", "labels", label);
-    return chartLabel !== undefined && "live" in live && stringAt(live.live.object, "metadata", "labels", label) === chartLabel;
+    return (
+      chartLabel !== undefined &&
+      "live" in live &&
+      stringAt(live.live.object, "metadata", "labels", label) === chartLabel
+    );
   });
 }
 
@@ -76,7 +96,9 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
   if (settlingAdvice !== undefined) return { advice: settlingAdvice };
   const conflict = findContestedField(snapshot, finding.path)?.conflict;
   const detail = conflict && describeChartConflict(snapshot, finding, conflict);
-  const advice = finding.isFromResolutions ? undefined : (adviseOnNulledField(traced) ?? adviseOnHardCodedField(traced));
+  const advice = finding.isFromResolutions
+    ? undefined
+    : (adviseOnNulledField(traced) ?? adviseOnHardCodedField(traced));
   return { ...(detail !== undefined && { detail }), ...advice };
 }
 
@@ -89,10 +111,13 @@ export function describeChartEdits(traced: TracedFinding): AdviceContext {
   const patchMethod = describeHowToPatchChart(build, object);
   const valuesText = "set it in your values";
   if (!isHardCodedInChart(traced)) return { writing: valuesText };
-  // Charts often extend a list or map from a value that is empty by default, such as `extraArgs`, which tracing cannot see.
+  // Charts often extend a list or map from a value that is empty by default, such as `extraArgs`, which tracing cannot
+  // see.
   const { live, sent } = findContestedField(snapshot, finding.path)?.conflict ?? {};
   if (sent === undefined || (isCollection(sent) && onlyAddsTo(sent, live)))
-    return { writing: `${valuesText} if the chart allows it${patchMethod === undefined ? "" : `, or else ${patchMethod}`}` };
+    return {
+      writing: `${valuesText} if the chart allows it${patchMethod === undefined ? "" : `, or else ${patchMethod}`}`,
+    };
   if (patchMethod !== undefined) return { writing: `set it ${patchMethod}` };
   const reason = "the chart sets it, and no chart value is known to change it";
   return {
@@ -110,7 +135,8 @@ function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): 
   const deployer = findDeployer({ controller });
   if (cause === undefined || cause === "rewritten") return undefined;
   if (cause === "kept") return "Correct it in the cluster";
-  const target = build.unit.deployer?.generatedBy === undefined ? `the ${deployer?.kind}` : `the template of this ${deployer?.kind}`;
+  const target =
+    build.unit.deployer?.generatedBy === undefined ? `the ${deployer?.kind}` : `the template of this ${deployer?.kind}`;
   const annotation = controller && deployer?.listSettlingEdits?.(controller.value, object.value, []).dryRun;
   if (annotation !== undefined && isSettledByDryRun(snapshot, finding.path))
     return `Annotate ${target} with "${annotation.keys.at(-1)}: ${annotation.value}", or ignore the field there`;
@@ -124,11 +150,14 @@ function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): 
 /** Advises on a chart's null that deletes what others set. */
 function adviseOnNulledField({ build, object, snapshot, finding }: TracedFinding): Advice | undefined {
   const { code, path, managers, removalResult, verdict } = finding;
-  if (removalResult !== undefined || code !== nullValue.code || verdict !== "changes" || managers.length === 0) return undefined;
+  if (removalResult !== undefined || code !== nullValue.code || verdict !== "changes" || managers.length === 0)
+    return undefined;
   const method = describeHowToPatchChart(build, object);
   const ignoreAdvice = method === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
   if (ignoreAdvice !== undefined) return { advice: ignoreAdvice };
-  return { advice: `To keep that, set it in your values if the chart allows it, or else ${method ?? "in a local copy of the chart"}` };
+  return {
+    advice: `To keep that, set it in your values if the chart allows it, or else ${method ?? "in a local copy of the chart"}`,
+  };
 }
 
 /** Whether the template of a remote or packed chart sets a field, and no chart value is known to set any part of it. */
@@ -144,10 +173,19 @@ export function isHardCodedInChart(traced: TracedFinding): boolean {
 }
 
 /** Whether a field comes from the template or the defaults of a remote or packed chart. */
-function isSetByRemoteOrPackedChart({ build: { release, rendering }, object: { sources, chartEntry }, source }: TracedFinding): boolean {
+function isSetByRemoteOrPackedChart({
+  build: { release, rendering },
+  object: { sources, chartEntry },
+  source,
+}: TracedFinding): boolean {
   const origin = sources.get("");
   if ((release === undefined && chartEntry === undefined) || chartEntry?.isFetched) return false;
-  if (!origin?.isDeclaration || !source.isDeclaration || origin.file !== source.file || origin.value.start !== source.value.start)
+  if (
+    !origin?.isDeclaration ||
+    !source.isDeclaration ||
+    origin.file !== source.file ||
+    origin.value.start !== source.value.start
+  )
     return false;
   if (rendering.storedValues !== "read" || source.chartValue !== undefined) return true;
   // Values from the last release are located at the chart's line too, so only a template line without `{{` is certain
@@ -164,7 +202,10 @@ function describeChartConflict(snapshot: Snapshot, { code }: Finding, conflict: 
   const { path, live, sent, managers } = conflict;
   // For an absent value, a list or a map, keep the rule's own detail, which says more than two quoted values.
   if (live === undefined || sent === undefined || compareCollections(live, sent) !== undefined) return undefined;
-  if (explainEquivalentValues(snapshot, conflict) !== undefined || findUnknownInputAffecting(snapshot, path) !== undefined)
+  if (
+    explainEquivalentValues(snapshot, conflict) !== undefined ||
+    findUnknownInputAffecting(snapshot, path) !== undefined
+  )
     return undefined;
   const [liveText, chartText] = shortenDifferingValues(live, sent);
   const fieldName = `${formatShortFieldPath(path)} of ${snapshot.object.kind} ${snapshot.object.name}`;
@@ -178,9 +219,11 @@ function describeChartConflict(snapshot: Snapshot, { code }: Finding, conflict: 
 function adviseOnHardCodedField(traced: TracedFinding): Advice | undefined {
   const { build, object, snapshot, finding } = traced;
   const { code, removalResult, command, advice } = finding;
-  if (!correctionRuleCodes.has(code) || advice === undefined || command !== undefined || removalResult !== undefined) return undefined;
+  if (!correctionRuleCodes.has(code) || advice === undefined || command !== undefined || removalResult !== undefined)
+    return undefined;
   // If the cluster's CRD lacks the field and the chart's `crds/` has it, keep the advice to apply those CRDs.
-  if (!isHardCodedInChart(traced) || (code === unknownField.code && adviseApplyingChartCrds(snapshot) !== undefined)) return undefined;
+  if (!isHardCodedInChart(traced) || (code === unknownField.code && adviseApplyingChartCrds(snapshot) !== undefined))
+    return undefined;
   const method = describeHowToPatchChart(build, object) ?? "in a local copy of the chart";
   return { advice: `The chart sets this: try another version of it, or correct it ${method}` };
 }

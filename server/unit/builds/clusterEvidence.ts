@@ -1,6 +1,6 @@
 /**
- * Tells from live objects which of several variants a cluster runs, such as the overlays of one base. The editor and the command line both
- * decide by these functions.
+ * Tells from live objects which of several variants a cluster runs, such as the overlays of one base. The editor and
+ * the command line both decide by these functions.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -46,7 +46,9 @@ export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rival
     pairs.some(({ own, other }) => {
       const ownFields = compareFields(own);
       const rivalFields = compareFields(other);
-      return [...ownFields.keys(), ...rivalFields.keys()].some((field) => test(ownFields.get(field), rivalFields.get(field)));
+      return [...ownFields.keys(), ...rivalFields.keys()].some((field) =>
+        test(ownFields.get(field), rivalFields.get(field)),
+      );
     });
   if (hasField((own, other) => own === true && other !== true)) return "confirmed";
   if (hasField((own, other) => other === true && own !== true)) return "contradicted";
@@ -55,7 +57,10 @@ export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rival
   return addsFields && !hasField((own, other) => other === false && own === undefined) ? "contradicted" : "tied";
 }
 
-/** Picks the only candidate that this cluster runs, among the units that use one file. Undefined if the cluster is inconclusive. */
+/**
+ * Picks the only candidate that this cluster runs, among the units that use one file. Undefined if the cluster is
+ * inconclusive.
+ */
 export function chooseOverlayByCluster(candidates: readonly UnitEvidence[]): number | undefined {
   const possible = candidates.filter(({ isOtherCluster }) => !isOtherCluster);
   const chooseOnly = (units: readonly UnitEvidence[]): number | undefined =>
@@ -63,16 +68,23 @@ export function chooseOverlayByCluster(candidates: readonly UnitEvidence[]): num
   if (possible.length === 1 && candidates.length > 1) return chooseOnly(possible);
   if (possible.some(isTracked)) return chooseOnly(possible.filter(isTracked));
   const isLiveStateKnown = possible.every(
-    ({ objects }) => objects.length > 0 && objects.every(({ live }) => live.state === "live" || live.state === "absent"),
+    ({ objects }) =>
+      objects.length > 0 && objects.every(({ live }) => live.state === "live" || live.state === "absent"),
   );
-  const existing = isLiveStateKnown ? possible.filter(({ objects }) => objects.some(({ live }) => live.state === "live")) : [];
+  const existing = isLiveStateKnown
+    ? possible.filter(({ objects }) => objects.some(({ live }) => live.state === "live"))
+    : [];
   return chooseOnly(
-    existing.filter((unit) => !existing.some((rival) => rival !== unit && compareWithRival(unit, rival) === "contradicted")),
+    existing.filter(
+      (unit) => !existing.some((rival) => rival !== unit && compareWithRival(unit, rival) === "contradicted"),
+    ),
   );
 }
 
 function isTracked({ deployer, objects }: UnitEvidence): boolean {
-  return deployer !== undefined && objects.some(({ live }) => "live" in live && isTrackedBy(deployer, live.live.object));
+  return (
+    deployer !== undefined && objects.some(({ live }) => "live" in live && isTrackedBy(deployer, live.live.object))
+  );
 }
 
 /** Lists a unit's objects except Namespaces, which many units share and which therefore identify none. */
@@ -90,7 +102,12 @@ const indexLiveObjects = memoize((unit: UnitEvidence): ReadonlyMap<string, Manif
     if (!("live" in answer)) return [];
     const live = answer.live.object;
     const context = answer.source.from === "cluster" ? answer.source.context : "";
-    const id = [context, stringAt(live, "kind"), stringAt(live, "metadata", "namespace"), stringAt(live, "metadata", "name")].join("\n");
+    const id = [
+      context,
+      stringAt(live, "kind"),
+      stringAt(live, "metadata", "namespace"),
+      stringAt(live, "metadata", "name"),
+    ].join("\n");
     return [[id, { manifest: value, live }] as const];
   });
   return new Map(entries);
@@ -101,9 +118,13 @@ const compareFields = memoize(({ manifest, live }: ManifestAndLive): ReadonlyMap
   const matchesByField = new Map<string, boolean>();
   function visit(field: string, value: Value, liveValue: Value | undefined): void {
     if (matchesByField.size >= maxComparedFields || ignoredFields.has(field)) return;
-    if (isMap(value)) for (const [key, child] of value) visit(`${field}/${key}`, child, isMap(liveValue) ? liveValue.get(key) : undefined);
+    if (isMap(value))
+      for (const [key, child] of value)
+        visit(`${field}/${key}`, child, isMap(liveValue) ? liveValue.get(key) : undefined);
     else if (isList(value)) {
-      const liveItems = new Map((isList(liveValue) ? liveValue : []).map((item, index) => [stringAt(item, "name") ?? index, item]));
+      const liveItems = new Map(
+        (isList(liveValue) ? liveValue : []).map((item, index) => [stringAt(item, "name") ?? index, item]),
+      );
       for (const [index, item] of value.entries()) {
         const key = stringAt(item, "name") ?? index;
         visit(`${field}/${key}`, item, liveItems.get(key));

@@ -1,4 +1,7 @@
-/** The render problems that depend on the cluster: it lacks an object that the deployer reads, or an API that the chart looks up. */
+/**
+ * The render problems that depend on the cluster: it lacks an object that the deployer reads, or an API that the chart
+ * looks up.
+ */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
@@ -42,7 +45,11 @@ function judgeMissingKind(
   if (missingKind === undefined) return problem;
   const { unit, release, rendering, file } = build;
   const isUpgrade = hasLiveObjects(sources, file);
-  if (!isJudged || (missingKind.isInChartCrds && (isUpgrade ? release?.upgradesCrds !== undefined : !release?.skipsCrds))) return undefined;
+  if (
+    !isJudged ||
+    (missingKind.isInChartCrds && (isUpgrade ? release?.upgradesCrds !== undefined : !release?.skipsCrds))
+  )
+    return undefined;
   const mayBeInstalledFirst =
     !getToolProfile(unit).charts.isStandaloneRelease &&
     missingKind.apiVersion.includes(".") &&
@@ -50,7 +57,9 @@ function judgeMissingKind(
       listUnitAndAncestors(unit).some(({ deployer }) => valueAt(deployer?.value, "spec", "dependsOn") !== undefined) ||
       (!missingKind.isInChartCrds && sources.crds.hasCrdForKind(missingKind.apiVersion, missingKind.kind) !== false));
   // The stored values may switch the call off.
-  return mayBeInstalledFirst || (isUpgrade && rendering.storedValues === "unread") ? withoutCertainty(problem) : problem;
+  return mayBeInstalledFirst || (isUpgrade && rendering.storedValues === "unread")
+    ? withoutCertainty(problem)
+    : problem;
 }
 
 /**
@@ -65,12 +74,20 @@ function judgeRequiredObject(
   const answer = live.answer(file.target, key);
   const name = formatObjectKey(key);
   const { liveController } = readDeployerConfig(live, file, controller);
-  const createGap = (message: string, nextStep: string): RenderProblem => ({ code: "helm", message, nextStep, kinds: [], ...location });
+  const createGap = (message: string, nextStep: string): RenderProblem => ({
+    code: "helm",
+    message,
+    nextStep,
+    kinds: [],
+    ...location,
+  });
   const advice = "Create it, correct the name, or set optional: true";
   if (answer.state === "absent") {
     // An operator that a new unit waits for may generate its credentials.
     const awaitsOperator =
-      key.kind === "Secret" && liveController === undefined && valueAt(controller?.value, "spec", "dependsOn") !== undefined;
+      key.kind === "Secret" &&
+      liveController === undefined &&
+      valueAt(controller?.value, "spec", "dependsOn") !== undefined;
     const condition = doubt ?? (awaitsOperator ? "a dependency creates it" : undefined);
     return condition === undefined
       ? { ...createGap(`${name} is neither in the cluster nor applied from this repository`, advice), failure: {} }
@@ -80,14 +97,19 @@ function judgeRequiredObject(
     const owners = deployers.flatMap((deployer) => deployer.findTrackingOwner(answer.live.object, {}) ?? []);
     const pruner = pruners.find((candidate) => owners.some((owner) => isSameTrackingOwner(owner, candidate)));
     return (
-      pruner && createGap(`${pruner.name} no longer applies ${name}, and nothing of ${unit.name} is applied once it is deleted`, advice)
+      pruner &&
+      createGap(
+        `${pruner.name} no longer applies ${name}, and nothing of ${unit.name} is applied once it is deleted`,
+        advice,
+      )
     );
   }
   // A reference that is already deployed is not part of this change.
   const deployedReferences =
     controller && findDeployer({ controller })?.listRequiredObjects?.({ ...controller, value: liveController ?? null });
   if (deployedReferences?.some((reference) => getObjectId(reference.key) === getObjectId(key))) return undefined;
-  if (answer.state === "denied") return `nothing of ${unit.name} is applied unless ${name} exists, which you may not read`;
+  if (answer.state === "denied")
+    return `nothing of ${unit.name} is applied unless ${name} exists, which you may not read`;
   return createGap(
     `${name} is not applied from this repository, and nothing is applied unless the cluster has it`,
     "Check it against the cluster",

@@ -1,4 +1,7 @@
-/** Predicts the conflicts of a chart's `crds/`, which a first install by Helm 4 applies server-side over the cluster's CRDs. */
+/**
+ * Predicts the conflicts of a chart's `crds/`, which a first install by Helm 4 applies server-side over the cluster's
+ * CRDs.
+ */
 
 import type { Conflict } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
@@ -21,24 +24,41 @@ export function listInstalledCrds(sources: SnapshotDependencies, build: UnitBuil
     const { key, value } = crd;
     const live = sources.live.answer(file.target, key);
     const kind = sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind);
-    const isComparable = live.state === "live" && live.stale === undefined && isMap(value) && kind.schemaSource !== "deduced";
+    const isComparable =
+      live.state === "live" && live.stale === undefined && isMap(value) && kind.schemaSource !== "deduced";
     return { ...crd, live, conflicts: isComparable ? predictConflicts(value)(live.live)(kind) : [] };
   });
 }
 
-/** Whether Helm applies the release's objects server-side and without force. Its output may also be piped into kubectl. */
+/**
+ * Whether Helm applies the release's objects server-side and without force. Its output may also be piped into kubectl.
+ */
 function isAppliedWithoutForce({ documentCache, appliers }: SnapshotDependencies, { file }: UnitBuild): boolean {
   const objects = file.parts.flatMap((document) => locateObjects(documentCache, file, document));
   const object = objects.find(({ summary }) => summary.hook === undefined && summary.namelessReason === undefined);
   const applier = object && appliers.resolve(object);
-  return applier?.decided === true && isHelmManager(applier.manager) && applier.with === "server-side" && applier.force !== true;
+  return (
+    applier?.decided === true &&
+    isHelmManager(applier.manager) &&
+    applier.with === "server-side" &&
+    applier.force !== true
+  );
 }
 
 /** Memoized, because schemas are large and the merge is repeated on each keystroke. */
 const predictConflicts = memoize((config: ValueMap) =>
   memoize((live: LiveObject) =>
     memoize(({ type, typeAt, resetFields }: Snapshot["kind"]): readonly Conflict[] => {
-      const outcome = predictApply({ live, config, type, typeAt, resetFields, manager: "helm", force: false, subresource: "" });
+      const outcome = predictApply({
+        live,
+        config,
+        type,
+        typeAt,
+        resetFields,
+        manager: "helm",
+        force: false,
+        subresource: "",
+      });
       return outcome.verdict === "conflict" ? outcome.conflicts : [];
     }),
   ),

@@ -13,8 +13,8 @@ export interface UnitBuild extends RenderedUnit {
   /** Returns the URI of the open file at a path. */
   readonly findOpenFileUri: (path: string) => string | undefined;
   /**
-   * The path of the `.field-ownership.yaml` that sets the chart's version, if the editor does not show that file's findings. They are then
-   * shown in the values files.
+   * The path of the `.field-ownership.yaml` that sets the chart's version, if the editor does not show that file's
+   * findings. They are then shown in the values files.
    */
   readonly unopenedProjectConfigPath?: string | undefined;
 }
@@ -50,7 +50,9 @@ export function isOwnUnit({ relation }: FileUnit): boolean {
 
 /** Lists the builds of the units that have one of these relations, or of all units. */
 export function listBuilds(units: readonly FileUnit[], ...relations: readonly UnitRelation[]): readonly UnitBuild[] {
-  return units.flatMap(({ build, relation }) => (build && (relations.length === 0 || relations.includes(relation)) ? build : []));
+  return units.flatMap(({ build, relation }) =>
+    build && (relations.length === 0 || relations.includes(relation)) ? build : [],
+  );
 }
 
 /** Why no single build applies the file, although it is the input of a unit. */
@@ -64,17 +66,34 @@ export function areSameUnits(before: readonly FileUnit[], after: readonly FileUn
     failed && [failed.rendering.refusal, failed.rendering.leftOut, failed.omittedObjectCount],
   ];
   return (
-    isSameJson(before.map(describe), after.map(describe)) && before.every(({ build }, index) => isSameBuild(build, after[index]?.build))
+    isSameJson(before.map(describe), after.map(describe)) &&
+    before.every(({ build }, index) => isSameBuild(build, after[index]?.build))
   );
 }
 
-/** Whether two builds have the same source texts, options and output. The same files render differently for another cluster or chart. */
+/**
+ * Whether two builds have the same source texts, options and output. The same files render differently for another
+ * cluster or chart.
+ */
 function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined): boolean {
   if (before === undefined || after === undefined) return before === after;
-  const describe = ({ name, chosen, omittedObjectCount, unopenedProjectConfigPath, folders, rendering }: UnitBuild): unknown => [
+  const describe = ({
+    name,
+    chosen,
+    omittedObjectCount,
+    unopenedProjectConfigPath,
+    folders,
+    rendering,
+  }: UnitBuild): unknown => [
     // More units that use the file may be discovered later.
     [name, folders, chosen, omittedObjectCount],
-    [unopenedProjectConfigPath, rendering.hasPendingEdits, rendering.leftOut, rendering.staleSources, rendering.requiredObjects],
+    [
+      unopenedProjectConfigPath,
+      rendering.hasPendingEdits,
+      rendering.leftOut,
+      rendering.staleSources,
+      rendering.requiredObjects,
+    ],
   ];
   const oldFiles = before.rendering.files;
   const newFiles = after.rendering.files;
@@ -96,22 +115,37 @@ export function toOwnUnits(lookup: UnitLookup, path: string, openBuild: BuildOpe
     const { unit, isAppliedAlone } = inner;
     return { relation: "candidate", unit, isAppliedAlone, build: openBuild(keepObjects(inner, isSetInFile), path) };
   });
-  if (!("problem" in lookup)) return [{ relation: "applies", unit: lookup.unit, build: openBuild(lookup) }, ...innerUnits];
+  if (!("problem" in lookup))
+    return [{ relation: "applies", unit: lookup.unit, build: openBuild(lookup) }, ...innerUnits];
   const { problem, candidates = [] } = lookup;
   const relation = candidates.length > 1 ? "candidate" : "applies";
   const units = candidates.map((candidate): FileUnit => {
     const { unit, rendering, release } = candidate;
     if (rendering.refusal !== undefined) return { relation, unit, problem, failed: candidate };
-    return { relation, unit, problem, build: openBuild(release === undefined ? keepObjects(candidate, isSetInFile) : candidate, path) };
+    return {
+      relation,
+      unit,
+      problem,
+      build: openBuild(release === undefined ? keepObjects(candidate, isSetInFile) : candidate, path),
+    };
   });
-  return [...(units.length > 0 ? units : [{ relation, unit: createSingleFileUnit(path), problem } as const]), ...innerUnits];
+  return [
+    ...(units.length > 0 ? units : [{ relation, unit: createSingleFileUnit(path), problem } as const]),
+    ...innerUnits,
+  ];
 }
 
-export function toConfiguredUnits(renderedUnits: readonly RenderedUnit[], path: string, openBuild: BuildOpener): readonly FileUnit[] {
+export function toConfiguredUnits(
+  renderedUnits: readonly RenderedUnit[],
+  path: string,
+  openBuild: BuildOpener,
+): readonly FileUnit[] {
   return renderedUnits.flatMap((renderedUnit): FileUnit | readonly never[] => {
     const { unit, rendering } = renderedUnit;
     if (needsBuild(renderedUnit)) return { relation: "configures", unit, build: openBuild(renderedUnit, path) };
-    return (rendering.refusal ?? rendering.leftOut) === undefined ? [] : { relation: "configures", unit, failed: renderedUnit };
+    return (rendering.refusal ?? rendering.leftOut) === undefined
+      ? []
+      : { relation: "configures", unit, failed: renderedUnit };
   });
 }
 
@@ -122,7 +156,10 @@ export function toConfiguredUnits(renderedUnits: readonly RenderedUnit[], path: 
 function needsBuild({ rendering, release, deployerFindings = [] }: RenderedUnit): boolean {
   return (
     rendering.refusal === undefined &&
-    (rendering.objects.length > 0 || release !== undefined || deployerFindings.length > 0 || "requiredObjects" in rendering)
+    (rendering.objects.length > 0 ||
+      release !== undefined ||
+      deployerFindings.length > 0 ||
+      "requiredObjects" in rendering)
   );
 }
 

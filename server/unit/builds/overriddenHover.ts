@@ -20,7 +20,10 @@ import type { AnalyzedFiles } from "./buildAnalysis.ts";
 import type { UnitBuild } from "./builds.ts";
 import { formatSourceLine } from "./sourceLocations.ts";
 
-/** Builds a hover that says that the value at an offset in an object's source file is overridden or removed during rendering. */
+/**
+ * Builds a hover that says that the value at an offset in an object's source file is overridden or removed during
+ * rendering.
+ */
 export function buildOverriddenValueHover(
   context: AnalyzedFiles,
   build: UnitBuild,
@@ -32,7 +35,8 @@ export function buildOverriddenValueHover(
   if (file.role.kind === "values") return buildOverriddenDefaultHover(context, build, file, offset);
   const document = findDocumentAt(file, offset);
   const offsetInDocument = offset - (document?.start ?? 0);
-  const sourceObject = document && documentCache.document(document).objects.find(({ range }) => containsOffset(range, offsetInDocument));
+  const sourceObject =
+    document && documentCache.document(document).objects.find(({ range }) => containsOffset(range, offsetInDocument));
   if (document === undefined || sourceObject === undefined) return undefined;
   const objectRange = shiftRange(sourceObject.range, document.start);
   const index = build.rendering.objects.findIndex(({ sources, value }) => {
@@ -49,9 +53,12 @@ export function buildOverriddenValueHover(
   if (object === undefined || snapshot === undefined || type === undefined || path === undefined) return undefined;
   const sourceValue = valueAtPath(sourceObject.value, path, type);
   const value = valueAtPath(snapshot.object.value, path, type);
-  if (sourceValue === undefined || isCollection(sourceValue) || equalValues(sourceValue, value ?? null)) return undefined;
+  if (sourceValue === undefined || isCollection(sourceValue) || equalValues(sourceValue, value ?? null))
+    return undefined;
   const overrideText =
-    value === undefined ? `${build.name} leaves it out` : describeOverride(build, file, findFieldSource(object, path, type), value);
+    value === undefined
+      ? `${build.name} leaves it out`
+      : describeOverride(build, file, findFieldSource(object, path, type), value);
   const location = findFieldLocations(sourceObject, path, type)[0];
   if (overrideText === undefined || location === undefined) return undefined;
   return toHover(overrideText, shiftRange(location.key ?? location.value, document.start), snapshot, path);
@@ -74,15 +81,25 @@ function buildOverriddenDefaultHover(
     const snapshot = source && document && analysis.getSnapshots(build.file, document)[0];
     if (pointer === undefined || snapshot === undefined) continue;
     const path = jsonPointerToFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
-    const overrideText = describeOverride(build, file, source, valueAtPath(snapshot.object.value, path, snapshot.kind.type) ?? null);
-    if (overrideText !== undefined) return toHover(overrideText, shiftRange(hovered.range, yamlDocument.start), snapshot, path);
+    const overrideText = describeOverride(
+      build,
+      file,
+      source,
+      valueAtPath(snapshot.object.value, path, snapshot.kind.type) ?? null,
+    );
+    if (overrideText !== undefined)
+      return toHover(overrideText, shiftRange(hovered.range, yamlDocument.start), snapshot, path);
   }
   return undefined;
 }
 
 /** The keys that lead to the scalar whose key or value is at an offset. */
-function findScalarEntry(node: YamlNode, offset: number): { readonly keys: readonly string[]; readonly range: Range } | undefined {
-  const entry = node.kind === "map" ? node.entries.find(({ start, value }) => start <= offset && offset <= value.end) : undefined;
+function findScalarEntry(
+  node: YamlNode,
+  offset: number,
+): { readonly keys: readonly string[]; readonly range: Range } | undefined {
+  const entry =
+    node.kind === "map" ? node.entries.find(({ start, value }) => start <= offset && offset <= value.end) : undefined;
   if (entry?.name === undefined) return undefined;
   if (entry.value.kind === "scalar") return { keys: [entry.name], range: { start: entry.start, end: entry.value.end } };
   const inner = findScalarEntry(entry.value, offset);
@@ -104,7 +121,12 @@ function toHover(overrideText: string, range: Range, snapshot: Snapshot, path: F
 }
 
 /** Describes an override in another file, such as "overlays/prod sets 6 instead (bigger.yaml, line 6)". */
-function describeOverride(build: UnitBuild, file: OpenFile, source: FieldSource | undefined, value: Value): string | undefined {
+function describeOverride(
+  build: UnitBuild,
+  file: OpenFile,
+  source: FieldSource | undefined,
+  value: Value,
+): string | undefined {
   const sourceText = source && build.rendering.files.get(source.file);
   if (source === undefined || sourceText === undefined || source.file === file.path) return undefined;
   return `${build.name} sets ${formatShortValue(value, 40)} instead (${formatSourceLine(source, sourceText)})`;

@@ -23,7 +23,8 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
   const { file, release, rendering, unit } = build;
   const config = readConfig(build, sources);
   const preflight = findDeployer(config)?.preflight;
-  if (preflight === undefined || release === undefined || startsNothing(config.decision) || config.decision?.uninstall) return [];
+  if (preflight === undefined || release === undefined || startsNothing(config.decision) || config.decision?.uninstall)
+    return [];
   const answers = listRenderedKeys(build, sources).map((key) => sources.live.answer(file.target, key));
   const source = answers.flatMap((answer) => ("source" in answer ? answer.source : []))[0];
   // Without a cluster, only a CRD that the user supplied can tell that a version is not served.
@@ -33,7 +34,8 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
         sources.crds.findCustomKind(key.apiVersion, key.kind)?.isUnserved === true
       : sources.live.answer(file.target, key).state === "noSuchKind";
   const [key] = listRenderedKeys(build, sources);
-  const { upgradeFlags, lastRelease } = key === undefined ? config : sources.releases.complete(config, { target: file.target, key });
+  const { upgradeFlags, lastRelease } =
+    key === undefined ? config : sources.releases.complete(config, { target: file.target, key });
   const liveMethods = answers.flatMap((answer) => ("live" in answer && findLastHelmApplyMethod(answer.live)) || []);
   return preflight({
     managerNames: file.names,
@@ -47,13 +49,20 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
     listLiveObjects: () => listLiveReleaseObjects(build, sources),
     installedCrds: listInstalledCrds(sources, build),
-    skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({ ...crd, live: sources.live.answer(file.target, crd.key) })),
+    skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({
+      ...crd,
+      live: sources.live.answer(file.target, crd.key),
+    })),
   }).map((finding) => ({ ...unit.declaredAt, unitName: build.name, ...finding }));
 }
 
-function listLiveReleaseObjects({ file, release }: UnitBuild, sources: SnapshotDependencies): readonly LiveReleaseObject[] {
+function listLiveReleaseObjects(
+  { file, release }: UnitBuild,
+  sources: SnapshotDependencies,
+): readonly LiveReleaseObject[] {
   const lastRelease = sources.releases.findLast(file.target, release);
-  // Without a revision, `helm get manifest` prints the latest one, so a supplied manifest need not be that of the deployed one.
+  // Without a revision, `helm get manifest` prints the latest one, so a supplied manifest need not be that of the
+  // deployed one.
   const findReleased = (key: ObjectKey): LiveReleaseObject["released"] =>
     lastRelease?.method === undefined ? "unread" : (lastRelease.findManifest(key) ?? "absent");
   const renderedObjects = sources.documentCache
@@ -63,7 +72,10 @@ function listLiveReleaseObjects({ file, release }: UnitBuild, sources: SnapshotD
       return live === undefined ? [] : { live, rendered: value, released: findReleased(key) };
     });
   const removedObjects = sources.pruning.getRemovals(file)?.objects ?? [];
-  return [...renderedObjects, ...removedObjects.map(({ key, live }) => ({ live, rendered: undefined, released: findReleased(key) }))];
+  return [
+    ...renderedObjects,
+    ...removedObjects.map(({ key, live }) => ({ live, rendered: undefined, released: findReleased(key) })),
+  ];
 }
 
 /**
@@ -77,7 +89,10 @@ export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencie
     const answer = sources.live.answer(file.target, key);
     return (answer.state === "live" || answer.state === "absent") && answer.source.from === "cluster";
   };
-  if (!findDeployer(readConfig(build, sources))?.failsOnPendingRelease || !listRenderedKeys(build, sources).some(isReadFromCluster))
+  if (
+    !findDeployer(readConfig(build, sources))?.failsOnPendingRelease ||
+    !listRenderedKeys(build, sources).some(isReadFromCluster)
+  )
     return [];
   return [
     {
@@ -91,7 +106,11 @@ export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencie
 }
 
 /** Lists the live objects that the plan of a rendered unit needs, apart from the rendered ones. */
-export function listReleaseReads(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): readonly ObjectKey[] {
+export function listReleaseReads(
+  sources: SnapshotDependencies,
+  builds: UnitBuilds,
+  file: OpenFile,
+): readonly ObjectKey[] {
   const build = builds.findBuild(file);
   if (build === undefined) return [];
   const hasPreflight = findDeployer(readConfig(build, sources))?.preflight !== undefined;
@@ -100,8 +119,15 @@ export function listReleaseReads(sources: SnapshotDependencies, builds: UnitBuil
   return [...objects.map(({ key }) => key), ...(hasPreflight ? listFormerKinds(build, sources) : [])];
 }
 
-/** Lists the revisions of a release that the helm command upgrades, and starts the search for a CRD that its `lookup` lacks. */
-export async function fetchReleaseRevisions(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): Promise<void> {
+/**
+ * Lists the revisions of a release that the helm command upgrades, and starts the search for a CRD that its `lookup`
+ * lacks.
+ */
+export async function fetchReleaseRevisions(
+  sources: SnapshotDependencies,
+  builds: UnitBuilds,
+  file: OpenFile,
+): Promise<void> {
   const build = builds.findBuild(file);
   for (const { failure } of build?.rendering.leftOut ?? [])
     if (failure?.missingKind) sources.crds.hasCrdForKind(failure.missingKind.apiVersion, failure.missingKind.kind);

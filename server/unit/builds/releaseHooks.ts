@@ -40,7 +40,8 @@ export function predictReleaseHooks(build: UnitBuild, sources: SessionSources): 
     const { key } = summary;
     const config = releases.complete(unitConfig, { target: file.target, key });
     const { method } = deployer.chooseApply({ ...config, manifest, live: undefined }, releaseMethod);
-    const isNameKnown = summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));
+    const isNameKnown =
+      summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));
     const liveObject = isNameKnown ? getUpToDateLiveObject(live.answer(file.target, key)) : undefined;
     const { action, finding } = predictHook({ key, manifest, liveObject, method, release: build.release });
     return { key, index, action, ...(finding && !startsNothing(unitConfig.decision) && { finding }) };

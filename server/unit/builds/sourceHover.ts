@@ -18,7 +18,10 @@ export interface RenderedFieldPosition {
   readonly range: Range;
   /** True if this line declares the field, so that deleting the line removes the field. */
   readonly isInDeclaringFile: boolean;
-  /** True if the line does not tell which object is meant: it names a chart or remote base, or renames the objects of an overlay. */
+  /**
+   * True if the line does not tell which object is meant: it names a chart or remote base, or renames the objects of an
+   * overlay.
+   */
   readonly needsObjectName: boolean;
   /** True if a finding at this position already names the overlay. */
   readonly hasFinding: boolean;
@@ -31,7 +34,9 @@ export function findRenderedFieldAt(
   file: OpenFile,
   offset: number,
 ): RenderedFieldPosition | undefined {
-  const findingsAtOffset = listFindingsFromFile(analysis, build, file).filter(({ range }) => containsOffset(range, offset));
+  const findingsAtOffset = listFindingsFromFile(analysis, build, file).filter(({ range }) =>
+    containsOffset(range, offset),
+  );
   const documentsWithFindings = new Set(findingsAtOffset.map(({ document }) => document));
   let innermostField: { index: number; pointer: string; source: FieldSource; sourceRange: Range } | undefined;
   let smallestSize = Number.POSITIVE_INFINITY;
@@ -42,7 +47,8 @@ export function findRenderedFieldAt(
       const range = { start: location.key?.start ?? location.value.start, end: location.value.end };
       if (offset < range.start || offset > range.end) continue;
       const size = range.end - range.start + (documentsWithFindings.has(index) ? 0 : 0.5);
-      if (size < smallestSize) [innermostField, smallestSize] = [{ index, pointer, source, sourceRange: location.key ?? range }, size];
+      if (size < smallestSize)
+        [innermostField, smallestSize] = [{ index, pointer, source, sourceRange: location.key ?? range }, size];
     }
   }
   // In a chart, most lines belong to no single object, so don't fall back to one.
@@ -53,12 +59,18 @@ export function findRenderedFieldAt(
   const renderedObject = build.rendering.objects[index];
   const object = part && analysis.listObjects(build.file, part)[0];
   const snapshot = part && analysis.getSnapshots(build.file, part)[0];
-  if (part === undefined || renderedObject === undefined || object === undefined || snapshot === undefined) return undefined;
+  if (part === undefined || renderedObject === undefined || object === undefined || snapshot === undefined)
+    return undefined;
   const noField = { isInDeclaringFile: false, needsObjectName: false, hasFinding: false };
-  if (innermostField === undefined) return { object, offset: part.start, range: { start: offset, end: offset }, ...noField };
+  if (innermostField === undefined)
+    return { object, offset: part.start, range: { start: offset, end: offset }, ...noField };
   const { pointer, source, sourceRange } = innermostField;
   const { type } = snapshot.kind;
-  const [location] = findFieldLocations(snapshot.object, jsonPointerToFieldPath(snapshot.object.value, pointer, type), type);
+  const [location] = findFieldLocations(
+    snapshot.object,
+    jsonPointerToFieldPath(snapshot.object.value, pointer, type),
+    type,
+  );
   return {
     object,
     offset: part.start + (location?.key?.start ?? location?.value.start ?? 0),
@@ -75,7 +87,9 @@ export function findRenderedFieldAt(
 export function isFileEmbeddedAsValue({ rendering }: UnitBuild, { path = "" }: OpenFile): boolean {
   const isWholeFile = ({ file, isText, key, value }: FieldSource): boolean =>
     file === path && isText && key === undefined && value.start === 0;
-  return rendering.objects.some((object) => hasFieldSetInFile(object, path) && [...object.sources.values()].some(isWholeFile));
+  return rendering.objects.some(
+    (object) => hasFieldSetInFile(object, path) && [...object.sources.values()].some(isWholeFile),
+  );
 }
 
 /** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
@@ -89,5 +103,11 @@ export function adaptHoverToSource(
   const objectName = escapeMarkdown(`${key.kind} ${key.name}`);
   const prefix = needsObjectName && !renderedHover.markdown.startsWith(objectName) ? `${objectName}: ` : "";
   const suffix = hasFinding ? "" : ` · in ${escapeMarkdown(name)}`;
-  return { ...renderedHover, markdown: prefix + renderedHover.markdown + suffix, range, fixes, fixLinksOffset: range.start };
+  return {
+    ...renderedHover,
+    markdown: prefix + renderedHover.markdown + suffix,
+    range,
+    fixes,
+    fixLinksOffset: range.start,
+  };
 }

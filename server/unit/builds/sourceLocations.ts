@@ -15,7 +15,12 @@ import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { adviseOnDispute, findDispute } from "../../checks/resolutions/public.ts";
 import { invalidValues, namespaceMissing } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
-import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../../repository/render/public.ts";
+import {
+  type FieldSource,
+  findFieldSource,
+  hasFieldSetInFile,
+  type RenderedObject,
+} from "../../repository/render/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { locateChartLine, toSourceLocation } from "../analysis/chartLines.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
@@ -26,10 +31,20 @@ import type { FileFinding, ObjectFinding, PlanFinding, RelatedLocation } from ".
 import type { LocatedLens } from "../types/session.ts";
 import type { UnitBuild } from "./builds.ts";
 import type { TracedFinding } from "./chartFindings.ts";
-import { describeChartEdits, describeHowToPatchChart, isChartNoise, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
+import {
+  describeChartEdits,
+  describeHowToPatchChart,
+  isChartNoise,
+  isHardCodedInChart,
+  rewordChartFinding,
+} from "./chartFindings.ts";
 
 /** Returns the build's findings that originate in this file. */
-export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly ObjectFinding<FileFinding>[] {
+export function listFindingsFromFile(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
+  file: OpenFile,
+): readonly ObjectFinding<FileFinding>[] {
   return pairFindingsWithSources(analysis, build, file).map(({ sourceFinding }) => sourceFinding);
 }
 
@@ -39,42 +54,70 @@ interface SourceMappedFinding {
   readonly sourceFinding: ObjectFinding<FileFinding>;
 }
 
-export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly SourceMappedFinding[] {
+export function pairFindingsWithSources(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
+  file: OpenFile,
+): readonly SourceMappedFinding[] {
   return build.file.parts.flatMap((document, index) => {
     const object = build.rendering.objects[index];
     const hasValuesErrors = index === 0 && build.rendering.errors !== undefined;
     const showsObjectFindings = (path: string): boolean =>
-      hasFieldSetInFile(object, path) || locateObjectSource(build, index).file === path || isPrintedByTemplate(object, file);
+      hasFieldSetInFile(object, path) ||
+      locateObjectSource(build, index).file === path ||
+      isPrintedByTemplate(object, file);
     const paths = [file.path ?? [], build.unopenedProjectConfigPath ?? []].flat();
     if (object === undefined || !(hasValuesErrors || paths.some(showsObjectFindings))) return [];
-    return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap((finding) => {
-      if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
-      const mappedFinding = mapFindingToSource(analysis, build, finding);
-      if (mappedFinding === undefined) return [];
-      const { file: path, related, ...locatedFinding } = mappedFinding;
-      const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
-      const templateRange = path === file.path ? undefined : type && locateTemplateLine(file, object, finding.path, type);
-      const rangeInFile =
-        path === file.path ? locatedFinding.range : (templateRange ?? (type && locateDeletedField(file, object, finding.path, type)));
-      const range = rangeInFile ?? (path === build.unopenedProjectConfigPath ? locateFileAnchorKey(file) : undefined);
-      if (range === undefined) return [];
-      const relatedLines = templateRange ? [{ message: "the value is set here", file: path, range: locatedFinding.range }] : related;
-      const notes = [
-        ...(rangeInFile === undefined ? listChartLineNotes(build) : []),
-        ...relatedLines.map((note) => toLocatedNote(build, note)),
-      ];
-      const sourceFinding = { ...finding, ...locatedFinding, range: clipToFirstLine(file.text, range), related: notes };
-      return { renderedFinding: finding, sourceFinding: path === file.path ? sourceFinding : { ...sourceFinding, homeFile: path } };
-    });
+    return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap(
+      (finding) => {
+        if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
+        const mappedFinding = mapFindingToSource(analysis, build, finding);
+        if (mappedFinding === undefined) return [];
+        const { file: path, related, ...locatedFinding } = mappedFinding;
+        const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
+        const templateRange =
+          path === file.path ? undefined : type && locateTemplateLine(file, object, finding.path, type);
+        const rangeInFile =
+          path === file.path
+            ? locatedFinding.range
+            : (templateRange ?? (type && locateDeletedField(file, object, finding.path, type)));
+        const range = rangeInFile ?? (path === build.unopenedProjectConfigPath ? locateFileAnchorKey(file) : undefined);
+        if (range === undefined) return [];
+        const relatedLines = templateRange
+          ? [{ message: "the value is set here", file: path, range: locatedFinding.range }]
+          : related;
+        const notes = [
+          ...(rangeInFile === undefined ? listChartLineNotes(build) : []),
+          ...relatedLines.map((note) => toLocatedNote(build, note)),
+        ];
+        const sourceFinding = {
+          ...finding,
+          ...locatedFinding,
+          range: clipToFirstLine(file.text, range),
+          related: notes,
+        };
+        return {
+          renderedFinding: finding,
+          sourceFinding: path === file.path ? sourceFinding : { ...sourceFinding, homeFile: path },
+        };
+      },
+    );
   });
 }
 
 function isPrintedByTemplate(object: RenderedObject | undefined, { role, path }: OpenFile): boolean {
-  return role.kind === "template" && [...(object?.sources.values() ?? [])].some(({ writtenBy }) => writtenBy?.file === path);
+  return (
+    role.kind === "template" && [...(object?.sources.values() ?? [])].some(({ writtenBy }) => writtenBy?.file === path)
+  );
 }
 
 /** If this file is the template that prints a field whose value is set elsewhere, returns the field's key in it. */
-function locateTemplateLine({ role, path }: OpenFile, object: RenderedObject, fieldPath: FieldPath, type: SchemaType): Range | undefined {
+function locateTemplateLine(
+  { role, path }: OpenFile,
+  object: RenderedObject,
+  fieldPath: FieldPath,
+  type: SchemaType,
+): Range | undefined {
   const line = role.kind === "template" ? findFieldSource(object, fieldPath, type)?.writtenBy : undefined;
   return line !== undefined && line.file === path ? toSourceLocation(line).range : undefined;
 }
@@ -85,7 +128,9 @@ function locateTemplateLine({ role, path }: OpenFile, object: RenderedObject, fi
  */
 export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[] {
   const chartLine = build.release && locateChartLine(build.release, build.rendering.files);
-  return chartLine === undefined ? [] : [toLocatedNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
+  return chartLine === undefined
+    ? []
+    : [toLocatedNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
 }
 
 function toLocatedNote(
@@ -99,8 +144,8 @@ function toLocatedNote(
 }
 
 /**
- * Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is declared. Undefined if
- * it concerns only the author of a remote or packed chart.
+ * Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is
+ * declared. Undefined if it concerns only the author of a remote or packed chart.
  */
 export function mapFindingToSource(
   analysis: FileAnalyzer,
@@ -109,7 +154,12 @@ export function mapFindingToSource(
 ): ObjectFinding<PlanFinding> | undefined {
   const valuesError = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
   if (valuesError !== undefined)
-    return { ...rewordFinding(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
+    return {
+      ...rewordFinding(finding, { unitName: build.name }),
+      file: valuesError.file,
+      range: valuesError.range,
+      related: [],
+    };
   const document = build.file.parts[finding.document];
   const object = build.rendering.objects[finding.document];
   const snapshot = document && analysis.getSnapshots(build.file, document)[finding.item];
@@ -117,10 +167,14 @@ export function mapFindingToSource(
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
   const traced = source && { build, object, source, snapshot, finding };
   if (traced && isChartNoise(traced)) return undefined;
-  // The build's findings are not shown in a file that sets values without belonging to the unit, such as a variables ConfigMap.
+  // The build's findings are not shown in a file that sets values without belonging to the unit, such as a variables
+  // ConfigMap.
   const isOutside = source !== undefined && build.rendering.outside?.has(source.file) === true;
-  const displayedSource = isOutside && object && type ? findNearestSource(object, finding.path, type, build.rendering.outside) : source;
-  const { file, range } = displayedSource ? toSourceLocation(displayedSource) : locateObjectSource(build, finding.document);
+  const displayedSource =
+    isOutside && object && type ? findNearestSource(object, finding.path, type, build.rendering.outside) : source;
+  const { file, range } = displayedSource
+    ? toSourceLocation(displayedSource)
+    : locateObjectSource(build, finding.document);
   const outsideText = isOutside ? build.rendering.files.get(source.file) : undefined;
   const outsideNotes = source && outsideText !== undefined ? [`Set in ${formatSourceLine(source, outsideText)}`] : [];
   const notes = [...outsideNotes, ...describeOtherUnitsUsingFile(build, file)];
@@ -131,7 +185,10 @@ export function mapFindingToSource(
     ...rewordFinding(finding, { unitName: build.name, notes, ...wording }),
     file,
     range: clipToFirstLine(build.rendering.files.get(file) ?? "", range),
-    related: templateSource === undefined ? [] : [{ message: `the template ${templateVerb} it here`, ...toSourceLocation(templateSource) }],
+    related:
+      templateSource === undefined
+        ? []
+        : [{ message: `the template ${templateVerb} it here`, ...toSourceLocation(templateSource) }],
   };
 }
 
@@ -142,10 +199,15 @@ export function locateObjectSource({ rendering, unit }: UnitBuild, index: number
 }
 
 /**
- * If the user just deleted the missing field from this file, returns the range of its parent key. The build's source map could
- * attribute that key to any file.
+ * If the user just deleted the missing field from this file, returns the range of its parent key. The build's source
+ * map could attribute that key to any file.
  */
-function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
+function locateDeletedField(
+  file: OpenFile,
+  object: RenderedObject,
+  path: FieldPath,
+  type: SchemaType,
+): Range | undefined {
   const [documentsAtOpen = []] = file.earlierParts;
   if (documentsAtOpen === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
   const { written, part } = findObjectOrPatchInFile(file, object) ?? {};
@@ -153,7 +215,8 @@ function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldP
   const originalObjects = documentsAtOpen
     .filter((oldDocument) => !file.parts.includes(oldDocument))
     .flatMap(({ text }) => parseDocument(text).objects);
-  if (!originalObjects.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined)) return undefined;
+  if (!originalObjects.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined))
+    return undefined;
   const ancestor = path.flatMap((_, length) => findFieldLocations(written, path.slice(0, length), type)).at(-1);
   return ancestor && shiftRange(ancestor.key ?? ancestor.value, part.start);
 }
@@ -166,12 +229,14 @@ export function findObjectOrPatchInFile(
   const source = [sources.get(""), ...sources.values()].find((fieldSource) => fieldSource?.file === file.path);
   const part = source && findDocumentAt(file, source.value.start);
   const [written, secondObject] = part === undefined ? [] : parseDocument(part.text).objects;
-  return part && written && secondObject === undefined && written.kind === stringAt(value, "kind") ? { written, part } : undefined;
+  return part && written && secondObject === undefined && written.kind === stringAt(value, "kind")
+    ? { written, part }
+    : undefined;
 }
 
 /**
- * Whether none of the overlay's objects exists in the cluster. It then probably targets another cluster, so its missing namespace is not
- * reported.
+ * Whether none of the overlay's objects exists in the cluster. It then probably targets another cluster, so its missing
+ * namespace is not reported.
  */
 function areAllObjectsAbsent(analysis: FileAnalyzer, { file }: UnitBuild): boolean {
   return analysis.getFileAnalysis(file).every(({ isAbsent }) => isAbsent);
@@ -183,12 +248,19 @@ export function isInFileDeclaringObject({ sources }: RenderedObject, { file }: F
   return origin?.file === file && !origin.isDeclaration;
 }
 
-/** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
-export function listDocumentsFromFile({ file: buildFile, rendering }: UnitBuild, { path = "" }: OpenFile): readonly YamlDocument[] {
+/**
+ * Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file.
+ */
+export function listDocumentsFromFile(
+  { file: buildFile, rendering }: UnitBuild,
+  { path = "" }: OpenFile,
+): readonly YamlDocument[] {
   return buildFile.parts.filter((_, index) => hasFieldSetInFile(rendering.objects[index], path));
 }
 
-/** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
+/**
+ * Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object.
+ */
 export function mapLensesToSourceFile<Lens extends LocatedLens>(
   documentCache: Pick<DocumentCache, "summary">,
   build: UnitBuild,
@@ -208,17 +280,27 @@ export function mapLensesToSourceFile<Lens extends LocatedLens>(
 }
 
 /** Returns the indexes of the rendered objects that a source document contributes to. */
-export function listRenderedObjectIndexes({ rendering }: UnitBuild, file: OpenFile, document: YamlDocument | undefined): readonly number[] {
+export function listRenderedObjectIndexes(
+  { rendering }: UnitBuild,
+  file: OpenFile,
+  document: YamlDocument | undefined,
+): readonly number[] {
   if (document === undefined) return [];
-  const isInDocument = (source: FieldSource): boolean => source.file === file.path && findDocumentAt(file, source.value.start) === document;
+  const isInDocument = (source: FieldSource): boolean =>
+    source.file === file.path && findDocumentAt(file, source.value.start) === document;
   return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isInDocument) ? [index] : []));
 }
 
 /** Returns the range of an object's declaration or patch in a file. */
-function locateObjectInFile(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
+function locateObjectInFile(
+  documentCache: Pick<DocumentCache, "summary">,
+  file: OpenFile,
+  { sources }: RenderedObject,
+): Range | undefined {
   const origin = sources.get("");
   // A line that names a chart or remote base covers many objects, whose verdict is in the kustomization's own lens.
-  if (file.role.kind === "kustomization") return origin?.file === file.path && !origin?.isDeclaration ? origin?.value : undefined;
+  if (file.role.kind === "kustomization")
+    return origin?.file === file.path && !origin?.isDeclaration ? origin?.value : undefined;
   if (origin?.file === file.path) return origin?.value;
   const sourceInFile = [...sources.values()].find((source) => source.file === file.path);
   const document = sourceInFile && findDocumentAt(file, sourceInFile.value.start);
@@ -230,7 +312,9 @@ function locateObjectInFile(documentCache: Pick<DocumentCache, "summary">, file:
 function describeOtherUnitsUsingFile(build: UnitBuild, file: string): readonly string[] {
   const otherUnitNames = build.listOtherUnitNamesUsing(file);
   const overflowText = otherUnitNames.length > 5 ? ` and ${otherUnitNames.length - 5} more` : "";
-  return otherUnitNames.length === 0 ? [] : [`This file also serves ${otherUnitNames.slice(0, 5).join(", ")}${overflowText}`];
+  return otherUnitNames.length === 0
+    ? []
+    : [`This file also serves ${otherUnitNames.slice(0, 5).join(", ")}${overflowText}`];
 }
 
 /** Words the advice for the source of the finding's field. */
@@ -241,7 +325,9 @@ function adaptAdvice(traced: TracedFinding): Advice {
   const dispute = finding.isFromResolutions ? findDispute(snapshot, finding) : undefined;
   if (dispute !== undefined) return adviseOnDispute(dispute, context);
   const { removalResult } = finding;
-  return removalResult === undefined || context.removal === undefined ? {} : { advice: capitalize(context.removal) + removalResult };
+  return removalResult === undefined || context.removal === undefined
+    ? {}
+    : { advice: capitalize(context.removal) + removalResult };
 }
 
 /**
@@ -251,27 +337,43 @@ function adaptAdvice(traced: TracedFinding): Advice {
 function describeSourceEdits(traced: TracedFinding): AdviceContext {
   const { build, object, source } = traced;
   if (isInFileDeclaringObject(object, source)) return describeChartEdits(traced);
-  return { ...describeChartEdits(traced), removal: source.isMerged ? "write null instead" : describeFieldRemoval(build, object, source) };
+  return {
+    ...describeChartEdits(traced),
+    removal: source.isMerged ? "write null instead" : describeFieldRemoval(build, object, source),
+  };
 }
 
 /**
  * Returns the advice wording that fits where a rendered field is set. `objectIndex` is the object's index in the build.
  */
-export function findAdviceContext(build: UnitBuild, objectIndex: number, snapshot: Snapshot, finding: Finding): AdviceContext {
+export function findAdviceContext(
+  build: UnitBuild,
+  objectIndex: number,
+  snapshot: Snapshot,
+  finding: Finding,
+): AdviceContext {
   const object = build.rendering.objects[objectIndex];
   const source = object && findNearestSource(object, finding.causePath ?? finding.path, snapshot.kind.type);
-  return object === undefined || source === undefined ? {} : describeSourceEdits({ build, object, source, snapshot, finding });
+  return object === undefined || source === undefined
+    ? {}
+    : describeSourceEdits({ build, object, source, snapshot, finding });
 }
 
 function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, key, writtenBy }: FieldSource): string {
   // An entry of `replicas` is applied after the patches of its kustomization.
-  if (key !== undefined && writtenBy === undefined && build.rendering.files.get(file)?.slice(key.start, key.end) === "count")
+  if (
+    key !== undefined &&
+    writtenBy === undefined &&
+    build.rendering.files.get(file)?.slice(key.start, key.end) === "count"
+  )
     return "remove this entry and patch the field out";
   if (build.release === undefined && object.chartEntry === undefined)
     return writtenBy === undefined ? "remove the field with a patch" : "remove the field where it is used";
   if (object.sources.get("")?.isDeclaration !== true) return "remove the field from the template";
   const patchMethod = describeHowToPatchChart(build, object);
-  return patchMethod === undefined ? "set a chart value that switches the field off" : `remove the field ${patchMethod}`;
+  return patchMethod === undefined
+    ? "set a chart value that switches the field off"
+    : `remove the field ${patchMethod}`;
 }
 
 /** Formats a source location, such as "bigger.yaml, line 6". */
@@ -279,7 +381,10 @@ export function formatSourceLine({ file, value: { start } }: FieldSource, text: 
   return `${file.replace(/^.*[\\/]/, "")}, line ${createLineIndex(text).positionAt(start).line + 1}`;
 }
 
-/** Returns the source of a field, or else of its nearest ancestor. For a source in `outsideFiles`, the variable reference stands in. */
+/**
+ * Returns the source of a field, or else of its nearest ancestor. For a source in `outsideFiles`, the variable
+ * reference stands in.
+ */
 function findNearestSource(
   object: RenderedObject,
   path: FieldPath,

@@ -11,11 +11,18 @@ import { withClusterProblems } from "./clusterProblems.ts";
 import { runPreflight } from "./preflight.ts";
 import { listHookFindings } from "./releaseHooks.ts";
 
-/** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
+/**
+ * A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already
+ * holds.
+ */
 type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
 
 const checkBuild: UnitCheck = (build, sources) =>
-  listBuildFailures(withClusterProblems(build, sources), true, readDeployerConfig(sources.live, build.file, build.deployer).decision);
+  listBuildFailures(
+    withClusterProblems(build, sources),
+    true,
+    readDeployerConfig(sources.live, build.file, build.deployer).decision,
+  );
 const checkDeployer: UnitCheck = ({ deployerFindings = [] }) => deployerFindings;
 const unitChecks: readonly UnitCheck[] = [checkBuild, checkDeployer, runPreflight, listHookFindings];
 
@@ -26,7 +33,10 @@ export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild
     .flatMap((draft) => createUnitFinding(draft, build.file, build.rendering.files.get(draft.file)) ?? []);
 }
 
-/** Applies the user's severities and suppressions to a draft. `text` is that of the draft's file, which may hold an ignore comment. */
+/**
+ * Applies the user's severities and suppressions to a draft. `text` is that of the draft's file, which may hold an
+ * ignore comment.
+ */
 export function createUnitFinding(
   { rule, file, ...statement }: UnitFindingDraft,
   { levels, ignores }: Pick<Snapshot, "levels" | "ignores">,

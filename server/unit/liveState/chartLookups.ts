@@ -50,7 +50,8 @@ async function readObject(request: LookupRequest, sources: LookupSources): Promi
   // A request without a namespace finds no namespaced object, while `Cluster.get` would use the context's namespace.
   if (key.namespace === undefined && (await findResource(request, sources))?.namespaced) return undefined;
   const savedObject = findSaved(key)?.value();
-  if (savedObject !== undefined) return stringAt(savedObject, "apiVersion") === key.apiVersion ? savedObject : undefined;
+  if (savedObject !== undefined)
+    return stringAt(savedObject, "apiVersion") === key.apiVersion ? savedObject : undefined;
   const answer = await cluster?.get(target, key, signal);
   if (answer?.state === "absent") return new Map();
   return answer?.state === "live" ? answer.object : undefined;

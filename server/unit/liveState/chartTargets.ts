@@ -1,6 +1,6 @@
 /**
- * Provides the inputs for rendering a unit's Helm charts: capabilities, namespace, stored values and whether the release exists. They come
- * from flags, saved files or the unit's cluster.
+ * Provides the inputs for rendering a unit's Helm charts: capabilities, namespace, stored values and whether the
+ * release exists. They come from flags, saved files or the unit's cluster.
  */
 
 import { isList, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -14,7 +14,12 @@ import {
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { toInstalledReleases, toReleaseMember } from "../../../shared/ownership/owners/installedReleases.ts";
 import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
-import { decodeReleaseSecret, findNewestRevision, releaseStatuses, type WorkspaceFiles } from "../../io/files/public.ts";
+import {
+  decodeReleaseSecret,
+  findNewestRevision,
+  releaseStatuses,
+  type WorkspaceFiles,
+} from "../../io/files/public.ts";
 import { type ChartClusterLookup, getUnitEntryFile } from "../../repository/catalog/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { unservedApiAnswer } from "../../repository/render/public.ts";
@@ -27,15 +32,17 @@ import { describeRelease } from "./releases.ts";
 export interface ReleaseReadResult {
   /** The other deployed releases of the namespace whose Secrets are saved too. Those in the cluster are never read. */
   readonly neighbours?: readonly { readonly release: HelmRelease; readonly answer: StoredRelease }[];
-  /** The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects. */
+  /**
+   * The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects.
+   */
   readonly name: string | undefined;
   readonly answer: StoredReleaseResult;
 }
 
 export interface LastReleaseReader {
   /**
-   * Reads a release's Secret, including its values, from the saved objects or else the cluster. The cluster is asked only after a call of
-   * `announce`, and not at all without one.
+   * Reads a release's Secret, including its values, from the saved objects or else the cluster. The cluster is asked
+   * only after a call of `announce`, and not at all without one.
    */
   readLastRelease(
     unit: ApplyUnit,
@@ -45,14 +52,22 @@ export interface LastReleaseReader {
 }
 
 export interface ReleasePrefetcher {
-  /** Starts the reads of the common schemas and the cluster-wide search for a release's live objects, whose responses the cluster client caches. */
+  /**
+   * Starts the reads of the common schemas and the cluster-wide search for a release's live objects, whose responses
+   * the cluster client caches.
+   */
   prefetchRelease(unit: ApplyUnit, release: string, signal: AbortSignal): Promise<void>;
 }
 
-/** The timeout for the reads that a rendering waits for, so that an unresponsive cluster does not delay rendering for long. */
+/**
+ * The timeout for the reads that a rendering waits for, so that an unresponsive cluster does not delay rendering for
+ * long.
+ */
 const capabilitiesTimeoutMs = 10_000;
 
-export function createChartTargets(environment: SessionEnvironment): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
+export function createChartTargets(
+  environment: SessionEnvironment,
+): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
   const { files, targets, clusters, options } = environment;
   const findHelm = createDeployersHelmFinder(files);
 
@@ -75,7 +90,8 @@ export function createChartTargets(environment: SessionEnvironment): ChartCluste
     const { target, saved, access } = resolveTarget(unit);
     const savedCapabilities = saved ? readSavedCapabilities(saved) : {};
     const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await access?.loadAllowed();
-    const capabilities = (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
+    const capabilities =
+      (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
     // As in Helm, `--api-versions` adds to the detected versions.
     const { capabilities: given } = options;
     return {
@@ -104,13 +120,24 @@ export function createChartTargets(environment: SessionEnvironment): ChartCluste
       const releases =
         savedObjects.length > 0
           ? toInstalledReleases(savedObjects.flatMap((object) => toReleaseMember(readObjectKey(object), object) ?? []))
-          : ((await (await access?.loadAllowed())?.listHelmReleases(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? []);
+          : ((await (
+              await access?.loadAllowed()
+            )?.listHelmReleases(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? []);
       return releases.filter(({ namespace }) => namespace === (target.namespace ?? namespace));
     },
     async hasRelease(unit, { name, namespace }) {
       const { target, saved, access } = resolveTarget(unit);
-      if (saved?.findSavedMentioning(releaseNameAnnotation).some((object) => belongsToRelease({ name, namespace }, object))) return true;
-      return (await access?.loadAllowed())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
+      if (
+        saved
+          ?.findSavedMentioning(releaseNameAnnotation)
+          .some((object) => belongsToRelease({ name, namespace }, object))
+      )
+        return true;
+      return (await access?.loadAllowed())?.hasRelease(
+        target,
+        { name, namespace },
+        AbortSignal.timeout(capabilitiesTimeoutMs),
+      );
     },
     async readLookup(unit, release, request) {
       const { target, saved, access } = resolveTarget(unit);
@@ -139,13 +166,21 @@ export function createChartTargets(environment: SessionEnvironment): ChartCluste
       const { target, saved, access } = resolveTarget(unit);
       const savedRelease = saved && (await readSavedRelease(saved, { name, namespace }));
       if (saved && savedRelease !== undefined)
-        return { name: undefined, answer: savedRelease, neighbours: await readSavedNeighbours(saved, { name, namespace }) };
+        return {
+          name: undefined,
+          answer: savedRelease,
+          neighbours: await readSavedNeighbours(saved, { name, namespace }),
+        };
       if (announce === undefined) return undefined;
       const connection = await access?.openTarget(target);
       if (connection === undefined) return undefined;
       const releaseLabel = describeRelease(name, connection.context, namespace);
       announce(releaseLabel);
-      const answer = await connection.client.readStoredRelease(target, { name, namespace, withValues: true }, new AbortController().signal);
+      const answer = await connection.client.readStoredRelease(
+        target,
+        { name, namespace, withValues: true },
+        new AbortController().signal,
+      );
       return { name: releaseLabel, answer };
     },
   };
@@ -154,9 +189,14 @@ export function createChartTargets(environment: SessionEnvironment): ChartCluste
 const savedReleaseLimit = { bytes: 32 * 1024 * 1024, values: 1_000_000 };
 
 async function readSavedRelease(files: WorkspaceFiles, release: HelmRelease): Promise<StoredRelease | undefined> {
-  const secrets = files.findSavedMentioning(releaseSecretPrefix + release.name).filter((object) => isSecretOfRelease(object, release));
+  const secrets = files
+    .findSavedMentioning(releaseSecretPrefix + release.name)
+    .filter((object) => isSecretOfRelease(object, release));
   const [secret] = releaseStatuses.flatMap(
-    (status) => findNewestRevision(secrets.filter((candidate) => stringAt(candidate, "metadata", "labels", "status") === status)) ?? [],
+    (status) =>
+      findNewestRevision(
+        secrets.filter((candidate) => stringAt(candidate, "metadata", "labels", "status") === status),
+      ) ?? [],
   );
   return secret === undefined ? undefined : decodeReleaseSecret(secret, savedReleaseLimit, true);
 }
@@ -170,7 +210,8 @@ async function readSavedNeighbours(
   const secretsByName = new Map<string, Value>();
   for (const secret of files.findSavedMentioning(releaseSecretPrefix)) {
     const [name = ownName, status] = ["name", "status"].map((label) => stringAt(secret, "metadata", "labels", label));
-    if (name !== ownName && status === "deployed" && isSecretOfRelease(secret, { name, namespace })) secretsByName.set(name, secret);
+    if (name !== ownName && status === "deployed" && isSecretOfRelease(secret, { name, namespace }))
+      secretsByName.set(name, secret);
   }
   const neighbours = [];
   for (const [name, secret] of [...secretsByName].slice(0, maxNeighbours)) {
@@ -181,11 +222,12 @@ async function readSavedNeighbours(
 }
 
 /**
- * Reads capabilities from a saved `{kind: Capabilities, kubeVersion, apiVersions}` document, or from saved output of `kubectl version -o
- * yaml`.
+ * Reads capabilities from a saved `{kind: Capabilities, kubeVersion, apiVersions}` document, or from saved output of
+ * `kubectl version -o yaml`.
  */
 function readSavedCapabilities(files: WorkspaceFiles): HelmCapabilities {
-  const document = files.findSavedMentioning("Capabilities").find((object) => stringAt(object, "kind") === "Capabilities") ?? null;
+  const document =
+    files.findSavedMentioning("Capabilities").find((object) => stringAt(object, "kind") === "Capabilities") ?? null;
   const [serverVersion] = files
     .findSavedMentioning("serverVersion")
     .flatMap((object) => stringAt(object, "serverVersion", "gitVersion") ?? []);

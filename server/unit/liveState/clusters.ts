@@ -1,4 +1,7 @@
-/** Provides access to clusters. The cluster client is loaded lazily, and requires the user's consent and a trusted workspace. */
+/**
+ * Provides access to clusters. The cluster client is loaded lazily, and requires the user's consent and a trusted
+ * workspace.
+ */
 
 import type { TargetClusterResponse } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
@@ -21,14 +24,20 @@ export interface ClusterAccess {
   getClientIfLoaded(): Promise<Cluster> | undefined;
   /** Resolves a target and reports whether access to it is allowed. */
   resolveTarget(target: ClusterTarget): Promise<TargetClusterResponse>;
-  /** Lists the contexts that a file could be compared with. They come from the user's own kubeconfig, never from the workspace's. */
+  /**
+   * Lists the contexts that a file could be compared with. They come from the user's own kubeconfig, never from the
+   * workspace's.
+   */
   listContexts(target: ClusterTarget): Promise<readonly string[]>;
   /** Calls `onChange` when a target resolves differently than when it was queried. Returns an unsubscribe function. */
   watchKubeconfigChanges(onChange: () => void): () => void;
   connect(identities: readonly string[]): void;
 }
 
-export function createClusterAccess({ cluster, connected }: SessionOptions, getConfig: () => SessionConfig): ClusterAccess {
+export function createClusterAccess(
+  { cluster, connected }: SessionOptions,
+  getConfig: () => SessionConfig,
+): ClusterAccess {
   const targetChanges = createKubeconfigChangeDetector();
   const getMode = () => getConfig().settings["cluster.connect"];
   const consent = createConsent({
@@ -38,8 +47,10 @@ export function createClusterAccess({ cluster, connected }: SessionOptions, getC
   });
   let clusterPromise: Promise<Cluster> | undefined;
 
-  const loadClient = cluster && ((): Promise<Cluster> => (clusterPromise ??= cluster().then(consent.wrapWithConsentChecks)));
-  const loadAllowed = (): Promise<Cluster> | undefined => (getConfig().trusted && getMode() !== "off" ? loadClient?.() : undefined);
+  const loadClient =
+    cluster && ((): Promise<Cluster> => (clusterPromise ??= cluster().then(consent.wrapWithConsentChecks)));
+  const loadAllowed = (): Promise<Cluster> | undefined =>
+    getConfig().trusted && getMode() !== "off" ? loadClient?.() : undefined;
 
   return {
     loadClient,
@@ -47,7 +58,9 @@ export function createClusterAccess({ cluster, connected }: SessionOptions, getC
     async openTarget(target) {
       const client = await loadAllowed();
       const description = client?.describe(target);
-      return client === undefined || description === undefined || "problem" in description ? undefined : { ...description, client };
+      return client === undefined || description === undefined || "problem" in description
+        ? undefined
+        : { ...description, client };
     },
     getClientIfLoaded: () => clusterPromise,
     async resolveTarget(target) {
@@ -79,7 +92,10 @@ export function createClusterAccess({ cluster, connected }: SessionOptions, getC
       const poll = async (): Promise<void> => {
         const cluster = await clusterPromise;
         if (cluster === undefined) return;
-        if (targetChanges.listTargets().filter((target) => targetChanges.hasChanged(target, cluster.describe(target))).length > 0)
+        if (
+          targetChanges.listTargets().filter((target) => targetChanges.hasChanged(target, cluster.describe(target)))
+            .length > 0
+        )
           onChange();
       };
       const timer = setInterval(() => void poll().catch(() => undefined), kubeconfigPollMs);
@@ -96,9 +112,15 @@ function describeWorkspaceChoice({ origin, of }: NonNullable<ClusterTarget["chos
 }
 
 /** Describes for the consent prompt what connecting to a server involves, one sentence per fact. */
-function describeConnection(server: string, { proxy, checksCertificate, runs, reads, kubeconfigs }: ConnectionDetails): readonly string[] {
+function describeConnection(
+  server: string,
+  { proxy, checksCertificate, runs, reads, kubeconfigs }: ConnectionDetails,
+): readonly string[] {
   const commandLine =
-    runs && [runs.program, ...runs.args].map((argument) => (/^[^\s"']+$/.test(argument) ? argument : JSON.stringify(argument))).join(" ");
+    runs &&
+    [runs.program, ...runs.args]
+      .map((argument) => (/^[^\s"']+$/.test(argument) ? argument : JSON.stringify(argument)))
+      .join(" ");
   const envNote = runs === undefined || runs.env.length === 0 ? "" : `, with ${truncate(runs.env.join(", "))} set`;
   return [
     `Live objects are read from ${truncate(server)}${checksCertificate ? "" : ", whose certificate isn't checked"}. Nothing is changed there.`,
@@ -112,7 +134,9 @@ function describeConnection(server: string, { proxy, checksCertificate, runs, re
 /** Truncates long text so that it can't push other text off screen, and states how much was cut. */
 function truncate(text: string): string {
   const maxLength = 400;
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength)}… (and ${text.length - maxLength} more characters)`;
+  return text.length <= maxLength
+    ? text
+    : `${text.slice(0, maxLength)}… (and ${text.length - maxLength} more characters)`;
 }
 
 interface KubeconfigChangeDetector {
@@ -120,7 +144,9 @@ interface KubeconfigChangeDetector {
   recordResolvedTarget(target: ClusterTarget, description: TargetDescription): void;
   /** Lists the targets that were queried, also those of files that are not open. */
   listTargets(): readonly ClusterTarget[];
-  /** Whether a target now resolves differently. A change must be seen twice, since the kubeconfig may be half written. */
+  /**
+   * Whether a target now resolves differently. A change must be seen twice, since the kubeconfig may be half written.
+   */
   hasChanged(target: ClusterTarget, description: TargetDescription): boolean;
 }
 
@@ -133,7 +159,8 @@ export function createKubeconfigChangeDetector(): KubeconfigChangeDetector {
     recordResolvedTarget(target, description) {
       targetsById.set(getTargetId(target), target);
       // Keep the first description, because objects that were read with it may still be displayed.
-      if (!queriedByTarget.has(getTargetId(target))) queriedByTarget.set(getTargetId(target), JSON.stringify(description));
+      if (!queriedByTarget.has(getTargetId(target)))
+        queriedByTarget.set(getTargetId(target), JSON.stringify(description));
     },
     hasChanged(target, description) {
       const id = getTargetId(target);

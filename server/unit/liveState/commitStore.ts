@@ -7,11 +7,23 @@ import type { CommitHistory, CommittedVersion, HistoryRequest } from "../../../s
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { GraphInput } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { createHistoryReader, findStats, type GitHistory, type HistoryReader, readTextFile } from "../../io/files/public.ts";
+import {
+  createHistoryReader,
+  findStats,
+  type GitHistory,
+  type HistoryReader,
+  readTextFile,
+} from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { VersionedId } from "../../repository/deployers/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import { type CommittedObjects, createFileSource, createUnitSource, unreadableObjects, type VersionSource } from "./committedVersions.ts";
+import {
+  type CommittedObjects,
+  createFileSource,
+  createUnitSource,
+  unreadableObjects,
+  type VersionSource,
+} from "./committedVersions.ts";
 import type { SessionEnvironment } from "./environment.ts";
 
 export interface CommitStore {
@@ -47,11 +59,20 @@ interface Entry {
 /**
  * Git readers, shared by all sessions of a workspace. They expire, since the editor's workspace outlives a checkout.
  */
-const getReadersByRoot = memoize((_: SessionEnvironment["files"]) => new LRUCache<string, HistoryReader>({ max: 64, ttl: 10_000 }));
+const getReadersByRoot = memoize(
+  (_: SessionEnvironment["files"]) => new LRUCache<string, HistoryReader>({ max: 64, ttl: 10_000 }),
+);
 
 const maxKeptRenders = 8;
 
-export function createCommitStore({ graph, documentCache, config, files, openFiles, log }: SessionEnvironment): CommitStore {
+export function createCommitStore({
+  graph,
+  documentCache,
+  config,
+  files,
+  openFiles,
+  log,
+}: SessionEnvironment): CommitStore {
   let expiryCount = 0;
   const createEntry = (): Entry => ({
     published: graph.input<Reading | undefined>(undefined),
@@ -62,7 +83,8 @@ export function createCommitStore({ graph, documentCache, config, files, openFil
   const getFileEntry = memoize((_: OpenFile) => createEntry());
   /** A unit's partial and temporary builds share its history. */
   const entriesByUnit = new Map<string, Entry>();
-  const getUnitId = ({ rendered, unit }: OpenFile): string | undefined => (rendered === undefined ? undefined : unit?.id);
+  const getUnitId = ({ rendered, unit }: OpenFile): string | undefined =>
+    rendered === undefined ? undefined : unit?.id;
 
   function getEntry(file: OpenFile): Entry {
     const unitId = getUnitId(file);
@@ -75,13 +97,23 @@ export function createCommitStore({ graph, documentCache, config, files, openFil
     if (listedAt !== expiryCount) return true;
     const reading = published.get();
     if (reading === undefined) return false;
-    return versions.some((id) => !reading.objectsByCommit.has(id)) || origins.some((id) => !reading.removesLinesByCommit.has(id));
+    return (
+      versions.some((id) => !reading.objectsByCommit.has(id)) ||
+      origins.some((id) => !reading.removesLinesByCommit.has(id))
+    );
   }
 
-  async function startReading(file: OpenFile, request: HistoryRequest, build: RenderedUnit | undefined): Promise<Reading | undefined> {
+  async function startReading(
+    file: OpenFile,
+    request: HistoryRequest,
+    build: RenderedUnit | undefined,
+  ): Promise<Reading | undefined> {
     const { objectsByTexts, published } = getEntry(file);
     if (objectsByTexts.size > maxKeptRenders) objectsByTexts.clear();
-    const source = file.rendered === undefined ? createFileSource(documentCache, file) : build && createUnitSource(build, objectsByTexts);
+    const source =
+      file.rendered === undefined
+        ? createFileSource(documentCache, file)
+        : build && createUnitSource(build, objectsByTexts);
     if (source === undefined) return undefined;
     const options = { roots: config.get().folders.map(({ path }) => path), env: process.env };
     const reader = getOrCompute(getReadersByRoot(files), source.root, () => createHistoryReader(source.root, options));
@@ -115,7 +147,10 @@ export function createCommitStore({ graph, documentCache, config, files, openFil
     try {
       reading = await (known === undefined ? startReading(file, request, build) : continueReading(known, request));
     } catch (error) {
-      log("warn", `${file.path ?? file.uri}: its commits could not be read: ${error instanceof Error ? error.name : "unknown error"}`);
+      log(
+        "warn",
+        `${file.path ?? file.uri}: its commits could not be read: ${error instanceof Error ? error.name : "unknown error"}`,
+      );
     }
     entry.listedAt = startedAt;
     entry.pendingRead = undefined;
@@ -151,7 +186,8 @@ const maxVersionsPerRead = 6;
 async function continueReading(reading: Reading, { versions, origins }: HistoryRequest): Promise<Reading> {
   const commitIds = versions.filter((id) => !reading.objectsByCommit.has(id));
   const removesLinesByCommit = new Map(reading.removesLinesByCommit);
-  for (const id of origins) if (!removesLinesByCommit.has(id)) removesLinesByCommit.set(id, await reading.git.removesLines(id));
+  for (const id of origins)
+    if (!removesLinesByCommit.has(id)) removesLinesByCommit.set(id, await reading.git.removesLines(id));
   const textsByCommit = await reading.git.readTexts(commitIds.slice(0, maxVersionsPerRead));
   return addVersions({ ...reading, removesLinesByCommit }, commitIds, textsByCommit);
 }
@@ -164,14 +200,20 @@ async function addVersions(
   const objectsByCommit = new Map(reading.objectsByCommit);
   for (const id of commitIds) {
     const texts = textsByCommit.get(id);
-    objectsByCommit.set(id, texts === undefined ? unreadableObjects : await reading.source.readVersion(texts, reading.trackedFiles));
+    objectsByCommit.set(
+      id,
+      texts === undefined ? unreadableObjects : await reading.source.readVersion(texts, reading.trackedFiles),
+    );
   }
   return { ...reading, objectsByCommit };
 }
 
 const maxSavedFileBytes = 16 * 1024 * 1024;
 
-async function findSaveTime(texts: ReadonlyMap<string, string>, committedTexts: ReadonlyMap<string, string>): Promise<number | undefined> {
+async function findSaveTime(
+  texts: ReadonlyMap<string, string>,
+  committedTexts: ReadonlyMap<string, string>,
+): Promise<number | undefined> {
   let savedAt: number | undefined;
   for (const [file, text] of texts) {
     if (committedTexts.get(file) === text) continue;
@@ -185,7 +227,10 @@ async function findSaveTime(texts: ReadonlyMap<string, string>, committedTexts: 
 
 const getHistoriesById = memoize((_: Reading) => new Map<VersionedId, CommitHistory>());
 
-function toHistory({ source, git, savedAt, objectsByCommit, removesLinesByCommit }: Reading, id: VersionedId): CommitHistory {
+function toHistory(
+  { source, git, savedAt, objectsByCommit, removesLinesByCommit }: Reading,
+  id: VersionedId,
+): CommitHistory {
   const versionsByCommit = new Map<string, CommittedVersion | undefined>();
   return {
     commits: git.commits,

@@ -27,7 +27,9 @@ export interface VersionSource {
   /** Whether to read all commits at once, which is cheap for a plain file, instead of only the requested ones. */
   readonly readsAllVersions: boolean;
   readonly isPinned: boolean;
-  /** `trackedFiles`: those that the last commit has. Returns `unreadableObjects` once the source has used up its limits. */
+  /**
+   * `trackedFiles`: those that the last commit has. Returns `unreadableObjects` once the source has used up its limits.
+   */
   readVersion(texts: ReadonlyMap<string, string>, trackedFiles: ReadonlySet<string>): Promise<CommittedObjects>;
 }
 
@@ -49,7 +51,8 @@ export function createFileSource(documentCache: DocumentCache, file: OpenFile): 
     isPinned: false,
     async readVersion(texts) {
       const ownDocuments = splitIntoDocuments(texts.get(filePath) ?? "", [], false);
-      for (const document of ownDocuments) if (!documentsByText.has(document.text)) parsedLength += document.text.length;
+      for (const document of ownDocuments)
+        if (!documentsByText.has(document.text)) parsedLength += document.text.length;
       if (parsedLength > maxParsedLength) return unreadableObjects;
       const documents = ownDocuments.map((document) => getOrCompute(documentsByText, document.text, () => document));
       return (id) => {
@@ -68,10 +71,15 @@ const maxRenders = 4;
 const maxRenderingMs = 20_000;
 
 /** `objectsByTexts` outlives the source, so that the same texts are rendered once. */
-export function createUnitSource(build: RenderedUnit, objectsByTexts: Map<string, CommittedObjects>): VersionSource | undefined {
+export function createUnitSource(
+  build: RenderedUnit,
+  objectsByTexts: Map<string, CommittedObjects>,
+): VersionSource | undefined {
   const root = findRepositoryRoot(path.dirname(build.unit.declaredAt.file));
   if (root === undefined) return undefined;
-  const currentTexts = new Map([...build.rendering.files].filter(([file]) => path.isAbsolute(file) && isWithin(file, root)));
+  const currentTexts = new Map(
+    [...build.rendering.files].filter(([file]) => path.isAbsolute(file) && isWithin(file, root)),
+  );
   if (currentTexts.size > maxUnitFiles) return undefined;
   // A partial build lacks objects, and one that typing has patched is only an estimate.
   const isRenderingCurrent = !build.omittedObjectCount && !build.rendering.hasPendingEdits;
@@ -102,7 +110,8 @@ export function createUnitSource(build: RenderedUnit, objectsByTexts: Map<string
       if (known !== undefined) return known;
       const rendered = await render(texts);
       if (rendered === undefined) return unreadableObjects;
-      const isExact = hasSameDependencies(texts, currentTexts) && (await usesOnlyCommittedInputs(rendered, root, texts));
+      const isExact =
+        hasSameDependencies(texts, currentTexts) && (await usesOnlyCommittedInputs(rendered, root, texts));
       const objects = indexObjects(rendered, isExact);
       objectsByTexts.set(key, objects);
       return objects;
@@ -112,15 +121,25 @@ export function createUnitSource(build: RenderedUnit, objectsByTexts: Map<string
 
 /** Whether a commit's charts have today's dependencies. That matters because subcharts are always read from disk. */
 function hasSameDependencies(texts: ReadonlyMap<string, string>, currentTexts: ReadonlyMap<string, string>): boolean {
-  const readDependencies = (text = ""): string | undefined => text.split(/^(?=\w)/m).find((entry) => entry.startsWith("dependencies:"));
+  const readDependencies = (text = ""): string | undefined =>
+    text.split(/^(?=\w)/m).find((entry) => entry.startsWith("dependencies:"));
   const chartFiles = [...texts.keys()].filter((file) => path.basename(file) === "Chart.yaml");
   return chartFiles.every((file) => readDependencies(texts.get(file)) === readDependencies(currentTexts.get(file)));
 }
 
-async function usesOnlyCommittedInputs(rendered: RenderedUnit, root: string, texts: ReadonlyMap<string, string>): Promise<boolean> {
+async function usesOnlyCommittedInputs(
+  rendered: RenderedUnit,
+  root: string,
+  texts: ReadonlyMap<string, string>,
+): Promise<boolean> {
   const { unit, release, rendering } = rendered;
   // Git does not record the flags of a command.
-  if (unit.declaration === undefined && release !== undefined && (release.flags.length > 0 || release.remote !== undefined)) return false;
+  if (
+    unit.declaration === undefined &&
+    release !== undefined &&
+    (release.flags.length > 0 || release.remote !== undefined)
+  )
+    return false;
   // A packed chart is always rendered as it is on disk.
   if (release?.chart.endsWith(".tgz") && !(await isSameOnDisk(release.chart, texts.get(release.chart)))) return false;
   // A file that is not on disk was generated from the others.
@@ -140,6 +159,9 @@ function indexObjects({ rendering }: RenderedUnit, isExact: boolean): CommittedO
   const isWhole = rendering.refusal === undefined && !rendering.leftOut?.length && !rendering.mayBeIncomplete;
   const manifestsById = new Map<VersionedId, Value>();
   for (const { value } of rendering.objects)
-    manifestsById.set(getVersionedId(withoutUnusedNamespace(readObjectKey(value))), maskSecret(value, hashWithProcessKey));
+    manifestsById.set(
+      getVersionedId(withoutUnusedNamespace(readObjectKey(value))),
+      maskSecret(value, hashWithProcessKey),
+    );
   return (id) => ({ manifest: manifestsById.get(id) ?? (isWhole ? null : undefined), isExact });
 }

@@ -1,6 +1,6 @@
 /**
- * Gates cluster access on consent. For a context that the user has not connected to, only the kubeconfig is read: no request is
- * sent and no program runs. The session has no other route to a cluster.
+ * Gates cluster access on consent. For a context that the user has not connected to, only the kubeconfig is read: no
+ * request is sent and no program runs. The session has no other route to a cluster.
  */
 import type { ConnectableContext, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { Cluster, ClusterTarget, ObjectReadResult, TargetDescription } from "../../io/cluster/ports.ts";
@@ -12,7 +12,10 @@ export const untrustedMessage = "The workspace isn't trusted: no kubeconfig is r
 
 export interface ClusterConsent {
   /** Describes the connection that a target needs, and whether the user allowed it. */
-  describeConnection(target: ClusterTarget, description: ResolvedTarget): ConnectableContext & { readonly allowed: boolean };
+  describeConnection(
+    target: ClusterTarget,
+    description: ResolvedTarget,
+  ): ConnectableContext & { readonly allowed: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
   /** Wraps a cluster client so that every call checks consent. */
@@ -26,19 +29,29 @@ export interface ConsentOptions {
   /** The approved connections; undefined if the editor has no connect UI, in which case `mode` alone decides. */
   readonly connected: readonly string[] | undefined;
   /** The current connect mode and workspace folders. Mode `auto` allows all of the user's own contexts. */
-  readonly getPolicy: () => { readonly mode: "ask" | "auto" | "off"; readonly folders: readonly { readonly path: string }[] };
+  readonly getPolicy: () => {
+    readonly mode: "ask" | "auto" | "off";
+    readonly folders: readonly { readonly path: string }[];
+  };
   /** Called with the resolved description whenever a target is queried. */
   readonly onTargetQueried: (target: ClusterTarget, description: TargetDescription) => void;
 }
 
-export function createConsent({ connected: initialIdentities, onTargetQueried, getPolicy }: ConsentOptions): ClusterConsent {
+export function createConsent({
+  connected: initialIdentities,
+  onTargetQueried,
+  getPolicy,
+}: ConsentOptions): ClusterConsent {
   const canConnect = initialIdentities !== undefined;
   let approvedIdentities = new Set(initialIdentities);
 
   /** Whether the kubeconfig or its credential plugin comes from the workspace. Mode `auto` does not cover those. */
   function isFromWorkspace({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: ResolvedTarget): boolean {
     const files = [...kubeconfigs, ...(runs === undefined ? [] : [runs.program])];
-    return chosenBy?.of === "kubeconfig" || files.some((file) => getPolicy().folders.some(({ path }) => isWithin(file, path)));
+    return (
+      chosenBy?.of === "kubeconfig" ||
+      files.some((file) => getPolicy().folders.some(({ path }) => isWithin(file, path)))
+    );
   }
 
   const describe: ClusterConsent["describeConnection"] = (target, description) => {
@@ -59,7 +72,9 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, g
     if ("problem" in description) return { refusal: { state: "off", message: description.problem } };
     const { allowed, ...connect } = describe(target, description);
     if (allowed) return { target: { ...target, identity: description.identity } };
-    const remedy = canConnect ? 'run "Field Ownership: Connect to Cluster"' : 'set fieldOwnership.cluster.connect to "auto"';
+    const remedy = canConnect
+      ? 'run "Field Ownership: Connect to Cluster"'
+      : 'set fieldOwnership.cluster.connect to "auto"';
     const message = `not connected to context ${connect.context}: ${remedy}`;
     return { refusal: { state: "off", message, connect } };
   }
@@ -86,7 +101,9 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, g
       listContexts: (kubeconfig) => cluster.listContexts(kubeconfig),
       async get(requestedTarget, key, signal) {
         const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return refusal ?? addKubeconfigProvenance(await cluster.get(target, key, signal), target, cluster.describe(target));
+        return (
+          refusal ?? addKubeconfigProvenance(await cluster.get(target, key, signal), target, cluster.describe(target))
+        );
       },
       prioritize(requestedTarget, key) {
         const { target } = checkConsent(cluster, requestedTarget);
@@ -123,11 +140,18 @@ type ConsentResult =
   | { readonly target?: undefined; readonly refusal: Extract<LiveLookupResult, { readonly state: "off" }> };
 
 /** Adds to an answer's source whether its kubeconfig, context and namespace were configured or are defaults. */
-function addKubeconfigProvenance(answer: ObjectReadResult, target: ClusterTarget, description: TargetDescription): ObjectReadResult {
+function addKubeconfigProvenance(
+  answer: ObjectReadResult,
+  target: ClusterTarget,
+  description: TargetDescription,
+): ObjectReadResult {
   if (answer.state === "off" || answer.source.from === "file" || "problem" in description) return answer;
   const { contexts } = description;
   const namespaceFrom = target.namespaceFrom ?? description.namespaceFrom;
   const contextAssumed = contexts > 1 && target.context === undefined;
   const kubeconfigField = target.kubeconfig === undefined ? {} : { kubeconfig: target.kubeconfig };
-  return { ...answer, source: { ...answer.source, ...kubeconfigField, ...(contextAssumed && { contextAssumed }), namespaceFrom } };
+  return {
+    ...answer,
+    source: { ...answer.source, ...kubeconfigField, ...(contextAssumed && { contextAssumed }), namespaceFrom },
+  };
 }

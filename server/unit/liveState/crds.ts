@@ -1,6 +1,6 @@
 /**
- * Indexes the workspace's CRDs, Namespaces, and Flux and Argo CD objects. A full scan is slow, so queries don't wait for it to
- * finish. The scan for CRDs starts only when a kind is otherwise unknown or a namespace is missing.
+ * Indexes the workspace's CRDs, Namespaces, and Flux and Argo CD objects. A full scan is slow, so queries don't wait
+ * for it to finish. The scan for CRDs starts only when a kind is otherwise unknown or a namespace is missing.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -12,8 +12,13 @@ import type { SessionEnvironment } from "./environment.ts";
 export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
   findCustomKind(apiVersion: string, kind: string): CustomKind | undefined;
-  /** Returns the kind from a CRD that the same commit applies first. `isNew`: the cluster does not have that CRD yet. */
-  findKindAppliedEarlier(apiVersion: string, kind: string): (CustomKind & Omit<NonNullable<CommitView["crds"]>[number], "crd">) | undefined;
+  /**
+   * Returns the kind from a CRD that the same commit applies first. `isNew`: the cluster does not have that CRD yet.
+   */
+  findKindAppliedEarlier(
+    apiVersion: string,
+    kind: string,
+  ): (CustomKind & Omit<NonNullable<CommitView["crds"]>[number], "crd">) | undefined;
   /** Whether the workspace has a CRD for a kind; undefined until scanned. */
   hasCrdForKind(apiVersion: string, kind: string): boolean | undefined;
   /** Whether the workspace declares this Namespace; undefined until scanned. */
@@ -33,14 +38,24 @@ export interface CrdLookup {
   whenScansFinish(): Promise<void>;
 }
 
-/** The maximum number of cached kind lookups, since each keystroke can name a new kind. A full cache is cleared when files change. */
+/**
+ * The maximum number of cached kind lookups, since each keystroke can name a new kind. A full cache is cleared when
+ * files change.
+ */
 const maxCachedKinds = 5_000;
 
 /** `onGitOpsChange` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
-export function createCrdLookup({ graph, files, options: { commit } }: SessionEnvironment, onGitOpsChange: () => void): CrdLookup {
-  const earlierKinds = (commit?.crds ?? []).flatMap(({ crd, ...origin }) => readCrdKinds(crd).map((kind) => ({ ...kind, ...origin })));
+export function createCrdLookup(
+  { graph, files, options: { commit } }: SessionEnvironment,
+  onGitOpsChange: () => void,
+): CrdLookup {
+  const earlierKinds = (commit?.crds ?? []).flatMap(({ crd, ...origin }) =>
+    readCrdKinds(crd).map((kind) => ({ ...kind, ...origin })),
+  );
   /** Lookup results by apiVersion and kind, including misses. */
-  const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
+  const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>(
+    (before, after) => before.kind === after.kind,
+  );
   const lookupsByKindId = new Map<string, Promise<void>>();
   const namespacesDependency = graph.createExternalInput();
   const variablesDependency = graph.createExternalInput();
@@ -85,7 +100,8 @@ export function createCrdLookup({ graph, files, options: { commit } }: SessionEn
     scanWorkspace,
     findKindAppliedEarlier: (apiVersion, kind) =>
       earlierKinds.find((earlier) => earlier.apiVersion === apiVersion && earlier.kind === kind),
-    findCustomKind: (apiVersion, kind) => files.findKindInExplicitCrds(apiVersion, kind) ?? lookUpCustomKind(apiVersion, kind)?.kind,
+    findCustomKind: (apiVersion, kind) =>
+      files.findKindInExplicitCrds(apiVersion, kind) ?? lookUpCustomKind(apiVersion, kind)?.kind,
     hasCrdForKind(apiVersion, kind) {
       if (files.findKindInExplicitCrds(apiVersion, kind) !== undefined) return true;
       const result = lookUpCustomKind(apiVersion, kind);
@@ -103,7 +119,8 @@ export function createCrdLookup({ graph, files, options: { commit } }: SessionEn
     hasExpandableClass(name) {
       variablesDependency.trackRead();
       return (
-        (hasScannedGitOps && !files.index.hasCompletedFirstScan()) || files.index.findFilesWithObject(expandableClassKind, name).length > 0
+        (hasScannedGitOps && !files.index.hasCompletedFirstScan()) ||
+        files.index.findFilesWithObject(expandableClassKind, name).length > 0
       );
     },
     async scanDeployerObjects(maxMs) {

@@ -8,7 +8,10 @@ import type { SessionOptions } from "../types/session.ts";
 import { type ClusterAccess, createClusterAccess } from "./clusters.ts";
 
 type OptionsWithDefaults = Required<
-  Pick<SessionOptions, "files" | "now" | "log" | "debounceMs" | "diskTimeoutMs" | "objectsPerFile" | "keepsFresh" | "isBatch">
+  Pick<
+    SessionOptions,
+    "files" | "now" | "log" | "debounceMs" | "diskTimeoutMs" | "objectsPerFile" | "keepsFresh" | "isBatch"
+  >
 >;
 
 export interface SessionEnvironment extends OptionsWithDefaults {
@@ -30,7 +33,15 @@ export interface SessionEnvironment extends OptionsWithDefaults {
 const clockResolutionMs = 15_000;
 
 export function createSessionEnvironment(options: SessionOptions): SessionEnvironment {
-  const { files, now, log = () => undefined, debounceMs = 300, objectsPerFile = 50, keepsFresh = false, isBatch = false } = options;
+  const {
+    files,
+    now,
+    log = () => undefined,
+    debounceMs = 300,
+    objectsPerFile = 50,
+    keepsFresh = false,
+    isBatch = false,
+  } = options;
   const { settings, folders = [], trusted, contexts = {}, flags = false, diskTimeoutMs = 1_000 } = options;
   const graph = createGraph();
   const time = graph.input(now(), (before, after) => Math.abs(after - before) < clockResolutionMs);

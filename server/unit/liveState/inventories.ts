@@ -1,6 +1,7 @@
 /**
- * The objects that a unit's deployer applied last. The deployer's own record is preferred: the status of its controller object, or the last
- * Helm release. Otherwise they are the live objects that carry the unit's tracking labels or annotations.
+ * The objects that a unit's deployer applied last. The deployer's own record is preferred: the status of its controller
+ * object, or the last Helm release. Otherwise they are the live objects that carry the unit's tracking labels or
+ * annotations.
  */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -36,12 +37,16 @@ export interface Inventory {
 export interface InventoryLookup {
   getForController(target: ClusterTarget, deployer: Deployer, controller: DeployerObject): Inventory;
   /**
-   * Returns a Helm release's inventory. `renderedKeys` are the chart's objects, used to check that a manifest supplied by the user belongs
-   * to this release.
+   * Returns a Helm release's inventory. `renderedKeys` are the chart's objects, used to check that a manifest supplied
+   * by the user belongs to this release.
    */
   getForRelease(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Inventory;
   /** Searches the cluster for a release's objects, unless its last manifest is already known. */
-  searchReleaseObjects(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Promise<void>;
+  searchReleaseObjects(
+    target: ClusterTarget,
+    release: TrackingOwner,
+    renderedKeys: readonly ObjectKey[],
+  ): Promise<void>;
   /** Starts no search until the returned function is called, for a caller that is about to read the last releases. */
   pauseSearches(): () => void;
   /** Marks all searches as expired, so that the next one queries the cluster again. */
@@ -54,14 +59,22 @@ export interface InventoryLookup {
 const searchMaxAgeMs = 300_000;
 const provideReleaseHint = "Give the last release with --read-release or --released FILE";
 
-export function createInventoryLookup(environment: SessionEnvironment, live: LiveObjectStore, releases: HelmReleaseStore): InventoryLookup {
+export function createInventoryLookup(
+  environment: SessionEnvironment,
+  live: LiveObjectStore,
+  releases: HelmReleaseStore,
+): InventoryLookup {
   const { graph, clusters, now } = environment;
   const objectsByRelease = graph.createInputTable<ReleaseObjects>(isSameJson);
   const searchesByRelease = new Map<string, { readonly startedAt: number; readonly done: Promise<void> }>();
   let abortController = new AbortController();
   let isPaused = false;
 
-  function findLastRelease(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): LastHelmRelease | undefined {
+  function findLastRelease(
+    target: ClusterTarget,
+    release: TrackingOwner,
+    renderedKeys: readonly ObjectKey[],
+  ): LastHelmRelease | undefined {
     const lastRelease = releases.findLast(target, release);
     return lastRelease !== undefined &&
       (lastRelease.method !== undefined || renderedKeys.some((key) => lastRelease.findManifest(key) !== undefined))
@@ -69,12 +82,21 @@ export function createInventoryLookup(environment: SessionEnvironment, live: Liv
       : undefined;
   }
 
-  async function runSearch(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Promise<void> {
+  async function runSearch(
+    target: ClusterTarget,
+    release: TrackingOwner,
+    renderedKeys: readonly ObjectKey[],
+  ): Promise<void> {
     const { signal } = abortController;
     const connection = await clusters.openTarget(target);
     if (connection === undefined) return;
     const releaseIdentity = { name: release.name, namespace: release.namespace ?? connection.namespace };
-    const result = await connection.client.findReleaseObjects(target, releaseIdentity, { purpose: "deletions", renderedKeys }, signal);
+    const result = await connection.client.findReleaseObjects(
+      target,
+      releaseIdentity,
+      { purpose: "deletions", renderedKeys },
+      signal,
+    );
     if (!signal.aborted) objectsByRelease.set(getReleaseId(target, release), result);
   }
 
@@ -87,11 +109,15 @@ export function createInventoryLookup(environment: SessionEnvironment, live: Liv
       const appliesOtherFolder = answer !== undefined && "live" in answer;
       const keys = appliesOtherFolder
         ? []
-        : live.findSavedObjectKeys(target, deployer.manager, (object) => isTrackedBy(controller, object) && isWrittenBy(deployer, object));
+        : live.findSavedObjectKeys(
+            target,
+            deployer.manager,
+            (object) => isTrackedBy(controller, object) && isWrittenBy(deployer, object),
+          );
       const isPruningEnabled = deployer.getPrunePolicy({ controller }, null).notPrunedReason === undefined;
       if (keys.length > 0 || !isPruningEnabled || answer?.state === "absent") return { appliedObjectKeys: keys };
-      // Saved objects substitute for the cluster. Objects that the deployer wrote without tracking metadata are never pruned, so there is
-      // no gap.
+      // Saved objects substitute for the cluster. Objects that the deployer wrote without tracking metadata are never
+      // pruned, so there is no gap.
       const isUntracked = (object: Value): boolean =>
         isWrittenBy(deployer, object) && deployer.findTrackingOwner(object, { controller }) === undefined;
       if (!appliesOtherFolder && live.findSavedObjectKeys(target, deployer.manager, isUntracked).length > 0)
@@ -109,7 +135,10 @@ export function createInventoryLookup(environment: SessionEnvironment, live: Liv
     getForRelease(target, release, renderedKeys) {
       const lastRelease = findLastRelease(target, release, renderedKeys);
       if (lastRelease !== undefined)
-        return { appliedObjectKeys: lastRelease.objectKeys, ignoresTracking: releases.isManifestOf(target, release, lastRelease) };
+        return {
+          appliedObjectKeys: lastRelease.objectKeys,
+          ignoresTracking: releases.isManifestOf(target, release, lastRelease),
+        };
       const savedKeys = live.findSavedObjectKeys(target, release.name, (object) => belongsToRelease(release, object));
       const searchResult = objectsByRelease.get(getReleaseId(target, release)) ?? {
         problem: `neither release ${release.name} nor its live objects were read`,
@@ -117,10 +146,18 @@ export function createInventoryLookup(environment: SessionEnvironment, live: Liv
       if ("problem" in searchResult)
         return savedKeys.length > 0
           ? { appliedObjectKeys: savedKeys }
-          : { appliedObjectKeys: [], gap: { cause: "no-live-object", reason: searchResult.problem, nextStep: provideReleaseHint } };
-      const keys = [...new Map([...savedKeys, ...searchResult.objects].map((key) => [JSON.stringify(key), key])).values()];
+          : {
+              appliedObjectKeys: [],
+              gap: { cause: "no-live-object", reason: searchResult.problem, nextStep: provideReleaseHint },
+            };
+      const keys = [
+        ...new Map([...savedKeys, ...searchResult.objects].map((key) => [JSON.stringify(key), key])).values(),
+      ];
       if (searchResult.unlistedKinds.length === 0) return { appliedObjectKeys: keys };
-      return { appliedObjectKeys: keys, gap: describeUnlistedKinds(searchResult.unlistedKinds, searchResult.hasFailedRequest === true) };
+      return {
+        appliedObjectKeys: keys,
+        gap: describeUnlistedKinds(searchResult.unlistedKinds, searchResult.hasFailedRequest === true),
+      };
     },
     async searchReleaseObjects(target, release, renderedKeys) {
       if (isPaused || findLastRelease(target, release, renderedKeys) !== undefined) return;
@@ -155,9 +192,15 @@ export function createInventoryLookup(environment: SessionEnvironment, live: Liv
  */
 function describeUnlistedKinds(kinds: readonly string[], hasFailedRequest: boolean): NotCheckedReason {
   const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;
-  if (hasFailedRequest) return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };
+  if (hasFailedRequest)
+    return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };
   const nextStep = `${provideReleaseHint}, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`;
-  return { cause: "unlisted-kinds", kinds, reason: `you may not list every kind, so ${subject} were not looked for`, nextStep };
+  return {
+    cause: "unlisted-kinds",
+    kinds,
+    reason: `you may not list every kind, so ${subject} were not looked for`,
+    nextStep,
+  };
 }
 
 export function belongsToRelease(release: TrackingOwner, object: Value): boolean {
@@ -166,8 +209,8 @@ export function belongsToRelease(release: TrackingOwner, object: Value): boolean
 }
 
 /**
- * Whether the deployer's field manager wrote the object. A tracking label alone is not enough, because controllers copy labels onto the
- * objects that they generate.
+ * Whether the deployer's field manager wrote the object. A tracking label alone is not enough, because controllers copy
+ * labels onto the objects that they generate.
  */
 function isWrittenBy({ manager }: Deployer, object: Value): boolean {
   return listAt(object, "metadata", "managedFields").some((entry) => stringAt(entry, "manager") === manager);

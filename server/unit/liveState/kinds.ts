@@ -1,6 +1,6 @@
 /**
- * Resolves the schema of a kind. The cluster's schema wins, since the cluster does the merging; next comes the bundled schema or
- * a workspace CRD. Otherwise the schema is deduced and flagged as such.
+ * Resolves the schema of a kind. The cluster's schema wins, since the cluster does the merging; next comes the bundled
+ * schema or a workspace CRD. Otherwise the schema is deduced and flagged as such.
  * Invariant: built-in kinds never block. The bundled schema is used until the server's arrives, which seldom differs.
  */
 
@@ -23,11 +23,17 @@ export interface KindSchemaResolver {
   /** The cluster's description of a custom kind; undefined if it was not requested or not received. */
   getClusterKind(target: ClusterTarget, apiVersion: string, kind: string): ClusterKind | undefined;
   /**
-   * Requests a kind's schema; caching is left to the cluster client. Resolves once a schema is usable or after a short timeout,
-   * and a late response arrives as a change. If a schema is already available, the request is delayed so that the first findings
-   * come sooner.
+   * Requests a kind's schema; caching is left to the cluster client. Resolves once a schema is usable or after a short
+   * timeout, and a late response arrives as a change. If a schema is already available, the request is delayed so that
+   * the first findings come sooner.
    */
-  request(cluster: Cluster, target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<void>;
+  request(
+    cluster: Cluster,
+    target: ClusterTarget,
+    apiVersion: string,
+    kind: string,
+    signal: AbortSignal,
+  ): Promise<void>;
   /** Requests the schemas again for the kinds that are still in use. */
   refetchSchemasInUse(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
   /** Resolves when all schema requests have completed. */
@@ -50,10 +56,16 @@ const schemaRequestDelayMs = 300;
 /** The maximum number of cached kinds, since each keystroke can name a new one. */
 const maxCachedKinds = 500;
 
-/** In a batch run, schemas are requested at once, in parallel with the objects, because no editor is waiting for its first findings. */
+/**
+ * In a batch run, schemas are requested at once, in parallel with the objects, because no editor is waiting for its
+ * first findings.
+ */
 export function createKindSchemaResolver(
   { graph, log, isBatch }: Pick<SessionEnvironment, "graph" | "log" | "isBatch">,
-  { findCustomKind: findWorkspaceCrdKind, findKindAppliedEarlier }: Pick<CrdLookup, "findCustomKind" | "findKindAppliedEarlier">,
+  {
+    findCustomKind: findWorkspaceCrdKind,
+    findKindAppliedEarlier,
+  }: Pick<CrdLookup, "findCustomKind" | "findKindAppliedEarlier">,
   onSchemaChange: () => void,
 ): KindSchemaResolver {
   const requestsByKey = new LRUCache<string, KindSchemaRequest>({ max: maxCachedKinds });
@@ -68,14 +80,17 @@ export function createKindSchemaResolver(
     const { type, source } = resolveSchema(target, apiVersion, kind);
     const earlierKind = findKindAppliedEarlier(apiVersion, kind);
     const clusterKind = clusterKinds.get(getKindKey(target, apiVersion, kind));
-    const description = earlierKind ?? clusterKind ?? findBundledKind(apiVersion, kind) ?? findWorkspaceCrdKind(apiVersion, kind);
+    const description =
+      earlierKind ?? clusterKind ?? findBundledKind(apiVersion, kind) ?? findWorkspaceCrdKind(apiVersion, kind);
     const subresources = description?.subresources ?? [];
     const { served, type: clusterType } = clusterKind ?? {};
     const mayBeOutdated = !isBatch && source === "server" && findBundledKind(apiVersion, kind) === undefined;
     const workspaceKind = mayBeOutdated ? findWorkspaceCrdKind(apiVersion, kind) : undefined;
     return {
       type,
-      ...(workspaceKind && !workspaceKind.isExample && workspaceKind.type !== deducedType && { workspaceType: workspaceKind.type }),
+      ...(workspaceKind &&
+        !workspaceKind.isExample &&
+        workspaceKind.type !== deducedType && { workspaceType: workspaceKind.type }),
       ...(clusterType && earlierKind?.isOwn && { typeBeforeApply: clusterType }),
       schemaSource: source,
       typeAt: (version) => {
@@ -89,19 +104,37 @@ export function createKindSchemaResolver(
     };
   }
 
-  function resolveSchema(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
-    const serverType = (findKindAppliedEarlier(apiVersion, kind) ?? clusterKinds.get(getKindKey(target, apiVersion, kind)))?.type;
+  function resolveSchema(
+    target: ClusterTarget,
+    apiVersion: string,
+    kind: string,
+  ): { type: SchemaType; source: KindInfo["schemaSource"] } {
+    const serverType = (
+      findKindAppliedEarlier(apiVersion, kind) ?? clusterKinds.get(getKindKey(target, apiVersion, kind))
+    )?.type;
     const bundledType = findBundledKind(apiVersion, kind)?.type;
     if (serverType !== undefined) return { type: serverType, source: "server" };
     if (bundledType !== undefined) return { type: bundledType, source: "bundled" };
     const type = findWorkspaceCrdKind(apiVersion, kind)?.type;
-    return type === undefined || type === deducedType ? { type: deducedType, source: "deduced" } : { type, source: "workspace" };
+    return type === undefined || type === deducedType
+      ? { type: deducedType, source: "deduced" }
+      : { type, source: "workspace" };
   }
 
   async function fetchKind(key: string, kindRequest: KindSchemaRequest, signal: AbortSignal): Promise<void> {
-    const clusterKind = await kindRequest.cluster.kind(kindRequest.target, kindRequest.apiVersion, kindRequest.kind, signal);
+    const clusterKind = await kindRequest.cluster.kind(
+      kindRequest.target,
+      kindRequest.apiVersion,
+      kindRequest.kind,
+      signal,
+    );
     const cachedKind = clusterKinds.get(key);
-    if (signal.aborted || clusterKind === undefined || (cachedKind !== undefined && isSameKind(cachedKind, clusterKind))) return;
+    if (
+      signal.aborted ||
+      clusterKind === undefined ||
+      (cachedKind !== undefined && isSameKind(cachedKind, clusterKind))
+    )
+      return;
     clusterKinds.set(key, clusterKind);
     onSchemaChange();
   }
@@ -110,7 +143,9 @@ export function createKindSchemaResolver(
     const runningFetch = fetchesInFlight.get(key);
     if (runningFetch !== undefined) return runningFetch;
     const newFetch = fetchKind(key, kindRequest, abortController.signal)
-      .catch((error: unknown) => log("error", `The schema of ${kindRequest.kind} could not be read. ${formatStackWithoutMessage(error)}`))
+      .catch((error: unknown) =>
+        log("error", `The schema of ${kindRequest.kind} could not be read. ${formatStackWithoutMessage(error)}`),
+      )
       .finally(() => {
         if (fetchesInFlight.get(key) === newFetch) fetchesInFlight.delete(key);
       });
@@ -131,7 +166,9 @@ export function createKindSchemaResolver(
       return getOrCompute(kindInfoCache, key, () => graph.derived(() => buildKindInfo(target, apiVersion, kind))).get();
     },
     getClusterKind: (target, apiVersion, kind) =>
-      findBundledKind(apiVersion, kind) === undefined ? clusterKinds.get(getKindKey(target, apiVersion, kind)) : undefined,
+      findBundledKind(apiVersion, kind) === undefined
+        ? clusterKinds.get(getKindKey(target, apiVersion, kind))
+        : undefined,
     async request(cluster, target, apiVersion, kind, signal) {
       if (signal.aborted) return;
       const key = getKindKey(target, apiVersion, kind);
@@ -147,7 +184,10 @@ export function createKindSchemaResolver(
     refetchSchemasInUse(isUsed) {
       for (const kindRequest of [...requestsByKey.values()].reverse()) {
         if (isUsed(kindRequest.target, kindRequest.kind))
-          void fetchKindDeduplicated(getKindKey(kindRequest.target, kindRequest.apiVersion, kindRequest.kind), kindRequest);
+          void fetchKindDeduplicated(
+            getKindKey(kindRequest.target, kindRequest.apiVersion, kindRequest.kind),
+            kindRequest,
+          );
       }
     },
     async whenRequestsFinish() {

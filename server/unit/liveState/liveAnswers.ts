@@ -16,22 +16,35 @@ import type { SavedLiveObject } from "../../io/files/public.ts";
 export function decodeClusterAnswer(answer: ObjectReadResult): LiveLookupResult {
   if (answer.state !== "live") return answer;
   const { object, isMasked, source, readAt } = answer;
-  return { state: "live", live: decodeLiveObject(isMasked ? object : maskSecret(object, hashWithProcessKey)), source, readAt };
+  return {
+    state: "live",
+    live: decodeLiveObject(isMasked ? object : maskSecret(object, hashWithProcessKey)),
+    source,
+    readAt,
+  };
 }
 
-/** Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's description, if any. */
-export function markIfOwnersNotTracked(answer: LiveLookupResult, key: ObjectKey, kind: ClusterKind | undefined): LiveLookupResult {
+/**
+ * Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's
+ * description, if any.
+ */
+export function markIfOwnersNotTracked(
+  answer: LiveLookupResult,
+  key: ObjectKey,
+  kind: ClusterKind | undefined,
+): LiveLookupResult {
   if (answer.state !== "live" || kind === undefined) return answer;
   const untracked = { state: "ownersNotTracked", source: answer.source } as const;
   const server = `The API server of ${key.apiVersion}`;
-  if (!kind.verbs.includes("patch")) return { ...untracked, message: `${server} does not let anybody patch a ${key.kind}` };
+  if (!kind.verbs.includes("patch"))
+    return { ...untracked, message: `${server} does not let anybody patch a ${key.kind}` };
   if (kind.type !== undefined || valueAt(answer.live.object, "metadata", "managedFields") !== undefined) return answer;
   return { ...untracked, message: `${server} publishes no schema and keeps no managed fields of a ${key.kind}` };
 }
 
 /**
- * Limits the other API versions that are read: malicious managedFields can name any number, and each costs requests and a copy of the
- * object.
+ * Limits the other API versions that are read: malicious managedFields can name any number, and each costs requests and
+ * a copy of the object.
  */
 const maxOtherApiVersions = 8;
 
@@ -42,7 +55,9 @@ export function listOtherApiVersions(answer: LiveLookupResult, { apiVersion }: O
   return [...versions].filter((version) => version !== apiVersion).slice(0, maxOtherApiVersions);
 }
 
-/** Attaches the object as read at other API versions. Ignores reads that failed or returned a different resourceVersion. */
+/**
+ * Attaches the object as read at other API versions. Ignores reads that failed or returned a different resourceVersion.
+ */
 export function attachOtherApiVersions(
   answer: LiveLookupResult,
   otherVersionAnswers: readonly (readonly [apiVersion: string, answer: LiveLookupResult])[],
@@ -50,7 +65,8 @@ export function attachOtherApiVersions(
   if (answer.state !== "live" || otherVersionAnswers.length === 0) return answer;
   const atVersions = new Map<string, Value>();
   for (const [apiVersion, otherAnswer] of otherVersionAnswers) {
-    if (otherAnswer.state === "live" && isSameAnswer(answer, otherAnswer)) atVersions.set(apiVersion, otherAnswer.live.object);
+    if (otherAnswer.state === "live" && isSameAnswer(answer, otherAnswer))
+      atVersions.set(apiVersion, otherAnswer.live.object);
   }
   return { ...answer, live: { ...answer.live, objectsByApiVersion: atVersions } };
 }
@@ -68,7 +84,12 @@ export function decodeSavedObject({ file, readAt, value }: SavedLiveObject): Liv
  */
 export function toSavedAnswer(object: Value, file: string, readAt: number): LiveAnswerWithObject {
   const hasManagedFields = valueAt(object, "metadata", "managedFields") !== undefined || hasNoOwnableFields(object);
-  return { state: hasManagedFields ? "live" : "ownersUnknown", live: decodeLiveObject(object), source: { from: "file", file }, readAt };
+  return {
+    state: hasManagedFields ? "live" : "ownersUnknown",
+    live: decodeLiveObject(object),
+    source: { from: "file", file },
+    readAt,
+  };
 }
 
 /** Whether an object has only a name and the server's defaults for its kind. */
@@ -76,39 +97,71 @@ function hasNoOwnableFields(object: Value): boolean {
   const isNamespace = stringAt(object, "kind") === "Namespace";
   const omitKeys = (value: Value | undefined, keys: readonly string[]): Value =>
     isMap(value) ? new Map([...value].filter(([key]) => !keys.includes(key))) : (value ?? null);
-  const ownableContent = omitKeys(object, ["apiVersion", "kind", "metadata", "status", ...(isNamespace ? ["spec"] : [])]);
-  const metadata = omitKeys(valueAt(object, "metadata"), [...unownableMetadataKeys, ...(isNamespace ? ["labels"] : [])]);
+  const ownableContent = omitKeys(object, [
+    "apiVersion",
+    "kind",
+    "metadata",
+    "status",
+    ...(isNamespace ? ["spec"] : []),
+  ]);
+  const metadata = omitKeys(valueAt(object, "metadata"), [
+    ...unownableMetadataKeys,
+    ...(isNamespace ? ["labels"] : []),
+  ]);
   return isEmpty(ownableContent) && isEmpty(metadata);
 }
 
-const unownableMetadataKeys = ["creationTimestamp", "generation", "name", "namespace", "resourceVersion", "selfLink", "uid"];
+const unownableMetadataKeys = [
+  "creationTimestamp",
+  "generation",
+  "name",
+  "namespace",
+  "resourceVersion",
+  "selfLink",
+  "uid",
+];
 
 function isEmpty(value: Value): boolean {
-  return value === null || (isMap(value) && [...value.values()].every(isEmpty)) || (isList(value) && value.length === 0);
+  return (
+    value === null || (isMap(value) && [...value.values()].every(isEmpty)) || (isList(value) && value.length === 0)
+  );
 }
 
-/** Whether two answers have the same object version or failure reason. Stale answers never match, since their displayed age changes. */
+/**
+ * Whether two answers have the same object version or failure reason. Stale answers never match, since their displayed
+ * age changes.
+ */
 export function isSameAnswer(before: LiveLookupResult, after: LiveLookupResult): boolean {
   if (before.state !== after.state || isStale(before) || isStale(after)) return false;
   if (!("live" in before) || !("live" in after)) return isSameJson(before, after);
-  return getUid(before.live) === getUid(after.live) && getResourceVersion(before.live) === getResourceVersion(after.live);
+  return (
+    getUid(before.live) === getUid(after.live) && getResourceVersion(before.live) === getResourceVersion(after.live)
+  );
 }
 
-/** Whether an answer is an older version of the same object. Watches lag behind reads, and reads can complete out of order. */
+/**
+ * Whether an answer is an older version of the same object. Watches lag behind reads, and reads can complete out of
+ * order.
+ */
 export function hasOlderResourceVersion(answer: LiveLookupResult, cachedAnswer: LiveLookupResult): boolean {
-  if (answer.state !== "live" || cachedAnswer.state !== "live" || getUid(answer.live) !== getUid(cachedAnswer.live)) return false;
+  if (answer.state !== "live" || cachedAnswer.state !== "live" || getUid(answer.live) !== getUid(cachedAnswer.live))
+    return false;
   const [version = "", cachedVersion = ""] = [getResourceVersion(answer.live), getResourceVersion(cachedAnswer.live)];
   return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(cachedVersion) && BigInt(version) < BigInt(cachedVersion);
 }
 
 /**
- * Merges a new answer into the cached one. A newer version records ownership changes; a failed read keeps the last object,
- * flagged as stale.
+ * Merges a new answer into the cached one. A newer version records ownership changes; a failed read keeps the last
+ * object, flagged as stale.
  */
 export function mergeIntoCachedAnswer(cachedAnswer: LiveLookupResult, answer: LiveLookupResult): LiveLookupResult {
   if (cachedAnswer.state !== "live") return answer;
   if (answer.state === "live" && getUid(cachedAnswer.live) === getUid(answer.live)) {
-    const ownershipChanges = updateOwnershipHistory(cachedAnswer.ownershipChanges ?? [], cachedAnswer.live, answer.live);
+    const ownershipChanges = updateOwnershipHistory(
+      cachedAnswer.ownershipChanges ?? [],
+      cachedAnswer.live,
+      answer.live,
+    );
     return ownershipChanges.length === 0 ? answer : { ...answer, ownershipChanges };
   }
   const { state } = answer;
@@ -137,7 +190,10 @@ function getResourceVersion({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "resourceVersion");
 }
 
-/** If saved live objects are configured, extends the "cluster access is off" message to say that no saved object was found either. */
+/**
+ * If saved live objects are configured, extends the "cluster access is off" message to say that no saved object was
+ * found either.
+ */
 export function addNoSavedObjectNote(answer: LiveLookupResult, settings: Settings): LiveLookupResult {
   if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
   const remedy = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";

@@ -1,7 +1,7 @@
 /**
  * Caches live objects from reads and watches.
- * Invariants: one read per object at a time; late or abandoned responses are ignored; an object that can't be refreshed is kept
- * and flagged as stale.
+ * Invariants: one read per object at a time; late or abandoned responses are ignored; an object that can't be refreshed
+ * is kept and flagged as stale.
  */
 
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
@@ -34,7 +34,10 @@ export interface LiveObjectCache {
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult | undefined;
   /** Returns when the answer was last known to be current. For a watched object this is the present time. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
-  /** Whether the object needs a new read, given a maximum age. With `maxAgeMs` 0 it always does, unless a read is in flight. */
+  /**
+   * Whether the object needs a new read, given a maximum age. With `maxAgeMs` 0 it always does, unless a read is in
+   * flight.
+   */
   needsRead(target: ClusterTarget, key: ObjectKey, maxAgeMs: number): boolean;
   /** Reads the object from the cluster. `isUrgent` means that the user is waiting for it. */
   fetch(target: ClusterTarget, key: ObjectKey, isUrgent?: boolean): Promise<void>;
@@ -69,8 +72,8 @@ interface Watch {
 
 const firstBackoffMs = 5_000;
 /**
- * The maximum backoff for each failure state. "denied" is retried too: permissions seldom change, but a starting API server briefly refuses
- * everything.
+ * The maximum backoff for each failure state. "denied" is retried too: permissions seldom change, but a starting API
+ * server briefly refuses everything.
  */
 const maxBackoffMsByState: ReadonlyMap<LiveLookupResult["state"], number> = new Map([
   ["unreachable", 120_000],
@@ -93,7 +96,8 @@ export function createLiveObjectCache(
   function recordAnswer(read: CachedObjectState, answer: LiveLookupResult): void {
     const backoffLimitMs = maxBackoffMsByState.get(answer.state);
     read.failureCount = backoffLimitMs === undefined ? 0 : read.failureCount + 1;
-    read.backoffMs = backoffLimitMs === undefined ? 0 : computeBackoffMs(read.failureCount - 1, firstBackoffMs, backoffLimitMs);
+    read.backoffMs =
+      backoffLimitMs === undefined ? 0 : computeBackoffMs(read.failureCount - 1, firstBackoffMs, backoffLimitMs);
     recordWatchUpToDate(read);
     read.answeredAt = now();
     const mergedAnswer = mergeIntoCachedAnswer(read.answer, answer);
@@ -132,20 +136,36 @@ export function createLiveObjectCache(
   }
 
   /** Reads the object and its schema at the other API versions that its managedFields name. */
-  async function readAtOtherApiVersions(read: CachedObjectState, client: Cluster, result: ObjectReadResult): Promise<LiveLookupResult> {
+  async function readAtOtherApiVersions(
+    read: CachedObjectState,
+    client: Cluster,
+    result: ObjectReadResult,
+  ): Promise<LiveLookupResult> {
     const { target, key, abortController } = read;
-    const answer = markIfOwnersNotTracked(decodeClusterAnswer(result), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
+    const answer = markIfOwnersNotTracked(
+      decodeClusterAnswer(result),
+      key,
+      kinds.getClusterKind(target, key.apiVersion, key.kind),
+    );
     const otherVersionReads = listOtherApiVersions(answer, key).map(async (apiVersion) => {
       await kinds.request(client, target, apiVersion, key.kind, abortController.signal);
-      return [apiVersion, decodeClusterAnswer(await client.get(target, { ...key, apiVersion }, abortController.signal))] as const;
+      return [
+        apiVersion,
+        decodeClusterAnswer(await client.get(target, { ...key, apiVersion }, abortController.signal)),
+      ] as const;
     });
     return attachOtherApiVersions(answer, await Promise.all(otherVersionReads));
   }
 
-  async function onWatchEvent(read: CachedObjectState, client: Cluster, clusterAnswer: ObjectReadResult): Promise<void> {
+  async function onWatchEvent(
+    read: CachedObjectState,
+    client: Cluster,
+    clusterAnswer: ObjectReadResult,
+  ): Promise<void> {
     const eventNumber = ++read.watchEventCount;
     const answer = await readAtOtherApiVersions(read, client, clusterAnswer);
-    if (isCached(read) && read.watchEventCount === eventNumber && !hasOlderResourceVersion(answer, read.answer)) recordAnswer(read, answer);
+    if (isCached(read) && read.watchEventCount === eventNumber && !hasOlderResourceVersion(answer, read.answer))
+      recordAnswer(read, answer);
   }
 
   function startWatch(read: CachedObjectState, client: Cluster): void {
@@ -192,7 +212,13 @@ export function createLiveObjectCache(
     },
     fetch(target, key, isUrgent) {
       const id = getClusterObjectId(target, key);
-      const read = getOrCompute(readsById, id, () => ({ ...initialObjectState, id, target, key, abortController: new AbortController() }));
+      const read = getOrCompute(readsById, id, () => ({
+        ...initialObjectState,
+        id,
+        target,
+        key,
+        abortController: new AbortController(),
+      }));
       if (read.pendingRead !== undefined) {
         if (isUrgent)
           void cluster()

@@ -21,19 +21,26 @@ import { createLiveObjectCache, type LiveObjectCache } from "./liveReads.ts";
 /** An object that is saved in a file is never fetched or watched. */
 export interface LiveObjectStore extends LiveObjectCache {
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
-  /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */
+  /**
+   * The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is
+   * cluster-scoped.
+   */
   findNamespaceOfAbsentObject(target: ClusterTarget, key: ObjectKey): string | undefined;
   /**
-   * Returns the saved object (not decoded) or the cluster's answer. The result keeps its identity while the answer is unchanged, so it is
-   * cheap to compare.
+   * Returns the saved object (not decoded) or the cluster's answer. The result keeps its identity while the answer is
+   * unchanged, so it is cheap to compare.
    */
   stored(target: ClusterTarget, key: ObjectKey): SavedObjectOrLiveAnswer;
   /**
-   * Finds the saved objects that contain `text` and satisfy `predicate`. Only keys are returned, because Secret values are not masked yet.
+   * Finds the saved objects that contain `text` and satisfy `predicate`. Only keys are returned, because Secret values
+   * are not masked yet.
    */
   findSavedObjectKeys(target: ClusterTarget, text: string, predicate: (object: Value) => boolean): readonly ObjectKey[];
   /** Lists the saved objects of a kind that holds no Secret values. */
-  listSavedObjects(target: ClusterTarget, kind: "ResourceQuota" | "LimitRange" | "PersistentVolumeClaim"): readonly Value[];
+  listSavedObjects(
+    target: ClusterTarget,
+    kind: "ResourceQuota" | "LimitRange" | "PersistentVolumeClaim",
+  ): readonly Value[];
   /** Call after saved objects were reread from disk. */
   onSavedObjectsChanged(): void;
   dispose(): void;
@@ -49,7 +56,10 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
   let clusterPromise: Promise<Cluster> | undefined;
   const liveReads = createLiveObjectCache(environment, () => (clusterPromise ??= clusters.loadClient?.()), kinds);
   const diskDependency = graph.createExternalInput();
-  const entriesById = new Map<ClusterObjectId, { saved: Derived<SavedLiveObject | undefined>; stored: Derived<SavedObjectOrLiveAnswer> }>();
+  const entriesById = new Map<
+    ClusterObjectId,
+    { saved: Derived<SavedLiveObject | undefined>; stored: Derived<SavedObjectOrLiveAnswer> }
+  >();
   const savedObjectsByKind = new Map<string, Derived<readonly Value[]>>();
   const decodedAnswers = new LRUCache<SavedLiveObject, LiveLookupResult>({ max: maxDecodedObjects });
 
@@ -73,7 +83,8 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
     return { saved, stored };
   }
 
-  const findSavedObject = (target: ClusterTarget, key: ObjectKey): SavedLiveObject | undefined => getEntry(target, key).saved.get();
+  const findSavedObject = (target: ClusterTarget, key: ObjectKey): SavedLiveObject | undefined =>
+    getEntry(target, key).saved.get();
 
   function noteMissingSavedObject(
     { insteadOf }: ClusterTarget,
@@ -91,7 +102,10 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
     return undefined;
   }
 
-  /** Whether the object may be read from the cluster: access is allowed, and there is no saved copy, which would take precedence. */
+  /**
+   * Whether the object may be read from the cluster: access is allowed, and there is no saved copy, which would take
+   * precedence.
+   */
   function mayFetch(target: ClusterTarget, key: ObjectKey): boolean {
     return findSavedObject(target, key) === undefined && findClusterAccessRefusal() === undefined;
   }
@@ -99,7 +113,9 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
   return {
     answer(target, key) {
       const storedAnswer = getEntry(target, key).stored.get();
-      return "state" in storedAnswer ? storedAnswer : getOrCompute(decodedAnswers, storedAnswer, () => decodeSavedObject(storedAnswer));
+      return "state" in storedAnswer
+        ? storedAnswer
+        : getOrCompute(decodedAnswers, storedAnswer, () => decodeSavedObject(storedAnswer));
     },
     stored: (target, key) => getEntry(target, key).stored.get(),
     findSavedObjectKeys(target, text, predicate) {
@@ -111,7 +127,9 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
         diskDependency.trackRead();
         return files.findSavedMentioning(kind).filter((object) => stringAt(object, "kind") === kind);
       };
-      return target.insteadOf === undefined ? getOrCompute(savedObjectsByKind, kind, () => graph.derived(list)).get() : [];
+      return target.insteadOf === undefined
+        ? getOrCompute(savedObjectsByKind, kind, () => graph.derived(list)).get()
+        : [];
     },
     readAt: (target, key) => findSavedObject(target, key)?.readAt ?? liveReads.readAt(target, key),
     findNamespaceOfAbsentObject(target, key) {
@@ -139,6 +157,7 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
 
 function isSameStoredAnswer(before: SavedObjectOrLiveAnswer, after: SavedObjectOrLiveAnswer): boolean {
   if (before === after) return true;
-  if (!("state" in before) || !("state" in after)) return !("state" in before || "state" in after) && before.version === after.version;
+  if (!("state" in before) || !("state" in after))
+    return !("state" in before || "state" in after) && before.version === after.version;
   return !("live" in before) && !("live" in after) && isSameJson(before, after);
 }

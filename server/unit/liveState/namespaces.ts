@@ -1,11 +1,17 @@
 /**
- * Detects a missing or terminating namespace that would block creating an object. Only checked for absent objects, since a live
- * object proves that its namespace exists. The same reads give the labels of a namespace in which pods start.
- * Invariants: one read per namespace and context, refreshed like live objects; a forbidden or failed read produces no finding.
+ * Detects a missing or terminating namespace that would block creating an object. Only checked for absent objects,
+ * since a live object proves that its namespace exists. The same reads give the labels of a namespace in which pods
+ * start.
+ * Invariants: one read per namespace and context, refreshed like live objects; a forbidden or failed read produces no
+ * finding.
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import {
+  getUpToDateLiveObject,
+  type LiveLookupResult,
+  type Snapshot,
+} from "../../../shared/ownership/model/snapshot.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import {
   type ClusterObjectId,
@@ -19,7 +25,10 @@ import { createLiveObjectCache } from "./liveReads.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 
 export interface NamespaceChecker {
-  /** Returns the namespace problem of an absent object. `isCreatedByApply` tells whether the same apply set creates the namespace. */
+  /**
+   * Returns the namespace problem of an absent object. `isCreatedByApply` tells whether the same apply set creates the
+   * namespace.
+   */
   findProblem(object: ClusterObjectKey, isCreatedByApply: (namespace: string) => boolean): Snapshot["namespaceProblem"];
   /** Reads the objects' namespaces whose cached state is older than `maxAgeMs`. */
   fetch(objects: readonly ClusterObjectKey[], maxAgeMs: number): Promise<void>;
@@ -45,7 +54,8 @@ export function createNamespaceChecker(
   const reads = createLiveObjectCache(environment, environment.clusters.loadAllowed, noopSchemaResolver);
   const idsReadByName = new Set<ClusterObjectId>();
   const getId = ({ target, key }: ClusterObjectKey): ClusterObjectId => getClusterObjectId(target, key);
-  const getAnswer = ({ target, key }: ClusterObjectKey): LiveLookupResult => reads.answer(target, key) ?? { state: "pending" };
+  const getAnswer = ({ target, key }: ClusterObjectKey): LiveLookupResult =>
+    reads.answer(target, key) ?? { state: "pending" };
   const read = async ({ target, key }: ClusterObjectKey, maxAgeMs: number): Promise<void> =>
     reads.needsRead(target, key, maxAgeMs) ? reads.fetch(target, key) : reads.getPendingRead(target, key);
 
@@ -61,7 +71,9 @@ export function createNamespaceChecker(
     findProblem(object, isCreatedByApply) {
       const [namespace] = listNamespaces([object]);
       const problem = namespace && findNamespaceProblem(getAnswer(namespace));
-      return namespace !== undefined && problem === "missing" && isCreatedByApply(namespace.key.name) ? undefined : problem;
+      return namespace !== undefined && problem === "missing" && isCreatedByApply(namespace.key.name)
+        ? undefined
+        : problem;
     },
     async fetch(objects, maxAgeMs) {
       const namespaces = listNamespaces(objects);

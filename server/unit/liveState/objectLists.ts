@@ -1,5 +1,6 @@
 /**
- * Caches lists of live objects for the editor. The editor never waits: it gets the cached list, and is notified when a newer one arrives.
+ * Caches lists of live objects for the editor. The editor never waits: it gets the cached list, and is notified when a
+ * newer one arrives.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -12,10 +13,14 @@ import type { SessionEnvironment } from "./environment.ts";
 
 export interface LiveObjectListCache {
   /** Lists the objects in `namespace`, or else in all namespaces, waiting for the response. */
-  listObjects(target: ClusterTarget, resource: ListableCustomResource, namespace: string | undefined): Promise<ObjectList>;
+  listObjects(
+    target: ClusterTarget,
+    resource: ListableCustomResource,
+    namespace: string | undefined,
+  ): Promise<ObjectList>;
   /**
-   * Returns the objects that the user may list: those of all namespaces, or else of the usual one. None after a failure. It is for a single
-   * run, so each list is requested once.
+   * Returns the objects that the user may list: those of all namespaces, or else of the usual one. None after a
+   * failure. It is for a single run, so each list is requested once.
    */
   listAccessibleObjects(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
   /** Returns the cached result of `search`, and refreshes it in the background if it is too old. */
@@ -26,11 +31,20 @@ const maxAgeMs = 5 * 60_000;
 const timeoutMs = 30_000;
 const maxCachedLists = 8;
 
-export function createLiveObjectListCache({ clusters, now }: SessionEnvironment, onChange: () => void): LiveObjectListCache {
-  const listCache = new LRUCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>({ max: maxCachedLists });
+export function createLiveObjectListCache(
+  { clusters, now }: SessionEnvironment,
+  onChange: () => void,
+): LiveObjectListCache {
+  const listCache = new LRUCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>({
+    max: maxCachedLists,
+  });
   const listsOfRun = new Map<string, Promise<readonly Value[]>>();
 
-  async function read(target: ClusterTarget, resource: ListableCustomResource, namespace: string | undefined): Promise<ObjectList> {
+  async function read(
+    target: ClusterTarget,
+    resource: ListableCustomResource,
+    namespace: string | undefined,
+  ): Promise<ObjectList> {
     const cluster = await clusters.loadAllowed();
     if (cluster === undefined) return { problem: "no cluster is connected" };
     return cluster
@@ -40,7 +54,10 @@ export function createLiveObjectListCache({ clusters, now }: SessionEnvironment,
 
   async function search(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]> {
     const clusterList = await read(target, resource, undefined);
-    const list = "problem" in clusterList && clusterList.isDenied ? await read(target, resource, resource.usualNamespace) : clusterList;
+    const list =
+      "problem" in clusterList && clusterList.isDenied
+        ? await read(target, resource, resource.usualNamespace)
+        : clusterList;
     return "problem" in list ? [] : list.objects;
   }
 

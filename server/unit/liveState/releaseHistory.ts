@@ -1,4 +1,7 @@
-/** What the statuses of a Helm release's revisions show. They are labels of its Secrets, so no manifest is read for this. */
+/**
+ * What the statuses of a Helm release's revisions show. They are labels of its Secrets, so no manifest is read for
+ * this.
+ */
 
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReleaseRevision } from "../../io/cluster/ports.ts";
@@ -17,6 +20,7 @@ export function summarizeRevisions(revisions: readonly ReleaseRevision[] | undef
   );
   return {
     releaseHistory: isFlawless ? "flawless" : "other",
-    ...(latest.status === "failed" && deployed && { failedRevision: { number: latest.number, deployedNumber: deployed.number } }),
+    ...(latest.status === "failed" &&
+      deployed && { failedRevision: { number: latest.number, deployedNumber: deployed.number } }),
   };
 }

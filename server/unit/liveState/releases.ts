@@ -1,6 +1,6 @@
 /**
- * The last release of a chart, which decides how the next upgrade applies and what it removes. It comes from the output of
- * `helm get manifest`, or from Helm's release Secret where the user allows reading that.
+ * The last release of a chart, which decides how the next upgrade applies and what it removes. It comes from the output
+ * of `helm get manifest`, or from Helm's release Secret where the user allows reading that.
  * Invariant: no value of a Secret is kept.
  */
 
@@ -41,8 +41,8 @@ import { type ReleaseHistory, summarizeRevisions } from "./releaseHistory.ts";
 
 export interface HelmReleaseStore {
   /**
-   * Returns a release's last manifest. Undefined if it was neither supplied by the user nor read from the cluster, or if Helm has upgraded
-   * the release since.
+   * Returns a release's last manifest. Undefined if it was neither supplied by the user nor read from the cluster, or
+   * if Helm has upgraded the release since.
    */
   findLast(target: ClusterTarget, release: TrackingOwner | undefined): LastHelmRelease | undefined;
   /**
@@ -52,8 +52,14 @@ export interface HelmReleaseStore {
   isManifestOf(target: ClusterTarget, release: TrackingOwner | undefined, manifest: LastHelmRelease): boolean;
   /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
   complete(config: DeployerConfig, object: ClusterObjectKey): DeployerConfig;
-  /** Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read. */
-  readReleaseSecret(target: ClusterTarget, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
+  /**
+   * Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read.
+   */
+  readReleaseSecret(
+    target: ClusterTarget,
+    release: ReadableHelmRelease,
+    knownAnswer?: StoredReleaseResult,
+  ): Promise<string | undefined>;
   /** Returns a release's revisions as last listed, or else from its saved Secrets; undefined if neither shows them. */
   getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined;
   /** Summarizes `getRevisions`. The result keeps its identity while it is unchanged. */
@@ -100,8 +106,12 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
   function getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined {
     const listedRevisions = revisionsByRelease.get(getReleaseId(target, release));
     if (listedRevisions !== undefined && listedRevisions !== "unavailable") return listedRevisions;
-    const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) => isSecretOfRelease(object, release));
-    return keys.length === 0 ? undefined : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
+    const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) =>
+      isSecretOfRelease(object, release),
+    );
+    return keys.length === 0
+      ? undefined
+      : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
   }
 
   return {
@@ -109,11 +119,15 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
     isManifestOf(target, release, { method, objectKeys }) {
       if (method !== undefined || release === undefined) return method !== undefined;
       const owners = objectKeys.flatMap((key) => readReleaseAnnotations(findLiveObject({ target, key })?.object) ?? []);
-      return owners.length > 0 && 2 * owners.filter((owner) => isSameTrackingOwner(owner, release)).length >= owners.length;
+      return (
+        owners.length > 0 && 2 * owners.filter((owner) => isSameTrackingOwner(owner, release)).length >= owners.length
+      );
     },
     complete(baseConfig, object) {
       const config =
-        upgradeFlags === undefined ? baseConfig : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
+        upgradeFlags === undefined
+          ? baseConfig
+          : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
       // Return early in the usual case of no known release, to avoid decoding the live object.
       if (givenRelease === undefined && loadedReleases.get().length === 0) return config;
       const release = config.release ?? readReleaseAnnotations(findLiveObject(object)?.object);
@@ -121,7 +135,9 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
     },
     async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };
-      const answer = knownAnswer ?? (await (await clusters.loadAllowed())?.readStoredRelease(target, query, new AbortController().signal));
+      const answer =
+        knownAnswer ??
+        (await (await clusters.loadAllowed())?.readStoredRelease(target, query, new AbortController().signal));
       if (answer === undefined) return connectOffMessage;
       if ("problem" in answer) return answer.problem;
       const releaseIdentity = { name, namespace, target };
@@ -138,7 +154,9 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         members.some((member, index) => findLastWriteTime(findLiveObject(member)) > (lastWriteTimes[index] ?? ""));
       const current = graph.derived(() => (isUpgraded() ? undefined : parsedRelease));
       loadedReleases.set([
-        ...loadedReleases.get().filter((loadedRelease) => !isSameReleaseInCluster(loadedRelease, target, releaseIdentity)),
+        ...loadedReleases
+          .get()
+          .filter((loadedRelease) => !isSameReleaseInCluster(loadedRelease, target, releaseIdentity)),
         { ...releaseIdentity, releaseObjectKeys: members, lastRelease: current },
       ]);
       return undefined;
@@ -172,7 +190,9 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       historiesByRelease.clear();
       const keptReleases = loadedReleases
         .get()
-        .filter(({ releaseObjectKeys }) => releaseObjectKeys.some(({ target, key }) => ids.has(getClusterObjectId(target, key))));
+        .filter(({ releaseObjectKeys }) =>
+          releaseObjectKeys.some(({ target, key }) => ids.has(getClusterObjectId(target, key))),
+        );
       if (keptReleases.length < loadedReleases.get().length) loadedReleases.set(keptReleases);
     },
   };
@@ -193,13 +213,16 @@ export function findHelm3ReleaseOfObject({ applier, live, released }: Snapshot):
   return release && { ...release, isKnown: released !== undefined };
 }
 
-/** Finds the Helm release that applies the object, client-side or server-side, and the namespace of its release Secret. */
+/**
+ * Finds the Helm release that applies the object, client-side or server-side, and the namespace of its release Secret.
+ */
 export function findHelmReleaseOfObject(snapshot: Snapshot): ReadableHelmRelease | undefined {
   const { applier, live, policy, released } = snapshot;
   if (!applier.decided || !helmCliDeployer.matchesApplier(applier) || live.state !== "live") return undefined;
   const { object } = live.live;
   const owner = readReleaseAnnotations(object);
-  const release = owner && isSameTrackingOwner(owner, policy?.release ?? owner) ? owner : findExistingReleaseOfUnit(snapshot);
+  const release =
+    owner && isSameTrackingOwner(owner, policy?.release ?? owner) ? owner : findExistingReleaseOfUnit(snapshot);
   if (release === undefined) return undefined;
   return {
     ...release,
@@ -217,14 +240,24 @@ function findExistingReleaseOfUnit({ policy, releaseHistory = "none" }: Snapshot
   return releaseHistory === "none" || name === undefined || namespace === undefined ? undefined : { name, namespace };
 }
 
-function isSameReleaseInCluster(loadedRelease: ReleaseInCluster, target: ClusterTarget, release: TrackingOwner | undefined): boolean {
-  const isSameCluster = loadedRelease.target.kubeconfig === target.kubeconfig && loadedRelease.target.context === target.context;
+function isSameReleaseInCluster(
+  loadedRelease: ReleaseInCluster,
+  target: ClusterTarget,
+  release: TrackingOwner | undefined,
+): boolean {
+  const isSameCluster =
+    loadedRelease.target.kubeconfig === target.kubeconfig && loadedRelease.target.context === target.context;
   return isSameCluster && release !== undefined && isSameTrackingOwner(loadedRelease, release);
 }
 
-/** Returns the time of the newest managedFields entry that may be Helm's. Programs that embed Helm can use any field manager name. */
+/**
+ * Returns the time of the newest managedFields entry that may be Helm's. Programs that embed Helm can use any field
+ * manager name.
+ */
 function findLastWriteTime(live: LiveObject | undefined): string {
-  const entries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && mayApplyManifests(manager));
+  const entries = (live?.managedFields ?? []).filter(
+    ({ manager, subresource }) => subresource === "" && mayApplyManifests(manager),
+  );
   return entries.reduce((newest, { time = "" }) => (time > newest ? time : newest), "");
 }
 

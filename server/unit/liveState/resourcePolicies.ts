@@ -1,6 +1,6 @@
 /**
- * Reads the ResourceQuotas, LimitRanges and claims of a namespace, and the server's version. The caller decides whether a failed read is a
- * gap. A forbidden list is not repeated.
+ * Reads the ResourceQuotas, LimitRanges and claims of a namespace, and the server's version. The caller decides whether
+ * a failed read is a gap. A forbidden list is not repeated.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -35,7 +35,8 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
   const listsById = graph.createInputTable<readonly Value[]>(equalValues);
   const denialsById = graph.createInputTable<true>((a, b) => a === b);
   const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
-  const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getClusterId(target)} ${namespace} ${kind}`;
+  const getId = (target: ClusterTarget, namespace: string, kind: string): string =>
+    `${getClusterId(target)} ${namespace} ${kind}`;
 
   const serverMinorsById = graph.createInputTable<number>((a, b) => a === b);
   let clearCount = 0;
@@ -46,7 +47,8 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
       .then((cluster) => cluster?.getCapabilities(target, AbortSignal.timeout(timeoutMs)))
       .catch(() => undefined);
     const [, minor] = /^v?1\.(\d+)/.exec(capabilities?.kubeVersion ?? "") ?? [];
-    if (minor !== undefined && clearCount === clearCountAtStart) serverMinorsById.set(getId(target, "", ""), Number(minor));
+    if (minor !== undefined && clearCount === clearCountAtStart)
+      serverMinorsById.set(getId(target, "", ""), Number(minor));
   }
 
   function fetchList(target: ClusterTarget, namespace: string, kind: string, maxAgeMs: number): Promise<void> {

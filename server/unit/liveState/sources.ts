@@ -1,4 +1,6 @@
-/** Everything that a session reads besides its open texts: from the cluster, from saved objects and from the workspace. */
+/**
+ * Everything that a session reads besides its open texts: from the cluster, from saved objects and from the workspace.
+ */
 
 import { createObjectHistory, type ObjectHistory } from "../openFiles/history.ts";
 import type { SessionOptions } from "../types/session.ts";

@@ -1,6 +1,6 @@
 /**
- * Caches parsed documents, with Secret values masked. Only the most recent stay parsed, since a file of 2,500 documents would
- * exhaust memory. A small summary is kept for every document.
+ * Caches parsed documents, with Secret values masked. Only the most recent stay parsed, since a file of 2,500 documents
+ * would exhaust memory. A small summary is kept for every document.
  */
 
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -22,7 +22,14 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { FileRole } from "../../io/files/public.ts";
 import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
-import type { DocumentSummary, LastValidParse, LocatedObject, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
+import type {
+  DocumentSummary,
+  LastValidParse,
+  LocatedObject,
+  ObjectSummary,
+  OpenFile,
+  YamlDocument,
+} from "./openFile.ts";
 import {
   findLastEditedLine,
   hasUnparsedRanges,
@@ -37,19 +44,27 @@ export interface DocumentCache {
   parse(yamlDocument: YamlDocument): ManifestDocument;
   /** Returns the parse to analyze: the last valid one while the user is typing. */
   document(yamlDocument: YamlDocument): ManifestDocument;
-  /** Returns a document's summary. Its kind comes from the current text, and its objects from the parse that is analyzed. */
+  /**
+   * Returns a document's summary. Its kind comes from the current text, and its objects from the parse that is
+   * analyzed.
+   */
   summary(yamlDocument: YamlDocument): DocumentSummary;
   /** Lists the objects of each document. The result keeps its identity until an edit changes them. */
   listObjects(file: OpenFile): readonly (readonly ObjectSummary[])[];
   /** Lists the objects of these documents in text order. */
   listSummaries(yamlDocuments: readonly YamlDocument[]): readonly ObjectSummary[];
   /** Returns a file's objects with a wanted key. No other document is parsed. */
-  findManifests(file: OpenFile, isWanted: (key: ObjectKey) => boolean): readonly { readonly key: ObjectKey; readonly value: Value }[];
+  findManifests(
+    file: OpenFile,
+    isWanted: (key: ObjectKey) => boolean,
+  ): readonly { readonly key: ObjectKey; readonly value: Value }[];
   /** Returns the document to analyze: the given one, or its last valid version while it is half typed. */
   getDocumentToAnalyze(yamlDocument: YamlDocument): YamlDocument;
   /** Returns every declaration of the object `id` in these documents, in text order. */
   findObjectValues(yamlDocuments: readonly YamlDocument[], id: VersionedId): readonly Value[];
-  /** Drops a file's parses, and keeps the links of its objects. For a batch run with more documents than stay parsed. */
+  /**
+   * Drops a file's parses, and keeps the links of its objects. For a batch run with more documents than stay parsed.
+   */
   dropParses(file: OpenFile): void;
   /** Call on every edit: only single edits reveal what is being typed. Long texts are skipped. */
   onEdit(file: OpenFile): void;
@@ -64,8 +79,8 @@ export interface DocumentCache {
 /** The number of parsed documents to cache, whatever their size. */
 const maxParsedDocuments = 32;
 /**
- * The bounds on a document's cache weight, in characters. In the editor every document has the maximum weight; in a batch run it weighs its
- * length, within these bounds.
+ * The bounds on a document's cache weight, in characters. In the editor every document has the maximum weight; in a
+ * batch run it weighs its length, within these bounds.
  */
 const maxDocumentCacheWeight = 16 * 1024;
 const minBatchCacheWeight = 512;
@@ -75,8 +90,8 @@ export const maxBatchDocuments: number = (maxParsedDocuments * maxDocumentCacheW
 export const deferredParseMinLength: number = 1024 * 1024;
 
 /**
- * Creates an LRU cache for results computed per YAML document. A batch run passes over all documents several times, so it keeps more small
- * ones.
+ * Creates an LRU cache for results computed per YAML document. A batch run passes over all documents several times, so
+ * it keeps more small ones.
  */
 export function createPerDocumentCache<K extends object, V extends object>(
   isBatch: boolean,
@@ -90,14 +105,20 @@ export function createPerDocumentCache<K extends object, V extends object>(
 }
 
 /** `recoversFromSyntaxErrors` analyzes the valid remainder of a document with syntax errors, for interactive use. */
-export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxErrors: boolean, isBatch: boolean): DocumentCache {
+export function createDocumentCache(
+  graph: IncrementalGraph,
+  recoversFromSyntaxErrors: boolean,
+  isBatch: boolean,
+): DocumentCache {
   const parseCache = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
 
   function parse(yamlDocument: YamlDocument): ManifestDocument {
     const { text, printedValue } = yamlDocument;
     return getOrCompute(parseCache, yamlDocument, () =>
       mayHoldObject(text)
-        ? maskDocumentSecrets(printedValue === undefined ? parseDocument(text) : readPrintedDocument(text, printedValue))
+        ? maskDocumentSecrets(
+            printedValue === undefined ? parseDocument(text) : readPrintedDocument(text, printedValue),
+          )
         : summarizeNonManifest(text),
     );
   }
@@ -121,7 +142,11 @@ export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxE
     const isFinished =
       kind === "empty" ||
       (objects.length > 0 &&
-        !(wasParsed && yamlDocument.editedLine !== undefined && isLineMissingValue(yamlDocument, yamlDocument.editedLine)));
+        !(
+          wasParsed &&
+          yamlDocument.editedLine !== undefined &&
+          isLineMissingValue(yamlDocument, yamlDocument.editedLine)
+        ));
     if (wasParsed && !isFinished) return updateLastValidParse(previousVersion, yamlDocument, holdsObjects);
     return kind === "broken" && recoversFromSyntaxErrors ? recoverValidPart(yamlDocument) : undefined;
   }
@@ -130,7 +155,8 @@ export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxE
   const isFullyParsed = (yamlDocument: YamlDocument): boolean =>
     getSummary(yamlDocument).objects.length > 0 && !hasUnparsedRanges(yamlDocument);
 
-  const getDocumentToAnalyze = (yamlDocument: YamlDocument): YamlDocument => getLastValidParse(yamlDocument)?.yamlDocument ?? yamlDocument;
+  const getDocumentToAnalyze = (yamlDocument: YamlDocument): YamlDocument =>
+    getLastValidParse(yamlDocument)?.yamlDocument ?? yamlDocument;
 
   function getSummary(yamlDocument: YamlDocument): DocumentSummary {
     if (yamlDocument.summary !== undefined) return yamlDocument.summary;
@@ -181,7 +207,8 @@ export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxE
     dropParses({ parts }) {
       for (const yamlDocument of parts) {
         const document = parseCache.peek(yamlDocument);
-        if (document !== undefined) yamlDocument.links = document.objects.map(({ value }) => readManifestLinks(value, true));
+        if (document !== undefined)
+          yamlDocument.links = document.objects.map(({ value }) => readManifestLinks(value, true));
         parseCache.delete(yamlDocument);
       }
     },
@@ -193,11 +220,13 @@ export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxE
     holdLastValidParse(file, heldDocuments) {
       replaceLastValidParses(file, (yamlDocument) => {
         const { previousVersion } = yamlDocument;
-        if (!heldDocuments.includes(yamlDocument) || previousVersion === undefined || !isFullyParsed(previousVersion)) return undefined;
+        if (!heldDocuments.includes(yamlDocument) || previousVersion === undefined || !isFullyParsed(previousVersion))
+          return undefined;
         return { ...updateLastValidParse(previousVersion, yamlDocument, holdsObjects), isHeld: true };
       });
     },
-    onTypingPaused: (file) => replaceLastValidParses(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
+    onTypingPaused: (file) =>
+      replaceLastValidParses(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
     onSave: (file) =>
       replaceLastValidParses(file, (yamlDocument) =>
         getLastValidParse(yamlDocument) !== undefined && parse(yamlDocument).kind !== "broken" ? null : undefined,
@@ -225,10 +254,17 @@ export function isComparedWithLive(object: ObjectSummary, role: FileRole): boole
   return role.kind === "manifest" && object.namelessReason === undefined;
 }
 
-/** A cheap test for whether a text may contain a Kubernetes object, to avoid parsing values files, package.json and other YAML or JSON. */
+/**
+ * A cheap test for whether a text may contain a Kubernetes object, to avoid parsing values files, package.json and
+ * other YAML or JSON.
+ */
 function mayHoldObject(text: string): boolean {
   // The last pattern matches rendered objects, which are printed as JSON with sorted keys.
-  return text.includes("apiVersion") || (/^kind:/m.test(text) && /^metadata:/m.test(text)) || /"kind":"\w+","metadata":/.test(text);
+  return (
+    text.includes("apiVersion") ||
+    (/^kind:/m.test(text) && /^metadata:/m.test(text)) ||
+    /"kind":"\w+","metadata":/.test(text)
+  );
 }
 
 function summarizeNonManifest(text: string): ManifestDocument {
@@ -239,14 +275,22 @@ function summarizeNonManifest(text: string): ManifestDocument {
 
 export function maskDocumentSecrets(document: ManifestDocument): ManifestDocument {
   const objects = document.objects.map((object) => {
-    const value = maskSecret(object.value, hashWithProcessKey, !object.source.printedRange && mentionsSecretKind(object.source.root));
+    const value = maskSecret(
+      object.value,
+      hashWithProcessKey,
+      !object.source.printedRange && mentionsSecretKind(object.source.root),
+    );
     return value === object.value ? object : { ...object, value, hasMaskedValues: true };
   });
   return { ...document, objects };
 }
 
 function summarizeDocument(document: ManifestDocument): DocumentSummary {
-  return { kind: document.kind, objects: document.objects.map(summarizeObject), objectRanges: document.objects.map(({ range }) => range) };
+  return {
+    kind: document.kind,
+    objects: document.objects.map(summarizeObject),
+    objectRanges: document.objects.map(({ range }) => range),
+  };
 }
 
 /** Cluster-scoped kinds ignore the namespace, so it is not part of their identity. */
@@ -260,13 +304,16 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
   const hookDescription = describeHelmOrArgoHook(value);
   const helmEvents = readHookEvents(value);
   const isNeverDeployed =
-    helmEvents?.startsWith("test") === true || stringAt(value, "metadata", "annotations", "argocd.argoproj.io/hook") === "Skip";
+    helmEvents?.startsWith("test") === true ||
+    stringAt(value, "metadata", "annotations", "argocd.argoproj.io/hook") === "Skip";
   return {
     key,
     id: getVersionedId(key),
     directives,
     namelessReason: explainMissingName(object, key),
-    ...(hookDescription !== undefined && { hook: { description: hookDescription, isForHelm: helmEvents !== undefined, isNeverDeployed } }),
+    ...(hookDescription !== undefined && {
+      hook: { description: hookDescription, isForHelm: helmEvents !== undefined, isNeverDeployed },
+    }),
     definedNamespaceAndKindIds: listDefinedNamespaceAndKindIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
     isLiveDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
@@ -296,7 +343,11 @@ function explainMissingName({ name, generateName }: ManifestObject, key: ObjectK
   return generateName === undefined ? "the object has no name" : "the server generates its name (generateName)";
 }
 
-export function locateObjects(documentCache: DocumentCache, file: OpenFile, yamlDocument: YamlDocument): readonly LocatedObject[] {
+export function locateObjects(
+  documentCache: DocumentCache,
+  file: OpenFile,
+  yamlDocument: YamlDocument,
+): readonly LocatedObject[] {
   const { objects, objectRanges } = documentCache.summary(yamlDocument);
   return objects.map((summary, objectIndex) => {
     const range = objectRanges[objectIndex] ?? { start: 0, end: 0 };

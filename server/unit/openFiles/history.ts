@@ -1,4 +1,6 @@
-/** Looks up an object's values from when its file was opened and from recent saves. They show what the user has changed. */
+/**
+ * Looks up an object's values from when its file was opened and from recent saves. They show what the user has changed.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/util/collections.ts";
@@ -14,7 +16,10 @@ export interface ObjectHistory {
 const maxCachedObjects = 64;
 
 export function createObjectHistory(documentCache: DocumentCache): ObjectHistory {
-  const valuesCache = new LRUCache<string, { readonly fileVersions: OpenFile["earlierParts"]; readonly values: readonly Value[] }>({
+  const valuesCache = new LRUCache<
+    string,
+    { readonly fileVersions: OpenFile["earlierParts"]; readonly values: readonly Value[] }
+  >({
     max: maxCachedObjects,
   });
   return {

@@ -6,11 +6,21 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { copyText, findDocumentStarts } from "../../../shared/manifest/documents.ts";
-import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../../shared/manifest/model.ts";
+import type {
+  ApplyDirectiveComments,
+  ManifestDocument,
+  ManifestObject,
+  Range,
+} from "../../../shared/manifest/model.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts";
-import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type {
+  ManagerNameSettings,
+  RuleSuppression,
+  SeverityByRuleCode,
+  Snapshot,
+} from "../../../shared/ownership/model/snapshot.ts";
 import type { ConfiguredApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
 import type { ManifestLinks } from "../../../shared/ownership/refusals/references.ts";
 import { binarySearch } from "../../../shared/util/collections.ts";
@@ -50,7 +60,9 @@ export interface LastValidParse {
   readonly yamlDocument: YamlDocument;
   /** The unfinished range in the current text. */
   readonly unfinishedRange: Range;
-  /** The end of the unfinished range in the text of `yamlDocument`. The range starts at the same offset in both texts. */
+  /**
+   * The end of the unfinished range in the text of `yamlDocument`. The range starts at the same offset in both texts.
+   */
   readonly unfinishedEndInParse: number;
   /** Set if this parse is used only until typing pauses. */
   readonly isHeld?: true;
@@ -73,7 +85,10 @@ export interface ObjectSummary {
   readonly directives: ManifestObject["directives"];
   /** Why the object has no name by which to look up a live object; undefined if it has one. */
   readonly namelessReason: string | undefined;
-  /** Set if the object has a hook annotation. Whether it is a hook depends on the tool that applies it; see `explainUncompared`. */
+  /**
+   * Set if the object has a hook annotation. Whether it is a hook depends on the tool that applies it; see
+   * `explainUncompared`.
+   */
   readonly hook?: { readonly description: string; readonly isForHelm: boolean; readonly isNeverDeployed: boolean };
   /** The IDs of the namespace or CRD kinds that this object creates; see `toNamespaceId` and `toKindId`. */
   readonly definedNamespaceAndKindIds: readonly string[];
@@ -130,7 +145,10 @@ export class OpenFile implements FileConfig {
   version: number;
   /** `performance.now()` of the last edit. */
   editedAt: number = Number.NEGATIVE_INFINITY;
-  /** The other objects that were last read for the file's plan, such as a StorageClass. They stay cached while the file is open. */
+  /**
+   * The other objects that were last read for the file's plan, such as a StorageClass. They stay cached while the file
+   * is open.
+   */
   relatedObjectKeys: readonly ObjectKey[] = [];
   private readonly config: Derived<FileConfig>;
   private readonly documentsInput: GraphInput<readonly YamlDocument[]>;
@@ -253,14 +271,19 @@ export function findDocumentAt({ parts }: OpenFile, offset: number): YamlDocumen
 }
 
 /** Splits a text into documents, reusing the unchanged ones at its start and end. */
-export function splitIntoDocuments(text: string, previousDocuments: readonly YamlDocument[], isEdited: boolean): readonly YamlDocument[] {
+export function splitIntoDocuments(
+  text: string,
+  previousDocuments: readonly YamlDocument[],
+  isEdited: boolean,
+): readonly YamlDocument[] {
   const startOffsets = findDocumentStarts(text);
   const maxReusableCount = Math.min(previousDocuments.length, startOffsets.length);
   // Comparing against a slice is cheap, since slicing a string does not copy it.
   const isUnchanged = (yamlDocument: YamlDocument | undefined, index: number): boolean =>
     yamlDocument?.text === text.slice(startOffsets[index], startOffsets[index + 1]);
   let commonPrefixCount = 0;
-  while (commonPrefixCount < maxReusableCount && isUnchanged(previousDocuments[commonPrefixCount], commonPrefixCount)) commonPrefixCount++;
+  while (commonPrefixCount < maxReusableCount && isUnchanged(previousDocuments[commonPrefixCount], commonPrefixCount))
+    commonPrefixCount++;
   let commonSuffixCount = 0;
   while (
     commonSuffixCount < maxReusableCount - commonPrefixCount &&
@@ -281,7 +304,9 @@ export function splitIntoDocuments(text: string, previousDocuments: readonly Yam
       // Skip versions that were never parsed, or every keystroke's text would stay in memory.
       if (previousDocument !== undefined)
         newDocument.previousVersion =
-          previousDocument.lastValidParse === undefined ? (previousDocument.previousVersion ?? previousDocument) : previousDocument;
+          previousDocument.lastValidParse === undefined
+            ? (previousDocument.previousVersion ?? previousDocument)
+            : previousDocument;
       return newDocument;
     }
     reusedDocument.start = start;

@@ -12,7 +12,10 @@ import { type ClusterObjectKey, getTargetId, type TargetResolver, withoutNamespa
 export interface OpenFiles {
   get(uri: string): OpenFile | undefined;
   listAll(): readonly OpenFile[];
-  /** Starts tracking a file. `role` overrides the role detected on disk; `getAppliedAs` then describes how the file is applied. */
+  /**
+   * Starts tracking a file. `role` overrides the role detected on disk; `getAppliedAs` then describes how the file is
+   * applied.
+   */
   add(source: SourceFile, role?: FileRole, getAppliedAs?: () => FileApplyContext | undefined): OpenFile;
   /** Creates an untracked `OpenFile` for a file that is not open, so that edits to it can be computed. */
   createDetached(path: string, text: string): OpenFile;
@@ -128,14 +131,16 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
 const maxDeployerObjectsPerFile = 10;
 
 /**
- * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last applied, and
- * whether it is suspended.
+ * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last
+ * applied, and whether it is suspended.
  */
 export function listDeployerObjects({ target, deployers, unit }: OpenFile): readonly ClusterObjectKey[] {
   const keys = deployers
     .slice(0, maxDeployerObjectsPerFile)
     .flatMap((deployer) => [getControllerKey(deployer), ...Object.values(getSettingsObjectKeys(deployer))]);
-  return [...keys, ...listNamesakeAncestors(unit).map(getControllerKey)].flatMap((key) => (key === undefined ? [] : [{ target, key }]));
+  return [...keys, ...listNamesakeAncestors(unit).map(getControllerKey)].flatMap((key) =>
+    key === undefined ? [] : [{ target, key }],
+  );
 }
 
 /** Compares deployer objects by identity, since they all serialize to the same JSON. */

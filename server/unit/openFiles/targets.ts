@@ -1,6 +1,6 @@
 /**
- * Resolves each file's target cluster and configured applier. Precedence: CLI flags, `.field-ownership.yaml`, then workspace
- * folder settings. An untrusted workspace cannot choose a kubeconfig or context.
+ * Resolves each file's target cluster and configured applier. Precedence: CLI flags, `.field-ownership.yaml`, then
+ * workspace folder settings. An untrusted workspace cannot choose a kubeconfig or context.
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 
@@ -59,14 +59,19 @@ export function createTargetResolver(
   const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? getSessionConfig().settings;
 
   /** Returns the origin of the kubeconfig or context if the user did not choose it. */
-  function findClusterChoiceOrigin(path: string | undefined, context: string | undefined, rules: ResolvedProjectConfig | undefined) {
+  function findClusterChoiceOrigin(
+    path: string | undefined,
+    context: string | undefined,
+    rules: ResolvedProjectConfig | undefined,
+  ) {
     const settings = getSettings(path);
     const { folders } = getSessionConfig();
     const chosenSetting = settings["cluster.chosenByWorkspace"];
     const origin = findFolder(path)?.path ?? folders.map((folder) => folder.path).join(", ");
     if (chosenSetting === "kubeconfig") return { chosenBy: { origin, of: chosenSetting } };
     if (context === undefined) return {};
-    if (context !== settings["cluster.context"]) return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
+    if (context !== settings["cluster.context"])
+      return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
     return chosenSetting === undefined ? {} : { chosenBy: { origin, of: chosenSetting } };
   }
 
@@ -78,12 +83,15 @@ export function createTargetResolver(
       const settings = getSettings(path);
       const settingsNamespace = settings["cluster.namespace"] || undefined;
       const namespace = pickByPrecedence(settingsNamespace, rules?.namespace);
-      const namespaceOrigin = namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
-      if (!getSessionConfig().trusted) return { kubeconfig: undefined, context: undefined, namespace, ...namespaceOrigin };
+      const namespaceOrigin =
+        namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
+      if (!getSessionConfig().trusted)
+        return { kubeconfig: undefined, context: undefined, namespace, ...namespaceOrigin };
       const context = pickByPrecedence(settings["cluster.context"] || undefined, rules?.context);
       const kubeconfig = settings["cluster.kubeconfig"] || undefined;
       const target = { kubeconfig, context, namespace, ...namespaceOrigin };
-      const [insteadOf, override] = Object.entries(getSessionConfig().contexts).find(([replaced]) => replaced === (context ?? "")) ?? [];
+      const [insteadOf, override] =
+        Object.entries(getSessionConfig().contexts).find(([replaced]) => replaced === (context ?? "")) ?? [];
       if (insteadOf === undefined) return { ...target, ...findClusterChoiceOrigin(path, context, rules) };
       // The override was picked from the user's own kubeconfig, so ignore the workspace's.
       const isWorkspaceKubeconfig = settings["cluster.chosenByWorkspace"] === "kubeconfig";
@@ -97,15 +105,21 @@ export function createTargetResolver(
         with: pickByPrecedence(method === "auto" ? undefined : method, rules?.applyWith),
         force: pickByPrecedence(force === "auto" ? undefined : force === "on", rules?.force),
         partial: rules?.partial,
-        configSourceText: isManagerFromRules ? `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}` : "as configured",
+        configSourceText: isManagerFromRules
+          ? `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`
+          : "as configured",
       };
     },
     resolveSeverities(path, rules) {
-      const severityEntries = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isSeverityOrOff(level));
+      const severityEntries = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) =>
+        isSeverityOrOff(level),
+      );
       return { ...(Object.fromEntries(severityEntries) as SeverityByRuleCode), ...rules?.severities };
     },
     listActiveIgnores(rules) {
-      const unexpiredIgnores = (rules?.ignores ?? []).filter(({ until }) => until === undefined || until >= today.get());
+      const unexpiredIgnores = (rules?.ignores ?? []).filter(
+        ({ until }) => until === undefined || until >= today.get(),
+      );
       return unexpiredIgnores.map(({ code, field }) => ({ code, field }));
     },
   };
@@ -116,10 +130,12 @@ function isSeverityOrOff(text: string): text is SeverityOrOff {
 }
 
 /** An ID that is equal for targets with the same cluster, user, namespace and origin. */
-export const getTargetId: (target: ClusterTarget) => string = memoize(({ kubeconfig, context, namespace, chosenBy, insteadOf }) => {
-  const choiceOrigin = insteadOf === undefined ? (chosenBy?.origin ?? "") : "chosen in the editor";
-  return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
-});
+export const getTargetId: (target: ClusterTarget) => string = memoize(
+  ({ kubeconfig, context, namespace, chosenBy, insteadOf }) => {
+    const choiceOrigin = insteadOf === undefined ? (chosenBy?.origin ?? "") : "chosen in the editor";
+    return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
+  },
+);
 
 /** Returns the target without its namespace. Memoized, so that the memoized `getTargetId` gets the same object. */
 export const withoutNamespace: (target: ClusterTarget) => ClusterTarget = memoize(({ kubeconfig, context }) => ({
@@ -135,14 +151,21 @@ export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): Clust
   return getObjectIdsOf(target)(key);
 }
 
-/** Memoized, because each step of an object's analysis looks up its live object, and a new string must be hashed again. */
+/**
+ * Memoized, because each step of an object's analysis looks up its live object, and a new string must be hashed again.
+ */
 const getObjectIdsOf = memoize((target: ClusterTarget) =>
   memoize((key: ObjectKey) => `${getTargetId(target)}\n${getVersionedId(key)}` as ClusterObjectId),
 );
 
 /** Returns the key of a Namespace. It is cached, so that the memoized ID is shared by all objects in the namespace. */
 export function getNamespaceKey(name: string): ObjectKey {
-  return getOrCompute(namespaceKeysByName, name, () => ({ apiVersion: "v1", kind: "Namespace", namespace: undefined, name }));
+  return getOrCompute(namespaceKeysByName, name, () => ({
+    apiVersion: "v1",
+    kind: "Namespace",
+    namespace: undefined,
+    name,
+  }));
 }
 
 const namespaceKeysByName = new LRUCache<string, ObjectKey>({ max: 256 });

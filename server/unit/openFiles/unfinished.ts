@@ -1,7 +1,7 @@
 /**
- * Chooses the text to analyze while a document is half typed: the last valid text plus later edits elsewhere or, if the document
- * never parsed, the text without its invalid lines. The rest of the document keeps its findings, and a field that is being typed
- * does not count as removed.
+ * Chooses the text to analyze while a document is half typed: the last valid text plus later edits elsewhere or, if the
+ * document never parsed, the text without its invalid lines. The rest of the document keeps its findings, and a field
+ * that is being typed does not count as removed.
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -13,7 +13,14 @@ import { recoverFromSyntaxErrors } from "../../../shared/manifest/recover.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { duplicateItem, invalidField, missingMergeKey, unknownField, wrongType, yamlProblem } from "../../checks/rules/public.ts";
+import {
+  duplicateItem,
+  invalidField,
+  missingMergeKey,
+  unknownField,
+  wrongType,
+  yamlProblem,
+} from "../../checks/rules/public.ts";
 import type { LastValidParse, YamlDocument } from "./openFile.ts";
 
 /** Maps a range in the last valid parse to the current text. */
@@ -21,7 +28,9 @@ export function mapRangeToCurrentText(lastValidParse: LastValidParse | null | un
   if (lastValidParse == null) return { start, end };
   const { unfinishedRange, unfinishedEndInParse } = lastValidParse;
   const toCurrentOffset = (offset: number): number =>
-    offset >= unfinishedEndInParse ? offset - unfinishedEndInParse + unfinishedRange.end : Math.min(offset, unfinishedRange.end);
+    offset >= unfinishedEndInParse
+      ? offset - unfinishedEndInParse + unfinishedRange.end
+      : Math.min(offset, unfinishedRange.end);
   return { start: toCurrentOffset(start), end: toCurrentOffset(end) };
 }
 
@@ -29,7 +38,9 @@ export function mapRangeToCurrentText(lastValidParse: LastValidParse | null | un
 export function mapOffsetToLastParse(lastValidParse: LastValidParse | null | undefined, offset: number): number {
   if (lastValidParse == null) return offset;
   const { unfinishedRange, unfinishedEndInParse } = lastValidParse;
-  return offset >= unfinishedRange.end ? offset - unfinishedRange.end + unfinishedEndInParse : Math.min(offset, unfinishedEndInParse);
+  return offset >= unfinishedRange.end
+    ? offset - unfinishedRange.end + unfinishedEndInParse
+    : Math.min(offset, unfinishedEndInParse);
 }
 
 /** Whether error recovery dropped part of the document. */
@@ -37,7 +48,10 @@ export function hasUnparsedRanges({ lastValidParse }: YamlDocument): boolean {
   return lastValidParse?.yamlDocument.gaps !== undefined;
 }
 
-/** Updates a document's last valid parse after an edit. `hasObjects` tests whether a document parses and contains objects. */
+/**
+ * Updates a document's last valid parse after an edit. `hasObjects` tests whether a document parses and contains
+ * objects.
+ */
 export function updateLastValidParse(
   previousDocument: YamlDocument,
   currentDocument: YamlDocument,
@@ -45,7 +59,8 @@ export function updateLastValidParse(
 ): LastValidParse {
   const edit = findEditedSpan(previousDocument.text, currentDocument.text);
   const previousParse = previousDocument.lastValidParse;
-  if (previousParse == null) return { yamlDocument: previousDocument, unfinishedRange: edit, unfinishedEndInParse: edit.oldEnd };
+  if (previousParse == null)
+    return { yamlDocument: previousDocument, unfinishedRange: edit, unfinishedEndInParse: edit.oldEnd };
   const lengthChange = edit.end - edit.oldEnd;
   const isAbove = edit.oldEnd < previousParse.unfinishedRange.start;
   const isBelow = edit.start > previousParse.unfinishedRange.end;
@@ -56,9 +71,17 @@ export function updateLastValidParse(
       text.slice(0, mapOffsetToLastParse(previousParse, edit.start)) +
       insertedText +
       text.slice(mapOffsetToLastParse(previousParse, edit.oldEnd));
-    const editedDocument: YamlDocument = { text: editedText, start: currentDocument.start, isEdited: true, lastValidParse: null };
+    const editedDocument: YamlDocument = {
+      text: editedText,
+      start: currentDocument.start,
+      isEdited: true,
+      lastValidParse: null,
+    };
     const offsetShift = isAbove ? lengthChange : 0;
-    const shiftedRange = { start: previousParse.unfinishedRange.start + offsetShift, end: previousParse.unfinishedRange.end + offsetShift };
+    const shiftedRange = {
+      start: previousParse.unfinishedRange.start + offsetShift,
+      end: previousParse.unfinishedRange.end + offsetShift,
+    };
     if (hasObjects(editedDocument))
       return {
         yamlDocument: editedDocument,
@@ -79,9 +102,16 @@ export function updateLastValidParse(
 export function recoverValidPart({ text, start }: YamlDocument): LastValidParse | undefined {
   const recovery = recoverFromSyntaxErrors(text);
   // If the namespace line was dropped, the remainder could identify a different object.
-  if (recovery === undefined || recovery.gaps.some((gap) => namespaceLinePattern.test(sliceFromLineStart(text, gap)))) return undefined;
+  if (recovery === undefined || recovery.gaps.some((gap) => namespaceLinePattern.test(sliceFromLineStart(text, gap))))
+    return undefined;
   const emptyRange = { start: text.length, end: text.length };
-  const recoveredDocument: YamlDocument = { text: recovery.text, start, isEdited: true, lastValidParse: null, gaps: recovery.gaps };
+  const recoveredDocument: YamlDocument = {
+    text: recovery.text,
+    start,
+    isEdited: true,
+    lastValidParse: null,
+    gaps: recovery.gaps,
+  };
   return { yamlDocument: recoveredDocument, unfinishedRange: emptyRange, unfinishedEndInParse: text.length };
 }
 
@@ -101,7 +131,8 @@ export function isLineMissingValue({ text }: YamlDocument, { start, end }: Range
   if (key === undefined) return false;
   const nextTokenOffset = end + text.slice(end).search(/\S|$/);
   const column = nextTokenOffset - text.lastIndexOf("\n", nextTokenOffset) - 1;
-  const isNextTokenValue = column > indentation.length || (column === indentation.length && key !== "-" && text[nextTokenOffset] === "-");
+  const isNextTokenValue =
+    column > indentation.length || (column === indentation.length && key !== "-" && text[nextTokenOffset] === "-");
   return nextTokenOffset === text.length || !isNextTokenValue;
 }
 

@@ -9,12 +9,22 @@ import {
   rivalsByKind,
   takesOverAutoscaler,
 } from "../../../shared/ownership/refusals/exclusiveKeys.ts";
-import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import {
+  composeKubectlCommand,
+  formatResourceArgument,
+  toAdvisedCommand,
+} from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
 import { predecessorCollision } from "../../checks/rules/public.ts";
 import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";
-import { type ApplySequence, type ApplyUnit, deployers, getObjectId, getToolProfile } from "../../repository/deployers/public.ts";
+import {
+  type ApplySequence,
+  type ApplyUnit,
+  deployers,
+  getObjectId,
+  getToolProfile,
+} from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
@@ -52,9 +62,17 @@ export async function findCollisions(
   const plannedNames = new Set(objects.map(({ key }) => formatObjectKey(key)));
   const lists = new Map<string, Promise<readonly Value[]>>();
 
-  function list({ file: { target }, planned }: LinkedObject, resource: Omit<ListableCustomResource, "usualNamespace">, namespace?: string) {
+  function list(
+    { file: { target }, planned }: LinkedObject,
+    resource: Omit<ListableCustomResource, "usualNamespace">,
+    namespace?: string,
+  ) {
     return getOrCompute(lists, `${resource.kind} ${namespace}`, async () => {
-      const savedKeys = live.findSavedObjectKeys(target, resource.kind, (object) => stringAt(object, "kind") === resource.kind);
+      const savedKeys = live.findSavedObjectKeys(
+        target,
+        resource.kind,
+        (object) => stringAt(object, "kind") === resource.kind,
+      );
       if (savedKeys.length > 0 || planned.action === "notChecked")
         return savedKeys.flatMap((key) => getUpToDateLiveObject(live.answer(target, key)) ?? []);
       const answer = await objectLists.listObjects(target, { ...resource, usualNamespace: "" }, namespace);
@@ -66,7 +84,10 @@ export async function findCollisions(
     const { key, getStep } = object;
     if (keepsInventory)
       return (removalsByKey.get(id) ?? [])
-        .filter((removal) => removal.planned.action !== "delete" || !getSequence()?.deletesFirst(removal.getStep(), getStep()))
+        .filter(
+          (removal) =>
+            removal.planned.action !== "delete" || !getSequence()?.deletesFirst(removal.getStep(), getStep()),
+        )
         .map((removal) => ({ live: removal.getLive() ?? null, removal }));
     const listed = await Promise.all(
       (rivalsByKind.get(key.kind) ?? []).map(async (resource) => {
@@ -77,14 +98,20 @@ export async function findCollisions(
     );
     // Another tool may delete its object first, and KEDA's own autoscaler goes with its ScaledObject.
     const isManaged = (one: Value): boolean =>
-      listAt(one, "metadata", "ownerReferences").length > 0 || deployers.some((deployer) => deployer.findTrackingOwner(one, {}));
+      listAt(one, "metadata", "ownerReferences").length > 0 ||
+      deployers.some((deployer) => deployer.findTrackingOwner(one, {}));
     const isOutsidePlan = (one: Value): boolean => !plannedNames.has(formatObjectKey(readObjectKey(one)));
-    return listed.flat().flatMap((one) => (listKeyIds(one).includes(id) && isOutsidePlan(one) && !isManaged(one) ? { live: one } : []));
+    return listed
+      .flat()
+      .flatMap((one) => (listKeyIds(one).includes(id) && isOutsidePlan(one) && !isManaged(one) ? { live: one } : []));
   }
 
   async function isServedByNginx(object: LinkedObject, className: string | undefined): Promise<boolean> {
-    const isDefault = (one: Value) => stringAt(one, "metadata", "annotations", "ingressclass.kubernetes.io/is-default-class") === "true";
-    const found = (await list(object, ingressClasses)).find((one) => (className ? readObjectKey(one).name === className : isDefault(one)));
+    const isDefault = (one: Value) =>
+      stringAt(one, "metadata", "annotations", "ingressclass.kubernetes.io/is-default-class") === "true";
+    const found = (await list(object, ingressClasses)).find((one) =>
+      className ? readObjectKey(one).name === className : isDefault(one),
+    );
     if (found !== undefined) return stringAt(found, "spec", "controller")?.startsWith("k8s.io/") === true;
     const annotationNames = [...asMap(object.getStep().facts.annotations ?? null).keys()];
     // F5's NGINX controller uses the same class name as ingress-nginx, but has no webhook that refuses duplicates.
@@ -111,10 +138,13 @@ export async function findCollisions(
       const source = holder.removal?.source ?? object.source ?? { from: "file", file: "" };
       const isSimulated = source.from === "cluster" && source.isSimulated === true;
       const isElsewhere =
-        holder.removal === undefined && (holderKey.namespace ?? key.namespace) !== key.namespace && key.kind === "Service";
+        holder.removal === undefined &&
+        (holderKey.namespace ?? key.namespace) !== key.namespace &&
+        key.kind === "Service";
       // A Service in another namespace may be another team's, so deleting it is not advised. In a simulation it may
       // even be in another cluster, so nothing is reported.
-      if (isElsewhere && key.namespace !== undefined) return isSimulated ? [] : reportTakenPort(unit, object, exclusive, holderKey);
+      if (isElsewhere && key.namespace !== undefined)
+        return isSimulated ? [] : reportTakenPort(unit, object, exclusive, holderKey);
       // The failure is not certain if a user may sync with pruning, or if kubectl is only assumed because there is no
       // cluster.
       const isCertain = webhook === undefined && (isDeleted || (!prunesOnRequest && (keepsInventory || !isSimulated)));
@@ -131,7 +161,10 @@ export async function findCollisions(
           : `Delete the old ${holderKey.kind} first, then apply at once`,
         command: isRestored
           ? undefined
-          : toAdvisedCommand(source, `delete the old ${holderKey.kind}`, line, { kind: "deleteRemovedObject", live: holder.live }),
+          : toAdvisedCommand(source, `delete the old ${holderKey.kind}`, line, {
+              kind: "deleteRemovedObject",
+              live: holder.live,
+            }),
       });
       if (finding !== undefined) return { finding, predecessor: holder.removal };
     }
@@ -143,7 +176,8 @@ export async function findCollisions(
 /** Reports a Service that asks for a node port which another Service of the unit keeps, or asks for first. */
 function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]): readonly Collision[] {
   // Without a cluster, two plain manifests may be alternatives that are never applied together.
-  const mayBeAlternative = ({ source }: LinkedObject) => unit.source.kind === "files" && source?.from === "cluster" && source.isSimulated;
+  const mayBeAlternative = ({ source }: LinkedObject) =>
+    unit.source.kind === "files" && source?.from === "cluster" && source.isSimulated;
   const services = objects.filter((object) => object.key.kind === "Service" && !mayBeAlternative(object));
   const changed = services.filter(({ planned }) => planned.action === "create" || planned.action === "update");
   const askersById = groupByEachKey(changed.length > 0 ? services : [], ({ getManifest }) => listKeyIds(getManifest()));
@@ -152,14 +186,26 @@ function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]):
       const askers = askersById.get(identify(exclusive)) ?? [];
       const holder =
         askers.find(({ getLive }) => listKeyIds(getLive()).includes(identify(exclusive))) ??
-        askers.find((one) => changed.includes(one) && one.getStep().role === "member" && one.isKnown(exclusive.pointer));
-      if (holder === undefined || getObjectId(holder.key) === getObjectId(object.key) || !object.isKnown(exclusive.pointer)) return [];
+        askers.find(
+          (one) => changed.includes(one) && one.getStep().role === "member" && one.isKnown(exclusive.pointer),
+        );
+      if (
+        holder === undefined ||
+        getObjectId(holder.key) === getObjectId(object.key) ||
+        !object.isKnown(exclusive.pointer)
+      )
+        return [];
       return reportTakenPort(unit, object, exclusive, holder.key);
     }),
   );
 }
 
-function reportTakenPort(unit: ApplyUnit, object: LinkedObject, port: ExclusiveKey, holder: ObjectKey): Collision | readonly never[] {
+function reportTakenPort(
+  unit: ApplyUnit,
+  object: LinkedObject,
+  port: ExclusiveKey,
+  holder: ObjectKey,
+): Collision | readonly never[] {
   const finding = createFindingAt(object.locate(port.pointer), predecessorCollision, object.planned.object, {
     verdict: "fails",
     ...(unit.source.kind !== "files" && { unitName: unit.name }),

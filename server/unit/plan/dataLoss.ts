@@ -1,4 +1,7 @@
-/** Says which objects a set of findings loses. Every surface that names a loss asks here, so that they all name the same objects, once. */
+/**
+ * Says which objects a set of findings loses. Every surface that names a loss asks here, so that they all name the same
+ * objects, once.
+ */
 
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -12,14 +15,20 @@ export function losesData({ verdict, severity }: Pick<PlanFinding, "verdict" | "
   return severity !== "hint" && (verdict === "losesData" || verdict === "mayLoseData");
 }
 
-/** Such as "claim wiki/data" or "claim wiki/data and 2 more". `isCertain`: some of it is lost at once, rather than perhaps or later. */
+/**
+ * Such as "claim wiki/data" or "claim wiki/data and 2 more". `isCertain`: some of it is lost at once, rather than
+ * perhaps or later.
+ */
 export interface DataLoss {
   readonly subject: string;
   readonly isCertain: boolean;
 }
 
 /** Describes what these findings of the plans lose; undefined if nothing. */
-export function findDataLoss(plans: readonly Plan[], findings: readonly PlanFinding[] = listFindings(plans)): DataLoss | undefined {
+export function findDataLoss(
+  plans: readonly Plan[],
+  findings: readonly PlanFinding[] = listFindings(plans),
+): DataLoss | undefined {
   const losses = new Set(findings.filter(losesData));
   if (losses.size === 0) return undefined;
   const isClaim = ({ kind }: ObjectName): boolean => kind === "PersistentVolumeClaim";
@@ -59,7 +68,10 @@ function findOwnObject(plans: readonly Plan[], finding: PlanFinding): ObjectName
   return finding.object;
 }
 
-/** The object that a report names beside a finding. The loss of a renamed object is reported at its successor, which loses nothing. */
+/**
+ * The object that a report names beside a finding. The loss of a renamed object is reported at its successor, which
+ * loses nothing.
+ */
 export function getSubject({ code, lostObjects, object }: PlanFinding): ObjectName | undefined {
   return (code === removesObject.code ? lostObjects?.[0] : undefined) ?? object;
 }
@@ -75,7 +87,8 @@ export function findRestatedLosses(plans: readonly Plan[]): ReadonlySet<PlanFind
     ({ file }) => file,
   );
   function isRestated(reinstall: PlanFinding): boolean {
-    const ownLosses = ownLossesByFile.get(reinstall.file)?.filter((loss) => isCertainLoss(loss) || !isCertainLoss(reinstall)) ?? [];
+    const ownLosses =
+      ownLossesByFile.get(reinstall.file)?.filter((loss) => isCertainLoss(loss) || !isCertainLoss(reinstall)) ?? [];
     const names = new Set(listLostObjects(plans, ownLosses).map(formatObjectKey));
     return reinstall.lostObjects?.every((object) => names.has(formatObjectKey(object))) === true;
   }

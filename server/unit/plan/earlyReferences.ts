@@ -21,23 +21,43 @@ export async function findEarlyReferences(
   live: LiveObjectStore,
   unitName: string,
 ): Promise<readonly ObjectFinding<PlanFinding>[]> {
-  const providersById = groupByEachKey(objects, ({ planned }) => links.objects.get(planned.object)?.offers.map(getReferentId) ?? []);
+  const providersById = groupByEachKey(
+    objects,
+    ({ planned }) => links.objects.get(planned.object)?.offers.map(getReferentId) ?? [],
+  );
   const isFirstApply = objects.every(({ isAbsent }) => isAbsent);
 
-  async function isMissingNow(reference: LinkedReference, { file, planned, key, getStep }: LinkedObject): Promise<boolean> {
+  async function isMissingNow(
+    reference: LinkedReference,
+    { file, planned, key, getStep }: LinkedObject,
+  ): Promise<boolean> {
     const { apiVersion, kind, namespace, name } = reference;
     const isMade = key.kind !== kind;
     // A simulated cluster has no hooks and no objects that controllers create, so assume that only a first apply lacks
     // them.
     if (links.context === undefined && (isMade || getStep().role === "hook")) return isFirstApply;
     const answer = await fetchOnce(live, file.target, isMade ? { apiVersion, kind, namespace, name } : planned.object);
-    return answer.state === "absent" || listOffers(getUpToDateLiveObject(answer) ?? null).some((offer) => !satisfies(offer, reference));
+    return (
+      answer.state === "absent" ||
+      listOffers(getUpToDateLiveObject(answer) ?? null).some((offer) => !satisfies(offer, reference))
+    );
   }
 
-  async function check({ planned, getStep }: LinkedObject, reference: LinkedReference): Promise<ObjectFinding<PlanFinding> | undefined> {
+  async function check(
+    { planned, getStep }: LinkedObject,
+    reference: LinkedReference,
+  ): Promise<ObjectFinding<PlanFinding> | undefined> {
     const [provider, otherProvider] = providersById.get(getReferentId(reference)) ?? [];
-    const isProvided = provider && links.objects.get(provider.planned.object)?.offers.some((offer) => satisfies(offer, reference));
-    if (!reference.isNew || reference.user !== "pod" || !isProvided || otherProvider || provider.planned.action === "unchanged") return;
+    const isProvided =
+      provider && links.objects.get(provider.planned.object)?.offers.some((offer) => satisfies(offer, reference));
+    if (
+      !reference.isNew ||
+      reference.user !== "pod" ||
+      !isProvided ||
+      otherProvider ||
+      provider.planned.action === "unchanged"
+    )
+      return;
     const sequence = getSequence();
     if (
       sequence?.operation !== "Sync" &&
@@ -54,7 +74,8 @@ export async function findEarlyReferences(
     const advice = sequence?.findWait(getStep(), provider.getStep());
     if (advice === undefined || !(await isMissingNow(reference, provider))) return;
     const isHook = getStep().role === "hook";
-    // A cluster may override the health of a workload. Without one, it is not known whether Argo CD only adopts the target.
+    // A cluster may override the health of a workload. Without one, it is not known whether Argo CD only adopts the
+    // target.
     const isCertain = isHook && (links.context !== undefined || sequence?.operation !== "Sync");
     const site = provider.isAbsent ? reference.site : (reference.partSite ?? reference.site);
     return createFindingAt(site, brokenReference, planned.object, {
@@ -64,7 +85,9 @@ export async function findEarlyReferences(
     });
   }
 
-  const findings = objects.flatMap((user) => links.objects.get(user.planned.object)?.references.map((one) => check(user, one)) ?? []);
+  const findings = objects.flatMap(
+    (user) => links.objects.get(user.planned.object)?.references.map((one) => check(user, one)) ?? [],
+  );
   const found = (await Promise.all(findings)).flatMap((finding) => finding ?? []);
   return [...new Map(found.map((finding) => [`${finding.object.name} ${finding.detail}`, finding])).values()];
 }
@@ -72,5 +95,8 @@ export async function findEarlyReferences(
 const deletePolicyAnnotation = "helm.sh/hook-delete-policy";
 
 function isDeletedOnSuccess({ planned, getStep }: LinkedObject): boolean {
-  return planned.hook !== undefined && stringAt(getStep().facts.annotations, deletePolicyAnnotation)?.includes("hook-succeeded") === true;
+  return (
+    planned.hook !== undefined &&
+    stringAt(getStep().facts.annotations, deletePolicyAnnotation)?.includes("hook-succeeded") === true
+  );
 }

@@ -1,4 +1,7 @@
-/** Reads and records what becomes of a predicted object. Nothing here touches a finding: `toPlan` words them from the fate. */
+/**
+ * Reads and records what becomes of a predicted object. Nothing here touches a finding: `toPlan` words them from the
+ * fate.
+ */
 import { type Fate, isChange } from "../../repository/deployers/public.ts";
 import type { PlannedObject } from "../types/plan.ts";
 
@@ -48,5 +51,13 @@ export function markUnknown(
   nextStep: string,
 ): PlannedObject {
   const notChecked = { cause: "unknown-input", reason, nextStep } as const;
-  return { ...object, fate, action: "notChecked", verdict: "undecided", serverMessage: undefined, notJudged: [reason], notChecked };
+  return {
+    ...object,
+    fate,
+    action: "notChecked",
+    verdict: "undecided",
+    serverMessage: undefined,
+    notJudged: [reason],
+    notChecked,
+  };
 }

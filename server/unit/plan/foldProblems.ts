@@ -2,7 +2,11 @@
  * Merges the findings that share a cause, for display. The plans, the counts and the JSON report keep every finding.
  */
 
-import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import {
+  composeFindingHeadline,
+  composeMessageWithCommand,
+  rewordFinding,
+} from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
@@ -11,7 +15,10 @@ import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import { findRestatedLosses, getSubject, isCertainLoss, listLostObjects, losesData } from "./dataLoss.ts";
 
-/** The terminal groups repeated findings by itself. The editor prints related information in the hover, which must stay short. */
+/**
+ * The terminal groups repeated findings by itself. The editor prints related information in the hover, which must stay
+ * short.
+ */
 type Output = "editor" | "annotations" | "terminal";
 
 /**
@@ -27,7 +34,9 @@ export function foldProblems(plans: readonly Plan[], output: Output = "editor"):
     return output !== "terminal" && managers.length === 0 ? [place, code, unitName, detail].join("\n") : finding;
   }
   const restated = findRestatedLosses(plans);
-  const findings = plans.flatMap(({ objects }) => objects.flatMap((planned) => planned.findings)).sort((a, b) => rankLoss(b) - rankLoss(a));
+  const findings = plans
+    .flatMap(({ objects }) => objects.flatMap((planned) => planned.findings))
+    .sort((a, b) => rankLoss(b) - rankLoss(a));
   const distinctFindings = findings.filter((finding) => !restated.has(finding));
   const groups = [...groupBy(distinctFindings, getCauseKey).values()];
   if (groups.length === findings.length) return plans;
@@ -39,13 +48,20 @@ export function foldProblems(plans: readonly Plan[], output: Output = "editor"):
       if (others.length === 0) return [finding];
       return [losesData(finding) ? foldLoss(finding, others, plans, plan, output) : foldOthers(finding, others, plan)];
     }
-    return { ...plan, objects: plan.objects.map((planned) => ({ ...planned, findings: planned.findings.flatMap(toProblems) })) };
+    return {
+      ...plan,
+      objects: plan.objects.map((planned) => ({ ...planned, findings: planned.findings.flatMap(toProblems) })),
+    };
   });
 }
 
 function isDeletion(finding: ObjectFinding<PlanFinding>): boolean {
   const { code } = finding;
-  return code === removesObject.code || code === reinstallsRelease.code || (code === recreatesObject.code && losesData(finding));
+  return (
+    code === removesObject.code ||
+    code === reinstallsRelease.code ||
+    (code === recreatesObject.code && losesData(finding))
+  );
 }
 
 function rankLoss({ verdict, dataLoss }: ObjectFinding<PlanFinding>): number {
@@ -94,8 +110,14 @@ function foldOthers(
 ): ObjectFinding<PlanFinding> {
   // A reinstall finding is on the HelmRelease but about its release's objects, so it does not count as another object.
   const count = others.filter(({ code }) => code !== reinstallsRelease.code).length;
-  const notes = [...(first.notes ?? []), ...(count === 0 ? [] : [`It also affects ${formatCount(count, "more object")}`])];
-  return { ...rewordFinding(first, { notes }), related: [...first.related, ...others.map((other) => toRelated(first, other, plan))] };
+  const notes = [
+    ...(first.notes ?? []),
+    ...(count === 0 ? [] : [`It also affects ${formatCount(count, "more object")}`]),
+  ];
+  return {
+    ...rewordFinding(first, { notes }),
+    related: [...first.related, ...others.map((other) => toRelated(first, other, plan))],
+  };
 }
 
 /** Turns `other` into related information of `first`. `plan` is that of `first`, and can locate only its own files. */
@@ -108,5 +130,9 @@ function toRelated(
   const unitSuffix = other.unitName === undefined || other.unitName === first.unitName ? "" : ` of ${other.unitName}`;
   const name = formatObjectKey(getSubject(other) ?? other.object) + unitSuffix;
   const message = other.detail === first.detail ? `the same for ${name}` : composeFindingHeadline(other);
-  return { file, range, message: composeMessageWithCommand({ message, command: other.dataLoss ? other.command : undefined }) };
+  return {
+    file,
+    range,
+    message: composeMessageWithCommand({ message, command: other.dataLoss ? other.command : undefined }),
+  };
 }

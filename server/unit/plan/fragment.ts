@@ -7,7 +7,8 @@ import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { DryRunReport, Plan, PredictedUnit } from "../types/plan.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
-export interface PlanFragment extends Partial<Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
+export interface PlanFragment
+  extends Partial<Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
   /** The texts that the fragment's locations refer to, by file. */
   readonly texts?: ReadonlyMap<string, string>;
 }

@@ -1,4 +1,7 @@
-/** Pairs the planned objects of a file with their manifests and live objects, for the checks that relate one object to another. */
+/**
+ * Pairs the planned objects of a file with their manifests and live objects, for the checks that relate one object to
+ * another.
+ */
 
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -50,9 +53,12 @@ export function linkObjects(
   objects: readonly PlannedObject[],
 ): LinkedObject[] {
   const manifestsByKey = new Map(
-    file.parts.flatMap((document, index) => analysis.listObjects(file, document).map((one) => [one.summary.key, { one, index }] as const)),
+    file.parts.flatMap((document, index) =>
+      analysis.listObjects(file, document).map((one) => [one.summary.key, { one, index }] as const),
+    ),
   );
-  const parse = ({ yamlDocument, objectIndex }: LocatedObject) => documentCache.document(yamlDocument).objects[objectIndex];
+  const parse = ({ yamlDocument, objectIndex }: LocatedObject) =>
+    documentCache.document(yamlDocument).objects[objectIndex];
   return objects.map((planned) => {
     const { one: located, index = -1 } = manifestsByKey.get(planned.object) ?? {};
     const rendered = build?.rendering.objects[index];
@@ -66,7 +72,8 @@ export function linkObjects(
       (source?.from === "cluster" ? source.namespace : stringAt(getLive(), "metadata", "namespace")) ??
       file.target.namespace;
 
-    const isHook = planned.hook !== undefined || (planned.unnamed !== undefined && planned.comparison?.hasHookAnnotation === true);
+    const isHook =
+      planned.hook !== undefined || (planned.unnamed !== undefined && planned.comparison?.hasHookAnnotation === true);
     let step: SequenceStep | undefined;
 
     function locate(pointer: string): FieldSite {
@@ -75,7 +82,11 @@ export function linkObjects(
       const plainFile = { ...settings, file: getPlanFileName(file), text: file.text };
       if (build === undefined && located !== undefined) {
         const { text, start } = located.yamlDocument;
-        return locateLazily(plainFile, { text, start }, { objectIndex: located.objectIndex, pointer, type, objectRange: planned.range });
+        return locateLazily(
+          plainFile,
+          { text, start },
+          { objectIndex: located.objectIndex, pointer, type, objectRange: planned.range },
+        );
       }
       const path = jsonPointerToFieldPath(getManifest() ?? getLive() ?? null, pointer, type);
       if (build === undefined) return { ...plainFile, path, range: planned.range, value: undefined };
@@ -83,7 +94,14 @@ export function linkObjects(
       const field = origin && !build.rendering.outside?.has(origin.file) ? origin : undefined;
       const { file: sourceFile, range } = field ? { file: field.file, range: field.key ?? field.value } : planned;
       const text = build.rendering.files.get(sourceFile) ?? "";
-      return { ...settings, path, file: sourceFile, text, range, value: field?.isDeclaration ? undefined : field?.value };
+      return {
+        ...settings,
+        path,
+        file: sourceFile,
+        text,
+        range,
+        value: field?.isDeclaration ? undefined : field?.value,
+      };
     }
 
     return {
@@ -91,7 +109,8 @@ export function linkObjects(
       key: { ...planned.object, namespace },
       isAbsent: status.state === "absent",
       getLinks: (isChanged) =>
-        (rendered ? undefined : located?.yamlDocument.links?.[located.objectIndex]) ?? readManifestLinks(getManifest(), isChanged),
+        (rendered ? undefined : located?.yamlDocument.links?.[located.objectIndex]) ??
+        readManifestLinks(getManifest(), isChanged),
       getStep: () =>
         (step ??= {
           object: planned.object,
@@ -106,7 +125,9 @@ export function linkObjects(
       isKnown: (pointer) =>
         !rendered?.unknownInputs?.some(
           ({ fields, incomplete, decidesExistence }) =>
-            decidesExistence || incomplete.includes(pointer) || fields.some((field) => `${pointer}/`.startsWith(`${field}/`)),
+            decidesExistence ||
+            incomplete.includes(pointer) ||
+            fields.some((field) => `${pointer}/`.startsWith(`${field}/`)),
         ),
     };
   });
@@ -124,14 +145,22 @@ interface FieldQuery {
  * Creates a site that parses its document only when its location is read, since few references get a finding. The site
  * keeps no reference to the session.
  */
-function locateLazily(file: Omit<FieldSite, "path" | "range" | "value">, document: DocumentText, query: FieldQuery): FieldSite {
+function locateLazily(
+  file: Omit<FieldSite, "path" | "range" | "value">,
+  document: DocumentText,
+  query: FieldQuery,
+): FieldSite {
   let place: Pick<FieldSite, "path" | "range" | "value"> | undefined;
   function findPlace({ objectIndex, pointer, type, objectRange }: FieldQuery): NonNullable<typeof place> {
     const object = maskDocumentSecrets(parseDocument(document.text)).objects[objectIndex];
     const path = jsonPointerToFieldPath(object?.value ?? null, pointer, type);
     const field = object && findFieldLocations(object, path, type).at(-1);
     if (field === undefined) return { path, range: objectRange, value: undefined };
-    return { path, range: shiftRange(field.key ?? field.value, document.start), value: shiftRange(field.value, document.start) };
+    return {
+      path,
+      range: shiftRange(field.key ?? field.value, document.start),
+      value: shiftRange(field.value, document.start),
+    };
   }
   const getPlace = (): NonNullable<typeof place> => (place ??= findPlace(query));
   return {

@@ -19,7 +19,8 @@ export function listOccurrences(plans: readonly Plan[]): readonly FindingOccurre
 /** The findings of a plan that the editor lists. They match the diagnostics that its files have when they are open. */
 export function listFindingsForEditor(plan: Plan): readonly PlanFinding[] {
   const { unit, objects, findings: unitFindings } = foldProblems([plan])[0] ?? plan;
-  // If none of an overlay's objects exists, it probably targets another cluster, so its missing namespace is not reported.
+  // If none of an overlay's objects exists, it probably targets another cluster, so its missing namespace is not
+  // reported.
   const isForOtherCluster = unit.source.kind !== "files" && objects.every(({ live }) => live?.state === "absent");
   return [...unitFindings, ...objects.flatMap(({ findings }) => limitInformationFindings(findings))].filter(
     ({ code }) => !isForOtherCluster || code !== namespaceMissing.code,

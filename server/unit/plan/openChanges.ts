@@ -18,7 +18,9 @@ export function selectUncountedFiles(files: readonly ChangedFile[] = []): readon
   return selectListedFiles(files).filter(({ status, isCountedInPlan }) => status !== "outOfScope" && !isCountedInPlan);
 }
 
-/** Such as "1 removed from the files, 2 changed files not checked". Empty if the plans' counts cover the whole change. */
+/**
+ * Such as "1 removed from the files, 2 changed files not checked". Empty if the plans' counts cover the whole change.
+ */
 export function describeOpenChanges(plans: readonly Plan[], files: readonly ChangedFile[] = []): string {
   const unapplied = plans.flatMap((plan) => plan.unapplied ?? []);
   const removedCount = unapplied.filter(({ change }) => change === "removed").length;
@@ -47,7 +49,9 @@ export function describeFileChange(changedFile: ChangedFile, getFileName: (file:
 
 function describeCascade({ cascade }: ChangedFile): readonly string[] {
   if (cascade === undefined) return [];
-  const [withData, others] = [cascade.withData, cascade.others].map((keys) => formatList(keys.map(formatObjectKey), maxNamedObjects));
+  const [withData, others] = [cascade.withData, cascade.others].map((keys) =>
+    formatList(keys.map(formatObjectKey), maxNamedObjects),
+  );
   const effects = [
     withData ? `may lose the data of ${withData}` : [],
     others ? `also deletes ${others}` : [],
@@ -59,6 +63,9 @@ function describeCascade({ cascade }: ChangedFile): readonly string[] {
 const maxNamedObjects = 5;
 
 export function describeUnappliedChange({ object, change, note }: UnappliedChange): string {
-  const outcome = change === "removed" ? "is no longer in the files, and stays in the cluster" : "is edited, and the edit is not applied";
+  const outcome =
+    change === "removed"
+      ? "is no longer in the files, and stays in the cluster"
+      : "is edited, and the edit is not applied";
   return note ?? `${formatObjectKey(object)} ${outcome}`;
 }

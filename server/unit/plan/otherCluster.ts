@@ -1,12 +1,24 @@
-/** Plans a unit that is for another cluster. Its objects stay in the plan and count as not checked, so that it is never an all-clear. */
+/**
+ * Plans a unit that is for another cluster. Its objects stay in the plan and count as not checked, so that it is never
+ * an all-clear.
+ */
 import { formatList } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
-import { adviseOnOtherCluster, getToolProfile, type NotCheckedReason, type OtherCluster } from "../../repository/deployers/public.ts";
+import {
+  adviseOnOtherCluster,
+  getToolProfile,
+  type NotCheckedReason,
+  type OtherCluster,
+} from "../../repository/deployers/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
 
 /** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */
 export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = false): PredictedUnit {
-  const notChecked: NotCheckedReason = { cause: "other-target", reason: placement.reason, nextStep: adviseOnOtherCluster(placement) };
+  const notChecked: NotCheckedReason = {
+    cause: "other-target",
+    reason: placement.reason,
+    nextStep: adviseOnOtherCluster(placement),
+  };
   const action = placement.isChosenByUser ? "outOfScope" : "notChecked";
   const objects = plan.objects.flatMap((planned): PlannedObject | readonly never[] => {
     const { object, file, range, removal, live } = planned;

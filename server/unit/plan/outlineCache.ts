@@ -1,6 +1,7 @@
 /**
- * Keeps the planned objects of unchanged documents, so that summarizing a long file after a keystroke plans one document. An edit above a
- * document moves it, so the cached locations are only good for plans whose locations are not read.
+ * Keeps the planned objects of unchanged documents, so that summarizing a long file after a keystroke plans one
+ * document. An edit above a document moves it, so the cached locations are only good for plans whose locations are not
+ * read.
  */
 import type { DocumentAnalysis } from "../analysis/analysis.ts";
 import type { LocatedObject, YamlDocument } from "../openFiles/openFile.ts";
@@ -22,7 +23,9 @@ export function recallOutline(
   analysis: DocumentAnalysis | undefined,
 ): readonly PlannedObject[] | undefined {
   const outline = outlinesByDocument.get(document);
-  return outline !== undefined && outline.analysis === analysis && !outline.locatedObjects.some(getDryRun) ? outline.objects : undefined;
+  return outline !== undefined && outline.analysis === analysis && !outline.locatedObjects.some(getDryRun)
+    ? outline.objects
+    : undefined;
 }
 
 /** Call only for a document with no skipped parts, since a reason for skipping may quote a line number that moves. */

@@ -5,7 +5,13 @@ import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails, releaseBlocked, removesField } from "../../checks/rules/public.ts";
 import { toolPathEnvVariables } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, describeOnlyRelease, getObjectId, getToolProfile, type UnitDecision } from "../../repository/deployers/public.ts";
+import {
+  type ApplyUnit,
+  describeOnlyRelease,
+  getObjectId,
+  getToolProfile,
+  type UnitDecision,
+} from "../../repository/deployers/public.ts";
 import {
   findFieldSource,
   gapCauseByRefusalCode,
@@ -74,7 +80,11 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
 }
 
 /** Marks the release's hooks, each with what the deployer does to an existing object of its name. */
-function withHookActions({ sources }: PlanContext, build: UnitBuild, objects: readonly PlannedObject[]): readonly PlannedObject[] {
+function withHookActions(
+  { sources }: PlanContext,
+  build: UnitBuild,
+  objects: readonly PlannedObject[],
+): readonly PlannedObject[] {
   const hooksByKey = new Map(predictReleaseHooks(build, sources).map((hook) => [getObjectId(hook.key), hook]));
   if (hooksByKey.size === 0) return objects;
   return objects.map((object) => {
@@ -82,17 +92,31 @@ function withHookActions({ sources }: PlanContext, build: UnitBuild, objects: re
     if (hook === undefined) return object;
     if (object.action !== "create") return { ...object, hook: { isCounted: true } };
     // A hook that fails is already counted through its finding, which fails the whole unit.
-    return { ...object, action: hook.action, hook: { isCounted: hook.finding !== undefined && hook.action !== "fail" } };
+    return {
+      ...object,
+      action: hook.action,
+      hook: { isCounted: hook.finding !== undefined && hook.action !== "fail" },
+    };
   });
 }
 
 function noteOnlyRelease({ release }: UnitBuild): readonly string[] {
-  return release?.isOnlyInCluster ? [`${describeOnlyRelease(release)}. To use another, or values, name it in .field-ownership.yaml`] : [];
+  return release?.isOnlyInCluster
+    ? [`${describeOnlyRelease(release)}. To use another, or values, name it in .field-ownership.yaml`]
+    : [];
 }
 
-/** Explains differences that may come only from the version of Helm. A release that was last applied client-side is taken for Helm 3's. */
-function noteOtherHelmMajor({ rendering: { helmMajor }, release }: UnitBuild, objects: readonly PlannedObject[]): readonly string[] {
-  const changedObject = objects.find(({ action, readableRelease }) => action === "update" && readableRelease !== undefined);
+/**
+ * Explains differences that may come only from the version of Helm. A release that was last applied client-side is
+ * taken for Helm 3's.
+ */
+function noteOtherHelmMajor(
+  { rendering: { helmMajor }, release }: UnitBuild,
+  objects: readonly PlannedObject[],
+): readonly string[] {
+  const changedObject = objects.find(
+    ({ action, readableRelease }) => action === "update" && readableRelease !== undefined,
+  );
   const { applier } = changedObject ?? {};
   if (helmMajor === undefined || !applier?.decided || release?.upgradeFlags?.serverSide !== undefined) return [];
   const releaseMajor = applier.with === "helm3" ? 3 : 4;
@@ -116,8 +140,9 @@ export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: Rendered
 }
 
 /**
- * Reports when the prediction depends on a release's stored values: `helm upgrade` without values reuses them, and only the release Secret
- * holds them. Reports nothing if the chart's defaults already render the live objects and only Helm wrote to those.
+ * Reports when the prediction depends on a release's stored values: `helm upgrade` without values reuses them, and only
+ * the release Secret holds them. Reports nothing if the chart's defaults already render the live objects and only Helm
+ * wrote to those.
  */
 function reportStoredHelmValues(
   { unit, release, rendering }: UnitBuild,
@@ -125,8 +150,10 @@ function reportStoredHelmValues(
   hasDeletions: boolean,
 ): Required<Pick<Plan, "notes" | "gaps">> {
   const emptyReport = { notes: [], gaps: [] };
-  if (!getToolProfile(unit).charts.reusesStoredValues || release === undefined || rendering.storedValues === undefined) return emptyReport;
-  if (rendering.storedValues === "read") return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
+  if (!getToolProfile(unit).charts.reusesStoredValues || release === undefined || rendering.storedValues === undefined)
+    return emptyReport;
+  if (rendering.storedValues === "read")
+    return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
   if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
   if (rendering.storedValues === "discarded") {
     const removesFields = objects.some(({ findings }) => findings.some(({ code }) => code === removesField.code));
@@ -134,7 +161,8 @@ function reportStoredHelmValues(
     return hasDeletions || removesFields ? { notes: [note], gaps: [] } : emptyReport;
   }
   const nextStep = `Use --read-release, or give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
-  // The chart's defaults match what another field manager set, so only the stored values can tell whether Helm will conflict with it.
+  // The chart's defaults match what another field manager set, so only the stored values can tell whether Helm will
+  // conflict with it.
   const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
   if (takenOverObject !== undefined) {
     const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
@@ -144,7 +172,8 @@ function reportStoredHelmValues(
     (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
   if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
   const reason = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
-  // A difference from the cluster may come from a stored value, and the upgrade would then not make that change. A deletion has a warning.
+  // A difference from the cluster may come from a stored value, and the upgrade would then not make that change. A
+  // deletion has a warning.
   const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
   if (!isDifferent || !mayReadValues(release, rendering)) return { notes: [`${reason}. ${nextStep}`], gaps: [] };
   const shortReason = "Helm's last release and its values were not read";
@@ -153,12 +182,16 @@ function reportStoredHelmValues(
 
 /** The templates of a fetched or packed chart, and those of dependencies, are not among the rendering's files. */
 function mayReadValues({ remote, chart }: Release, { files }: Rendering): boolean {
-  return remote !== undefined || chart.endsWith(".tgz") || [...files.values()].some((text) => /\bValues\b|^dependencies:/m.test(text));
+  return (
+    remote !== undefined ||
+    chart.endsWith(".tgz") ||
+    [...files.values()].some((text) => /\bValues\b|^dependencies:/m.test(text))
+  );
 }
 
 /**
- * Lists a gap for each key that a live Secret lacks. Many charts generate passwords on the first install only, and fail an upgrade that
- * would need a new one.
+ * Lists a gap for each key that a live Secret lacks. Many charts generate passwords on the first install only, and fail
+ * an upgrade that would need a new one.
  */
 function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps"] {
   if (!objects.some(({ readableRelease }) => readableRelease !== undefined)) return [];
@@ -183,7 +216,10 @@ export function planRenderProblems(
   return { findings, gaps: listRenderGaps(renderedUnit, findings) };
 }
 
-/** Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be rendered. A problem that `findings` report as an error needs none. */
+/**
+ * Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be
+ * rendered. A problem that `findings` report as an error needs none.
+ */
 function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFinding[]): Plan["gaps"] {
   const { unit, rendering } = renderedUnit;
   if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
@@ -198,7 +234,10 @@ function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFindi
     nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],
     ...locateRenderProblem(unit, refusal),
   }));
-  return [...problemGaps, ...(rendering.staleSources ?? []).map((source): Gap => ({ cause: "stale", ...source, ...unit.declaredAt }))];
+  return [
+    ...problemGaps,
+    ...(rendering.staleSources ?? []).map((source): Gap => ({ cause: "stale", ...source, ...unit.declaredAt })),
+  ];
 }
 
 /** Creates the gap for a unit that is declared but was not rendered. */
@@ -210,7 +249,12 @@ export function createUnrenderedGap({ source, declaredAt, name }: ApplyUnit): Ga
       nextStep: "Run Check Workspace",
       ...declaredAt,
     };
-  return { cause: source.cause, reason: source.reason, nextStep: source.nextStep ?? renderYourselfAdvice, ...declaredAt };
+  return {
+    cause: source.cause,
+    reason: source.reason,
+    nextStep: source.nextStep ?? renderYourselfAdvice,
+    ...declaredAt,
+  };
 }
 
 const renderYourselfAdvice = "Render it yourself and pipe the result into: kubectl ownership check -f -";

@@ -21,13 +21,21 @@ export function planChartCrds(
   const isServerSide = objects.some(({ applier }) => applier?.decided && applier.with === "server-side");
   // Helm 3 skips a CRD that exists. Server-side, Helm 4 applies it on an install, and Flux forces it on an upgrade too.
   const appliesExistingCrds = unit.deployer === undefined && isServerSide;
-  const overwritesCrds = getToolProfile(unit).charts.overwritesCrds === true && (isServerSide || build.release?.upgradesCrds === "replace");
+  const overwritesCrds =
+    getToolProfile(unit).charts.overwritesCrds === true && (isServerSide || build.release?.upgradesCrds === "replace");
 
   function planCrdWrite({ key, value }: ChartCrd, live?: LiveObject): PlannedObject {
     const { type } = sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind);
     const object = isMap(live?.object) ? new Map(live.object).set("spec", mergeCrdSpec(live.object, value)) : value;
     const stateAfter = { object, managedFields: live?.managedFields ?? [] };
-    const states = { before: live, after: stateAfter, type, names: file.names, isUnknown: () => false, locate: () => undefined };
+    const states = {
+      before: live,
+      after: stateAfter,
+      type,
+      names: file.names,
+      isUnknown: () => false,
+      locate: () => undefined,
+    };
     return {
       object: key,
       action: live === undefined ? "create" : "update",
@@ -62,7 +70,11 @@ export function planChartCrds(
     if (overwritesCrds && hasOtherSpec(crd.value, liveAnswer.live.object)) return planCrdWrite(crd, liveAnswer.live);
     if (appliesExistingCrds && !isSatisfiedByLive(crdWithoutStatus, liveAnswer.live.object)) {
       const reason = "Helm 4 applies it over the cluster's different one, which may conflict";
-      return planAsNotChecked({ cause: "unsupported", reason, nextStep: "Try it with kubectl apply --server-side --dry-run=server" });
+      return planAsNotChecked({
+        cause: "unsupported",
+        reason,
+        nextStep: "Try it with kubectl apply --server-side --dry-run=server",
+      });
     }
     const [dependentObject] = crd.dependents;
     if (dependentObject === undefined) return [];
@@ -79,14 +91,20 @@ export function planChartCrds(
  */
 function hasOtherSpec(crd: Value, live: Value): boolean {
   const [spec = null, liveSpec] = [crd, live].map((object) => valueAt(object, "spec"));
-  return !isSatisfiedByLive(spec, liveSpec) || !isSatisfiedByLive(valueAt(liveSpec, "versions") ?? null, valueAt(spec, "versions"));
+  return (
+    !isSatisfiedByLive(spec, liveSpec) ||
+    !isSatisfiedByLive(valueAt(liveSpec, "versions") ?? null, valueAt(spec, "versions"))
+  );
 }
 
 /** The chart's spec over the live one, which keeps the server's defaults. */
 function mergeCrdSpec(live: Value, crd: Value): Value {
   const [liveSpec, spec] = [live, crd].map((object) => valueAt(object, "spec"));
   if (!isMap(liveSpec) || !isMap(spec)) return spec ?? null;
-  return new Map([...liveSpec, ...[...spec].filter(([key, field]) => key === "versions" || !isSatisfiedByLive(field, liveSpec.get(key)))]);
+  return new Map([
+    ...liveSpec,
+    ...[...spec].filter(([key, field]) => key === "versions" || !isSatisfiedByLive(field, liveSpec.get(key))),
+  ]);
 }
 
 const applyCrdsAdvice = "Apply the chart's crds/ first";

@@ -9,8 +9,8 @@ import type { PlannedObject, PlanOptions } from "../types/plan.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
 /**
- * Plans the objects that the apply prunes. `appliedFile` is the analyzed manifest or rendering, and `texts` holds the unit's source files
- * by path.
+ * Plans the objects that the apply prunes. `appliedFile` is the analyzed manifest or rendering, and `texts` holds the
+ * unit's source files by path.
  */
 export function planDeletions(
   context: PlanContext,
@@ -21,11 +21,15 @@ export function planDeletions(
   const removals = context.sources.pruning.getRemovals(appliedFile);
   if (removals === undefined) return {};
   const objects = planRemovedObjects(context, appliedFile, removals, texts, options);
-  const outcomes = removals.gaps.length === 0 ? [] : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
+  const outcomes =
+    removals.gaps.length === 0
+      ? []
+      : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
   // If no object could be checked, the plan already says so and needs no deletion gap. An RBAC denial does not count:
   // it concerns one kind, which may be out of scope.
   const isNothingChecked =
-    outcomes.length > 0 && outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");
+    outcomes.length > 0 &&
+    outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");
   if (isNothingChecked) return { objects };
   const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
   return { objects, gaps: removals.gaps.map((gap) => toDeletionGap(gap, location)) };
@@ -45,7 +49,9 @@ export function planRemovedObjects(
 ): readonly PlannedObject[] {
   const expectedRemovals = new Set(removals.expected);
   // The status item names lost data, so keep those findings even with `objectFindings: false`.
-  const reported = new Set(removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)));
+  const reported = new Set(
+    removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)),
+  );
   const filesByPath = new Map(
     [...new Set([...reported].map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
   );
@@ -77,7 +83,9 @@ export function planRemovedObjects(
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
       findings,
-      ...(stateBefore && { states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined } }),
+      ...(stateBefore && {
+        states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined },
+      }),
     };
   });
 }

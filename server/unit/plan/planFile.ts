@@ -1,4 +1,7 @@
-/** Plans the objects of an analyzed file. A source map says where they are written: for a plain manifest, in the file itself. */
+/**
+ * Plans the objects of an analyzed file. A source map says where they are written: for a plain manifest, in the file
+ * itself.
+ */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
@@ -19,7 +22,10 @@ import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
 import { predictBeforeAfterStates } from "./states.ts";
 
-/** Maps positions in the analyzed text to the user's source files. `document` is the index of a YAML document in the analyzed text. */
+/**
+ * Maps positions in the analyzed text to the user's source files. `document` is the index of a YAML document in the
+ * analyzed text.
+ */
 export interface SourceMap {
   readonly texts: ReadonlyMap<string, string>;
   locateObject(document: number, range: Range): SourceLocation;
@@ -55,11 +61,16 @@ export function planFile(
       ...(dryRunReport && { verified: dryRunReport }),
     };
     if (options.detailsFor?.(plannedObject) === false) return plannedObject;
-    const snapshot = options.states || options.snapshots ? analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex] : undefined;
+    const snapshot =
+      options.states || options.snapshots
+        ? analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex]
+        : undefined;
     return {
       ...plannedObject,
       ...(snapshot &&
-        options.states && { states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)) }),
+        options.states && {
+          states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)),
+        }),
       ...(snapshot && options.snapshots && { snapshot }),
     };
   }
@@ -88,10 +99,21 @@ export function planFile(
           : skipReasonsByOffset.get(object.range.start + yamlDocument.start);
       attachedReasons.add(reason);
       const objectFindings = findings.filter(({ item }) => item === object.objectIndex);
-      objects.push(planObject(object, document, reason === undefined ? outcome : toNamelessObjectOutcome(outcome, reason), objectFindings));
+      objects.push(
+        planObject(
+          object,
+          document,
+          reason === undefined ? outcome : toNamelessObjectOutcome(outcome, reason),
+          objectFindings,
+        ),
+      );
     }
     if (isOutline && skipReasons.length === 0)
-      rememberOutline(yamlDocument, { analysis: analyzedDocuments[document], locatedObjects, objects: objects.slice(firstIndex) });
+      rememberOutline(yamlDocument, {
+        analysis: analyzedDocuments[document],
+        locatedObjects,
+        objects: objects.slice(firstIndex),
+      });
     return skipReasons.flatMap((skipReason) =>
       attachedReasons.has(skipReason) ? [] : { ...skipReason, ...sourceMap.locateObject(document, skipReason.range) },
     );
@@ -105,7 +127,9 @@ export function planFile(
       ...objects.filter(({ caveats }) => caveats?.length).flatMap(listCaveatGaps),
     ],
     notes: [
-      ...(objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live") ? [estimatedRemovalsNote] : []),
+      ...(objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live")
+        ? [estimatedRemovalsNote]
+        : []),
       ...noteMissingSchemas(objects),
     ],
     leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),
@@ -117,7 +141,8 @@ export function planFile(
 /** Notes the new objects without a schema in a simulated cluster. A real cluster would have supplied their CRDs. */
 function noteMissingSchemas(objects: readonly PlannedObject[]): readonly string[] {
   const kinds = objects.flatMap(({ object, action, schemaSource, live }) => {
-    const isSimulated = live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated;
+    const isSimulated =
+      live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated;
     return isSimulated && schemaSource === "deduced" && action === "create" ? object.kind : [];
   });
   const subject = `${formatCount(kinds.length, "new object")} had no schema (${formatList([...new Set(kinds)])})`;
@@ -135,7 +160,8 @@ function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): r
 }
 
 /** Helm 3 removes fields based on its last release, which the live object doesn't reveal. */
-export const estimatedRemovalsNote = "removed fields are estimated, since Helm's last release was not read. Read it with --read-release";
+export const estimatedRemovalsNote =
+  "removed fields are estimated, since Helm's last release was not read. Read it with --read-release";
 
 /** Marks an outcome as failed because the server rejected the dry run, which overrides the prediction. */
 function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {
@@ -145,10 +171,13 @@ function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectO
 const pipeManifestAdvice = "Pipe the final manifest into: kubectl ownership check -f -";
 
 /**
- * Adjusts the outcome of an object that cannot be looked up by name. A hook or an object with a generated name is created on every apply. A
- * name with a placeholder could be any object, so it is not checked.
+ * Adjusts the outcome of an object that cannot be looked up by name. A hook or an object with a generated name is
+ * created on every apply. A name with a placeholder could be any object, so it is not checked.
  */
-function toNamelessObjectOutcome({ notChecked: _, ...outcome }: ObjectOutcome, { reason, cause }: SkippedDocument): ObjectOutcome {
+function toNamelessObjectOutcome(
+  { notChecked: _, ...outcome }: ObjectOutcome,
+  { reason, cause }: SkippedDocument,
+): ObjectOutcome {
   const unnamedOutcome = { ...outcome, unnamed: reason, notJudged: [] };
   if (outcome.action === "fail") return unnamedOutcome;
   return cause
@@ -164,7 +193,12 @@ function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): Sour
     locateObject: (_, range) => ({ file, range }),
     locateField(document, { object, kind }, path) {
       const fieldLocation = findFieldLocations(object, path, kind.type).at(-1);
-      return fieldLocation && { file, range: shiftRange(fieldLocation.key ?? fieldLocation.value, documentOffsets[document] ?? 0) };
+      return (
+        fieldLocation && {
+          file,
+          range: shiftRange(fieldLocation.key ?? fieldLocation.value, documentOffsets[document] ?? 0),
+        }
+      );
     },
     locateFinding: (finding) => ({
       ...finding,

@@ -20,7 +20,12 @@ import { listFindings } from "./summary.ts";
  */
 export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFinding): boolean {
   if (code === deployerOption.code && verdict === "note" && severity === "information") return false;
-  return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails" && code !== unusedFile.code;
+  return (
+    (severity === "warning" || severity === "information") &&
+    dataLoss !== true &&
+    verdict !== "fails" &&
+    code !== unusedFile.code
+  );
 }
 
 /** The positions that tools quote in their errors: "web.yaml:5:17", "line 5" and "column 17". */
@@ -28,7 +33,14 @@ const positionPattern = /(?<=\.(?:ya?ml|json|tpl|txt|gotmpl)):\d{1,7}(?::\d{1,7}
 
 /** Identifies a finding by what it says, which stays the same when its line moves. */
 function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): string {
-  return JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail.replace(positionPattern, "")]);
+  return JSON.stringify([
+    code,
+    object?.kind,
+    object?.namespace,
+    object?.name,
+    printPath(path),
+    detail.replace(positionPattern, ""),
+  ]);
 }
 
 /** `basePlan` is the plan of the base, against the cluster simulated from it or against the same cluster as `plan`. */
@@ -61,7 +73,9 @@ export function findOldErrors(plan: Plan, basePlan: Plan, base: Revision): Reado
   const groupErrors = (side: Plan) => groupBy(listFindings([side]).filter(isError), identify);
   const formerErrorsById = groupErrors(basePlan);
   return new Set(
-    [...groupErrors(plan)].flatMap(([id, errors]) => (errors.length <= (formerErrorsById.get(id)?.length ?? 0) ? errors : [])),
+    [...groupErrors(plan)].flatMap(([id, errors]) =>
+      errors.length <= (formerErrorsById.get(id)?.length ?? 0) ? errors : [],
+    ),
   );
 }
 

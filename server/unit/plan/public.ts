@@ -1,6 +1,13 @@
 /** What other groups may use of this folder: assembling, summarizing and wording plans. */
 
-export { describeDataLoss, findDataLoss, findRestatedLosses, getSubject, isCertainLoss, losesData } from "./dataLoss.ts";
+export {
+  describeDataLoss,
+  findDataLoss,
+  findRestatedLosses,
+  getSubject,
+  isCertainLoss,
+  losesData,
+} from "./dataLoss.ts";
 export { isCertainFailure, isDeferred, isUncertain, markUnknown } from "./fate.ts";
 export { foldProblems } from "./foldProblems.ts";
 export { assemblePlan } from "./fragment.ts";

@@ -13,12 +13,14 @@ export function redactSecrets(text: string): string {
 
 function redactDocument(text: string): string {
   const { kind, objects } = parseDocument(text);
-  if (kind !== "objects") return mayBeSecret(text) ? replaceWithDots(text, { shownRanges: [], hiddenRanges: [] }) : text;
+  if (kind !== "objects")
+    return mayBeSecret(text) ? replaceWithDots(text, { shownRanges: [], hiddenRanges: [] }) : text;
   const ranges: RedactionRanges = { shownRanges: [], hiddenRanges: [] };
   let holdsSecret = false;
   for (const { source, value } of objects) {
     const maskedValue = maskSecret(value, String, mentionsSecretKind(source.root));
-    if (maskedValue === value) ranges.shownRanges.push({ start: findItemStart(text, source.root.start), end: source.root.end });
+    if (maskedValue === value)
+      ranges.shownRanges.push({ start: findItemStart(text, source.root.start), end: source.root.end });
     else {
       holdsSecret = true;
       collectRedactionRanges(source.root, value, maskedValue, ranges);
@@ -35,8 +37,8 @@ function findItemStart(text: string, start: number): number {
 }
 
 /**
- * Guesses whether text that cannot be parsed as an object may hold a Secret. An escape sequence in a quoted `kind` counts, since it could
- * stand for any letter.
+ * Guesses whether text that cannot be parsed as an object may hold a Secret. An escape sequence in a quoted `kind`
+ * counts, since it could stand for any letter.
  */
 function mayBeSecret(text: string): boolean {
   return /\bSecret\b|[sS]tring[dD]ata|secretGenerator/.test(text) || /\bkind\b.{0,100}(?:secret|\\)/i.test(text);
@@ -58,7 +60,8 @@ function collectRedactionRanges(node: YamlNode, value: Value, maskedValue: Value
       const originalChild = value.get(name);
       const maskedChild = maskedValue.get(name);
       // Include the key's colon.
-      if (key !== undefined && maskedChild !== undefined) ranges.shownRanges.push({ start: key.start, end: key.end + 1 });
+      if (key !== undefined && maskedChild !== undefined)
+        ranges.shownRanges.push({ start: key.start, end: key.end + 1 });
       if (originalChild !== undefined && maskedChild !== undefined && lastEntryByKey.get(name) === entry)
         collectRedactionRanges(child, originalChild, maskedChild, ranges);
       else hideAliasTargets(child, ranges);

@@ -1,6 +1,6 @@
 /**
- * Redacts chart values for code frames. Any value may end up in a Secret, so only those that findings refer to are shown, both in values
- * files and inside other documents. Invariant: every character keeps its offset.
+ * Redacts chart values for code frames. Any value may end up in a Secret, so only those that findings refer to are
+ * shown, both in values files and inside other documents. Invariant: every character keeps its offset.
  */
 import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
@@ -18,10 +18,12 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
     const start = end;
     end += document.length;
     const documentFindings = findings.filter(({ range }) => start <= range.start && range.start < end);
-    // Like a values file, a kustomization is not a Kubernetes object, but it holds chart values only under `valuesInline`.
+    // Like a values file, a kustomization is not a Kubernetes object, but it holds chart values only under
+    // `valuesInline`.
     const { kind, objects } = parseDocument(document);
     // A document that does not parse may be anything, and values may hold templates.
-    const mayBeValues = kind === "other" || kind === "broken" || (kind === "template" && !/[\\/]templates[\\/]/.test(file));
+    const mayBeValues =
+      kind === "other" || kind === "broken" || (kind === "template" && !/[\\/]templates[\\/]/.test(file));
     const isValuesFile = mayBeValues && !kustomizationNames.includes(path.basename(file));
     const configuresOtherObjects = documentFindings.some(
       ({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind),
@@ -37,8 +39,8 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
 }
 
 /**
- * Whether a finding is caused by the value at its range. Other findings are placed at the top of the values file and must not reveal the
- * value there.
+ * Whether a finding is caused by the value at its range. Other findings are placed at the top of the values file and
+ * must not reveal the value there.
  */
 function isCausedByValueAtRange({ range, code, causeValue }: FindingRange): boolean {
   return range.start !== range.end && (code !== "removes-object" || causeValue === "empty");
@@ -54,7 +56,8 @@ function redactExceptFindings(text: string, offset: number, findings: readonly F
     const start = nextLineStart;
     nextLineStart += line.length + 1;
     const lineFindings = findings.filter(({ range }) => start <= range.start && range.start < nextLineStart);
-    if (lineFindings.length === 0 || lineFindings.some(({ object }) => object.kind === "Secret")) return line.replace(/\S/g, " ");
+    if (lineFindings.length === 0 || lineFindings.some(({ object }) => object.kind === "Secret"))
+      return line.replace(/\S/g, " ");
     return redactExceptEntriesAt(
       line,
       lineFindings.map(({ range }) => range.start - start),
@@ -64,12 +67,15 @@ function redactExceptFindings(text: string, offset: number, findings: readonly F
 }
 
 /**
- * Redacts a line except for the entries that start at `columns`. A line can hold several values if it has a flow collection, an escaped
- * document or a comment.
+ * Redacts a line except for the entries that start at `columns`. A line can hold several values if it has a flow
+ * collection, an escaped document or a comment.
  */
 function redactExceptEntriesAt(line: string, columns: readonly number[]): string {
   if (!/[{[,#\\]/.test(line)) return line;
-  const shownRanges = columns.map((start) => ({ start, end: start + (scalarEntryPattern.exec(line.slice(start))?.[0].length ?? 0) }));
+  const shownRanges = columns.map((start) => ({
+    start,
+    end: start + (scalarEntryPattern.exec(line.slice(start))?.[0].length ?? 0),
+  }));
   return line.replace(/\S/g, (character, column: number) =>
     shownRanges.some(({ start, end }) => start <= column && column < end) ? character : "•",
   );

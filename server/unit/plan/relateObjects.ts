@@ -32,22 +32,31 @@ export async function relateObjects(
     objects.some(({ planned }) => planned.action === "unchanged") &&
     objects.every(({ planned }) => planned.action === "unchanged" || planned.unnamed !== undefined);
   const isAtRest =
-    isUnaffected || isInSync || startsNothing(config.decision) || (build && placements.findOtherCluster(build.file)) !== undefined;
+    isUnaffected ||
+    isInSync ||
+    startsNothing(config.decision) ||
+    (build && placements.findOtherCluster(build.file)) !== undefined;
   const links = await readUnitLinks(objects, live, isAtRest);
   if (isAtRest) return { ...plan, links };
   let sequence: ApplySequence | undefined;
   const listSteps = () => objects.map(({ getStep }) => getStep());
   const getSequence = (): ApplySequence | undefined =>
-    (sequence ??= createSequence ? createSequence(config, listSteps()) : build?.release && createHelmSequence(listSteps()));
+    (sequence ??= createSequence
+      ? createSequence(config, listSteps())
+      : build?.release && createHelmSequence(listSteps()));
   // An uninstall deletes the predecessors first.
-  const collisions = config.decision?.uninstall ? [] : await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
+  const collisions = config.decision?.uninstall
+    ? []
+    : await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
   const findings = [
     ...collisions.map(({ finding }) => finding),
     ...(await findEarlyReferences(objects, links, getSequence, live, plan.unit.name)),
   ];
   if (findings.length === 0) return { ...plan, links };
   const findingsByName = groupBy(findings, ({ object }) => object.name);
-  const collidingKeys = new Set(collisions.flatMap(({ finding, predecessor }) => [finding.object, predecessor?.planned.object]));
+  const collidingKeys = new Set(
+    collisions.flatMap(({ finding, predecessor }) => [finding.object, predecessor?.planned.object]),
+  );
   const addFindings = (planned: PlannedObject): PlannedObject =>
     (findingsByName.get(planned.object.name) ?? [])
       .filter(({ object }) => object === planned.object)

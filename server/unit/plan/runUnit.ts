@@ -1,6 +1,6 @@
 /**
- * Runs one predicted unit by `Deployer.run`, and records the fate of each object. The prediction is left as it is, so a commit can run a
- * unit again.
+ * Runs one predicted unit by `Deployer.run`, and records the fate of each object. The prediction is left as it is, so a
+ * commit can run a unit again.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
@@ -40,11 +40,15 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
   if (settings === undefined) return unit;
   const steps = new Map(unit.objects.map((object) => [object, toStep(object)]));
   // A file that is planned alone is only part of its unit, so use its deployer's decision only if nothing starts.
-  const fileDecision = run === undefined && startsNothing(decision) && decision?.cause !== "unchanged" ? decision : undefined;
+  const fileDecision =
+    run === undefined && startsNothing(decision) && decision?.cause !== "unchanged" ? decision : undefined;
   const obstacle = hold ? { ...hold.decision, ...(isCompared && { verdict: "blocked" as const }) } : fileDecision;
   const result = obstacle
     ? leaveUnstarted(unit.unit.name, obstacle)
-    : run?.({ controller, commit: controller?.commit, decision }, { ...describeUnit(unit, steps), failsToBuild: willUnitFail(unit) });
+    : run?.(
+        { controller, commit: controller?.commit, decision },
+        { ...describeUnit(unit, steps), failsToBuild: willUnitFail(unit) },
+      );
   if (result === undefined) return unit;
   const { objects, findings } = recordRun(unit, steps, result, settings);
   // If nothing starts, the reason comes first, and replaces the earlier `deferredApply` findings.
@@ -75,7 +79,10 @@ interface ComparisonInputs extends UnitFacts, Pick<UnitSteps, "now"> {
  * Runs an Argo CD Application while its live objects are available. Objects that are deleted by cascade are left out,
  * since its diff does not include them.
  */
-export function runComparedUnit(unit: PredictedUnit, { config, settings, getLiveObject, ...facts }: ComparisonInputs): PredictedUnit {
+export function runComparedUnit(
+  unit: PredictedUnit,
+  { config, settings, getLiveObject, ...facts }: ComparisonInputs,
+): PredictedUnit {
   const comparedObjects = unit.objects.filter(({ removal }) => removal?.owner === undefined);
   const steps = new Map(comparedObjects.map((object) => [object, toStep(object, getLiveObject)]));
   const result = findDeployer(config)?.run?.(config, {
@@ -86,7 +93,12 @@ export function runComparedUnit(unit: PredictedUnit, { config, settings, getLive
   });
   if (result === undefined) return unit;
   const { objects, findings } = recordRun(unit, steps, result, settings);
-  return { ...unit, ...(result.decision && { decision: result.decision }), objects, findings: [...unit.findings, ...findings] };
+  return {
+    ...unit,
+    ...(result.decision && { decision: result.decision }),
+    objects,
+    findings: [...unit.findings, ...findings],
+  };
 }
 
 function runFailedBuild(unit: PredictedUnit): PredictedUnit {
@@ -94,7 +106,8 @@ function runFailedBuild(unit: PredictedUnit): PredictedUnit {
   // A syntax error that stops the build is reported as such, without a finding.
   const hasSyntaxError = unit.leftOut.some(({ broken, file }) => broken && unit.gaps.some((gap) => gap.file === file));
   if (!willUnitFail(unit) && !hasSyntaxError) return unit;
-  const { decision } = findDeployer({ controller })?.run?.({ controller }, { ...describeUnit(unit, new Map()), failsToBuild: true }) ?? {};
+  const { decision } =
+    findDeployer({ controller })?.run?.({ controller }, { ...describeUnit(unit, new Map()), failsToBuild: true }) ?? {};
   const objects = unit.objects.map((object) => withFate(object, stopByFailure(toStep(object))));
   return decision === undefined ? unit : { ...unit, decision, objects };
 }
@@ -108,7 +121,8 @@ function describeUnit({ unit: { name, parent }, gaps }: PredictedUnit, steps: St
 
 function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiveObject"]): ApplyStep {
   const { object, action, removal, unnamed, comparison, live, hook, otherWrites } = planned;
-  const isHook = hook !== undefined || (unnamed !== undefined && action !== "notChecked" && comparison?.hasHookAnnotation === true);
+  const isHook =
+    hook !== undefined || (unnamed !== undefined && action !== "notChecked" && comparison?.hasHookAnnotation === true);
   return {
     object,
     action,
@@ -126,16 +140,29 @@ function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiv
 }
 
 /** Returns the unit's objects with their fates, and the findings of the run. */
-function recordRun(unit: PredictedUnit, steps: Steps, run: UnitRun, settings: RuleSettings): Pick<PredictedUnit, "objects" | "findings"> {
-  const removalsById = new Map(unit.objects.flatMap((object) => (object.removal ? [[getObjectId(object.object), object] as const] : [])));
+function recordRun(
+  unit: PredictedUnit,
+  steps: Steps,
+  run: UnitRun,
+  settings: RuleSettings,
+): Pick<PredictedUnit, "objects" | "findings"> {
+  const removalsById = new Map(
+    unit.objects.flatMap((object) => (object.removal ? [[getObjectId(object.object), object] as const] : [])),
+  );
   /** An object without a step shares the fate of the removed object that deployed it. */
   function findDecidingStep(object: PlannedObject): ApplyStep | undefined {
-    const owner = steps.has(object) ? undefined : object.removal?.owner && removalsById.get(getObjectId(object.removal.owner));
+    const owner = steps.has(object)
+      ? undefined
+      : object.removal?.owner && removalsById.get(getObjectId(object.removal.owner));
     return owner === undefined ? steps.get(object) : findDecidingStep(owner);
   }
   const objects = unit.objects.map((object) => {
     const step = findDecidingStep(object);
-    const fate = step ? run.getFate(step) : run.decision?.action === "sync" ? ({ when: "now", cause: "sync" } as const) : undefined;
+    const fate = step
+      ? run.getFate(step)
+      : run.decision?.action === "sync"
+        ? ({ when: "now", cause: "sync" } as const)
+        : undefined;
     const isNewHook = step?.role === "hook" && run.hookActions !== undefined;
     return withFate(isNewHook ? toHook(object, run.hookActions?.get(step), fate?.when === "now") : object, fate);
   });

@@ -20,7 +20,10 @@ export function applyScope(plan: Plan, listAccepted: (file: string) => readonly 
   };
 }
 
-/** Counts what is out of scope in one phrase, such as "3 out of scope (encrypted, not-permitted)"; undefined if nothing is. */
+/**
+ * Counts what is out of scope in one phrase, such as "3 out of scope (encrypted, not-permitted)"; undefined if nothing
+ * is.
+ */
 export function describeOutOfScope(plans: readonly Plan[]): string | undefined {
   const causes = plans.flatMap(listOutOfScope).map(({ cause }) => cause);
   return causes.length === 0 ? undefined : `${causes.length} out of scope (${[...new Set(causes)].sort().join(", ")})`;

@@ -1,6 +1,6 @@
 /**
- * Finds new objects that two units of one run would both create. Sharing of existing objects is detected from their tracking labels
- * instead.
+ * Finds new objects that two units of one run would both create. Sharing of existing objects is detected from their
+ * tracking labels instead.
  */
 
 import { describeDoublyAppliedObject, releaseOwnership, sharedObject } from "../../checks/rules/public.ts";
@@ -9,7 +9,9 @@ import type { Plan, PlannedObject, RuleSettings } from "../types/plan.ts";
 import { createObjectFinding, withFinding } from "./linkedObjects.ts";
 import { getStoredKey } from "./summary.ts";
 
-/** Returns a function to call with each plan in turn. It adds a finding to any object that an earlier plan also creates. */
+/**
+ * Returns a function to call with each plan in turn. It adds a finding to any object that an earlier plan also creates.
+ */
 export function createDuplicateCreationCheck(getFileConfig: (file: string) => RuleSettings): (plan: Plan) => Plan {
   const creatorByObjectId = new Map<string, string>();
 
@@ -29,7 +31,10 @@ export function createDuplicateCreationCheck(getFileConfig: (file: string) => Ru
 
   return (plan) => {
     const { deployer, source } = plan.unit;
-    const unit = deployer === undefined ? source.kind === "chart" && `release ${source.release.name}` : describeController(deployer);
+    const unit =
+      deployer === undefined
+        ? source.kind === "chart" && `release ${source.release.name}`
+        : describeController(deployer);
     return unit && plan.objects.some(isLiveAndOwnedByUnit)
       ? { ...plan, objects: plan.objects.map((object) => checkObject(object, unit, plan.environment)) }
       : plan;
@@ -37,9 +42,11 @@ export function createDuplicateCreationCheck(getFileConfig: (file: string) => Ru
 }
 
 /**
- * Whether the object exists and belongs to its unit, which shows that the unit deploys to the compared cluster and not to another
- * environment.
+ * Whether the object exists and belongs to its unit, which shows that the unit deploys to the compared cluster and not
+ * to another environment.
  */
 function isLiveAndOwnedByUnit({ live, findings }: PlannedObject): boolean {
-  return live?.state === "live" && !findings.some(({ code }) => code === sharedObject.code || code === releaseOwnership.code);
+  return (
+    live?.state === "live" && !findings.some(({ code }) => code === sharedObject.code || code === releaseOwnership.code)
+  );
 }

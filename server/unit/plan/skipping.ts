@@ -22,8 +22,8 @@ import type { SkippedDocument } from "../types/session.ts";
 export const formatNotChecked = (reason: string): string => `Not checked: ${reason}`;
 
 /**
- * Lists why a YAML document, or objects in it, are not checked. `problem` is the reason why the file's rendered output is unknown, if it
- * is.
+ * Lists why a YAML document, or objects in it, are not checked. `problem` is the reason why the file's rendered output
+ * is unknown, if it is.
  */
 export function listSkippedDocuments(
   { documentCache, live }: Pick<SnapshotDependencies, "documentCache" | "live">,
@@ -49,15 +49,20 @@ export function listSkippedDocuments(
     cause: "invalid-input",
   });
   const isManifest = file.role.kind === "manifest";
-  if (isManifest && isLfsPointer(yamlDocument.text)) return [refuse("a Git LFS pointer stands in for the file", fetchLfsAdvice)];
+  if (isManifest && isLfsPointer(yamlDocument.text))
+    return [refuse("a Git LFS pointer stands in for the file", fetchLfsAdvice)];
   const refusedDocuments: SkippedDocument[] = [];
   if (isManifest && lacks !== undefined)
     refusedDocuments.push(refuse(`an object has no ${lacks}, so it cannot be applied`, `Set ${lacks}`));
   if (isManifest && hasNestedList && !isBuiltByKustomize(file))
-    refusedDocuments.push(refuse("a List contains another List, which kubectl refuses", "Move its items to the outer List"));
+    refusedDocuments.push(
+      refuse("a List contains another List, which kubectl refuses", "Move its items to the outer List"),
+    );
   if (kind === "other" && refusedDocuments.length > 0) return refusedDocuments;
   if (kind === "other" && isManifest && isStrayDocument(documentCache, file, yamlDocument))
-    return [refuse("a document lacks apiVersion or kind, so it cannot be applied", "Set both, or remove the --- before it")];
+    return [
+      refuse("a document lacks apiVersion or kind, so it cannot be applied", "Set both, or remove the --- before it"),
+    ];
   if (kind !== "objects") {
     const isBroken = kind === "broken";
     return [
@@ -73,7 +78,9 @@ export function listSkippedDocuments(
   }
   const skippedObjects = objects.flatMap((object, item) => {
     const isLiveObjectView = isLiveDumpWithoutFindings(live, file, object) || file.role.kind === "savedLive";
-    const reason = isLiveObjectView ? "this is a live object" : explainUncompared({ live, documentCache }, file, object);
+    const reason = isLiveObjectView
+      ? "this is a live object"
+      : explainUncompared({ live, documentCache }, file, object);
     // A hook or an object with a generated name is new each time, so it cannot conflict.
     const isApplied =
       !isLiveObjectView &&
@@ -107,8 +114,8 @@ function isBuiltByKustomize({ role, deployers }: OpenFile): boolean {
 }
 
 /**
- * Whether a document is sent although it lacks apiVersion or kind: it is rendered, or shares its file with objects. A file without any
- * object may be a values file or a tool's configuration that nobody applies.
+ * Whether a document is sent although it lacks apiVersion or kind: it is rendered, or shares its file with objects. A
+ * file without any object may be a values file or a tool's configuration that nobody applies.
  */
 function isStrayDocument(documentCache: DocumentCache, file: OpenFile, { text }: YamlDocument): boolean {
   if (file.rendered === undefined && !hasAnyObject(documentCache.listObjects(file))) return false;
@@ -116,7 +123,9 @@ function isStrayDocument(documentCache: DocumentCache, file: OpenFile, { text }:
   return readDocumentsAsKubectl(text).documents.some(lacksType);
 }
 
-const hasAnyObject = memoize((objectsPerDocument: readonly (readonly unknown[])[]) => objectsPerDocument.some(({ length }) => length > 0));
+const hasAnyObject = memoize((objectsPerDocument: readonly (readonly unknown[])[]) =>
+  objectsPerDocument.some(({ length }) => length > 0),
+);
 
 /** A `.field-ownership.yaml` is skipped silently, unless it has errors. */
 function listRulesFileErrors(file: OpenFile): readonly SkippedDocument[] {

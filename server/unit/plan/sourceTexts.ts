@@ -1,4 +1,7 @@
-/** Gives a plan access to its source files. The raw texts never leave this module: callers get only positions and redacted lines. */
+/**
+ * Gives a plan access to its source files. The raw texts never leave this module: callers get only positions and
+ * redacted lines.
+ */
 
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
@@ -6,20 +9,26 @@ import type { PlannedObject, SourceTexts } from "../types/plan.ts";
 import { redactForCodeFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
-  const listFileFindings = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
+  const listFileFindings = (file: string) =>
+    objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
   const linesByFile = new Map<string, LineIndex>();
   const redactedLinesByFile = new Map<string, LineIndex>();
   const redact = (file: string): string => redactForCodeFrames(file, texts.get(file) ?? "", listFileFindings(file));
   return {
     files: [...texts.keys()],
-    positionAt: (file, offset) => getOrCompute(linesByFile, file, () => createLineIndex(texts.get(file) ?? "")).positionAt(offset),
+    positionAt: (file, offset) =>
+      getOrCompute(linesByFile, file, () => createLineIndex(texts.get(file) ?? "")).positionAt(offset),
     isCurrent: (file, text) => texts.get(file) === text,
     redactedLines: (file) => getOrCompute(redactedLinesByFile, file, () => createLineIndex(redact(file))),
   };
 }
 
 /** Adds or replaces files. Their redaction follows the findings of `objects`. */
-export function addSourceTexts(source: SourceTexts, texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
+export function addSourceTexts(
+  source: SourceTexts,
+  texts: ReadonlyMap<string, string>,
+  objects: readonly PlannedObject[],
+): SourceTexts {
   const added = createSourceTexts(texts, objects);
   const select = (file: string): SourceTexts => (texts.has(file) ? added : source);
   return {

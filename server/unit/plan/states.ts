@@ -30,16 +30,22 @@ export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfter
  * Whether a placeholder is unchanged from the simulated base. A random value changes even if its placeholder does not.
  */
 function isAsInBase(snapshot: Snapshot, path: FieldPath): boolean {
-  return isSimulated(snapshot.live) && !differsFromLive(snapshot, path) && findUnknownInputAffecting(snapshot, path) !== randomInputName;
+  return (
+    isSimulated(snapshot.live) &&
+    !differsFromLive(snapshot, path) &&
+    findUnknownInputAffecting(snapshot, path) !== randomInputName
+  );
 }
 
 /**
- * Whether the rendered value of a field differs from its live value. If they are equal, the field is not shown as a change, even if it
- * depends on an unknown input.
+ * Whether the rendered value of a field differs from its live value. If they are equal, the field is not shown as a
+ * change, even if it depends on an unknown input.
  */
 function differsFromLive({ live, object, kind }: Snapshot, path: FieldPath): boolean {
   const renderedValue = valueAtPath(object.value, path, kind.type);
   return (
-    "live" in live && renderedValue !== undefined && !equalValues(renderedValue, valueAtPath(live.live.object, path, kind.type) ?? null)
+    "live" in live &&
+    renderedValue !== undefined &&
+    !equalValues(renderedValue, valueAtPath(live.live.object, path, kind.type) ?? null)
   );
 }

@@ -1,4 +1,7 @@
-/** Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same answer. */
+/**
+ * Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same
+ * answer.
+ */
 
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
@@ -22,7 +25,9 @@ export const actionLabels: Readonly<Record<PlanAction, string>> = {
 
 /** The result of one or more plans. */
 export interface Summary {
-  /** The most urgent action. `unchanged` is the all-clear: at least one object, none that changes or fails, and no gap. */
+  /**
+   * The most urgent action. `unchanged` is the all-clear: at least one object, none that changes or fails, and no gap.
+   */
   readonly outcome: PlanAction;
   readonly counts: ActionCounts;
   /** The sum over the objects that fail or are updated. */
@@ -31,7 +36,16 @@ export interface Summary {
   readonly isConclusive: boolean;
 }
 
-const actionsByUrgency: readonly PlanAction[] = ["fail", "delete", "replace", "update", "create", "notChecked", "unchanged", "outOfScope"];
+const actionsByUrgency: readonly PlanAction[] = [
+  "fail",
+  "delete",
+  "replace",
+  "update",
+  "create",
+  "notChecked",
+  "unchanged",
+  "outOfScope",
+];
 
 /** Summarizes plans. Every check mark, "no change" and "no findings" in a report or view comes from this result. */
 export function summarize(plans: readonly Plan[]): Summary {
@@ -44,7 +58,12 @@ export function summarize(plans: readonly Plan[]): Summary {
       extent.errors += object.extent?.errors ?? 0;
       extent.fields += object.extent?.fields ?? 0;
     }
-  return { outcome, counts, extent, isConclusive: counts.notChecked === 0 && !["fail", "notChecked", "outOfScope"].includes(outcome) };
+  return {
+    outcome,
+    counts,
+    extent,
+    isConclusive: counts.notChecked === 0 && !["fail", "notChecked", "outOfScope"].includes(outcome),
+  };
 }
 
 /** Sorts failures first and unchanged objects last. */
@@ -52,7 +71,10 @@ export function rankByUrgency(action: PlanAction): number {
   return actionsByUrgency.indexOf(action);
 }
 
-/** Counts the objects per action. Gaps and documents that do not parse count as not checked, and a failing unit as one failure. */
+/**
+ * Counts the objects per action. Gaps and documents that do not parse count as not checked, and a failing unit as one
+ * failure.
+ */
 export function countActions(plans: readonly Plan[]): ActionCounts {
   const counts = { fail: 0, create: 0, update: 0, replace: 0, delete: 0, unchanged: 0, notChecked: 0, outOfScope: 0 };
   for (const plan of plans) {
@@ -67,12 +89,19 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
 }
 
 export function countObjects(plans: readonly Plan[]): number {
-  return plans.reduce((sum, { objects }) => sum + objects.length, 0) - countRecreatedMoves(plans) - listRepeatedObjects(plans).length;
+  return (
+    plans.reduce((sum, { objects }) => sum + objects.length, 0) -
+    countRecreatedMoves(plans) -
+    listRepeatedObjects(plans).length
+  );
 }
 
 /** Counts the objects that pass a test, each once. */
 export function countMatching(plans: readonly Plan[], matches: (planned: PlannedObject) => boolean): number {
-  return plans.reduce((sum, { objects }) => sum + objects.filter(matches).length, 0) - listRepeatedObjects(plans).filter(matches).length;
+  return (
+    plans.reduce((sum, { objects }) => sum + objects.filter(matches).length, 0) -
+    listRepeatedObjects(plans).filter(matches).length
+  );
 }
 
 /** Lists the entries that repeat those of another declaration of the same deployer object. */
@@ -82,7 +111,8 @@ function listRepeatedObjects(plans: readonly Plan[]): readonly PlannedObject[] {
   const seenKeys = new Set<string>();
   return plans.flatMap(({ unit, duplicateOf = unit.id, objects }) => {
     if (!originalIds.has(duplicateOf)) return [];
-    const getKey = ({ action, hook, object }: PlannedObject): string => [duplicateOf, action, hook?.isCounted, getObjectId(object)].join();
+    const getKey = ({ action, hook, object }: PlannedObject): string =>
+      [duplicateOf, action, hook?.isCounted, getObjectId(object)].join();
     const repeated = objects.filter((planned) => planned.handover === undefined && seenKeys.has(getKey(planned)));
     for (const planned of objects) seenKeys.add(getKey(planned));
     return repeated;
@@ -94,16 +124,22 @@ function countRecreatedMoves(plans: readonly Plan[]): number {
   if (plans.length < 2) return 0;
   const listMoved = (role: string, wantedAction: PlanAction): readonly string[] =>
     plans.flatMap(({ objects }) =>
-      objects.flatMap(({ object, action, handover }) => (handover?.role === role && action === wantedAction ? getObjectId(object) : [])),
+      objects.flatMap(({ object, action, handover }) =>
+        handover?.role === role && action === wantedAction ? getObjectId(object) : [],
+      ),
     );
   const replacedIds = new Set(listMoved("arrives", "replace"));
   return listMoved("leaves", "delete").filter((id) => replacedIds.has(id)).length;
 }
 
-/** Formats the counts, such as "2 to update, 1 to delete, 14 unchanged, 1 not checked". Empty if all counts are zero. */
+/**
+ * Formats the counts, such as "2 to update, 1 to delete, 14 unchanged, 1 not checked". Empty if all counts are zero.
+ */
 export function formatActionCounts(counts: ActionCounts): string {
   const actions = Object.keys(actionLabels) as PlanAction[];
-  return actions.flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`)).join(", ");
+  return actions
+    .flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`))
+    .join(", ");
 }
 
 /** Says how many of the counted changes only a later apply makes; empty if none. */
@@ -133,7 +169,10 @@ export function getStoredKey({ object, live }: PlannedObject): ObjectKey {
     : object;
 }
 
-/** An object that the apply sends and whose live object was looked up. This excludes hooks and objects with generated names. */
+/**
+ * An object that the apply sends and whose live object was looked up. This excludes hooks and objects with generated
+ * names.
+ */
 export type SentObject = PlannedObject & ObjectOutcome;
 
 export function listSentObjects(plans: readonly Plan[]): readonly SentObject[] {
@@ -145,15 +184,23 @@ export function listSentObjects(plans: readonly Plan[]): readonly SentObject[] {
 /** One reason for each object and each gap that was not checked. */
 export function listReasonsNotChecked(plans: readonly Plan[]): readonly string[] {
   return plans.flatMap(({ objects, gaps }) =>
-    [...objects.flatMap(({ action, notChecked }) => (action === "notChecked" && notChecked) || []), ...gaps].map(({ reason }) => reason),
+    [...objects.flatMap(({ action, notChecked }) => (action === "notChecked" && notChecked) || []), ...gaps].map(
+      ({ reason }) => reason,
+    ),
   );
 }
 
 /** Everything among a unit's inputs that was not compared with a live object, with the reason. */
-export function listSkippedInputs({ gaps, leftOut, objects }: Plan): readonly (Omit<Gap, "cause"> & { readonly broken?: boolean })[] {
+export function listSkippedInputs({
+  gaps,
+  leftOut,
+  objects,
+}: Plan): readonly (Omit<Gap, "cause"> & { readonly broken?: boolean })[] {
   return [
     ...gaps,
     ...leftOut,
-    ...objects.flatMap(({ unnamed, hook, file, range }) => (unnamed === undefined || hook ? [] : { reason: unnamed, file, range })),
+    ...objects.flatMap(({ unnamed, hook, file, range }) =>
+      unnamed === undefined || hook ? [] : { reason: unnamed, file, range },
+    ),
   ];
 }

@@ -7,7 +7,10 @@ import type { UnitFinding } from "../types/findings.ts";
 import type { LocatedSyntaxError } from "../types/plan.ts";
 
 /** Finds the error of a document that starts at this offset of its file. */
-export function locateSyntaxError({ kind, text, problems }: ManifestDocument, documentStart: number): LocatedSyntaxError | undefined {
+export function locateSyntaxError(
+  { kind, text, problems }: ManifestDocument,
+  documentStart: number,
+): LocatedSyntaxError | undefined {
   const [problem] = problems;
   if (kind !== "broken" || problem === undefined) return undefined;
   const { start, end } = findWrittenLine(text, problem.range.start);
@@ -23,7 +26,15 @@ function findWrittenLine(text: string, offset: number): Range {
 }
 
 /** `line` is zero-based. Severity settings are ignored, since the command line always reports a syntax error too. */
-export function createSyntaxFinding(file: string, { message, range }: LocatedSyntaxError, line: number): UnitFinding | undefined {
-  const statement = { verdict: "fails", detail: `line ${line + 1} does not parse (${message})`, advice: "Correct its syntax" } as const;
+export function createSyntaxFinding(
+  file: string,
+  { message, range }: LocatedSyntaxError,
+  line: number,
+): UnitFinding | undefined {
+  const statement = {
+    verdict: "fails",
+    detail: `line ${line + 1} does not parse (${message})`,
+    advice: "Correct its syntax",
+  } as const;
   return createUnitFinding({ rule: buildFails, file, range, ...statement }, { levels: {}, ignores: [] });
 }

@@ -1,4 +1,7 @@
-/** Turns a unit's run into its plan. This is the only place that words a predicted finding by what becomes of its object or unit. */
+/**
+ * Turns a unit's run into its plan. This is the only place that words a predicted finding by what becomes of its object
+ * or unit.
+ */
 import { type Finding, type FindingVerdict, rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
@@ -11,14 +14,23 @@ export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }
       (finding) => wordFinding(object, withSafeAdvice(finding, forceDamage), deployment?.settings.levels) ?? [],
     );
     const isWaived =
-      object.action === "fail" && object.fate?.cause === "suspended" && findings.every(({ severity }) => severity !== "error");
+      object.action === "fail" &&
+      object.fate?.cause === "suspended" &&
+      findings.every(({ severity }) => severity !== "error");
     return { ...object, findings, ...(isWaived && { isFailureWaived: true }) };
   }
-  return { ...run, objects: run.objects.map(toPlannedObject), findings: isSetAside ? run.findings.map(wordForOtherCluster) : run.findings };
+  return {
+    ...run,
+    objects: run.objects.map(toPlannedObject),
+    findings: isSetAside ? run.findings.map(wordForOtherCluster) : run.findings,
+  };
 }
 
 function wordForOtherCluster(failure: UnitFinding): UnitFinding {
-  return rewordFinding({ ...failure, severity: "warning" }, { verdict: "failsIf", detail: `in its own cluster: ${failure.detail}` });
+  return rewordFinding(
+    { ...failure, severity: "warning" },
+    { verdict: "failsIf", detail: `in its own cluster: ${failure.detail}` },
+  );
 }
 
 /** Replaces advice to force, if force would do `damage` anywhere in the same apply. */
@@ -28,13 +40,18 @@ export function withSafeAdvice<F extends Finding>(finding: F, damage: string | u
   // The finding's own damage is in its advice already.
   if (forceDamage !== undefined) return finding;
   const { contested, isFromResolutions } = finding;
-  const offers = contested?.offers.map((offer) => (offer.needsReview ? { ...offer, isRecommended: false } : offer)) ?? [];
+  const offers =
+    contested?.offers.map((offer) => (offer.needsReview ? { ...offer, isRecommended: false } : offer)) ?? [];
   const advice = `${adviceWithoutForce}. Don't force yet: that would also ${damage}`;
   return rewordFinding(finding, { advice, isFromResolutions, contested: contested && { ...contested, offers } });
 }
 
 /** Words a predicted finding for what becomes of its object. Undefined if it does not hold then. */
-export function wordFinding<F extends Finding>(object: PlannedObject, finding: F, levels: RuleSettings["levels"] = {}): F | undefined {
+export function wordFinding<F extends Finding>(
+  object: PlannedObject,
+  finding: F,
+  levels: RuleSettings["levels"] = {},
+): F | undefined {
   const { handover } = object;
   // The other unit gives the object up in this commit, so the two do not compete for it.
   if (handover?.role === "arrives" && finding.code === sharedObject.code) return undefined;
@@ -44,7 +61,10 @@ export function wordFinding<F extends Finding>(object: PlannedObject, finding: F
   const worded = wordByFate(object, finding, levels);
   if (worded === undefined || handover?.role !== "leaves") return worded;
   const { unit, isRecreated } = handover;
-  return addToDetail(worded, isRecreated ? `${unit} then creates a new one` : `That ${unit} now applies it does not protect it`);
+  return addToDetail(
+    worded,
+    isRecreated ? `${unit} then creates a new one` : `That ${unit} now applies it does not protect it`,
+  );
 }
 
 const verdictsOfChanges: readonly FindingVerdict[] = [
@@ -69,7 +89,8 @@ function wordByFate<F extends Finding>(
     case "sync":
       return finding.code === ignoredEdit.code ? undefined : finding;
     case "in-sync":
-      if (!verdictsOfChanges.includes(finding.verdict)) return finding.severity === "error" ? deferAsWarning(finding) : finding;
+      if (!verdictsOfChanges.includes(finding.verdict))
+        return finding.severity === "error" ? deferAsWarning(finding) : finding;
       // Drop a finding that an `ignoredEdit` finding repeats: that one already says what a later sync overwrites.
       if (findings.some(({ code, advice }) => code === ignoredEdit.code && advice === finding.advice)) return undefined;
       return comparison?.hasIgnoredEdit ? defer(finding) : undefined;
@@ -85,7 +106,8 @@ function wordByFate<F extends Finding>(
     case "unpackaged":
       return deferAsWarning(finding);
     case "race":
-      if (fate.condition === undefined || (finding.verdict !== "losesData" && finding.verdict !== "changes")) return finding;
+      if (fate.condition === undefined || (finding.verdict !== "losesData" && finding.verdict !== "changes"))
+        return finding;
       return addToDetail(
         finding.verdict === "losesData"
           ? { ...finding, verdict: "mayLoseData", dataLoss: true }

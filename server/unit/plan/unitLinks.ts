@@ -38,20 +38,32 @@ export function satisfies({ parts }: Offer, { part }: Reference): boolean {
   return part === undefined || parts === undefined || parts.names.includes(part.name);
 }
 
-export async function fetchOnce(live: LiveObjectStore, target: ClusterTarget, key: ObjectKey): Promise<LiveLookupResult> {
-  await (live.needsRead(target, key, Number.POSITIVE_INFINITY) ? live.fetch(target, key) : live.getPendingRead(target, key));
+export async function fetchOnce(
+  live: LiveObjectStore,
+  target: ClusterTarget,
+  key: ObjectKey,
+): Promise<LiveLookupResult> {
+  await (live.needsRead(target, key, Number.POSITIVE_INFINITY)
+    ? live.fetch(target, key)
+    : live.getPendingRead(target, key));
   return live.answer(target, key);
 }
 
 /** With `isAtRest`, nothing counts as new or removed, whatever the predicted actions. */
-export async function readUnitLinks(objects: readonly LinkedObject[], live: LiveObjectStore, isAtRest: boolean): Promise<UnitLinks> {
+export async function readUnitLinks(
+  objects: readonly LinkedObject[],
+  live: LiveObjectStore,
+  isAtRest: boolean,
+): Promise<UnitLinks> {
   const linked = objects.map((object) => ({ object, links: readObjectLinks(object, objects, isAtRest) }));
   const offersById = groupBy(
     linked.flatMap(({ links }) => links.offers),
     getReferentId,
   );
   const readIds = new Set<ReferentId>();
-  let isOpen = linked.some(({ object, links }) => links.formerOffers.length > 0 && object.planned.removal === undefined);
+  let isOpen = linked.some(
+    ({ object, links }) => links.formerOffers.length > 0 && object.planned.removal === undefined,
+  );
 
   async function lookUp({ file }: LinkedObject, reference: LinkedReference): Promise<LinkedReference> {
     const { apiVersion, kind, namespace, name, isNew, user } = reference;
@@ -77,7 +89,11 @@ export async function readUnitLinks(objects: readonly LinkedObject[], live: Live
     }),
   );
   const source = objects.find((object) => object.source !== undefined)?.source;
-  return { objects: new Map(entries), isOpen, context: source?.from === "file" ? "" : source?.isSimulated ? undefined : source?.context };
+  return {
+    objects: new Map(entries),
+    isOpen,
+    context: source?.from === "file" ? "" : source?.isSimulated ? undefined : source?.context,
+  };
 }
 
 function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[], isAtRest: boolean): ObjectLinks {
@@ -90,8 +106,12 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
     const offers = readOffers(object.getLive());
     if (!isChanged) return { ...nothing, offers };
     const { successor } = planned.removal;
-    const renamed = successor && objects.find((other) => other.key.kind === successor.kind && other.key.name === successor.name);
-    return { ...nothing, formerOffers: offers.map((offer) => ({ ...offer, site: (renamed ?? object).locate("/metadata/name") })) };
+    const renamed =
+      successor && objects.find((other) => other.key.kind === successor.kind && other.key.name === successor.name);
+    return {
+      ...nothing,
+      formerOffers: offers.map((offer) => ({ ...offer, site: (renamed ?? object).locate("/metadata/name") })),
+    };
   }
   const own = { ...nothing, offers: [{ ...key, pointer: "" }] };
   // A Job that has run starts no further pod.
@@ -119,7 +139,9 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
   const identify = (reference: Reference): string => `${getReferentId(reference)}\n${reference.part?.name}`;
   const listNeeded = (all: readonly Reference[]): readonly Reference[] =>
     all.flatMap((reference) => (reference.isOptional ? [] : inNamespace(reference)));
-  const liveIds = new Set(written.references.length === 0 ? [] : listNeeded(listReferences(liveObject ?? null)).map(identify));
+  const liveIds = new Set(
+    written.references.length === 0 ? [] : listNeeded(listReferences(liveObject ?? null)).map(identify),
+  );
   const isCompared = isChanged && (liveObject !== undefined || object.isAbsent);
   const references = listNeeded(written.references)
     .filter(({ pointer, part }) => isKnown(pointer) && isKnown(part?.pointer ?? pointer))
@@ -134,8 +156,13 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
     offers,
     formerOffers: formerOffers.map((offer) => ({
       ...offer,
-      site: locate(writtenOffers.find((one) => getReferentId(one) === getReferentId(offer))?.parts?.pointer ?? offer.pointer),
+      site: locate(
+        writtenOffers.find((one) => getReferentId(one) === getReferentId(offer))?.parts?.pointer ?? offer.pointer,
+      ),
     })),
-    requestedNames: [...(isChanged ? written.requestedNames : []), ...(written.isReplicated ? offers.map(({ name }) => name) : [])],
+    requestedNames: [
+      ...(isChanged ? written.requestedNames : []),
+      ...(written.isReplicated ? offers.map(({ name }) => name) : []),
+    ],
   };
 }

@@ -13,7 +13,10 @@ export function describeSummary({ outcome, counts, extent }: Summary): string {
   if (outcome === "unchanged") return joinWithCommas("no change", formatActionCounts(withoutUnchanged));
   if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatActionCounts(counts);
   if (outcome !== "update" || counts.create > 0 || extent.fields === 0) return formatActionCounts(withoutUnchanged);
-  return joinWithCommas(`${formatCount(extent.fields, "field")} would change`, formatActionCounts({ ...withoutUnchanged, update: 0 }));
+  return joinWithCommas(
+    `${formatCount(extent.fields, "field")} would change`,
+    formatActionCounts({ ...withoutUnchanged, update: 0 }),
+  );
 }
 
 const labelByVerdict = {
@@ -27,7 +30,9 @@ const labelByVerdict = {
 };
 
 /** Groups the names of the units that have a verdict by its label, the most urgent first. */
-export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly label: string; readonly names: readonly string[] }[] {
+export function groupUnitsByVerdict(
+  plans: readonly Plan[],
+): readonly { readonly label: string; readonly names: readonly string[] }[] {
   return Object.entries(labelByVerdict).flatMap(([verdict, label]) => {
     const names = [...new Set(plans.filter((plan) => refineVerdict(plan) === verdict).map(describeUnit))];
     return names.length === 0 ? [] : { label, names };
@@ -39,7 +44,8 @@ export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly
  */
 function refineVerdict(plan: Plan): keyof typeof labelByVerdict | undefined {
   if (plan.decision?.verdict !== "syncs") return plan.decision?.verdict;
-  if (listFindings([plan]).some(({ verdict, operation }) => verdict === "possiblyFails" && operation === "Sync")) return "may-block";
+  if (listFindings([plan]).some(({ verdict, operation }) => verdict === "possiblyFails" && operation === "Sync"))
+    return "may-block";
   return plan.decision.isManual ? "manual" : "syncs";
 }
 
@@ -68,7 +74,10 @@ function joinWithCommas(...texts: readonly string[]): string {
 }
 
 function listFailureCounts({ errors, conflicts }: ApplyExtent): readonly string[] {
-  return [errors > 0 ? formatCount(errors, "error") : [], conflicts > 0 ? formatCount(conflicts, "apply conflict") : []].flat();
+  return [
+    errors > 0 ? formatCount(errors, "error") : [],
+    conflicts > 0 ? formatCount(conflicts, "apply conflict") : [],
+  ].flat();
 }
 
 /** A unit's name with its cluster, as in "apps (clusters/prod)". */
@@ -87,8 +96,9 @@ export function prefixUnitName(unitName: string | undefined, text: string): stri
 }
 
 /**
- * States what the apply does to one object, such as "Apply of overlays/prod would change 2 fields". `plans` starts with the object's own
- * plan, followed by those that a reader may take the sentence for, such as the release of a HelmRelease.
+ * States what the apply does to one object, such as "Apply of overlays/prod would change 2 fields". `plans` starts with
+ * the object's own plan, followed by those that a reader may take the sentence for, such as the release of a
+ * HelmRelease.
  */
 export function describeObjectVerdict(planned: PlannedObject, plans: readonly Plan[], unitName?: string): string {
   const { action, extent } = planned;
@@ -113,20 +123,34 @@ export function describeObjectVerdict(planned: PlannedObject, plans: readonly Pl
     case "unchanged":
       return describeUnchangedObject(planned, plans, subject, unitName);
     case "notChecked":
-      return prefixUnitName(unitName, `Not checked: ${needsApplierChoice(planned) ? applierQuestion : explainUncheckedObject(planned)}`);
+      return prefixUnitName(
+        unitName,
+        `Not checked: ${needsApplierChoice(planned) ? applierQuestion : explainUncheckedObject(planned)}`,
+      );
     case "outOfScope":
       return prefixUnitName(unitName, `Out of scope: ${explainUncheckedObject(planned)}`);
   }
 }
 
-/** Says that an apply changes nothing only if that holds for all of `plans`. Otherwise it names the object, and gives their result. */
-function describeUnchangedObject({ object, applier }: PlannedObject, plans: readonly Plan[], subject: string, unitName?: string): string {
+/**
+ * Says that an apply changes nothing only if that holds for all of `plans`. Otherwise it names the object, and gives
+ * their result.
+ */
+function describeUnchangedObject(
+  { object, applier }: PlannedObject,
+  plans: readonly Plan[],
+  subject: string,
+  unitName?: string,
+): string {
   const exemption = applier?.decided === false && applier.isExempt ? `: ${applier.evidence}` : "";
-  const [urgentPlan] = sortPlansByUrgency(plans).filter((plan) => plan === plans[0] || summarize([plan]).outcome !== "outOfScope");
+  const [urgentPlan] = sortPlansByUrgency(plans).filter(
+    (plan) => plan === plans[0] || summarize([plan]).outcome !== "outOfScope",
+  );
   const summary = summarize(urgentPlan === undefined ? [] : [urgentPlan]);
   const statement = `${object.kind} ${object.name} is unchanged${exemption}`;
   if (urgentPlan === undefined) return statement;
-  if (summary.outcome !== "unchanged") return `${statement} · ${prefixUnitName(getUnitName(urgentPlan), describeSummary(summary))}`;
+  if (summary.outcome !== "unchanged")
+    return `${statement} · ${prefixUnitName(getUnitName(urgentPlan), describeSummary(summary))}`;
   if (plans[0]?.isPartial) return prefixUnitName(unitName, `No change to this file's objects${exemption}`);
   return appendVerdict(`${subject} would change nothing${exemption}`, plans);
 }
@@ -140,12 +164,19 @@ export const applierQuestion = "choose which tool applies this file";
 
 /** Whether the object can be checked as soon as the user says which tool applies it. */
 export function needsApplierChoice({ action, notChecked, applier }: PlannedObject): boolean {
-  return action === "notChecked" && notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.ask;
+  return (
+    action === "notChecked" && notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.ask
+  );
 }
 
-/** The reason why an object was not checked. For an unknown applier, the evidence tells the user more than the reason does. */
+/**
+ * The reason why an object was not checked. For an unknown applier, the evidence tells the user more than the reason
+ * does.
+ */
 export function explainUncheckedObject({ notChecked, applier }: PlannedObject): string | undefined {
-  return (notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.evidence) || notChecked?.reason;
+  return (
+    (notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.evidence) || notChecked?.reason
+  );
 }
 
 /** The kubeconfig context or saved file that an object is compared with. */

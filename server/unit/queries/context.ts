@@ -21,8 +21,8 @@ export interface QueriesOptions extends AnalyzedFiles {
   /** Resolves when disk reads have finished or timed out. */
   readonly waitUntilReady: () => Promise<void>;
   /**
-   * Like `waitUntilReady`, but does not wait for a render triggered by typing. Until that render finishes, the previous rendering is
-   * adjusted to the edits.
+   * Like `waitUntilReady`, but does not wait for a render triggered by typing. Until that render finishes, the previous
+   * rendering is adjusted to the edits.
    */
   readonly waitUntilReadyWhileTyping: () => Promise<void>;
   readonly isVisible: (file: OpenFile) => boolean;
@@ -36,11 +36,24 @@ export interface QueryContext extends QueriesOptions {
   /** Like `getUpToDateFile`, but without waiting for the disk or a render. */
   analyzeWithoutWaiting(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined>;
   /** Calls `runQuery` with the up-to-date file, or returns `fallback` if the file is not open. */
-  withFile<T>(uri: string, fallback: T, runQuery: (file: OpenFile) => T | Promise<T>, isTypingFinished?: boolean): Promise<T>;
-  withObjectAt<T>(uri: string, offset: number, fallback: T, runQuery: (object: LocatedObject) => T | Promise<T>): Promise<T>;
+  withFile<T>(
+    uri: string,
+    fallback: T,
+    runQuery: (file: OpenFile) => T | Promise<T>,
+    isTypingFinished?: boolean,
+  ): Promise<T>;
+  withObjectAt<T>(
+    uri: string,
+    offset: number,
+    fallback: T,
+    runQuery: (object: LocatedObject) => T | Promise<T>,
+  ): Promise<T>;
   /** The rendered unit that the text at an offset contributes to. */
   findBuildAt(file: OpenFile, offset: number): UnitBuild | undefined;
-  /** The object at an offset. For an input of a rendered unit it is the rendered object, with the offset in the rendered text. */
+  /**
+   * The object at an offset. For an input of a rendered unit it is the rendered object, with the offset in the rendered
+   * text.
+   */
   findObjectPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined;
 }
 
@@ -78,7 +91,12 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     await analysis.bringUpToDate(file);
   }
 
-  async function withFile<T>(uri: string, fallback: T, runQuery: (file: OpenFile) => T | Promise<T>, isTypingFinished = false): Promise<T> {
+  async function withFile<T>(
+    uri: string,
+    fallback: T,
+    runQuery: (file: OpenFile) => T | Promise<T>,
+    isTypingFinished = false,
+  ): Promise<T> {
     const file = await getUpToDateFile(uri, isTypingFinished);
     return file === undefined ? fallback : runQuery(file);
   }
@@ -88,9 +106,10 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
       listFindingsFromFile(analysis, build, file).some(({ range }) => containsOffset(range, offset));
     const ownBuild = builds.getBuild(file);
     const configuredBuilds = listBuilds(builds.listUnits(file), "configures");
-    const setsFieldAtCursor = (build: UnitBuild): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
-    // A ConfigMap or Secret generator treats its input file as one string, but a Helm release that uses the file reads each line as a
-    // value.
+    const setsFieldAtCursor = (build: UnitBuild): boolean =>
+      findRenderedFieldAt(analysis, build, file, offset) !== undefined;
+    // A ConfigMap or Secret generator treats its input file as one string, but a Helm release that uses the file reads
+    // each line as a value.
     const releaseBuilds =
       ownBuild !== undefined && isFileEmbeddedAsValue(ownBuild, file)
         ? configuredBuilds.filter(({ release }) => release !== undefined)
@@ -105,14 +124,27 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     return object && { object, offset };
   }
 
-  function withObjectAt<T>(uri: string, offset: number, fallback: T, runQuery: (object: LocatedObject) => T | Promise<T>): Promise<T> {
+  function withObjectAt<T>(
+    uri: string,
+    offset: number,
+    fallback: T,
+    runQuery: (object: LocatedObject) => T | Promise<T>,
+  ): Promise<T> {
     return withFile(uri, fallback, (file) => {
       const object = findObjectPositionAt(file, offset)?.object;
       return object === undefined ? fallback : runQuery(object);
     });
   }
 
-  return { ...options, getUpToDateFile, analyzeWithoutWaiting, withFile, withObjectAt, findBuildAt, findObjectPositionAt };
+  return {
+    ...options,
+    getUpToDateFile,
+    analyzeWithoutWaiting,
+    withFile,
+    withObjectAt,
+    findBuildAt,
+    findObjectPositionAt,
+  };
 }
 
 export function isRenderedPosition(position: ObjectPosition): position is RenderedFieldPosition {
@@ -124,7 +156,9 @@ function listHalfTypedDocuments(analysis: FileAnalyzer, file: OpenFile): readonl
   const analyzedDocuments = analysis.getFileAnalysis(file);
   return file.parts.filter(
     ({ editedLine, lastValidParse }, index) =>
-      editedLine !== undefined && lastValidParse == null && hasMalformedInputAt(editedLine, analyzedDocuments[index]?.findings ?? []),
+      editedLine !== undefined &&
+      lastValidParse == null &&
+      hasMalformedInputAt(editedLine, analyzedDocuments[index]?.findings ?? []),
   );
 }
 

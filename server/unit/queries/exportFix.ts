@@ -17,7 +17,9 @@ import { planRemovalInOpenFile } from "./unowned.ts";
  */
 export const maxExportLength = 300_000;
 
-/** Puts the fix before the `fixes` of a range, if it resolves one of the range's `findings` and does more than they do. */
+/**
+ * Puts the fix before the `fixes` of a range, if it resolves one of the range's `findings` and does more than they do.
+ */
 export async function addExportFix(
   context: QueryContext,
   file: OpenFile,
@@ -28,11 +30,14 @@ export async function addExportFix(
   const isInRange = (finding: ObjectFinding<FileFinding>): boolean => rangesTouch(finding.range, range);
   if (file.text.length > maxExportLength || !findings.some(isInRange)) return fixes;
   // Require a server-set field directly under `metadata`. A timestamp in a pod template comes from a generator instead.
-  if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2)) return fixes;
+  if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2))
+    return fixes;
   const removal = await planRemovalInOpenFile(context, file, { keepsManualEdits: true });
   const { isExportedLiveObject, edits, furtherFiles = [], copies, version } = removal;
   const removedFields = removal.fields.filter(({ state }) => state === "ticked");
-  const resolvedFindings = findings.filter((finding) => removedFields.some((field) => rangesTouch(field.range, finding.range)));
+  const resolvedFindings = findings.filter((finding) =>
+    removedFields.some((field) => rangesTouch(field.range, finding.range)),
+  );
   if (!isExportedLiveObject || version !== file.version || !resolvedFindings.some(isInRange)) return fixes;
   const objectFix = fixes.find(({ id }) => id === removeServerSetFields.id);
   if (copies === undefined && JSON.stringify(objectFix?.edits) === JSON.stringify(edits)) return fixes;
@@ -40,7 +45,8 @@ export async function addExportFix(
     id: "export-to-manifest",
     title: composeTitle(removal),
     link: exportFixLink,
-    preferred: copies === undefined && removedFields.every(({ lack, name }) => lack === undefined || name === "replicas"),
+    preferred:
+      copies === undefined && removedFields.every(({ lack, name }) => lack === undefined || name === "replicas"),
     findings: resolvedFindings,
     edits,
     furtherFiles,

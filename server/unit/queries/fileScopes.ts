@@ -8,7 +8,9 @@ import type { QueryContext } from "./context.ts";
 import { collectUnrenderedTexts, type FixScope } from "./leaveFields.ts";
 import { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
 
-/** Lists the units that apply the file, or else the file as a plain manifest, and then the releases that it configures. */
+/**
+ * Lists the units that apply the file, or else the file as a plain manifest, and then the releases that it configures.
+ */
 export function listScopes(context: QueryContext, file: OpenFile): readonly FixScope[] {
   const units = context.builds.listUnits(file);
   const builds = listBuilds(units, "applies", "candidate", "configures");
@@ -22,7 +24,10 @@ export function getUnitId({ file, build }: FixScope): string {
 
 type ScopeUser<T> = (whole: FixScope) => Promise<T>;
 
-/** Calls `use` with the file that is applied, and all its live objects. A file's build may hold only the objects that the file affects. */
+/**
+ * Calls `use` with the file that is applied, and all its live objects. A file's build may hold only the objects that
+ * the file affects.
+ */
 export async function withWholeUnit<T>(scope: FixScope, use: ScopeUser<T>): Promise<T> {
   const { context, file, build } = scope;
   if (build === undefined) return readAndUse(scope, use);
@@ -32,7 +37,9 @@ export async function withWholeUnit<T>(scope: FixScope, use: ScopeUser<T>): Prom
   // Prefer the file's own build: it keeps the earlier texts, which a merge needs to tell the user's changes from
   // others'.
   const isWhole = rendering.objects.length === build.rendering.objects.length && !build.rendering.hasPendingEdits;
-  return isWhole ? readAndUse(ownBuild, use) : withRendering(context, file, { ...build, rendering, omittedObjectCount: 0 }, use);
+  return isWhole
+    ? readAndUse(ownBuild, use)
+    : withRendering(context, file, { ...build, rendering, omittedObjectCount: 0 }, use);
 }
 
 /**
@@ -41,12 +48,19 @@ export async function withWholeUnit<T>(scope: FixScope, use: ScopeUser<T>): Prom
  */
 export async function withWholeApply<T>(scope: FixScope, use: ScopeUser<T>): Promise<T> {
   const { context, file, build } = scope;
-  const listing = build === undefined && file.deployers.length === 0 ? await context.builds.renderListing(file) : undefined;
-  const hasOtherObjects = listing !== undefined && listing.rendering.objects.length > listObjects(context.analysis, file).length;
+  const listing =
+    build === undefined && file.deployers.length === 0 ? await context.builds.renderListing(file) : undefined;
+  const hasOtherObjects =
+    listing !== undefined && listing.rendering.objects.length > listObjects(context.analysis, file).length;
   return hasOtherObjects ? withRendering(context, file, listing, use) : withWholeUnit(scope, use);
 }
 
-function withRendering<T>(context: QueryContext, sourceFile: OpenFile, unit: RenderedUnit, use: ScopeUser<T>): Promise<T> {
+function withRendering<T>(
+  context: QueryContext,
+  sourceFile: OpenFile,
+  unit: RenderedUnit,
+  use: ScopeUser<T>,
+): Promise<T> {
   return context.builds.withTemporaryBuild(unit, sourceFile, async (build) => {
     await context.flushReads(build.file);
     await context.sources.kinds.whenRequestsFinish();

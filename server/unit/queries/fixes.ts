@@ -29,7 +29,11 @@ export async function listQuickFixes(context: QueryContext, file: OpenFile, rang
   return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
 }
 
-export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, isExplicit: boolean): FileFix | undefined {
+export function findFixAll(
+  { analysis, builds }: QueryContext,
+  file: OpenFile,
+  isExplicit: boolean,
+): FileFix | undefined {
   const build = builds.getBuild(file);
   if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
@@ -42,29 +46,43 @@ function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
   for (const fix of fixes) {
     const key = JSON.stringify([fix.title, fix.otherFile?.path, fix.edits, fix.copies]);
     const earlierFix = fixesByKey.get(key);
-    fixesByKey.set(key, earlierFix === undefined ? fix : { ...earlierFix, findings: [...earlierFix.findings, ...fix.findings] });
+    fixesByKey.set(
+      key,
+      earlierFix === undefined ? fix : { ...earlierFix, findings: [...earlierFix.findings, ...fix.findings] },
+    );
   }
   return [...fixesByKey.values()];
 }
 
 /**
- * Whether a unit's open files match the disk. Returns false without comparing if the unit has no conflict, since only conflict fixes are
- * commands that read the saved files.
+ * Whether a unit's open files match the disk. Returns false without comparing if the unit has no conflict, since only
+ * conflict fixes are commands that read the saved files.
  */
 async function isUnitSaved({ analysis, builds, sources }: QueryContext, file: OpenFile): Promise<boolean> {
   const renderedFile = builds.getBuild(file)?.file;
   if (!hasConflict(analysis, renderedFile ?? file)) return false;
   const sourceFiles = renderedFile === undefined ? [file] : builds.listSourceFiles(renderedFile);
-  const savedFlags = await Promise.all(sourceFiles.map(({ path, text }) => path !== undefined && sources.files.isSaved(path, text)));
+  const savedFlags = await Promise.all(
+    sourceFiles.map(({ path, text }) => path !== undefined && sources.files.isSaved(path, text)),
+  );
   return savedFlags.every((isSaved) => isSaved);
 }
 
-/** Lists the quick fixes that need no rendering. If `isSaved`, all of the unit is on disk, so a fix may be a command that reads it. */
-export function listFixesInScope({ context, file, build }: FixScope, range: Range, isSaved: boolean): readonly FileFix[] {
+/**
+ * Lists the quick fixes that need no rendering. If `isSaved`, all of the unit is on disk, so a fix may be a command
+ * that reads it.
+ */
+export function listFixesInScope(
+  { context, file, build }: FixScope,
+  range: Range,
+  isSaved: boolean,
+): readonly FileFix[] {
   const { analysis, builds } = context;
-  if (build === undefined) return listFixesInRange(analysis, file, range, isSaved && file.path ? ["-f", file.path] : undefined);
+  if (build === undefined)
+    return listFixesInRange(analysis, file, range, isSaved && file.path ? ["-f", file.path] : undefined);
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
-  const sourceArguments = isSaved && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
+  const sourceArguments =
+    isSaved && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
   return listFixesForSourceFile({ analysis, build, file }, range, sourceArguments);
 }

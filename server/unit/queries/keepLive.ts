@@ -6,7 +6,12 @@ import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyE
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findManualEdits } from "../../../shared/ownership/prediction/fields/manualEdits.ts";
-import { formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
+import {
+  formatObjectKey,
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import {
@@ -52,13 +57,19 @@ export async function planKeepLiveRewrites(
     const { chosen, omitted, matchedTexts } = selectLiveFields(snapshot, pathTexts);
     const safeFields = selectSafeFields(snapshot, chosen);
     const reason = "with it, the apply would fail or lose data";
-    const unsafeFields = chosen.filter((field) => !safeFields.includes(field)).map(({ path }) => ({ path, reason, isWanted: true }));
+    const unsafeFields = chosen
+      .filter((field) => !safeFields.includes(field))
+      .map(({ path }) => ({ path, reason, isWanted: true }));
     targets.push(...safeFields.map((field) => ({ snapshot, objectIndex, document, field })));
     outcomes.push(...[...omitted, ...unsafeFields].map((field) => describeOmitted(snapshot, field)));
     matchedPaths.push(...matchedTexts);
   }
   const rewrites =
-    targets.length === 0 ? [] : build === undefined ? [keepInFile(file, targets)] : await keepInUnit(analysis, fileAt, build, targets);
+    targets.length === 0
+      ? []
+      : build === undefined
+        ? [keepInFile(file, targets)]
+        : await keepInUnit(analysis, fileAt, build, targets);
   return [...rewrites, { ...toRewrite(noFile, "", [], []), keptLive: { outcomes, matchedPaths } }];
 }
 
@@ -91,7 +102,12 @@ function keepInFile(file: OpenFile, targets: readonly Target[]): FileRewrite {
       const fieldEdits = snapshot && buildLiveValueEdits(snapshot, target.field);
       const editedSnapshots = fieldEdits && simulateEdits(snapshots, fieldEdits);
       if (fieldEdits === undefined || editedSnapshots === undefined) {
-        outcomes.push(describeRefused(target, "its place in the file cannot be edited safely, as with a YAML anchor. Copy it yourself"));
+        outcomes.push(
+          describeRefused(
+            target,
+            "its place in the file cannot be edited safely, as with a YAML anchor. Copy it yourself",
+          ),
+        );
         continue;
       }
       [snapshots, text] = [editedSnapshots, applyEdits(text, fieldEdits)];
@@ -108,7 +124,10 @@ async function keepInUnit(
   build: UnitBuild,
   targets: readonly Target[],
 ): Promise<readonly FileRewrite[]> {
-  const { results, texts, textsBefore } = await keepLiveValues({ analysis, build, fileAt, earlierTexts: new Map() }, targets);
+  const { results, texts, textsBefore } = await keepLiveValues(
+    { analysis, build, fileAt, earlierTexts: new Map() },
+    targets,
+  );
   const outcomes = results.flatMap((result, index) => {
     const target = targets[index];
     if (target === undefined) return [];
@@ -127,7 +146,12 @@ async function keepInUnit(
   });
 }
 
-function toRewrite(file: string, text: string, edits: readonly TextEdit[], outcomes: readonly KeepLiveOutcome[]): FileRewrite {
+function toRewrite(
+  file: string,
+  text: string,
+  edits: readonly TextEdit[],
+  outcomes: readonly KeepLiveOutcome[],
+): FileRewrite {
   return { file, text, edits, fields: [], resolved: [], keptLive: { outcomes, matchedPaths: [] } };
 }
 
@@ -141,7 +165,9 @@ function describeKept(
     subject: nameField(snapshot, path),
     detail: `${formatShortValue(live)}${managers.length === 0 ? "" : `, from ${ownerNames}`}`,
     warnings: [
-      ...(isMoving ? ["this pins a value that a controller keeps changing. To leave it to the controller, use --unowned"] : []),
+      ...(isMoving
+        ? ["this pins a value that a controller keeps changing. To leave it to the controller, use --unowned"]
+        : []),
       ...(sideEffects.length > 0 ? [`the edit also changes ${formatList(sideEffects)}`] : []),
     ],
     publicTexts: [...listScalarTexts(live), ...listScalarTexts(sent)],
@@ -153,7 +179,13 @@ function describeRefused({ snapshot, field: { path } }: Target, reason: string):
 }
 
 function describeOmitted(snapshot: Snapshot, { path, reason, isWanted }: OmittedField): KeepLiveOutcome {
-  return { state: isWanted ? "refused" : "mentioned", subject: nameField(snapshot, path), detail: reason, warnings: [], publicTexts: [] };
+  return {
+    state: isWanted ? "refused" : "mentioned",
+    subject: nameField(snapshot, path),
+    detail: reason,
+    warnings: [],
+    publicTexts: [],
+  };
 }
 
 function nameField({ object, live }: Snapshot, path: FieldPath): string {

@@ -20,7 +20,10 @@ export interface FixScope {
 }
 
 /** The scope's build, or else the unit of the Flux or Argo CD object that applies its plain manifest. */
-export async function findUnitToEdit({ context, file, build }: FixScope, { live }: Snapshot): Promise<RenderedUnit | undefined> {
+export async function findUnitToEdit(
+  { context, file, build }: FixScope,
+  { live }: Snapshot,
+): Promise<RenderedUnit | undefined> {
   if (build !== undefined) return build;
   const deployer = context.sources.appliers.findDeployer(file, live);
   const unit = deployer && (await context.builds.appliedBy(file, deployer));
@@ -30,7 +33,9 @@ export async function findUnitToEdit({ context, file, build }: FixScope, { live 
 /** The texts of the unit's open files that differ from what it was rendered with. */
 export function collectUnrenderedTexts({ sources }: QueryContext, { rendering: { files } }: RenderedUnit): TextsByPath {
   const sourceFiles = sources.openFiles.listAll().filter(({ rendered }) => rendered === undefined);
-  return new Map(sourceFiles.flatMap(({ path = "", text }) => ((files.get(path) ?? text) === text ? [] : [[path, text] as const])));
+  return new Map(
+    sourceFiles.flatMap(({ path = "", text }) => ((files.get(path) ?? text) === text ? [] : [[path, text] as const])),
+  );
 }
 
 export function toFileEdits({ sources }: QueryContext, path: string, text: string, editedText: string): FileEdits {

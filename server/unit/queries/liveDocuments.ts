@@ -18,10 +18,15 @@ import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { buildLiveObjectResponse } from "./liveObjectText.ts";
 
-/** After this time an editor command reports a slow cluster instead of appearing to hang. The read continues in the background. */
+/**
+ * After this time an editor command reports a slow cluster instead of appearing to hang. The read continues in the
+ * background.
+ */
 const maxLiveReadWaitMs = 3_000;
 
-/** Returns the live object for display, waiting for it to be read if necessary. The field at the offset is shown first. */
+/**
+ * Returns the live object for display, waiting for it to be read if necessary. The field at the offset is shown first.
+ */
 export async function buildLiveObjectDocument(
   context: QueryContext,
   openFile: OpenFile,
@@ -31,27 +36,38 @@ export async function buildLiveObjectDocument(
   const { sources, analysis, builds } = context;
   const position = typeof offsetOrId === "number" ? context.findObjectPositionAt(openFile, offsetOrId) : undefined;
   const appliedFile = builds.getBuild(openFile)?.file ?? openFile;
-  const locatedObject = position?.object ?? listObjects(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
+  const locatedObject =
+    position?.object ?? listObjects(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
   if (locatedObject === undefined) return { problem: noObjectHereMessage };
   const { file, yamlDocument, objectIndex, summary } = locatedObject;
   const offset = position === undefined ? 0 : position.offset - yamlDocument.start;
   const { key, id } = summary;
   const object = sources.documentCache.document(yamlDocument).objects[objectIndex];
-  const path = object && fieldPathAtOffset(object, offset, sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind).type)?.path;
+  const path =
+    object &&
+    fieldPathAtOffset(object, offset, sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind).type)?.path;
   const toLiveObjectResponse = (describedObject: LiveObjectWithSchema): LiveObjectResponse =>
     buildLiveObjectResponse(describedObject, id, path ?? [], manager);
 
   if (object !== undefined && usesEmbeddedManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.getKindInfo(file.target, object.apiVersion, object.kind);
     const name = (file.path ?? file.uri).replace(/^.*[\\/]/s, "");
-    return toLiveObjectResponse({ object, kind, names: file.names, live: toSavedAnswer(object.value, name, Number.NaN) });
+    return toLiveObjectResponse({
+      object,
+      kind,
+      names: file.names,
+      live: toSavedAnswer(object.value, name, Number.NaN),
+    });
   }
   const snapshotOrProblem = await waitForLiveObject(context, locatedObject);
   return "problem" in snapshotOrProblem ? snapshotOrProblem : toLiveObjectResponse(snapshotOrProblem);
 }
 
 /** Returns the live object before and after migration to server-side apply, for a diff view. */
-export async function previewMigration(context: QueryContext, locatedObject: LocatedObject): Promise<BeforeAfterPreview> {
+export async function previewMigration(
+  context: QueryContext,
+  locatedObject: LocatedObject,
+): Promise<BeforeAfterPreview> {
   const snapshotOrProblem = await waitForLiveObject(context, locatedObject);
   if ("problem" in snapshotOrProblem) return snapshotOrProblem;
   const title = formatKindAndName(locatedObject);
@@ -89,13 +105,18 @@ export async function waitForSnapshot(
   }
   const snapshot = analysis.getSnapshot(locatedObject);
   if (snapshot === undefined)
-    return { problem: formatNotChecked(explainSkippedFileRole(file.role) ?? summary.namelessReason ?? "it has no name") };
+    return {
+      problem: formatNotChecked(explainSkippedFileRole(file.role) ?? summary.namelessReason ?? "it has no name"),
+    };
   const { live } = snapshot;
   if ("live" in live || live.state === "absent") return snapshot;
   return explainNoLiveObject(live, formatKindAndName(locatedObject));
 }
 
-export function explainNoLiveObject(live: Exclude<LiveLookupResult, { readonly live: unknown }>, title: string): LiveObjectUnavailable {
+export function explainNoLiveObject(
+  live: Exclude<LiveLookupResult, { readonly live: unknown }>,
+  title: string,
+): LiveObjectUnavailable {
   const problem = describeMissingLiveObject(live, title);
   if (live.state === "untrusted" || live.state === "pending") return { problem };
   return { problem, next: live.state === "off" && live.connect !== undefined ? "connect" : "chooseCluster" };
@@ -110,7 +131,8 @@ function describeMissingLiveObject(live: Exclude<LiveLookupResult, { readonly li
       return `${title} is still being read: try again in a moment`;
     case "off":
     case "untrusted":
-      if (live.state === "off" && live.connect) return `You are not connected to ${live.connect.context}: connect to see ${title} there`;
+      if (live.state === "off" && live.connect)
+        return `You are not connected to ${live.connect.context}: connect to see ${title} there`;
       return `The cluster was not asked for ${title}: ${live.message}`;
     default:
       return `${title} can't be read in ${describeLiveSource(live.source)}: ${live.message}`;

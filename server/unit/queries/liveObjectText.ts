@@ -1,4 +1,7 @@
-/** Formats a live object for the editor: either in full with its field managers, or as a manifest of one manager's fields. */
+/**
+ * Formats a live object for the editor: either in full with its field managers, or as a manifest of one manager's
+ * fields.
+ */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectResponse } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
@@ -10,8 +13,8 @@ import {
 } from "../../checks/printers/public.ts";
 
 /**
- * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers` of an earlier
- * response.
+ * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers`
+ * of an earlier response.
  */
 export function buildLiveObjectResponse(
   liveObject: LiveObjectWithSchema,

@@ -25,7 +25,10 @@ export function placeAndDecide(
   if (appliedFile?.deployers.length !== 1) return placedPlan;
   const config = readDeployerConfig(sources.live, appliedFile, appliedFile.deployers[0]);
   const { decision, liveController } = config;
-  const deployment = { settings: { levels: appliedFile.levels, ignores: appliedFile.ignores }, liveSpec: valueAt(liveController, "spec") };
+  const deployment = {
+    settings: { levels: appliedFile.levels, ignores: appliedFile.ignores },
+    liveSpec: valueAt(liveController, "spec"),
+  };
   const unit = { ...placedPlan, deployment, ...(decision && { decision }) };
   if (!isDecidedByComparison(appliedFile)) return unit;
   return runComparedUnit(unit, {

@@ -1,6 +1,6 @@
 /**
- * Queries for the plans of open files. Plans are assembled from cached per-document results, so a keystroke reanalyzes only one YAML
- * document.
+ * Queries for the plans of open files. Plans are assembled from cached per-document results, so a keystroke reanalyzes
+ * only one YAML document.
  */
 
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/public.ts";
@@ -10,7 +10,12 @@ import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUn
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
-import { createUnrenderedGap, listOmittedObjectGaps, planRenderProblems, planUnitRendering } from "../plan/planBuild.ts";
+import {
+  createUnrenderedGap,
+  listOmittedObjectGaps,
+  planRenderProblems,
+  planUnitRendering,
+} from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import { relateObjects } from "../plan/relateObjects.ts";
@@ -45,12 +50,15 @@ export async function planUnit(
     const dryRunsByPosition = await runDryRuns(context, file, options);
     const planContext = {
       ...createPlanContext(context),
-      getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
+      getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) =>
+        dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
     };
     const build = builds.findBuild(file);
     builtFile ??= build?.file;
     if (options.rewrite !== undefined)
-      fragments.push({ rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
+      fragments.push({
+        rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite),
+      });
     for (const fragment of build === undefined
       ? [planFile(planContext, file, options)]
       : planBuildWithDeletions(planContext, build, options)) {
@@ -62,10 +70,14 @@ export async function planUnit(
     }
   }
   const assembled = assemblePlan(unit, fragments);
-  const related = options.links ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected") : assembled;
+  const related = options.links
+    ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected")
+    : assembled;
   const resolved = options.resolutions && (await resolveUnit(unit.id, plannedScopes, options.resolutions));
   const plan =
-    resolved?.recipe === undefined ? related : { ...related, objects: related.objects.map(resolved.complete), recipe: resolved.recipe };
+    resolved?.recipe === undefined
+      ? related
+      : { ...related, objects: related.objects.map(resolved.complete), recipe: resolved.recipe };
   const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
   const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
   const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;
@@ -79,7 +91,10 @@ export interface PlannedFileUnit extends FileUnit {
   readonly plan: Plan;
 }
 
-/** Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that it configures or declares. */
+/**
+ * Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that it configures or
+ * declares.
+ */
 export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}): readonly Plan[] {
   return planFileUnits(context, file, options).map(({ plan }) => plan);
 }
@@ -87,14 +102,22 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
 /** Like `planOpenFile`, but cheap enough for each keystroke, since no finding of an object is located. */
 export function outlineFileUnits(context: QueryContext, file: OpenFile): readonly PlannedFileUnit[] {
   const units = planFileUnits(context, file, { objectFindings: false });
-  return units.map((unit) => (unit.plan.unit.source.kind === "files" ? { ...unit, plan: keepLastAnswer(unit.plan, file) } : unit));
+  return units.map((unit) =>
+    unit.plan.unit.source.kind === "files" ? { ...unit, plan: keepLastAnswer(unit.plan, file) } : unit,
+  );
 }
 
-/** Leaves out the gaps of half-typed documents, whose objects are planned from their last valid parse, unless that gives an all-clear. */
+/**
+ * Leaves out the gaps of half-typed documents, whose objects are planned from their last valid parse, unless that gives
+ * an all-clear.
+ */
 function keepLastAnswer(plan: Plan, { parts }: OpenFile): Plan {
   if (plan.gaps.length + plan.leftOut.length === 0) return plan;
-  const halfTypedOffsets = new Set(parts.filter(({ lastValidParse }) => lastValidParse != null).map(({ start }) => start));
-  const isKept = ({ range, file }: SourceLocation): boolean => file !== plan.unit.declaredAt.file || !halfTypedOffsets.has(range.start);
+  const halfTypedOffsets = new Set(
+    parts.filter(({ lastValidParse }) => lastValidParse != null).map(({ start }) => start),
+  );
+  const isKept = ({ range, file }: SourceLocation): boolean =>
+    file !== plan.unit.declaredAt.file || !halfTypedOffsets.has(range.start);
   const lastAnswer = { ...plan, gaps: plan.gaps.filter(isKept), leftOut: plan.leftOut.filter(isKept) };
   return summarize([lastAnswer]).outcome === "unchanged" ? plan : lastAnswer;
 }
@@ -115,8 +138,13 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
   function listFragments({ unit, relation, build, failed, problem }: FileUnit): readonly PlanFragment[] {
     if (build !== undefined) return planBuildWithDeletions(planContext, build, options);
     if (failed !== undefined)
-      return [planRenderProblems(failed, file), { gaps: listOmittedObjectGaps(failed), texts: failed.rendering.files }, { texts }];
-    if (problem !== undefined) return [{ gaps: [{ cause: "unknown-applier", reason: problem, ...unit.declaredAt }], texts }];
+      return [
+        planRenderProblems(failed, file),
+        { gaps: listOmittedObjectGaps(failed), texts: failed.rendering.files },
+        { texts },
+      ];
+    if (problem !== undefined)
+      return [{ gaps: [{ cause: "unknown-applier", reason: problem, ...unit.declaredAt }], texts }];
     if (relation === "declares") return [{ gaps: [createUnrenderedGap(unit)], texts }];
     return [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)];
   }
@@ -129,11 +157,17 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
     const isExcerpt = build !== undefined && builds.isPartial(build.file) && build.omittedObjectCount !== 0;
-    const hasAllObjects = build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;
-    const prediction = placeAndDecide(context, assembledPlan, build?.file ?? (fileUnit === plainManifest ? file : undefined), {
-      hasAllObjects,
-      assumesHelmEnabled: build?.rendering.assumesHelmEnabled === true,
-    });
+    const hasAllObjects =
+      build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;
+    const prediction = placeAndDecide(
+      context,
+      assembledPlan,
+      build?.file ?? (fileUnit === plainManifest ? file : undefined),
+      {
+        hasAllObjects,
+        assumesHelmEnabled: build?.rendering.assumesHelmEnabled === true,
+      },
+    );
     const decidedPlan = toPlan(runUnit(prediction));
     const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
     const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
@@ -141,8 +175,15 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
   });
 }
 
-function planBuildWithDeletions(planContext: PlanContext, build: UnitBuild, options: PlanOptions): readonly PlanFragment[] {
-  return [planUnitRendering(planContext, build, options), planDeletions(planContext, build.file, build.rendering.files, options)];
+function planBuildWithDeletions(
+  planContext: PlanContext,
+  build: UnitBuild,
+  options: PlanOptions,
+): readonly PlanFragment[] {
+  return [
+    planUnitRendering(planContext, build, options),
+    planDeletions(planContext, build.file, build.rendering.files, options),
+  ];
 }
 
 export function createPlanContext(context: QueryContext): PlanContext {
@@ -155,7 +196,10 @@ export function createPlanContext(context: QueryContext): PlanContext {
   };
 }
 
-/** Sends a dry run for each object if `onDryRun` is set, and returns the reports keyed by the object's position in the file. */
+/**
+ * Sends a dry run for each object if `onDryRun` is set, and returns the reports keyed by the object's position in the
+ * file.
+ */
 async function runDryRuns(
   { analysis, verifications }: QueryContext,
   file: OpenFile,

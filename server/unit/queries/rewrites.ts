@@ -9,7 +9,11 @@ import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFix
 import type { UnitBuild } from "../builds/builds.ts";
 import { toRenderedObjectFix } from "../builds/fixes/renderedFix.ts";
 import { listControllerFixes } from "../builds/fixes/settle.ts";
-import { buildOverlayOrValuesEdit, isClusterSpecificFix, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
+import {
+  buildOverlayOrValuesEdit,
+  isClusterSpecificFix,
+  listSafeFixesForSourceFile,
+} from "../builds/fixes/sourceFixes.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
@@ -19,7 +23,10 @@ import { planKeepLiveRewrites } from "./keepLive.ts";
 import type { FixScope } from "./leaveFields.ts";
 import { planUnitRemoval } from "./unowned/unitRemoval.ts";
 
-/** Computes the edits of one `kind` for a unit's source files. `appliedFile` is a plain manifest, or the rendered text of `build`. */
+/**
+ * Computes the edits of one `kind` for a unit's source files. `appliedFile` is a plain manifest, or the rendered text
+ * of `build`.
+ */
 export async function planFileRewrites(
   context: QueryContext & Pick<PlanContext, "fileAt">,
   appliedFile: OpenFile,
@@ -29,10 +36,16 @@ export async function planFileRewrites(
   if (typeof kind === "object") return planKeepLiveRewrites(context, appliedFile, build, kind.keepLivePaths);
   if (kind === "unowned") return planUnownedRewrites({ context, file: appliedFile, build });
   const { analysis, fileAt } = context;
-  const isSource = (path: string): boolean => build?.rendering.objects.some((object) => hasFieldSetInFile(object, path)) === true;
-  const files = build ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : [])) : [appliedFile];
+  const isSource = (path: string): boolean =>
+    build?.rendering.objects.some((object) => hasFieldSetInFile(object, path)) === true;
+  const files = build
+    ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : []))
+    : [appliedFile];
   const rewrites = files.map((file): FileRewrite => {
-    const fixes = build === undefined ? listSafeFixes(analysis, file, true) : listSafeFixesForSourceFile({ analysis, build, file }, true);
+    const fixes =
+      build === undefined
+        ? listSafeFixes(analysis, file, true)
+        : listSafeFixesForSourceFile({ analysis, build, file }, true);
     const { edits = [], findings = [] } = mergeFixes(fixes) ?? {};
     return { file: getPlanFileName(file), text: file.text, edits, fields: [], resolved: findings };
   });
@@ -43,21 +56,31 @@ export async function planFileRewrites(
   return allRewrites.filter(({ edits }) => edits.length > 0);
 }
 
-/** A field is listed for the file that sets it, and its edits may be in other files. The last rewrite only carries the unit's outcome. */
+/**
+ * A field is listed for the file that sets it, and its edits may be in other files. The last rewrite only carries the
+ * unit's outcome.
+ */
 async function planUnownedRewrites(scope: FixScope): Promise<readonly FileRewrite[]> {
   const { fields, files, disputes, verdict } = await planUnitRemoval(scope, {});
   const paths = new Set([...fields.map(({ file }) => file), ...files.map(({ path }) => path)]);
   const rewrites = [...paths].map((file): FileRewrite => {
-    const { text = scope.build?.rendering.files.get(file) ?? scope.file.text, edits = [] } = files.find(({ path }) => path === file) ?? {};
+    const { text = scope.build?.rendering.files.get(file) ?? scope.file.text, edits = [] } =
+      files.find(({ path }) => path === file) ?? {};
     return { file, text, edits, fields: fields.filter((field) => field.file === file), resolved: [] };
   });
-  const unowned = verdict && { disputes, verdict, file: scope.build === undefined ? getPlanFileName(scope.file) : undefined };
-  return unowned === undefined ? rewrites : [...rewrites, { file: "", text: "", edits: [], fields: [], resolved: [], unowned }];
+  const unowned = verdict && {
+    disputes,
+    verdict,
+    file: scope.build === undefined ? getPlanFileName(scope.file) : undefined,
+  };
+  return unowned === undefined
+    ? rewrites
+    : [...rewrites, { file: "", text: "", edits: [], fields: [], resolved: [], unowned }];
 }
 
 /**
- * Fixes the findings that could not be fixed in place by adding overrides to the overlay or the values file. Each override is applied to
- * the text that the previous one produced.
+ * Fixes the findings that could not be fixed in place by adding overrides to the overlay or the values file. Each
+ * override is applied to the text that the previous one produced.
  */
 function addOverlayOrValuesRewrites(
   { analysis }: QueryContext,
@@ -70,7 +93,9 @@ function addOverlayOrValuesRewrites(
   const pathsFixedInPlace = new Set(inPlaceRewrites.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
   for (const { renderedFinding } of files.flatMap((file) => pairFindingsWithSources(analysis, build, file))) {
     if (pathsFixedInPlace.has(renderedFinding.path)) continue;
-    const fix = listFixesInRange(analysis, build.file, renderedFinding.range, undefined, listPreferredFixes).find(isClusterSpecificFix);
+    const fix = listFixesInRange(analysis, build.file, renderedFinding.range, undefined, listPreferredFixes).find(
+      isClusterSpecificFix,
+    );
     const renderedFix = fix && toRenderedObjectFix(analysis, build, renderedFinding.document, fix.edits);
     const override = renderedFix && buildOverlayOrValuesEdit(renderedFix, editedTextsByFile);
     if (override === undefined || (override.otherAffectedUnits ?? []).length > 0) continue;
@@ -78,14 +103,20 @@ function addOverlayOrValuesRewrites(
     const text = build.rendering.files.get(file) ?? "";
     editedTextsByFile.set(file, override.text);
     const resolvedFindings = [...(rewritesByFile.get(file)?.resolved ?? []), renderedFinding];
-    rewritesByFile.set(file, { file, text, edits: [computeSpanningEdit(text, override.text)], fields: [], resolved: resolvedFindings });
+    rewritesByFile.set(file, {
+      file,
+      text,
+      edits: [computeSpanningEdit(text, override.text)],
+      fields: [],
+      resolved: resolvedFindings,
+    });
   }
   return [...rewritesByFile.values()];
 }
 
 /**
- * Turns on the deployer's server-side comparison if a packed or fetched chart stays out of sync. A generator's template is left alone, since
- * its other units were not simulated.
+ * Turns on the deployer's server-side comparison if a packed or fetched chart stays out of sync. A generator's template
+ * is left alone, since its other units were not simulated.
  */
 async function addSettlingRewrites(
   { analysis }: QueryContext,
@@ -100,10 +131,18 @@ async function addSettlingRewrites(
     .flatMap(({ renderedFinding: finding }) => {
       const object = build.rendering.objects[finding.document];
       const document = build.file.parts[finding.document];
-      const isFromChart = (build.release !== undefined || object?.chartEntry !== undefined) && object?.sources.get("")?.isDeclaration;
-      if (finding.code !== staysOutOfSync.code || fixedPaths.has(finding.path) || !isFromChart || document === undefined) return [];
+      const isFromChart =
+        (build.release !== undefined || object?.chartEntry !== undefined) && object?.sources.get("")?.isDeclaration;
+      if (
+        finding.code !== staysOutOfSync.code ||
+        fixedPaths.has(finding.path) ||
+        !isFromChart ||
+        document === undefined
+      )
+        return [];
       const snapshot = analysis.getSnapshots(build.file, document)[finding.item];
-      const field = snapshot && isSettledByDryRun(snapshot, finding.path) ? findUnsettledField(snapshot, finding.path) : undefined;
+      const field =
+        snapshot && isSettledByDryRun(snapshot, finding.path) ? findUnsettledField(snapshot, finding.path) : undefined;
       return snapshot === undefined || field === undefined ? [] : [{ finding, snapshot, field }];
     });
   const [first] = unsettled;
@@ -114,7 +153,13 @@ async function addSettlingRewrites(
   for (const [file, editedText] of fix?.texts ?? []) {
     const { text = fix?.textsBefore.get(file) ?? "", resolved = [] } = rewritesByFile.get(file) ?? {};
     const edits = computeTextEdits(text, editedText);
-    rewritesByFile.set(file, { file, text, edits, fields: [], resolved: [...resolved, ...unsettled.map(({ finding }) => finding)] });
+    rewritesByFile.set(file, {
+      file,
+      text,
+      edits,
+      fields: [],
+      resolved: [...resolved, ...unsettled.map(({ finding }) => finding)],
+    });
   }
   return [...rewritesByFile.values()];
 }

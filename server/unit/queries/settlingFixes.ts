@@ -31,7 +31,9 @@ export async function listSettlingFixes(scope: FixScope, range: Range): Promise<
     if (file.version !== version) break;
     for (const { id, title, texts, textsBefore } of await searchFixes(scope, unsettled)) {
       const files = [...texts].map(([path, text]) => toFileEdits(context, path, textsBefore.get(path) ?? "", text));
-      const [firstFile, ...furtherFiles] = files.toSorted((a, b) => Number(b.path === file.path) - Number(a.path === file.path));
+      const [firstFile, ...furtherFiles] = files.toSorted(
+        (a, b) => Number(b.path === file.path) - Number(a.path === file.path),
+      );
       const otherFile = firstFile?.path === file.path ? undefined : firstFile;
       const edit = { ...(otherFile && { otherFile }), edits: firstFile?.edits ?? [], furtherFiles };
       fixes.push({ id, title, preferred: false, ...edit, findings: [unsettled.finding], version });
@@ -41,10 +43,14 @@ export async function listSettlingFixes(scope: FixScope, range: Range): Promise<
 }
 
 /** Only a file that is rendered, or that a deployer applies, has such findings. */
-function listUnsettledFindings({ context: { analysis, builds }, file, build }: FixScope, range: Range): readonly UnsettledFinding[] {
+function listUnsettledFindings(
+  { context: { analysis, builds }, file, build }: FixScope,
+  range: Range,
+): readonly UnsettledFinding[] {
   if (build === undefined ? file.deployers.length === 0 : builds.isStaleBuildKeptWhileTyping(build.file)) return [];
   const appliedFile = build?.file ?? file;
-  const findings = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);
+  const findings =
+    build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);
   return findings.flatMap((finding) => {
     const document = appliedFile.parts[finding.document];
     if (document === undefined || document.lastValidParse != null || !rangesTouch(finding.range, range)) return [];
@@ -71,7 +77,13 @@ async function searchFixes(scope: FixScope, { snapshot, field }: UnsettledFindin
   if (unit === undefined) return [];
   const texts = collectUnrenderedTexts(scope.context, unit);
   const { kind, namespace, name } = snapshot.object;
-  const key = JSON.stringify([kind, namespace, name, field.cause, field.differences.map((difference) => printPath(difference.path))]);
+  const key = JSON.stringify([
+    kind,
+    namespace,
+    name,
+    field.cause,
+    field.differences.map((difference) => printPath(difference.path)),
+  ]);
   const search = (): Promise<readonly ControllerFix[]> => listControllerFixes(unit, snapshot, field, texts);
   return texts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search();
 }

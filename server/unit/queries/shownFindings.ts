@@ -18,7 +18,10 @@ export function listShownFindings(
   file: OpenFile,
   decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
 ): readonly ObjectFinding<FileFinding>[] {
-  function checkForceAdvice(findings: readonly ObjectFinding<FileFinding>[], appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[] {
+  function checkForceAdvice(
+    findings: readonly ObjectFinding<FileFinding>[],
+    appliedFile: OpenFile,
+  ): readonly ObjectFinding<FileFinding>[] {
     // Analyzing a long overlay is costly, so skip it unless some finding advises force.
     if (findings.every(({ adviceWithoutForce }) => adviceWithoutForce === undefined)) return findings;
     const damage = findForceDamage(listObjectFindings(analysis, appliedFile));
@@ -27,7 +30,9 @@ export function listShownFindings(
 
   function listBuildFindings(build: UnitBuild): readonly ObjectFinding<FileFinding>[] {
     const movedObjectFindings =
-      build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
+      build.unopenedProjectConfigPath === undefined
+        ? []
+        : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
     const findings = [
       ...checkForceAdvice(listFindingsFromFile(analysis, build, file), build.file),
       ...pruning.listFindingsIn(file, build.file),

@@ -32,8 +32,8 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
   const objectListCache = new Map<string, Promise<ObjectList>>();
 
   /**
-   * Lists the live objects that `owner` owns, and why the cluster could not be listed, if so. Objects saved in files take precedence, since
-   * the cluster's list omits their status.
+   * Lists the live objects that `owner` owns, and why the cluster could not be listed, if so. Objects saved in files
+   * take precedence, since the cluster's list omits their status.
    */
   async function listOwnedObjects(
     { resource }: UnitGeneration,
@@ -46,8 +46,10 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       isOwnedBy(object, owner) &&
       (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
     // Kubernetes lets a namespaced object own only objects in its own namespace.
-    const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.kind} ${key.namespace ?? ""}`, () =>
-      objectLists.listObjects(target, resource, key.namespace),
+    const list = await getOrCompute(
+      objectListCache,
+      `${getTargetId(target)} ${resource.kind} ${key.namespace ?? ""}`,
+      () => objectLists.listObjects(target, resource, key.namespace),
     );
     const clusterObjects = "problem" in list ? [] : list.objects;
     const savedObjects = live
@@ -56,7 +58,9 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
     const objectsByKey = new Map(
       [...clusterObjects.filter(isOwned), ...savedObjects].map((object) => [formatKindNamespaceName(object), object]),
     );
-    const objects = [...objectsByKey.values()].filter((object) => stringAt(object, "metadata", "deletionTimestamp") === undefined);
+    const objects = [...objectsByKey.values()].filter(
+      (object) => stringAt(object, "metadata", "deletionTimestamp") === undefined,
+    );
     return { objects, failure: "problem" in list ? list : undefined };
   }
 
@@ -69,8 +73,10 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       const { target } = generatorFile;
       const policy = generation.getPrunePolicy(value);
       const isDeleted = planned.action === "delete";
-      const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
-      const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
+      const liveSource =
+        planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
+      const namespace =
+        planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
       const generatorKey = { ...planned.object, namespace };
       const { objects: ownedObjects, failure } = await listOwnedObjects(generation, target, value, generatorKey);
       const findListingGap = (): NotCheckedReason | undefined => {
@@ -91,7 +97,10 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       if (ownedObjects.length === 0 && listingGap === undefined) return undefined;
       if (liveSource !== undefined) await live.fetch(target, generatorKey);
       const { certainlyDropped, possible, doubt } = isDeleted
-        ? { certainlyDropped: ownedObjects.filter((object) => !listedNames?.has(readObjectKey(object).name)), possible: [] }
+        ? {
+            certainlyDropped: ownedObjects.filter((object) => !listedNames?.has(readObjectKey(object).name)),
+            possible: [],
+          }
         : await generation.findUngenerated(
             value,
             ownedObjects,
@@ -99,7 +108,8 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
             liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
             planned.fate?.cause === "sync",
           );
-      const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
+      const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> =>
+        Promise.all(keys.map((key) => live.fetch(target, key)));
       const candidateKeys = [...certainlyDropped, ...possible].map(readObjectKey);
       await fetchLiveObjects(candidateKeys);
 
@@ -115,13 +125,28 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         const cause = isDeleted ? `it goes with ${policy.unit}` : `${policy.unit} no longer generates it`;
         const pruning = isDeleted ? { ...policy, preventPruneAdvice: `To keep it, keep ${policy.unit}` } : policy;
         const removal = { ...pruning, cause, ...(!isCertain && { race: doubt ?? "" }), file, range };
-        return [{ ...removal, key, live: object, source: liveAnswer.source, successor: undefined, cascades: hasCascadingDeletion(object) }];
+        return [
+          {
+            ...removal,
+            key,
+            live: object,
+            source: liveAnswer.source,
+            successor: undefined,
+            cascades: hasCascadingDeletion(object),
+          },
+        ];
       });
       const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
       await readUntilNoNewObjects(() => findCascadingDeletions().keysToRead, fetchLiveObjects);
       await fetchOwnedClaims(context.sources, target, findCascadingDeletions().objects, Number.POSITIVE_INFINITY);
       const mergeRemovals = (gaps: readonly (NotCheckedReason | undefined)[]) =>
-        mergeCascadedRemovals(context.sources, { target, dataKinds: generatorFile.dataKinds }, removals, findCascadingDeletions(), gaps);
+        mergeCascadedRemovals(
+          context.sources,
+          { target, dataKinds: generatorFile.dataKinds },
+          removals,
+          findCascadingDeletions(),
+          gaps,
+        );
       await fetchLiveObjects(mergeRemovals([]).cascadeKeysToRead.filter(({ kind }) => kind === "PersistentVolume"));
       const uncertaintyGap: NotCheckedReason = {
         cause: "unknown-input",
@@ -135,7 +160,9 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       if (removals.length === 0 && allRemovals.gaps.length === 0) return undefined;
       const texts = new Map([[file, text]]);
       const gaps = allRemovals.gaps.map((gap) => toDeletionGap(gap, { file, range }));
-      return assemblePlan(unit, [{ objects: planRemovedObjects(planContext, generatorFile, allRemovals, texts, options), gaps, texts }]);
+      return assemblePlan(unit, [
+        { objects: planRemovedObjects(planContext, generatorFile, allRemovals, texts, options), gaps, texts },
+      ]);
     },
   };
 }

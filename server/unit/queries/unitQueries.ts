@@ -22,10 +22,13 @@ export function createUnitQueries(
         uri,
         undefined,
         async ({ target }) =>
-          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
+          findBundledKindByName(type) ??
+          (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
       ),
     readRelease: (uri, release, knownAnswer) =>
-      withFile<string | undefined>(uri, noObjectHereMessage, (file) => releases.readReleaseSecret(file.target, release, knownAnswer)),
+      withFile<string | undefined>(uri, noObjectHereMessage, (file) =>
+        releases.readReleaseSecret(file.target, release, knownAnswer),
+      ),
     explainWriteAt: (uri, offset, write) =>
       withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
   };

@@ -1,4 +1,7 @@
-/** "Remove Fields I Don't Own" for an open file: finds the plain file, overlay or release that is meant, and plans the removal for it. */
+/**
+ * "Remove Fields I Don't Own" for an open file: finds the plain file, overlay or release that is meant, and plans the
+ * removal for it.
+ */
 
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import type { UnitChoice } from "../../../shared/protocol/review.ts";
@@ -50,7 +53,11 @@ export async function planRemovalInOpenFile(
   );
 }
 
-async function planRemovalInUnit(context: QueryContext, file: OpenFile, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval> {
+async function planRemovalInUnit(
+  context: QueryContext,
+  file: OpenFile,
+  options: RemoveUnownedFieldsOptions,
+): Promise<UnownedFieldRemoval> {
   const { offset } = options;
   const { version } = file;
   const scopes = selectScopes(context, file, options);
@@ -76,7 +83,11 @@ async function planRemovalInUnit(context: QueryContext, file: OpenFile, options:
 
 const emptyRemoval: UnitRemoval = { isExportedLiveObject: false, problems: [], fields: [], disputes: [], files: [] };
 
-function selectScopes(context: QueryContext, file: OpenFile, { offset, unit, review }: RemoveUnownedFieldsOptions): readonly FixScope[] {
+function selectScopes(
+  context: QueryContext,
+  file: OpenFile,
+  { offset, unit, review }: RemoveUnownedFieldsOptions,
+): readonly FixScope[] {
   if (offset !== undefined) return [{ context, file, build: context.findBuildAt(file, offset) }];
   const scopes = listScopes(context, file);
   if (unit !== undefined) return scopes.filter((scope) => getUnitId(scope) === unit);
@@ -87,9 +98,16 @@ function selectScopes(context: QueryContext, file: OpenFile, { offset, unit, rev
 /** Lists the units that have something to fix. No edit is searched for yet. */
 async function listChoices(scopes: readonly FixScope[]): Promise<readonly UnitChoice[]> {
   const listFieldNames = async (whole: FixScope): Promise<readonly string[]> => {
-    const fields = listLineRemovals(whole, {}).flatMap((removal) => removal.fields.filter(({ state }) => state !== "locked"));
+    const fields = listLineRemovals(whole, {}).flatMap((removal) =>
+      removal.fields.filter(({ state }) => state !== "locked"),
+    );
     const disputes = selectDisputes(listScopeObjects(whole), {});
-    return [...new Set([...fields.map(({ name }) => name), ...disputes.map(({ finding }) => formatShortFieldPath(finding.path))])];
+    return [
+      ...new Set([
+        ...fields.map(({ name }) => name),
+        ...disputes.map(({ finding }) => formatShortFieldPath(finding.path)),
+      ]),
+    ];
   };
   const fieldNames = await Promise.all(scopes.map((scope) => withWholeUnit(scope, listFieldNames)));
   return scopes.flatMap((scope, index) => {
@@ -102,15 +120,22 @@ async function listChoices(scopes: readonly FixScope[]): Promise<readonly UnitCh
 function toOpenFileRemoval(scope: FixScope, version: number, { files, ...removal }: UnitRemoval): UnownedFieldRemoval {
   const { context, file, build } = scope;
   const path = getPlanFileName(file);
-  const commandLines = removal.fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
+  const commandLines = removal.fields.flatMap(({ state, command }) =>
+    state === "ticked" && command !== undefined ? [command.line] : [],
+  );
   return {
     ...removal,
-    ...(commandLines.length > 0 && { copies: joinCommandsToRunFirst(commandLines, listFindingsInSameCluster(context, file)) }),
+    ...(commandLines.length > 0 && {
+      copies: joinCommandsToRunFirst(commandLines, listFindingsInSameCluster(context, file)),
+    }),
     unit: getUnitId(scope),
     unitName: build?.name,
     edits: files.find((edited) => edited.path === path)?.edits ?? [],
     furtherFiles: files.filter((edited) => edited.path !== path),
-    sourceUris: [file.uri, ...[...(build?.rendering.files.keys() ?? [])].flatMap((source) => build?.findOpenFileUri(source) ?? [])],
+    sourceUris: [
+      file.uri,
+      ...[...(build?.rendering.files.keys() ?? [])].flatMap((source) => build?.findOpenFileUri(source) ?? []),
+    ],
     version,
   };
 }

@@ -11,7 +11,11 @@ import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
 import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getSentObject } from "../../../shared/ownership/prediction/sentObject.ts";
 import { type DryRunVerification, verifyPrediction } from "../../../shared/ownership/prediction/verification.ts";
-import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext } from "../../../shared/ownership/wording/words.ts";
+import {
+  describeLiveSource,
+  describeUnknownApplier,
+  getObjectNameWithoutContext,
+} from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeDryRunVerification } from "../../checks/printers/public.ts";
@@ -71,7 +75,9 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
 
   function getCachedDryRun(object: LocatedObject): CachedDryRun | undefined {
     const cachedDryRun = dryRunCache.get(object.yamlDocument)?.get(object.objectIndex);
-    return cachedDryRun !== undefined && hasSameElements(cachedDryRun.dependencies, getDependencies(object)) ? cachedDryRun : undefined;
+    return cachedDryRun !== undefined && hasSameElements(cachedDryRun.dependencies, getDependencies(object))
+      ? cachedDryRun
+      : undefined;
   }
 
   /** Describes the dry run and its destination without sending anything. */
@@ -81,18 +87,34 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
     const isFinished = object.yamlDocument.lastValidParse == null && !builds.isStaleBuildKeptWhileTyping(object.file);
     const { target } = object.file;
     const client = await clusters.loadAllowed();
-    if (snapshot === undefined || client === undefined) return { problem: "This object is not compared with a cluster" };
-    const problem = isFinished && snapshot.document.kind === "objects" ? explainWhyNoDryRun(snapshot) : "The text does not parse";
+    if (snapshot === undefined || client === undefined)
+      return { problem: "This object is not compared with a cluster" };
+    const problem =
+      isFinished && snapshot.document.kind === "objects" ? explainWhyNoDryRun(snapshot) : "The text does not parse";
     if (problem !== undefined) return { problem };
     const description = client.describe(target);
     if ("problem" in description) return { problem: description.problem };
     const { manager, force } = snapshot.applier as DecidedApplier;
     const { context, server } = description;
-    const plan = { object: getObjectNameWithoutContext(snapshot), context, server, as: force === true ? `${manager} with force` : manager };
-    return { plan, client, target, snapshot, request: { manager, force: force === true, createsObject: snapshot.live.state === "absent" } };
+    const plan = {
+      object: getObjectNameWithoutContext(snapshot),
+      context,
+      server,
+      as: force === true ? `${manager} with force` : manager,
+    };
+    return {
+      plan,
+      client,
+      target,
+      snapshot,
+      request: { manager, force: force === true, createsObject: snapshot.live.state === "absent" },
+    };
   }
 
-  async function sendDryRun(object: LocatedObject, isConfirmed: (plan: PlannedDryRun) => boolean): Promise<DryRunReport> {
+  async function sendDryRun(
+    object: LocatedObject,
+    isConfirmed: (plan: PlannedDryRun) => boolean,
+  ): Promise<DryRunReport> {
     const { problem, plan, client, target, snapshot, request } = await prepareDryRun(object);
     if (plan === undefined) return createFailedDryRunReport(problem);
     if (!isConfirmed(plan)) return createFailedDryRunReport("the object or its cluster changed after you confirmed");
@@ -101,7 +123,12 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
     const unmaskedObject = parseDocument(snapshot.document.text).objects[object.objectIndex];
     if (unmaskedObject === undefined) return createFailedDryRunReport("The text changed");
     const sentObject = getSentObject({ ...snapshot, object: unmaskedObject });
-    const response = await client.dryRun(target, object.summary.key, { ...request, object: sentObject }, abortController.signal);
+    const response = await client.dryRun(
+      target,
+      object.summary.key,
+      { ...request, object: sentObject },
+      abortController.signal,
+    );
     if (response.state !== "answered") {
       const isUnreachable = response.state !== "denied" && response.state !== "off";
       return { ...createFailedDryRunReport(response.message), ...(isUnreachable && { unreachable: true }) };
@@ -110,7 +137,12 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
     const { outcome, answer } = verification;
     dryRunFacts.set(object, liveAnswer, collectFacts(verification));
     const accepted = answer.kind === "accepted";
-    return { outcome, accepted, ...describeDryRunVerification(verification), ...(accepted && { object: answer.object }) };
+    return {
+      outcome,
+      accepted,
+      ...describeDryRunVerification(verification),
+      ...(accepted && { object: answer.object }),
+    };
   }
 
   function startDryRun(object: LocatedObject, isConfirmed: (plan: DryRunProposal) => boolean): Promise<DryRunReport> {
@@ -122,7 +154,8 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
     const reportPromise = sendDryRun(object, isConfirmed).then((report) => {
       dryRunsByObjectIndex.set(objectIndex, { dependencies, report, reportPromise });
       onChange(file.uri);
-      // The server's object stays in the cache for the preview. Callers get the report without it, since reports print only the verdict.
+      // The server's object stays in the cache for the preview. Callers get the report without it, since reports print
+      // only the verdict.
       const { object: _, ...verdict } = report;
       return verdict;
     });
@@ -145,7 +178,8 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
     run: (object, confirmedDryRun) => startDryRun(object, (plan) => isSameJson(plan, confirmedDryRun)),
     async sendAll(file) {
       for (const object of listComparedObjects(file)) {
-        if (hasFreshClusterState(object) && getCachedDryRun(object) === undefined) await startDryRun(object, () => true);
+        if (hasFreshClusterState(object) && getCachedDryRun(object) === undefined)
+          await startDryRun(object, () => true);
       }
     },
     dispose: () => abortController.abort(),
@@ -175,7 +209,8 @@ function describeDryRun({ report }: CachedDryRun): string {
 function explainWhyNoDryRun({ applier, live, object, definesKind }: Snapshot): string | undefined {
   if (definesKind && live.state === "absent") return "Its CRD has not been created yet";
   if (live.state === "live" || live.state === "ownersUnknown") {
-    if (live.source.from === "file") return `It is compared with ${describeLiveSource(live.source)}, not with a cluster`;
+    if (live.source.from === "file")
+      return `It is compared with ${describeLiveSource(live.source)}, not with a cluster`;
   } else if (live.state !== "absent") return "message" in live ? live.message : "The live object was not read yet";
   if (!applier.decided) return describeUnknownApplier(applier);
   if (applier.with !== "server-side")
@@ -187,7 +222,9 @@ function explainWhyNoDryRun({ applier, live, object, definesKind }: Snapshot): s
 function maskEchoedSecrets(outcome: DryRunOutcome, sentObject: Value): DryRunOutcome {
   const hasSecrets = maskSecret(sentObject, hashWithProcessKey) !== sentObject;
   if (outcome.kind === "accepted") {
-    const warnings = (outcome.warnings ?? []).map((warning) => (hasSecrets ? "(hidden, since it may quote a Secret value)" : warning));
+    const warnings = (outcome.warnings ?? []).map((warning) =>
+      hasSecrets ? "(hidden, since it may quote a Secret value)" : warning,
+    );
     return { kind: "accepted", object: maskSecret(outcome.object, hashWithProcessKey), warnings };
   }
   if (!hasSecrets || outcome.code === 409) return outcome;

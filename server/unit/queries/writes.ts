@@ -19,7 +19,9 @@ export function parseRequestBody(text: string): { readonly body: Value } | { rea
   return trees[0] === undefined ? { problem: "it is empty" } : { body: trees[0].value };
 }
 
-/** Predicts the effect of a write request on an object, first waiting for its live object if that has not been read yet. */
+/**
+ * Predicts the effect of a write request on an object, first waiting for its live object if that has not been read yet.
+ */
 export async function explainUserWriteRequest(
   context: QueryContext,
   object: LocatedObject,
@@ -42,7 +44,10 @@ function maskRequestBody(body: Value, kind: string): Value {
     const operationValue = isMap(operation) ? operation.get("value") : undefined;
     if (!isMap(operation) || operationValue === undefined) return operation;
     const pathSegments = splitJsonPointer(stringAt(operation, "path") ?? "");
-    const partialObject = pathSegments.reduceRight<Value>((childValue, name) => new Map([[name, childValue]]), operationValue);
+    const partialObject = pathSegments.reduceRight<Value>(
+      (childValue, name) => new Map([[name, childValue]]),
+      operationValue,
+    );
     if (!isMap(partialObject)) return operation;
     // Descend by position, since masking may have renamed the key.
     const maskedValue = pathSegments.reduce<Value>(
@@ -55,5 +60,7 @@ function maskRequestBody(body: Value, kind: string): Value {
 
 function maskPartialObject(partialObject: ValueMap, kind: string): Value {
   const maskedObject = maskSecret(new Map([["kind", kind], ...partialObject]), hashWithProcessKey, kind === "Secret");
-  return partialObject.has("kind") || !isMap(maskedObject) ? maskedObject : new Map([...maskedObject].filter(([key]) => key !== "kind"));
+  return partialObject.has("kind") || !isMap(maskedObject)
+    ? maskedObject
+    : new Map([...maskedObject].filter(([key]) => key !== "kind"));
 }

@@ -3,7 +3,13 @@ import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { listOffers, listReferences, type Target } from "../../../shared/ownership/refusals/references.ts";
-import { getFields, type LocatedValue, listItems, locateValue, parseDocumentsIfValid } from "../../repository/render/public.ts";
+import {
+  getFields,
+  type LocatedValue,
+  listItems,
+  locateValue,
+  parseDocumentsIfValid,
+} from "../../repository/render/public.ts";
 
 export interface WrittenLink extends Omit<Target, "pointer"> {
   readonly role: "reference" | "target";
@@ -15,8 +21,13 @@ export interface WrittenLink extends Omit<Target, "pointer"> {
 const maxDocumentLength = 1024 * 1024;
 
 /** Parses only the YAML documents that `isWanted` accepts. A namespace is undefined if it is not written. */
-export function listWrittenLinks(text: string, isWanted: (document: { text: string; start: number }) => boolean): readonly WrittenLink[] {
-  const documents = splitDocuments(text).filter((document) => document.text.length <= maxDocumentLength && isWanted(document));
+export function listWrittenLinks(
+  text: string,
+  isWanted: (document: { text: string; start: number }) => boolean,
+): readonly WrittenLink[] {
+  const documents = splitDocuments(text).filter(
+    (document) => document.text.length <= maxDocumentLength && isWanted(document),
+  );
   return documents.flatMap(({ text: documentText, start }) =>
     parseDocumentsIfValid("", documentText).flatMap((root) => {
       const ownNamespace = stringAt(root.value, "metadata", "namespace");

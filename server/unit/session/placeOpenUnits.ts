@@ -21,9 +21,15 @@ export interface OpenUnitPlacer {
 
 const maxFileBytes = 10 * 1024 * 1024;
 
-export function createOpenUnitPlacer({ sources, builds, analysis }: AnalyzedFiles, createService: () => OwnershipService): OpenUnitPlacer {
+export function createOpenUnitPlacer(
+  { sources, builds, analysis }: AnalyzedFiles,
+  createService: () => OwnershipService,
+): OpenUnitPlacer {
   const { placements } = sources;
-  const questions = new WeakMap<OpenFile, { readonly targetId: string; readonly diskState: object; readonly done: Promise<void> }>();
+  const questions = new WeakMap<
+    OpenFile,
+    { readonly targetId: string; readonly diskState: object; readonly done: Promise<void> }
+  >();
   let diskState = {};
 
   function failsInSharedFile({ file, rendering, listOtherUnitNamesUsing }: UnitBuild): boolean {
@@ -66,7 +72,8 @@ export function createOpenUnitPlacer({ sources, builds, analysis }: AnalyzedFile
       const build = ownFile && builds.getBuild(ownFile);
       if (build === undefined || ownFile?.path === undefined) return;
       await analysis.bringUpToDate(buildFile);
-      if (questions.get(buildFile) !== question || !(isAnswered || failsInSharedFile(build))) return questions.get(buildFile)?.done;
+      if (questions.get(buildFile) !== question || !(isAnswered || failsInSharedFile(build)))
+        return questions.get(buildFile)?.done;
       const verdict = findOtherCluster(build, ownFile.path).catch(() => undefined);
       const done = verdict.then((otherCluster) => placements.setOtherCluster(buildFile, targetId, otherCluster));
       questions.set(buildFile, { targetId, diskState, done });

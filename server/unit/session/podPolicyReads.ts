@@ -3,7 +3,10 @@ import { findTemplateKeys, getPodField } from "../../../shared/ownership/model/a
 import { isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { findWorkloadWithNewPods } from "../../../shared/ownership/refusals/admission/newPods.ts";
 import { listRaisedCharges } from "../../../shared/ownership/refusals/admission/objectQuotas.ts";
-import { dependsOnServerVersion, mayDependOnServerVersion } from "../../../shared/ownership/refusals/admission/podSecurity.ts";
+import {
+  dependsOnServerVersion,
+  mayDependOnServerVersion,
+} from "../../../shared/ownership/refusals/admission/podSecurity.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { Cluster, ObjectList, ObjectReadResult } from "../../io/cluster/ports.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
@@ -65,8 +68,8 @@ export async function fetchPodPolicies(
 const maxRefusals = 2;
 
 /**
- * Lets the units of one run share these reads: each Namespace is read once, and from the second namespace on, one list of the whole cluster
- * stands in for those of the others.
+ * Lets the units of one run share these reads: each Namespace is read once, and from the second namespace on, one list
+ * of the whole cluster stands in for those of the others.
  */
 export function sharePodPolicyReads(cluster: Cluster): Cluster {
   const namespacesById = new Map<string, Promise<ObjectReadResult>>();
@@ -85,13 +88,17 @@ export function sharePodPolicyReads(cluster: Cluster): Cluster {
       return answer;
     },
     async listObjects(target, resource, namespace, signal) {
-      if (!resourcePolicyKinds.some((kind) => kind === resource.kind)) return cluster.listObjects(target, resource, namespace, signal);
+      if (!resourcePolicyKinds.some((kind) => kind === resource.kind))
+        return cluster.listObjects(target, resource, namespace, signal);
       const kindId = JSON.stringify([target.kubeconfig, target.context, resource.kind]);
       const lists = getOrCompute(listsByKindId, kindId, () => new Map<string | undefined, Promise<ObjectList>>());
       const listIn = (scope: string | undefined): Promise<ObjectList> =>
         getOrCompute(lists, scope, async () => {
           const refusals = (await Promise.all(lists.values())).filter(isRefused);
-          return refusals[maxRefusals - 1] ?? cluster.listObjects(target, { ...resource, ...(!scope && { isWhole: true }) }, scope, signal);
+          return (
+            refusals[maxRefusals - 1] ??
+            cluster.listObjects(target, { ...resource, ...(!scope && { isWhole: true }) }, scope, signal)
+          );
         });
       const own = lists.size === 0 || lists.has(namespace) ? await listIn(namespace) : undefined;
       if (own !== undefined && ("objects" in own || isRefused(own))) return own;

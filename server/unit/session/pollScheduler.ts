@@ -1,6 +1,7 @@
 /**
- * Schedules cluster reads: only for visible files, after typing pauses, and in a long file only for the first, edited and hovered
- * objects. Queries never wait for these reads. In interactive use, objects are then watched, or polled if they can't be.
+ * Schedules cluster reads: only for visible files, after typing pauses, and in a long file only for the first, edited
+ * and hovered objects. Queries never wait for these reads. In interactive use, objects are then watched, or polled if
+ * they can't be.
  */
 
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
@@ -55,7 +56,10 @@ export function createPollScheduler(
   placer: OpenUnitPlacer | undefined,
 ): PollScheduler {
   const { live, namespaces, pruning, documentCache, openFiles, keepsFresh, isBatch, objectsPerFile } = sources;
-  const scheduledReadsByFile = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
+  const scheduledReadsByFile = new Map<
+    OpenFile,
+    { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }
+  >();
   /** The most recently started read of each file. */
   const lastReadByFile = new WeakMap<OpenFile, Promise<void>>();
   let visibleUris: ReadonlySet<string> | undefined;
@@ -63,7 +67,8 @@ export function createPollScheduler(
 
   const isVisibleInEditor = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
   const isVisible = (file: OpenFile): boolean =>
-    openFiles.get(file.uri) === file && (isVisibleInEditor(file) || builds.listSourceFiles(file).some(isVisibleInEditor));
+    openFiles.get(file.uri) === file &&
+    (isVisibleInEditor(file) || builds.listSourceFiles(file).some(isVisibleInEditor));
   const listVisibleFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isVisible);
 
   function cancel(file: OpenFile): void {
@@ -102,11 +107,17 @@ export function createPollScheduler(
     return dueKeys.length > 0;
   }
 
-  async function readLiveObjects(file: OpenFile, ageMs: number, isWanted = (_: LiveLookupResult): boolean => true): Promise<void> {
+  async function readLiveObjects(
+    file: OpenFile,
+    ageMs: number,
+    isWanted = (_: LiveLookupResult): boolean => true,
+  ): Promise<void> {
     await waitUntilReady();
     if (!isBatch && isVisible(file)) await analysis.bringUpToDate(file);
     const fetchDueObjects = async (keys: readonly ObjectKey[]): Promise<void> => {
-      const dueKeys = keys.filter((key) => live.needsRead(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
+      const dueKeys = keys.filter(
+        (key) => live.needsRead(file.target, key, ageMs) && isWanted(live.answer(file.target, key)),
+      );
       await Promise.all(dueKeys.map((key) => live.fetch(file.target, key)));
       await Promise.all(keys.map((key) => live.getPendingRead(file.target, key)));
     };
@@ -155,7 +166,11 @@ export function createPollScheduler(
   function updateWatches(): void {
     const visibleFiles = listVisibleFiles();
     const visibleObjects = visibleFiles.flatMap(listEagerReadKeys);
-    live.watchOnly([...visibleObjects, ...visibleFiles.flatMap(listDeployerObjects), ...visibleFiles.flatMap(pruning.listPruneCandidates)]);
+    live.watchOnly([
+      ...visibleObjects,
+      ...visibleFiles.flatMap(listDeployerObjects),
+      ...visibleFiles.flatMap(pruning.listPruneCandidates),
+    ]);
     namespaces.watchOnly(visibleObjects);
   }
 
@@ -165,7 +180,8 @@ export function createPollScheduler(
 
   function pollVisibleFiles(): void {
     sources.updateClock();
-    for (const file of listVisibleFiles()) if (!scheduledReadsByFile.has(file)) void readLiveObjects(file, pollIntervalMs, isWorthPolling);
+    for (const file of listVisibleFiles())
+      if (!scheduledReadsByFile.has(file)) void readLiveObjects(file, pollIntervalMs, isWorthPolling);
   }
 
   function revalidateVisibleSchemas(): void {
@@ -212,10 +228,13 @@ export function createPollScheduler(
     async flushReads(file) {
       const ageMs = scheduledReadsByFile.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
       cancel(file);
-      // Wait for the running read before starting another: in parallel, the slower read would refetch what the faster one has just fetched.
+      // Wait for the running read before starting another: in parallel, the slower read would refetch what the faster
+      // one has just fetched.
       await lastReadByFile.get(file);
       await readLiveObjects(file, ageMs);
-      await Promise.all(documentCache.listSummaries(file.parts).map(({ key }) => live.getPendingRead(file.target, key)));
+      await Promise.all(
+        documentCache.listSummaries(file.parts).map(({ key }) => live.getPendingRead(file.target, key)),
+      );
     },
     dispose() {
       timers.forEach(clearInterval);
@@ -225,8 +244,8 @@ export function createPollScheduler(
 }
 
 /**
- * Whether to keep polling an object. Failures that only the user can fix are retried when the user returns instead, because authenticating
- * may run a program.
+ * Whether to keep polling an object. Failures that only the user can fix are retried when the user returns instead,
+ * because authenticating may run a program.
  */
 function isWorthPolling(answer: LiveLookupResult): boolean {
   const state = answer.state === "live" ? (answer.stale?.state ?? answer.state) : answer.state;

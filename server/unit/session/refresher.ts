@@ -20,7 +20,10 @@ export interface Refresher extends DiskScanner {
   resetClusterData(): void;
 }
 
-export function createRefresher({ sources, builds }: AnalyzedFiles, scheduleAllLiveReads: (maxAgeMs: number) => void): Refresher {
+export function createRefresher(
+  { sources, builds }: AnalyzedFiles,
+  scheduleAllLiveReads: (maxAgeMs: number) => void,
+): Refresher {
   const { files: disk, openFiles, targets, live, crds, objectLists, pruning, diskTimeoutMs } = sources;
   const { renderings } = sources.options;
   let renderDebounceTimer: ReturnType<typeof setTimeout> | undefined;
@@ -34,9 +37,12 @@ export function createRefresher({ sources, builds }: AnalyzedFiles, scheduleAllL
       open: new Map(
         openFiles
           .listAll()
-          .flatMap((file) => (file.path === undefined || builds.listSourceFiles(file).length > 0 ? [] : [[file.path, file.text]])),
+          .flatMap((file) =>
+            file.path === undefined || builds.listSourceFiles(file).length > 0 ? [] : [[file.path, file.text]],
+          ),
       ),
-      listLiveObjects: (file, resource) => objectLists.getCachedAndRefresh(targets.resolve(file, disk.getRules(file)), resource),
+      listLiveObjects: (file, resource) =>
+        objectLists.getCachedAndRefresh(targets.resolve(file, disk.getRules(file)), resource),
     });
   const diskScanner = createDiskScanner(async () => {
     // Typing changes nothing on disk.
@@ -114,7 +120,9 @@ export function evictUnusedObjects(sources: SnapshotDependencies): void {
   ];
   const objects = openFiles.listObjectKeys();
   const usedObjectIds = new Set(
-    [...objects, ...openFiles.listAll().flatMap(listRelatedObjects)].map(({ target, key }) => getClusterObjectId(target, key)),
+    [...objects, ...openFiles.listAll().flatMap(listRelatedObjects)].map(({ target, key }) =>
+      getClusterObjectId(target, key),
+    ),
   );
   namespaces.evictAllExcept(objects);
   releases.evictAllExcept(usedObjectIds);

@@ -61,10 +61,22 @@ export function createUnitSession(options: SessionOptions): UnitSession {
   const refresher = createRefresher(analyzedFiles, (maxAgeMs) => scheduler.scheduleAllLiveReads(maxAgeMs));
   const waitForDiskScan = (): Promise<void> => refresher.whenIdleOrTimeout(sources.diskTimeoutMs);
   const changeEvents = createChangeEvents(sources, analysis, waitForDiskScan);
-  const unitPlacer = sources.isBatch || options.openService === undefined ? undefined : createOpenUnitPlacer(analyzedFiles, createService);
+  const unitPlacer =
+    sources.isBatch || options.openService === undefined
+      ? undefined
+      : createOpenUnitPlacer(analyzedFiles, createService);
   const scheduler = createPollScheduler(analyzedFiles, refresher.whenIdle, unitPlacer);
   const verifications = createDryRuns(analyzedFiles, changeEvents.notify);
-  const parts: SessionParts = { sources, analysis, builds, refresher, scheduler, changeEvents, verifications, filesChanged };
+  const parts: SessionParts = {
+    sources,
+    analysis,
+    builds,
+    refresher,
+    scheduler,
+    changeEvents,
+    verifications,
+    filesChanged,
+  };
 
   function filesChanged(changedPaths?: readonly string[]): void {
     unitPlacer?.recheck();
@@ -82,7 +94,9 @@ export function createUnitSession(options: SessionOptions): UnitSession {
   function announceKubeconfigChange(): void {
     for (const listener of kubeconfigListeners) listener();
   }
-  const stopWatchingClusters = sources.keepsFresh ? clusters.watchKubeconfigChanges(announceKubeconfigChange) : undefined;
+  const stopWatchingClusters = sources.keepsFresh
+    ? clusters.watchKubeconfigChanges(announceKubeconfigChange)
+    : undefined;
   disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
   refresher.scan();
 
@@ -110,7 +124,8 @@ export function createUnitSession(options: SessionOptions): UnitSession {
       refresher.scan([]);
       return uri;
     },
-    listLiveObjects: (file, resource) => objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),
+    listLiveObjects: (file, resource) =>
+      objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),
     fetchLiveObject: (file, key) => fetchOnce(live, targets.resolve(file, disk.getRules(file)), key),
     holdsLiveObjects: (file) => disk.getRole(file).kind === "savedLive",
     pauseReleaseSearches: inventories.pauseSearches,
@@ -165,7 +180,9 @@ function createFileHandlers(parts: SessionParts): Pick<SessionHost, "open" | "ch
       if (builds.isBuildSource(file)) refresher.renderNow();
       scheduler.scheduleLiveReads(appliedFile, maxLiveAgeMs.save);
       if (config.get().settings["verify.onSave"])
-        void scheduler.flushReads(appliedFile).then(() => (openFiles.get(uri) === file ? verifications.sendAll(appliedFile) : undefined));
+        void scheduler
+          .flushReads(appliedFile)
+          .then(() => (openFiles.get(uri) === file ? verifications.sendAll(appliedFile) : undefined));
     },
     close(uri) {
       const file = openFiles.get(uri);
@@ -181,7 +198,10 @@ function createFileHandlers(parts: SessionParts): Pick<SessionHost, "open" | "ch
   };
 }
 
-type SettingHandlers = Pick<SessionHost, "configure" | "setRoots" | "connect" | "setContextOverrides" | "markWorkspaceTrusted" | "refresh">;
+type SettingHandlers = Pick<
+  SessionHost,
+  "configure" | "setRoots" | "connect" | "setContextOverrides" | "markWorkspaceTrusted" | "refresh"
+>;
 
 function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: SessionParts): SettingHandlers {
   const { files: disk, config, clusters, inventories } = sources;
@@ -197,7 +217,10 @@ function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: 
       const newConfig = { ...oldConfig, settings, folders };
       if (isSameJson(oldConfig, newConfig)) return;
       config.set(newConfig);
-      const hasSameReadSettings = isSameJson(selectClusterReadSettings(oldConfig), selectClusterReadSettings(newConfig));
+      const hasSameReadSettings = isSameJson(
+        selectClusterReadSettings(oldConfig),
+        selectClusterReadSettings(newConfig),
+      );
       refresher.handleClusterTargetChange();
       if (hasSameReadSettings) return;
       disk.configure({ liveGlobs: settings["live.files"] });
@@ -271,7 +294,9 @@ function createWaits(parts: SessionParts): Waits {
     async waitForAllLiveReads(uris) {
       await refresher.whenIdle();
       const length = Math.ceil(uris.length / maxWaitingFiles);
-      const groups = Array.from({ length }, (_, index) => uris.slice(index * maxWaitingFiles, (index + 1) * maxWaitingFiles));
+      const groups = Array.from({ length }, (_, index) =>
+        uris.slice(index * maxWaitingFiles, (index + 1) * maxWaitingFiles),
+      );
       for (const group of groups) {
         const startedCount = group.flatMap((uri) => openFiles.get(uri) ?? []).filter(scheduler.startReads).length;
         // Reads share a LIST only if they start in the same turn of the event loop, so yield only if none was started.
@@ -309,6 +334,8 @@ function getServiceOptions({ options, config, clusters: { loadClient } }: Sessio
 /** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
 function selectClusterReadSettings(config: SessionConfig): unknown {
   return JSON.parse(
-    JSON.stringify(config, (key, value: unknown) => (/^(apply|changes|verify|rules|owners)\./.test(key) ? undefined : value)),
+    JSON.stringify(config, (key, value: unknown) =>
+      /^(apply|changes|verify|rules|owners)\./.test(key) ? undefined : value,
+    ),
   );
 }

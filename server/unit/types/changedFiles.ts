@@ -8,7 +8,10 @@ export interface ChangedFile {
   readonly file: string;
   readonly change: "added" | "changed" | "deleted" | "renamed";
   readonly renamedTo?: string;
-  /** `shown`: a plan has its effect. `noEffect`: what reads it was built on both sides. `unread`: no known unit reads it. */
+  /**
+   * `shown`: a plan has its effect. `noEffect`: what reads it was built on both sides. `unread`: no known unit reads
+   * it.
+   */
   readonly status: "shown" | "noEffect" | "notChecked" | "unread" | "outOfScope";
   readonly cause?: GapCause;
   readonly reason?: string;
@@ -18,6 +21,13 @@ export interface ChangedFile {
   readonly gains?: readonly ObjectKey[];
   readonly loses?: readonly ObjectKey[];
   readonly edits?: readonly ObjectKey[];
-  /** What goes with the Flux and Argo CD objects that the file loses, if someone deletes those. `isIncomplete`: not all was rendered. */
-  readonly cascade?: { readonly withData: readonly ObjectKey[]; readonly others: readonly ObjectKey[]; readonly isIncomplete?: true };
+  /**
+   * What goes with the Flux and Argo CD objects that the file loses, if someone deletes those. `isIncomplete`: not all
+   * was rendered.
+   */
+  readonly cascade?: {
+    readonly withData: readonly ObjectKey[];
+    readonly others: readonly ObjectKey[];
+    readonly isIncomplete?: true;
+  };
 }

@@ -1,4 +1,7 @@
-/** What a plan and an open file add to a `Finding` and to a `Fix`. A plan names files by path; an open file implies its own. */
+/**
+ * What a plan and an open file add to a `Finding` and to a `Fix`. A plan names files by path; an open file implies its
+ * own.
+ */
 
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, Range } from "../../../shared/manifest/model.ts";
@@ -46,7 +49,9 @@ interface InPlan extends Finding, SourceLocation {
   readonly blocksChange?: true;
   /** The quick fixes of a finding of the commit, in menu order. */
   readonly fixes?: readonly PlanFix[];
-  /** For a finding about another manager's field. Present if `PlanOptions.resolutions` is set and its unit was tried. */
+  /**
+   * For a finding about another manager's field. Present if `PlanOptions.resolutions` is set and its unit was tried.
+   */
   readonly dispute?: DisputeReport;
   /** For a loss of data in the editor's plan of a change. */
   readonly remedies?: LossRemedies;

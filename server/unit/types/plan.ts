@@ -46,15 +46,24 @@ export interface Plan {
   readonly unit: ApplyUnit;
   /** The cluster that the unit deploys to, such as "clusters/prod", if the repository has several. */
   readonly environment?: string;
-  /** Whether the unit runs in the compared cluster, if anything shows that. If it does not, none of its objects is compared. */
+  /**
+   * Whether the unit runs in the compared cluster, if anything shows that. If it does not, none of its objects is
+   * compared.
+   */
   readonly placement?: Placement;
   /** What the deployer starts. Absent if it simply applies, or if its decision cannot be known. */
   readonly decision?: UnitDecision;
   /** The unit's objects in apply order, followed by the objects that the apply deletes. */
   readonly objects: readonly PlannedObject[];
-  /** Findings about the unit as a whole, such as a build that fails. An error means that the apply fails, whatever the objects' actions. */
+  /**
+   * Findings about the unit as a whole, such as a build that fails. An error means that the apply fails, whatever the
+   * objects' actions.
+   */
   readonly findings: readonly UnitFinding[];
-  /** Effects of the apply that were not checked and are missing from `objects`, such as the whole unit, a remote base or the deletions. */
+  /**
+   * Effects of the apply that were not checked and are missing from `objects`, such as the whole unit, a remote base or
+   * the deletions.
+   */
   readonly gaps: readonly Gap[];
   /** The gaps whose cause or kinds the user has accepted. They are not in `gaps`, and do not prevent an all-clear. */
   readonly outOfScope: readonly Gap[];
@@ -69,35 +78,49 @@ export interface Plan {
   readonly warnings: readonly string[];
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
   readonly notes?: readonly string[];
-  /** Those of `notes` that say how the plan relates to the base, such as why an object changes although its rendering does not. */
+  /**
+   * Those of `notes` that say how the plan relates to the base, such as why an object changes although its rendering
+   * does not.
+   */
   readonly comparisonNotes?: readonly string[];
   readonly texts: SourceTexts;
-  /** The changed inputs of whatever was not rendered, such as a chart that was not fetched. Also the changed SOPS files. */
+  /**
+   * The changed inputs of whatever was not rendered, such as a chart that was not fetched. Also the changed SOPS files.
+   */
   readonly inputChanges?: readonly InputChange[];
   /** What differs from the base in the unit's objects, and stays as it is in the cluster. */
   readonly unapplied?: readonly UnappliedChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];
-  /** The chosen resolutions together. Present if `PlanOptions.resolutions` is set and the unit has a dispute that was tried. */
+  /**
+   * The chosen resolutions together. Present if `PlanOptions.resolutions` is set and the unit has a dispute that was
+   * tried.
+   */
   readonly recipe?: Recipe | undefined;
   /** True if the plan covers only those objects of the unit that one open file contributes to. */
   readonly isPartial?: boolean;
   /** The ID of another unit that declares the same deployer object. What both do to one object is counted once. */
   readonly duplicateOf?: string;
-  /** Set if the change does not affect the unit. It is then planned as a first install, and only its problems mean anything. */
+  /**
+   * Set if the change does not affect the unit. It is then planned as a first install, and only its problems mean
+   * anything.
+   */
   readonly isUnaffected?: true;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
   readonly release?: NonNullable<RenderedUnit["release"]>;
 }
 
 /**
- * A unit before `toPlan` has worded it: its findings are those of the predictions, whatever becomes of their objects. Running it, alone or
- * in a commit, records that as each object's `fate`.
+ * A unit before `toPlan` has worded it: its findings are those of the predictions, whatever becomes of their objects.
+ * Running it, alone or in a commit, records that as each object's `fate`.
  */
 export interface PredictedUnit extends Plan {
   /** What forcing the unit's apply would destroy, even if the finding about that is ignored later. */
   readonly forceDamage?: string | undefined;
-  /** Set if the unit is for another cluster, and only the failures of its build are kept. They do not fail this cluster's apply. */
+  /**
+   * Set if the unit is for another cluster, and only the failures of its build are kept. They do not fail this
+   * cluster's apply.
+   */
   readonly isSetAside?: true;
   /** Present only if `PlanOptions.links` is set. */
   readonly links?: UnitLinks;
@@ -129,7 +152,10 @@ export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;
 export interface Gap extends NotCheckedReason, SourceLocation {
   /** Stands for `reason` in the summary line, if that quotes a tool's error: "helm fails". */
   readonly shortReason?: string;
-  /** Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the unit. */
+  /**
+   * Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the
+   * unit.
+   */
   readonly isOutsideOpenFile?: true;
   /** Set if the base of a change has the gap too, and the change does not reach it. It counts all the same. */
   readonly isPreexisting?: true;
@@ -147,14 +173,22 @@ export interface SourceTexts {
 }
 
 /** `outOfScope` replaces `notChecked` if the user has accepted the cause or the object's kind. */
-export type PlanAction = "create" | "update" | "replace" | "delete" | "unchanged" | "fail" | "notChecked" | "outOfScope";
+export type PlanAction =
+  | "create"
+  | "update"
+  | "replace"
+  | "delete"
+  | "unchanged"
+  | "fail"
+  | "notChecked"
+  | "outOfScope";
 
 /** What the apply does to an object that it sends, and the inputs that the prediction is based on. */
 export interface ObjectOutcome {
   readonly action: PlanAction;
   /**
-   * Set if the apply fails, but the findings that report the failure are uncertain, or the user downgraded or ignored them. The exit code
-   * follows the findings, not the action.
+   * Set if the apply fails, but the findings that report the failure are uncertain, or the user downgraded or ignored
+   * them. The exit code follows the findings, not the action.
    */
   readonly isFailureWaived?: true;
   /** Set if the deployer deletes the live object before the write that fails. */
@@ -191,17 +225,23 @@ export interface ObjectOutcome {
   readonly release?: HelmReleaseStatus;
   readonly readableRelease?: ReadableHelmRelease | undefined;
   /**
-   * For an object of a Helm release, set if other field managers wrote to it. `displaced`: they own a field that Helm sends and that Helm's
-   * last apply does not own.
+   * For an object of a Helm release, set if other field managers wrote to it. `displaced`: they own a field that Helm
+   * sends and that Helm's last apply does not own.
    */
   readonly otherWrites?: "elsewhere" | "displaced" | undefined;
   /** Set for a hook, and if the object's deployer compares before it applies. */
   readonly comparison?: ComparisonFacts | undefined;
   /** The other unit that tracks the live object, such as "Application shop". */
   readonly sharedWith?: string;
-  /** For an object that declares a unit: the `spec` that the unit runs with if this apply does not happen, and if it does. */
+  /**
+   * For an object that declares a unit: the `spec` that the unit runs with if this apply does not happen, and if it
+   * does.
+   */
   readonly specs?: { readonly before: Value | undefined; readonly after: Value | undefined };
-  /** For a ConfigMap, whose keys may be a unit's values or variables: its `data` after the apply, if that is not the written one. */
+  /**
+   * For a ConfigMap, whose keys may be a unit's values or variables: its `data` after the apply, if that is not the
+   * written one.
+   */
   readonly storedData?: Value;
   /** A key of this Secret that the live Secret lacks. Without that key the chart may refuse to upgrade. */
   readonly missingKey?: string;
@@ -227,12 +267,16 @@ export interface HelmReleaseStatus extends HelmRelease {
   /** Whether the manifest of the release's last revision was read. */
   readonly isKnown: boolean;
   /**
-   * A possible side effect of the apply if the release's last manifest set the replicas, such as "cut replicas from 5 to 1, the default".
+   * A possible side effect of the apply if the release's last manifest set the replicas, such as "cut replicas from 5
+   * to 1, the default".
    */
   readonly mayReset?: string;
 }
 
-/** A Helm release whose storage Secret can be read. Flux keeps that Secret in a different namespace from the release's objects. */
+/**
+ * A Helm release whose storage Secret can be read. Flux keeps that Secret in a different namespace from the release's
+ * objects.
+ */
 export interface ReadableHelmRelease extends HelmReleaseStatus {
   readonly storageNamespace: string;
 }
@@ -243,7 +287,10 @@ export interface DryRunReport {
   readonly outcome: DryRunVerification["outcome"] | "failed";
   /** Whether the server would accept the apply; undefined if no dry run was sent. */
   readonly accepted: boolean | undefined;
-  /** Set if the dry run failed because the cluster did not respond, rather than because it is impossible or not permitted. */
+  /**
+   * Set if the dry run failed because the cluster did not respond, rather than because it is impossible or not
+   * permitted.
+   */
   readonly unreachable?: true;
   readonly summary: string;
   /** One sentence per difference from the prediction. */
@@ -252,12 +299,18 @@ export interface DryRunReport {
   readonly object?: Value;
 }
 
-/** An object's part in a move between two units of one commit. `renamed`: it declares a unit whose objects another one takes over. */
+/**
+ * An object's part in a move between two units of one commit. `renamed`: it declares a unit whose objects another one
+ * takes over.
+ */
 export type Handover =
   | { readonly role: "arrives" | "renamed" }
   | { readonly role: "leaves"; readonly unit: string; readonly isRecreated: boolean };
 
-/** One object's entry in a plan. For an object that the unit no longer sends, `action` is the only `ObjectOutcome` field that is set. */
+/**
+ * One object's entry in a plan. For an object that the unit no longer sends, `action` is the only `ObjectOutcome` field
+ * that is set.
+ */
 export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly object: ObjectKey;
   readonly action: PlanAction;
@@ -278,14 +331,19 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
     readonly definedKind?: string;
   };
   /**
-   * Set for a hook. Every upgrade or sync runs it, so its action counts as a change only if it fails, loses data or differs from the base.
-   * `runsAgain`: it runs, although it is unchanged.
+   * Set for a hook. Every upgrade or sync runs it, so its action counts as a change only if it fails, loses data or
+   * differs from the base. `runsAgain`: it runs, although it is unchanged.
    */
   readonly hook?: { readonly isCounted: boolean; readonly runsAgain?: true };
-  /** Set for an object that was not checked, and whose rendering differs from that of the base. Its `states` show how. */
+  /**
+   * Set for an object that was not checked, and whose rendering differs from that of the base. Its `states` show how.
+   */
   readonly differsFromBase?: true;
   readonly verified?: DryRunReport;
-  /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
+  /**
+   * The input for further predictions, such as a migration. Must never be printed. Present only if
+   * `PlanOptions.snapshots` is set.
+   */
   readonly snapshot?: Snapshot;
   readonly findings: readonly ObjectFinding<PlanFinding>[];
   /** The object before and after the apply. Present only if `PlanOptions.states` is set. */
@@ -297,8 +355,8 @@ export interface BeforeAfterStates {
   /** The live object; undefined if it does not exist or was not read. */
   readonly before: ObjectState | undefined;
   /**
-   * The object after the apply, or after a forced apply if there is a conflict. Undefined if the object is deleted or the result is
-   * unknown.
+   * The object after the apply, or after a forced apply if there is a conflict. Undefined if the object is deleted or
+   * the result is unknown.
    */
   readonly after: ObjectState | undefined;
   /** Set if `before` and `after` are not stored objects, but the renderings of the base and of the head. */
@@ -319,7 +377,10 @@ export interface KeepLiveRewrite {
   readonly keepLivePaths: readonly string[];
 }
 
-/** What became of a live value. Only `kept` is written; a `mentioned` field is not known to be one that the user wants kept. */
+/**
+ * What became of a live value. Only `kept` is written; a `mentioned` field is not known to be one that the user wants
+ * kept.
+ */
 export interface KeepLiveOutcome {
   readonly state: "kept" | "refused" | "mentioned";
   /** The field and its object. */
@@ -330,7 +391,10 @@ export interface KeepLiveOutcome {
   readonly publicTexts: readonly string[];
 }
 
-/** The proposed edits of one file. `text` is not redacted, since it is written back: print it only through `printFileRewrite`. */
+/**
+ * The proposed edits of one file. `text` is not redacted, since it is written back: print it only through
+ * `printFileRewrite`.
+ */
 export interface FileRewrite {
   readonly file: string;
   readonly text: string;
@@ -350,21 +414,33 @@ export interface PlanOptions {
   readonly states?: boolean;
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
-  /** Relates the objects to each other. With `unaffected`, the change does not touch the unit, whatever its predicted actions. */
+  /**
+   * Relates the objects to each other. With `unaffected`, the change does not touch the unit, whatever its predicted
+   * actions.
+   */
   readonly links?: "affected" | "unaffected";
   readonly commit?: CommitView;
-  /** Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the user named it. */
+  /**
+   * Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the
+   * user named it.
+   */
   readonly runsHere?: boolean;
   /** Tries the resolutions of the findings about other managers' fields, and combines the chosen ones. */
   readonly resolutions?: ResolutionRequest;
   /** If given, states and snapshots are computed only for objects for which it returns true. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
-  /** Finds the source line of every rendered field, for `BeforeAfterStates.locate`. By default that happens only if there are findings. */
+  /**
+   * Finds the source line of every rendered field, for `BeforeAfterStates.locate`. By default that happens only if
+   * there are findings.
+   */
   readonly locations?: boolean;
   /** If given, a server-side dry run is sent for each object, and this callback is called before each request. */
   readonly onDryRun?: (request: PlannedDryRun) => void;
   /** Allows reading the Secrets in which Helm keeps its releases. `onRead` is called before each is read. */
-  readonly readReleases?: { onRead(release: string, parts: "manifest" | "manifest and values"): void; onProblem(problem: string): void };
+  readonly readReleases?: {
+    onRead(release: string, parts: "manifest" | "manifest and values"): void;
+    onProblem(problem: string): void;
+  };
   /** Reports how many units have been planned. `total` grows when a unit turns out to declare further units. */
   readonly onProgress?: (done: number, total: number) => void;
   readonly signal?: AbortSignal;
@@ -426,8 +502,8 @@ export interface PredictionCache {
 /** Plans whole units, whether their files are open or not. */
 export interface OwnershipService {
   /**
-   * Finds the distinct units that use these files, in file order. `only` assigns all files to the given unit. `whole` plans all objects of
-   * a unit even if only one of its manifests is named.
+   * Finds the distinct units that use these files, in file order. `only` assigns all files to the given unit. `whole`
+   * plans all objects of a unit even if only one of its manifests is named.
    */
   findUnits(
     files: readonly InputFileText[],

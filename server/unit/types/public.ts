@@ -2,7 +2,15 @@
 
 export type { ChangedFile } from "./changedFiles.ts";
 export type { FileEdits } from "./fileEdits.ts";
-export type { FileFinding, FileFix, FileOperation, ObjectFinding, PlanFinding, PlanFix, UnitFinding } from "./findings.ts";
+export type {
+  FileFinding,
+  FileFix,
+  FileOperation,
+  ObjectFinding,
+  PlanFinding,
+  PlanFix,
+  UnitFinding,
+} from "./findings.ts";
 export type { FieldSite, LinkedReference, ObjectLinks } from "./links.ts";
 export type {
   BaseOfChange,
@@ -43,4 +51,9 @@ export type {
   SessionHost,
   SessionOptions,
 } from "./session.ts";
-export type { LocatedUnownedField, RemoveUnownedFieldsOptions, ReviewedDispute, UnownedFieldRemoval } from "./unowned.ts";
+export type {
+  LocatedUnownedField,
+  RemoveUnownedFieldsOptions,
+  ReviewedDispute,
+  UnownedFieldRemoval,
+} from "./unowned.ts";

@@ -1,4 +1,7 @@
-/** The edits that prevent a loss of data. They are functions, so that they cost nothing until asked for and no report can print their texts. */
+/**
+ * The edits that prevent a loss of data. They are functions, so that they cost nothing until asked for and no report
+ * can print their texts.
+ */
 
 /** The new state of one file. Its texts must never be printed. */
 export interface FileChange {

@@ -1,4 +1,7 @@
-/** The resolutions of a plan's findings, and the recipe that combines the chosen ones. All of them have passed their simulation. */
+/**
+ * The resolutions of a plan's findings, and the recipe that combines the chosen ones. All of them have passed their
+ * simulation.
+ */
 
 import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";

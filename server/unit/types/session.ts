@@ -83,7 +83,9 @@ export interface SessionOptions {
   readonly objectsPerFile?: number;
   /** Watches the objects of visible files, or polls them every 30 s. Default false: each is read once. */
   readonly keepsFresh?: boolean;
-  /** Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived. */
+  /**
+   * Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived.
+   */
   readonly isBatch?: boolean;
   /** Set if the caller will request every object's snapshot after the analysis, so that more snapshots are cached. */
   readonly keepsSnapshots?: boolean;
@@ -144,12 +146,18 @@ export interface SessionHost {
   connect(identities: readonly string[]): void;
   /** Sets the context overrides chosen in the editor, keyed by the context that they replace. */
   setContextOverrides(contexts: Readonly<Record<string, string>>): void;
-  /** Rereads saved live objects, kustomizations, `.field-ownership.yaml` and CRDs. Without `changedPaths`, any file may have changed. */
+  /**
+   * Rereads saved live objects, kustomizations, `.field-ownership.yaml` and CRDs. Without `changedPaths`, any file may
+   * have changed.
+   */
   filesChanged(changedPaths?: readonly string[]): void;
   /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
   createService(): OwnershipService;
   getServiceOptions(): SessionOptions;
-  /** Whether a file with these rules is compared with saved live objects, or with a cluster that the user has connected to. */
+  /**
+   * Whether a file with these rules is compared with saved live objects, or with a cluster that the user has connected
+   * to.
+   */
   hasLiveObjects(file: string, rules: ResolvedProjectConfig | undefined): Promise<boolean>;
   /** Resolves once the repository is indexed and the units of the open files are rendered. */
   whenFilesAreRead(): Promise<void>;
@@ -167,7 +175,10 @@ export interface SessionHost {
 
 /** Plans whole units, once their inputs are open and the live objects are read. */
 export interface UnitPlanner {
-  /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
+  /**
+   * Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are
+   * analyzed.
+   */
   openRenderedUnit(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
   readonly listLiveObjects: ListLiveObjects;
   /** Reads one object from the cluster of a file. */
@@ -182,9 +193,9 @@ export interface UnitPlanner {
   /** Predicts a unit that consists of these open files and renderings. */
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<PredictedUnit>;
   /**
-   * Plans the deletion of objects that a generator, such as an ApplicationSet, no longer generates; undefined if there are none. `planned`
-   * is the generator's own plan entry. If that is a deletion, all its objects go, apart from `listedNames`. The cluster is listed once
-   * per session.
+   * Plans the deletion of objects that a generator, such as an ApplicationSet, no longer generates; undefined if there
+   * are none. `planned` is the generator's own plan entry. If that is a deletion, all its objects go, apart from
+   * `listedNames`. The cluster is listed once per session.
    */
   planUngenerated(
     request: {
@@ -196,19 +207,28 @@ export interface UnitPlanner {
     options: PlanOptions,
   ): Promise<Plan | undefined>;
   /**
-   * Like `EditorQueries.readReleaseAt`, for a named release in a file's cluster. `knownAnswer`: the result of a read that the
-   * caller has made.
+   * Like `EditorQueries.readReleaseAt`, for a named release in a file's cluster. `knownAnswer`: the result of a read
+   * that the caller has made.
    */
-  readRelease(uri: string, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
+  readRelease(
+    uri: string,
+    release: ReadableHelmRelease,
+    knownAnswer?: StoredReleaseResult,
+  ): Promise<string | undefined>;
 }
 
 /** The questions about open files that the command line asks too. */
 export interface ObjectQueries {
-  /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
+  /**
+   * Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per
+   * candidate overlay.
+   */
   getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
   /** Resolves a resource name such as "deploy" to a kind, as kubectl would in the file's target cluster. */
   findKind(uri: string, resourceName: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
-  /** Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster. */
+  /**
+   * Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster.
+   */
   explainWriteAt(uri: string, offset: number, write: UserWriteRequest): Promise<ExplainedWrite>;
 }
 
@@ -245,7 +265,9 @@ export interface UserWriteRequest extends Omit<WriteRequest, "body"> {
 }
 
 /** The predicted effect of a write, or why it can't be predicted. */
-export type ExplainedWrite = { readonly snapshot: Snapshot; readonly explanation: WriteExplanation } | LiveObjectUnavailable;
+export type ExplainedWrite =
+  | { readonly snapshot: Snapshot; readonly explanation: WriteExplanation }
+  | LiveObjectUnavailable;
 
 /** The dry run for the user to confirm, or why none can be sent. */
 export type DryRunProposal = PlannedDryRun | { readonly problem: string };

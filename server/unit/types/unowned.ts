@@ -23,7 +23,10 @@ export interface RemoveUnownedFieldsOptions {
 }
 
 export interface ReviewRequest {
-  /** What the user has chosen, by the ID of a row: an intent, `removeChoice`, or anything else for nothing. Other rows take the recommendation. */
+  /**
+   * What the user has chosen, by the ID of a row: an intent, `removeChoice`, or anything else for nothing. Other rows
+   * take the recommendation.
+   */
   readonly choices: ReadonlyMap<string, string>;
   /** The field from which the review was opened. Fields that nobody contests are then left alone. */
   readonly focus?: ReviewFocus | undefined;
@@ -65,7 +68,10 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly edits: readonly TextEdit[];
   /** The edits of other files that belong to them. */
   readonly furtherFiles?: readonly FileEdits[];
-  /** The command to run before the next apply, if a ticked field needs one. It includes those that earlier edits still need. */
+  /**
+   * The command to run before the next apply, if a ticked field needs one. It includes those that earlier edits still
+   * need.
+   */
   readonly copies?: string;
   /** The open files that the unit is made from. */
   readonly sourceUris: readonly string[];

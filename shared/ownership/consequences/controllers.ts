@@ -17,7 +17,9 @@ import { isValidEdit } from "../refusals/validation/invalidFields.ts";
 export function areControllers(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
   return (
     managers.length > 0 &&
-    managers.map((owner) => classifyManager(context, owner)).every(({ role, isGuess }) => role === "controller" && !isGuess)
+    managers
+      .map((owner) => classifyManager(context, owner))
+      .every(({ role, isGuess }) => role === "controller" && !isGuess)
   );
 }
 
@@ -28,11 +30,16 @@ export function includesAutoscaler(context: RoleContext, managers: readonly Mana
 /** Whether a new cluster would lack items of the file's list or map if the file left it to its controller. */
 export function hasItemsToKeep(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, live, kind } = snapshot;
-  const [sent, liveValue] = [object.value, getUpToDateLiveObject(live)].map((value) => valueAtPath(value, path, kind.type));
+  const [sent, liveValue] = [object.value, getUpToDateLiveObject(live)].map((value) =>
+    valueAtPath(value, path, kind.type),
+  );
   return hasChildren(sent) && (!isReplacedMap(sent, liveValue) || isEditedByUser(snapshot, path));
 }
 
-/** Whether the writer of a flat map has overwritten its keys and kept no entry of the file's, as Flagger does with a Service's selector. */
+/**
+ * Whether the writer of a flat map has overwritten its keys and kept no entry of the file's, as Flagger does with a
+ * Service's selector.
+ */
 function isReplacedMap(sent: Value | undefined, live: Value | undefined): boolean {
   if (!isMap(sent) || !isMap(live) || ![...sent.keys()].some((key) => live.has(key))) return false;
   return [...sent].every(([key, value]) => !hasChildren(value) && !equalValues(value, live.get(key) ?? null));
@@ -44,7 +51,8 @@ export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolea
   if (isRequiredField(object, path)) return true;
   if (typeof findDefaultOfLiveField(snapshot, path) === "object") return false;
   const withoutField = { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
-  // Simulating the creation costs as much as the rest of a keystroke's check, so it is left to an edit that is invalid as written.
+  // Simulating the creation costs as much as the rest of a keystroke's check, so it is left to an edit that is invalid
+  // as written.
   if (isValidEdit(snapshot, withoutField.object.value)) return false;
   const problems = listCreationProblems(withoutField);
   return problems.length > 0 && problems.some((problem) => !listCreationProblems(snapshot).includes(problem));

@@ -1,4 +1,7 @@
-/** What helm-controller does about drift while no upgrade starts: it patches the changed fields back, except the ignored ones. */
+/**
+ * What helm-controller does about drift while no upgrade starts: it patches the changed fields back, except the ignored
+ * ones.
+ */
 
 import { predictUpdate } from "../../apply/predictUpdate.ts";
 import { fieldSetFromPaths, has } from "../../fieldpath/set.ts";
@@ -16,13 +19,21 @@ export function hasCorrectedDrift(snapshot: Snapshot): boolean {
 }
 
 /**
- * Whether another manager's change makes the server refuse the dry run with which the deployer looks for drift. The release is then not
- * ready, although no upgrade starts.
+ * Whether another manager's change makes the server refuse the dry run with which the deployer looks for drift. The
+ * release is then not ready, although no upgrade starts.
  */
 export function failsDriftCheck(snapshot: Snapshot): boolean {
   const { policy, live, applier } = snapshot;
-  if (policy?.correctsDrift !== true || policy.pauseReason !== "no upgrade" || live.state !== "live" || !applier.decided) return false;
-  const clashingPaths = findInvalidFields(snapshot).flatMap(({ problem }) => ("other" in problem ? [problem.other] : []));
+  if (
+    policy?.correctsDrift !== true ||
+    policy.pauseReason !== "no upgrade" ||
+    live.state !== "live" ||
+    !applier.decided
+  )
+    return false;
+  const clashingPaths = findInvalidFields(snapshot).flatMap(({ problem }) =>
+    "other" in problem ? [problem.other] : [],
+  );
   const refusedPaths = [...listRefusedFields(snapshot), ...clashingPaths];
   return live.live.managedFields.some(
     ({ manager, fields }) => manager !== applier.manager && refusedPaths.some((path) => has(fields, path)),
@@ -30,13 +41,28 @@ export function failsDriftCheck(snapshot: Snapshot): boolean {
 }
 
 /** The object after the correction, given the one that an upgrade would leave. Undefined if there is no correction. */
-export function predictDriftCorrection(snapshot: Snapshot, upgradedObject: Value): Omit<LiveObject, "problems"> | undefined {
+export function predictDriftCorrection(
+  snapshot: Snapshot,
+  upgradedObject: Value,
+): Omit<LiveObject, "problems"> | undefined {
   const { live, kind, applier } = snapshot;
   if (live.state !== "live" || !applier.decided || !hasCorrectedDrift(snapshot)) return undefined;
   const { type, resetFields } = kind;
-  const object = copyFieldsFromLive(upgradedObject, live.live.object, fieldSetFromPaths(listIgnoredPaths(snapshot)), type);
+  const object = copyFieldsFromLive(
+    upgradedObject,
+    live.live.object,
+    fieldSetFromPaths(listIgnoredPaths(snapshot)),
+    type,
+  );
   return {
     object,
-    managedFields: predictUpdate({ live: live.live, object, type, manager: applier.manager, subresource: "", resetFields }),
+    managedFields: predictUpdate({
+      live: live.live,
+      object,
+      type,
+      manager: applier.manager,
+      subresource: "",
+      resetFields,
+    }),
   };
 }

@@ -1,6 +1,7 @@
 /**
- * What External Secrets does to the keys that others wrote into its target Secret. With the creation policies `Owner` and `Orphan` it
- * clears the data before it writes its own; the template's `mergePolicy` only chooses among its own keys.
+ * What External Secrets does to the keys that others wrote into its target Secret. With the creation policies `Owner`
+ * and `Orphan` it clears the data before it writes its own; the template's `mergePolicy` only chooses among its own
+ * keys.
  * Counterparts in Go: its `ApplyTemplate` and `applyOwnership`.
  */
 
@@ -10,7 +11,13 @@ import { readExternalSecretName } from "../owners/managers.ts";
 import { findControllerReference } from "./controllers.ts";
 
 /** Accepts an object's key as well as an owner reference. */
-export function isExternalSecret({ apiVersion, kind }: { readonly apiVersion?: string; readonly kind?: string }): boolean {
+export function isExternalSecret({
+  apiVersion,
+  kind,
+}: {
+  readonly apiVersion?: string;
+  readonly kind?: string;
+}): boolean {
   return kind === "ExternalSecret" && apiVersion?.startsWith("external-secrets.io/") === true;
 }
 
@@ -18,7 +25,10 @@ export function getCreationPolicy(externalSecret: Value | undefined): string {
   return stringAt(externalSecret, "spec", "target", "creationPolicy") || "Owner";
 }
 
-/** The name of the Secret whose data the ExternalSecret replaces; undefined if it leaves the keys of an existing Secret alone. */
+/**
+ * The name of the Secret whose data the ExternalSecret replaces; undefined if it leaves the keys of an existing Secret
+ * alone.
+ */
 export function findReplacedSecretName(externalSecret: Value | undefined): string | undefined {
   const target = valueAt(externalSecret, "spec", "target");
   if (!["Owner", "Orphan"].includes(getCreationPolicy(externalSecret))) return undefined;
@@ -40,7 +50,9 @@ export function findOwningExternalSecret(secret: Value | undefined): string | un
   return isExternalSecret({ apiVersion, kind }) ? stringAt(reference, "name") : undefined;
 }
 
-/** The names of the ExternalSecrets that have written a Secret. Under the policy `Orphan`, only their entries show them. */
+/**
+ * The names of the ExternalSecrets that have written a Secret. Under the policy `Orphan`, only their entries show them.
+ */
 export function listWritingExternalSecrets(entries: readonly ManagerIdentity[]): readonly string[] {
   return [...new Set(entries.flatMap(({ manager }) => readExternalSecretName(manager) ?? []))];
 }
@@ -51,15 +63,23 @@ export function takesOverSecret(externalSecret: Value, secret: Value): boolean {
   return getCreationPolicy(externalSecret) !== "Owner" || findControllerReference(secret) === undefined;
 }
 
-/** The keys that an ExternalSecret writes. `isComplete` is false if its provider or a template decides on further ones. */
-export function listWrittenKeys(externalSecret: Value): { readonly keys: readonly string[]; readonly isComplete: boolean } {
+/**
+ * The keys that an ExternalSecret writes. `isComplete` is false if its provider or a template decides on further ones.
+ */
+export function listWrittenKeys(externalSecret: Value): {
+  readonly keys: readonly string[];
+  readonly isComplete: boolean;
+} {
   const spec = valueAt(externalSecret, "spec");
   const template = valueAt(spec, "target", "template");
   const templateData = valueAt(template, "data");
   const templateKeys = isMap(templateData) ? [...templateData.keys()] : [];
   const templateSources = listAt(template, "templateFrom");
-  const writesFetchedKeys = stringAt(template, "mergePolicy") === "Merge" || templateKeys.length + templateSources.length === 0;
-  const fetchedKeys = writesFetchedKeys ? listAt(spec, "data").flatMap((item) => stringAt(item, "secretKey") ?? []) : [];
+  const writesFetchedKeys =
+    stringAt(template, "mergePolicy") === "Merge" || templateKeys.length + templateSources.length === 0;
+  const fetchedKeys = writesFetchedKeys
+    ? listAt(spec, "data").flatMap((item) => stringAt(item, "secretKey") ?? [])
+    : [];
   const keys = [...templateKeys, ...fetchedKeys];
   const hasUnlistedKeys =
     (writesFetchedKeys && listAt(spec, "dataFrom").length > 0) ||

@@ -1,8 +1,10 @@
 /**
- * Predicts the migration of an object from client-side to server-side apply. The applier takes over the client-side managedFields entries,
- * and their fields that the manifest lacks are removed. A dry run cannot show this because it changes no entries.
+ * Predicts the migration of an object from client-side to server-side apply. The applier takes over the client-side
+ * managedFields entries, and their fields that the manifest lacks are removed. A dry run cannot show this because it
+ * changes no entries.
  * Invariant: each step is predicted like any other apply. If one cannot be, there is no prediction at all.
- * Counterparts in Go: the code around the apply in kubectl's `apply --server-side`, Helm 4, Flux's library and Argo CD's sync.
+ * Counterparts in Go: the code around the apply in kubectl's `apply --server-side`, Helm 4, Flux's library and Argo
+ * CD's sync.
  */
 
 import { upgradeManagedFields } from "../../apply/csaUpgrade.ts";
@@ -26,7 +28,13 @@ import { mergeStringDataIntoData } from "../model/secrets.ts";
 import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "../model/snapshot.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { forcesConflicts, getForceConflictsOption } from "../owners/managers.ts";
-import { argoManager, fluxHelmManager, fluxManager, helmManager, kubectlClientSideManager } from "../owners/managerTable.ts";
+import {
+  argoManager,
+  fluxHelmManager,
+  fluxManager,
+  helmManager,
+  kubectlClientSideManager,
+} from "../owners/managerTable.ts";
 import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners/owners.ts";
 import { findDroppedFields, type RemovedField } from "../prediction/fields/droppedFields.ts";
 import { type FieldConflict, predict } from "../prediction/predict.ts";
@@ -54,45 +62,55 @@ export function conflictsOnlyWithMigratedEntries({ conflicts, migratedEntries }:
   const migratedEntryIds = new Set(migratedEntries.map(serializeManagerIdentity));
   return (
     conflicts.length > 0 &&
-    conflicts.every(({ managers }) => managers.every((manager) => migratedEntryIds.has(serializeManagerIdentity(manager))))
+    conflicts.every(({ managers }) =>
+      managers.every((manager) => migratedEntryIds.has(serializeManagerIdentity(manager))),
+    )
   );
 }
 
-/** Why the migration cannot be predicted, or why the API server rejects it. A rejection is certain and takes precedence. */
+/**
+ * Why the migration cannot be predicted, or why the API server rejects it. A rejection is certain and takes precedence.
+ */
 export interface MigrationProblem {
   readonly problem: string;
   readonly isRefused?: true;
 }
 
 /** Predicts the migration; undefined if nothing is left to migrate. Memoized. */
-export const predictMigration: (snapshot: Snapshot) => ServerSideMigration | MigrationProblem | undefined = memoize((snapshot) => {
-  const { applier, duplicates, kind, live, object } = snapshot;
-  if (live.state !== "live" || !isAppliedClientSide(live.live)) return undefined;
-  const stalenessReason = describeStaleness(live, snapshot.now);
-  if (stalenessReason !== undefined) return { problem: stalenessReason };
-  if (duplicates !== undefined) return { problem: "the manifests name it more than once" };
-  if (kind.schemaSource === "deduced") return { problem: `no schema is known for ${object.apiVersion} ${object.kind}` };
-  const serverSideApplier = chooseServerSideApplier(snapshot, live.live);
-  return serverSideApplier === undefined
-    ? { problem: describeUnknownApplier(applier) }
-    : simulateMigration(snapshot, live, serverSideApplier);
-});
+export const predictMigration: (snapshot: Snapshot) => ServerSideMigration | MigrationProblem | undefined = memoize(
+  (snapshot) => {
+    const { applier, duplicates, kind, live, object } = snapshot;
+    if (live.state !== "live" || !isAppliedClientSide(live.live)) return undefined;
+    const stalenessReason = describeStaleness(live, snapshot.now);
+    if (stalenessReason !== undefined) return { problem: stalenessReason };
+    if (duplicates !== undefined) return { problem: "the manifests name it more than once" };
+    if (kind.schemaSource === "deduced")
+      return { problem: `no schema is known for ${object.apiVersion} ${object.kind}` };
+    const serverSideApplier = chooseServerSideApplier(snapshot, live.live);
+    return serverSideApplier === undefined
+      ? { problem: describeUnknownApplier(applier) }
+      : simulateMigration(snapshot, live, serverSideApplier);
+  },
+);
 
 /**
- * Whether the object has an entry from Helm 3, or from kubectl's client-side apply together with its annotation. Objects that predate
- * managedFields have only the annotation.
+ * Whether the object has an entry from Helm 3, or from kubectl's client-side apply together with its annotation.
+ * Objects that predate managedFields have only the annotation.
  */
 export function isAppliedClientSide({ object, managedFields }: LiveObject): boolean {
   if (managedFields.length === 0) return getLastAppliedAnnotation(object) !== undefined;
   return managedFields.some(
-    (entry) => ownsLastAppliedAnnotation(entry) || (entry.operation === "Update" && helmManagers.includes(entry.manager)),
+    (entry) =>
+      ownsLastAppliedAnnotation(entry) || (entry.operation === "Update" && helmManagers.includes(entry.manager)),
   );
 }
 
 /** The field managers of Helm and of Flux's HelmReleases. */
 const helmManagers: readonly string[] = [helmManager, fluxHelmManager];
 
-/** The server-side equivalent of the current applier. An object that kubectl applied is assumed to stay with kubectl. */
+/**
+ * The server-side equivalent of the current applier. An object that kubectl applied is assumed to stay with kubectl.
+ */
 function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveObject): DecidedApplier | undefined {
   if (!applier.decided) {
     const { evidence, ask } = applier;
@@ -127,15 +145,24 @@ function simulateMigration(
   let live = liveAnswer.live;
   for (const step of steps) {
     // Predict without force to find the conflicts.
-    const stepSnapshot: Snapshot = { ...snapshot, applier: { ...applier, force: false, partial: false }, live: { ...liveAnswer, live } };
+    const stepSnapshot: Snapshot = {
+      ...snapshot,
+      applier: { ...applier, force: false, partial: false },
+      live: { ...liveAnswer, live },
+    };
     const stepResult =
-      step === "apply" ? simulateApply(stepSnapshot, live, applySnapshots.length > 0) : step(live, { ...stepSnapshot, applier });
+      step === "apply"
+        ? simulateApply(stepSnapshot, live, applySnapshots.length > 0)
+        : step(live, { ...stepSnapshot, applier });
     if ("problem" in stepResult) return stepResult;
     if (step === "apply") applySnapshots.push(stepSnapshot);
     else
       migratedEntries.push(
         ...live.managedFields.filter(
-          (entry) => !stepResult.managedFields.some((keptEntry) => serializeManagerIdentity(keptEntry) === serializeManagerIdentity(entry)),
+          (entry) =>
+            !stepResult.managedFields.some(
+              (keptEntry) => serializeManagerIdentity(keptEntry) === serializeManagerIdentity(entry),
+            ),
         ),
       );
     live = stepResult;
@@ -156,7 +183,10 @@ function simulateMigration(
   };
 }
 
-/** Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it again. */
+/**
+ * Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it
+ * again.
+ */
 function willServerDefaultAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
   return becomes === "unknown" && valueAtPath(readLastAppliedObject(live), path, type) === undefined;
 }
@@ -192,22 +222,40 @@ function listMigrationSteps({ manager }: DecidedApplier): readonly MigrationStep
 }
 
 /** Merges the client-side managers' Update entries into the server-side manager's Apply entry. */
-function mergeUpdateEntries(live: LiveObject, clientSideManagers: readonly string[], serverSideManager: string): LiveObject {
+function mergeUpdateEntries(
+  live: LiveObject,
+  clientSideManagers: readonly string[],
+  serverSideManager: string,
+): LiveObject {
   const encodedEntries = encodeManagedFields(live.managedFields);
-  const { entries = [] } = upgradeManagedFields(encodedEntries, { clientSideManagers, serverSideManager, subresource: "" });
-  return { ...live, managedFields: decodeManagedFields(new Map([["metadata", new Map([["managedFields", entries]])]])).entries };
+  const { entries = [] } = upgradeManagedFields(encodedEntries, {
+    clientSideManagers,
+    serverSideManager,
+    subresource: "",
+  });
+  return {
+    ...live,
+    managedFields: decodeManagedFields(new Map([["metadata", new Map([["managedFields", entries]])]])).entries,
+  };
 }
 
 /** The managers whose Update entries own the last-applied annotation. */
 function listLastAppliedOwners({ managedFields }: LiveObject): readonly string[] {
-  return [...new Set(managedFields.filter(ownsLastAppliedAnnotation).map(({ manager }) => manager))].sort(compareUtf8Strings);
+  return [...new Set(managedFields.filter(ownsLastAppliedAnnotation).map(({ manager }) => manager))].sort(
+    compareUtf8Strings,
+  );
 }
 
-/** With its default manager name, kubectl preserves the last-applied annotation through a separate managedFields entry. */
+/**
+ * With its default manager name, kubectl preserves the last-applied annotation through a separate managedFields entry.
+ */
 function addLastAppliedEntry(live: LiveObject): LiveObject {
-  const isOwnedByApplyEntry = live.managedFields.some(({ operation, fields }) => operation === "Apply" && has(fields, lastAppliedPath));
+  const isOwnedByApplyEntry = live.managedFields.some(
+    ({ operation, fields }) => operation === "Apply" && has(fields, lastAppliedPath),
+  );
   const apiVersion = stringAt(live.object, "apiVersion");
-  if (isOwnedByApplyEntry || apiVersion === undefined || getLastAppliedAnnotation(live.object) === undefined) return live;
+  if (isOwnedByApplyEntry || apiVersion === undefined || getLastAppliedAnnotation(live.object) === undefined)
+    return live;
   const entry: ManagedFieldsEntry = {
     manager: "kubectl-last-applied",
     operation: "Apply",
@@ -224,22 +272,30 @@ function getLastAppliedAnnotation(object: Value): string | undefined {
 }
 
 /**
- * The live object after an apply, forced if necessary, or why the apply fails. `isSecondApply` changes the message, because kubectl only
- * warns if its second apply is rejected.
+ * The live object after an apply, forced if necessary, or why the apply fails. `isSecondApply` changes the message,
+ * because kubectl only warns if its second apply is rejected.
  */
 function simulateApply(snapshot: Snapshot, live: LiveObject, isSecondApply: boolean): LiveObject | MigrationProblem {
   const { verdict, serverMessage, uncertain } = getFinalApplyOutcome(snapshot);
   if (verdict === "refused") {
     const fields = listRefusedFields(snapshot).map((path) => ({ path }));
-    const refusalReason = serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${formatFieldPaths(fields)} can't change`);
+    const refusalReason =
+      serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${formatFieldPaths(fields)} can't change`);
     return {
-      problem: isSecondApply ? `every later apply will fail: ${refusalReason}` : `the apply will fail: ${refusalReason}`,
+      problem: isSecondApply
+        ? `every later apply will fail: ${refusalReason}`
+        : `the apply will fail: ${refusalReason}`,
       isRefused: true,
     };
   }
   const { predictWithForce, result } = predict(snapshot);
   const applyOutcome = predictWithForce?.() ?? (result && { verdict: "accepted", ...result });
-  if (verdict === "undecided" || applyOutcome?.verdict !== "accepted") return { problem: uncertain[0] ?? "only the API server can tell" };
+  if (verdict === "undecided" || applyOutcome?.verdict !== "accepted")
+    return { problem: uncertain[0] ?? "only the API server can tell" };
   const { managedFields } = applyOutcome;
-  return { object: withDefaults(snapshot, [], applyOutcome.object, withoutManagedFields(live.object)).value, managedFields, problems: [] };
+  return {
+    object: withDefaults(snapshot, [], applyOutcome.object, withoutManagedFields(live.object)).value,
+    managedFields,
+    problems: [],
+  };
 }

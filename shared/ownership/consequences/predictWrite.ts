@@ -1,8 +1,8 @@
 /**
- * Predicts how any write changes a live object's values and owners: a PUT or any of the four patch types, on the object, its status or its
- * scale.
- * Invariant: a rejection has the server's status code, and its message if the exact text is known. Immutability is the only validation
- * modelled; admission and unknown server defaults are not.
+ * Predicts how any write changes a live object's values and owners: a PUT or any of the four patch types, on the
+ * object, its status or its scale.
+ * Invariant: a rejection has the server's status code, and its message if the exact text is known. Immutability is the
+ * only validation modelled; admission and unknown server defaults are not.
  * Counterpart in Go: apiserver's handlers for update and patch, registry's `Store.Update`.
  */
 import { equalManagedFields, serverSetMetadata } from "../../apply/acceptedOutcome.ts";
@@ -66,19 +66,30 @@ export interface WriteTarget {
   readonly live: LiveObject | undefined;
 }
 
-/** Predicts the API server's response to a write. The resulting object has no managedFields; they are returned separately. */
+/**
+ * Predicts the API server's response to a write. The resulting object has no managedFields; they are returned
+ * separately.
+ */
 export function predictWrite(target: WriteTarget, write: WriteRequest): WriteOutcome {
   const { object, kind, live } = target;
   const { how, subresource } = write;
   if (subresource !== "" && kind.schemaSource !== "deduced" && !kind.subresources.includes(subresource))
     return createRefusal(404, "the server could not find the requested resource");
   if (how === "strategic" && !isBuiltInKind(object)) return createRefusal(415, unsupportedPatchMessage);
-  if (live === undefined && !(subresource === "" && (how === "apply" || (how === "replace" && kindsCreatedByPut.has(object.kind)))))
+  if (
+    live === undefined &&
+    !(subresource === "" && (how === "apply" || (how === "replace" && kindsCreatedByPut.has(object.kind))))
+  )
     return createRefusal(404, `${getQualifiedResourceName(object)} "${object.name}" not found`);
-  return live !== undefined && subresource === "scale" ? predictScaleWrite(target, live, write) : predictObjectWrite(target, write);
+  return live !== undefined && subresource === "scale"
+    ? predictScaleWrite(target, live, write)
+    : predictObjectWrite(target, write);
 }
 
-/** The default field manager of a request: the user agent up to the first slash. Counterpart in Go: apiserver's `prefixFromUserAgent`. */
+/**
+ * The default field manager of a request: the user agent up to the first slash. Counterpart in Go: apiserver's
+ * `prefixFromUserAgent`.
+ */
 export function deriveManagerFromUserAgent(userAgent: string): string {
   let name = "";
   for (const character of (userAgent.split("/")[0] ?? "").replace(/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, "")) {
@@ -95,7 +106,17 @@ const unsupportedPatchMessage =
 
 /** Kinds for which a PUT creates a missing object. */
 const kindsCreatedByPut: ReadonlySet<string> = new Set([
-  ...["ClusterRole", "ClusterRoleBinding", "Endpoints", "Event", "Lease", "LeaseCandidate", "LimitRange", "Role", "RoleBinding"],
+  ...[
+    "ClusterRole",
+    "ClusterRoleBinding",
+    "Endpoints",
+    "Event",
+    "Lease",
+    "LeaseCandidate",
+    "LimitRange",
+    "Role",
+    "RoleBinding",
+  ],
   ...["RuntimeClass", "Service"],
 ]);
 
@@ -107,15 +128,27 @@ export type WriteOutcome = Exclude<ApplyOutcome, { verdict: "refused" }> | Write
 type RefusedOrUndecidedWrite = Extract<WriteOutcome, { verdict: "refused" | "undecided" }>;
 
 /**
- * Predicts a write to an object or its status. If `target` is a view such as Scale, `underlyingTarget` is the real object, whose
- * resourceVersion is checked.
+ * Predicts a write to an object or its status. If `target` is a view such as Scale, `underlyingTarget` is the real
+ * object, whose resourceVersion is checked.
  */
 function predictObjectWrite(target: WriteTarget, write: WriteRequest, underlyingTarget = target): WriteOutcome {
   const { object, kind, live } = target;
-  const resetFields = getResetFields(object.apiVersion, object.kind, write.subresource, kind.subresources.includes("status"));
+  const resetFields = getResetFields(
+    object.apiVersion,
+    object.kind,
+    write.subresource,
+    kind.subresources.includes("status"),
+  );
   if (write.how === "apply") {
     const { served: versions } = kind;
-    const request = { ...kind, ...write, live, config: write.body, resetFields, ...(versions !== undefined && { versions }) };
+    const request = {
+      ...kind,
+      ...write,
+      live,
+      config: write.body,
+      resetFields,
+      ...(versions !== undefined && { versions }),
+    };
     return refuseIdentityMismatch(write.body, target) ?? predictApply(request);
   }
 
@@ -130,11 +163,16 @@ function predictObjectWrite(target: WriteTarget, write: WriteRequest, underlying
   );
   const defaultedObject = withDefaults(target, [], normalizedObject, objectBefore ?? undefined).value;
   // Keep managedFields as sent, because an empty list differs from an absent one.
-  const fullObject = restoreResetFields(defaultedObject, requestedObject.object, createFieldSet(fieldPath("metadata", "managedFields")));
+  const fullObject = restoreResetFields(
+    defaultedObject,
+    requestedObject.object,
+    createFieldSet(fieldPath("metadata", "managedFields")),
+  );
   const staleWriteRefusal = refuseStaleWrite(underlyingTarget, write.how, fullObject);
   if (staleWriteRefusal !== undefined) return staleWriteRefusal;
   const managedFields = predictUpdate({ ...write, live, object: fullObject, type: kind.type, resetFields });
-  // A custom resource's status endpoint writes only status, even if there are top-level fields besides spec and metadata.
+  // A custom resource's status endpoint writes only status, even if there are top-level fields besides spec and
+  // metadata.
   const objectAfter =
     isCustomResource && write.subresource === "status" && objectBefore !== null
       ? restoreResetFields(objectBefore, fullObject, createFieldSet(fieldPath("status")))
@@ -146,8 +184,17 @@ function predictObjectWrite(target: WriteTarget, write: WriteRequest, underlying
     (isCustomResource ? refuseForbiddenNull(objectAfter, objectBefore, kind.type) : undefined) ??
     refuseImmutableChange(target, objectAfter, objectBefore);
   if (validationRefusal !== undefined) return validationRefusal;
-  const isUnchanged = live !== undefined && equalValues(objectAfter, objectBefore) && equalManagedFields(managedFields, live.managedFields);
-  return { verdict: "accepted", created: live === undefined, unchanged: isUnchanged, object: objectAfter, managedFields };
+  const isUnchanged =
+    live !== undefined &&
+    equalValues(objectAfter, objectBefore) &&
+    equalManagedFields(managedFields, live.managedFields);
+  return {
+    verdict: "accepted",
+    created: live === undefined,
+    unchanged: isUnchanged,
+    object: objectAfter,
+    managedFields,
+  };
 }
 
 /** The requested object: the body of a PUT, or the patched live object. */
@@ -157,10 +204,15 @@ function buildRequestedObject(
   body: Value,
 ): { readonly object: Value } | RefusedOrUndecidedWrite {
   const { object, kind, live } = target;
-  const patchResult = writeMethod === "replace" ? { value: body } : applyPatch(writeMethod, live?.object ?? null, body, kind.type);
+  const patchResult =
+    writeMethod === "replace" ? { value: body } : applyPatch(writeMethod, live?.object ?? null, body, kind.type);
   if ("verdict" in patchResult) return patchResult;
   if (!isMap(patchResult.value)) return createRefusal(writeMethod === "replace" ? 400 : 422, "an object is a map");
-  const objectWithTypeMeta = new Map<string, Value>([["apiVersion", object.apiVersion], ["kind", object.kind], ...patchResult.value]);
+  const objectWithTypeMeta = new Map<string, Value>([
+    ["apiVersion", object.apiVersion],
+    ["kind", object.kind],
+    ...patchResult.value,
+  ]);
   const fullObject = convertMaskedStringData(dropUndeclaredFields(objectWithTypeMeta, kind.type));
   const identityRefusal = refuseIdentityMismatch(fullObject, target);
   if (identityRefusal !== undefined) return identityRefusal;
@@ -168,7 +220,10 @@ function buildRequestedObject(
   // Do not blame the write if the live object is already invalid.
   if (validationErrors.length === 0 || (live !== undefined && validateLiveObject(live.object, kind.type).length > 0))
     return { object: fullObject };
-  return createRefusal(writeMethod === "replace" && isBuiltInKind(object) ? 400 : 422, printValidationProblems(validationErrors));
+  return createRefusal(
+    writeMethod === "replace" && isBuiltInKind(object) ? 400 : 422,
+    printValidationProblems(validationErrors),
+  );
 }
 
 function applyPatch(
@@ -219,14 +274,21 @@ function refuseIdentityMismatch(body: Value, { object, live }: WriteTarget): Wri
   if (name !== object.name)
     return createRefusal(400, `the name of the object (${name}) does not match the name on the URL (${object.name})`);
   const namespace = stringAt(body, "metadata", "namespace") ?? "";
-  if (live === undefined || namespace === "" || namespace === stringAt(live.object, "metadata", "namespace")) return undefined;
+  if (live === undefined || namespace === "" || namespace === stringAt(live.object, "metadata", "namespace"))
+    return undefined;
   return createRefusal(400, "the namespace of the provided object does not match the namespace sent on the request");
 }
 
 /** Rejects a write with a stale resourceVersion, or without a required one. A saved live object may have none. */
-function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteRequest["how"], fullObject: Value): WriteRefusal | undefined {
+function refuseStaleWrite(
+  { object, live }: WriteTarget,
+  writeMethod: WriteRequest["how"],
+  fullObject: Value,
+): WriteRefusal | undefined {
   if (live === undefined) return undefined;
-  const [uid, liveUid] = [fullObject, live.object].map((candidateObject) => stringAt(candidateObject, "metadata", "uid") ?? "");
+  const [uid, liveUid] = [fullObject, live.object].map(
+    (candidateObject) => stringAt(candidateObject, "metadata", "uid") ?? "",
+  );
   const [sentResourceVersion, liveResourceVersion] = [fullObject, live.object].map(
     (candidateObject) => stringAt(candidateObject, "metadata", "resourceVersion") ?? "",
   );
@@ -234,7 +296,10 @@ function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteReque
   if (hasUidMismatch && writeMethod === "replace")
     return createRefusal(
       409,
-      formatPreconditionError(object, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${liveUid}`),
+      formatPreconditionError(
+        object,
+        `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${liveUid}`,
+      ),
     );
   const isUnconditional = sentResourceVersion === "" && (writeMethod === "replace" || liveResourceVersion !== "");
   if (isUnconditional && requiresResourceVersion(object.apiVersion, object.kind)) {
@@ -244,18 +309,28 @@ function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteReque
   if (sentResourceVersion !== "" && liveResourceVersion !== "" && sentResourceVersion !== liveResourceVersion)
     return createRefusal(409, formatPreconditionError(object, objectModifiedMessage));
   return hasUidMismatch
-    ? createRefusal(422, formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`))
+    ? createRefusal(
+        422,
+        formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`),
+      )
     : undefined;
 }
 
-function refuseImmutableChange({ object, kind }: WriteTarget, objectAfter: Value, objectBefore: Value): WriteRefusal | undefined {
+function refuseImmutableChange(
+  { object, kind }: WriteTarget,
+  objectAfter: Value,
+  objectBefore: Value,
+): WriteRefusal | undefined {
   const change =
     objectBefore === null
       ? undefined
       : findImmutableChangeInUpdate({ object: { ...object, value: objectAfter }, kind, live: objectBefore });
   return (
     change && {
-      ...createRefusal(422, formatInvalidObjectError(objectAfter, `${change.immutablePath.slice(1)}: ${change.reason}`)),
+      ...createRefusal(
+        422,
+        formatInvalidObjectError(objectAfter, `${change.immutablePath.slice(1)}: ${change.reason}`),
+      ),
       path: change.path,
     }
   );
@@ -279,16 +354,35 @@ function predictScaleWrite(target: WriteTarget, live: LiveObject, write: WriteRe
   const replicasPathByVersion = new Map(versions.map((version) => [version, replicasPath]));
   const scaleTarget: WriteTarget = {
     object: { apiVersion: "autoscaling/v1", kind: "Scale", name },
-    kind: { type: deducedType, typeAt: () => undefined, schemaSource: "deduced", subresources: [], resetFields: emptySet },
-    live: { object: scale, managedFields: toScaleManagedFields(live.managedFields, replicasPathByVersion), problems: live.problems },
+    kind: {
+      type: deducedType,
+      typeAt: () => undefined,
+      schemaSource: "deduced",
+      subresources: [],
+      resetFields: emptySet,
+    },
+    live: {
+      object: scale,
+      managedFields: toScaleManagedFields(live.managedFields, replicasPathByVersion),
+      problems: live.problems,
+    },
   };
   if (target.kind.schemaSource !== "deduced" && typeAtPath(target.kind.type, replicasPath) === undefined) {
-    return { verdict: "undecided", reasons: [`only its CRD says where a ${target.object.kind} keeps its replicas`], conflicts: [] };
+    return {
+      verdict: "undecided",
+      reasons: [`only its CRD says where a ${target.object.kind} keeps its replicas`],
+      conflicts: [],
+    };
   }
   // Without lists, a strategic merge patch is the same as a merge patch.
-  const outcome = predictObjectWrite(scaleTarget, write.how === "strategic" ? { ...write, how: "merge" } : write, target);
+  const outcome = predictObjectWrite(
+    scaleTarget,
+    write.how === "strategic" ? { ...write, how: "merge" } : write,
+    target,
+  );
   if (outcome.verdict !== "accepted") return outcome;
-  if (write.how === "apply" && !isBuiltInKind(target.object)) return createRefusal(500, formatScaleApplyError(write.body));
+  if (write.how === "apply" && !isBuiltInKind(target.object))
+    return createRefusal(500, formatScaleApplyError(write.body));
   const object = restoreResetFields(objectBefore, outcome.object, createFieldSet(replicasPath));
   const managedFields = sortManagedFieldsEntries(
     fromScaleManagedFields(live.managedFields, outcome.managedFields, replicasPathByVersion, apiVersion),
@@ -304,8 +398,8 @@ function predictScaleWrite(target: WriteTarget, live: LiveObject, write: WriteRe
 const replicasPath = fieldPath("spec", "replicas");
 
 /**
- * The server's error for an apply to a custom resource's scale subresource, which passes the conflict check and then fails on a version
- * conversion.
+ * The server's error for an apply to a custom resource's scale subresource, which passes the conflict check and then
+ * fails on a version conversion.
  */
 function formatScaleApplyError(body: Value): string {
   const [namespace = "", name = ""] = [stringAt(body, "metadata", "namespace"), stringAt(body, "metadata", "name")];

@@ -28,26 +28,39 @@ export function predictStateAfter(snapshot: Snapshot): ObjectState | undefined {
   }
   const mergedObject = convertMaskedStringData(state.object);
   // The server sets default values again. Add them here too, or the diff would show removals that never happen.
-  const object = stateBefore === undefined ? mergedObject : withDefaults(snapshot, [], mergedObject, stateBefore.object).value;
+  const object =
+    stateBefore === undefined ? mergedObject : withDefaults(snapshot, [], mergedObject, stateBefore.object).value;
   const managedFields = predictOwnersAfterPatch(snapshot, object) ?? state.managedFields;
   return predictDriftCorrection(snapshot, object) ?? { object, managedFields };
 }
 
-/** The server adds defaults before it records a patch or an update, so their writer owns them. An apply owns only what it sends. */
+/**
+ * The server adds defaults before it records a patch or an update, so their writer owns them. An apply owns only what
+ * it sends.
+ */
 function predictOwnersAfterPatch(snapshot: Snapshot, object: Value): ObjectState["managedFields"] | undefined {
   const { applier, live, kind } = snapshot;
   if (!applier.decided || applier.with === "server-side" || live.state !== "live") return undefined;
   const { type, resetFields } = kind;
-  return predictUpdate({ live: live.live, object, type, manager: getUpdateManager(snapshot), subresource: "", resetFields });
+  return predictUpdate({
+    live: live.live,
+    object,
+    type,
+    manager: getUpdateManager(snapshot),
+    subresource: "",
+    resetFields,
+  });
 }
 
 /**
- * Like `predictStateAfter`, with the further requests of the same run: kubectl takes over a client-side entry after its first server-side
- * apply, and applies again.
+ * Like `predictStateAfter`, with the further requests of the same run: kubectl takes over a client-side entry after its
+ * first server-side apply, and applies again.
  */
 export function predictSettledState(snapshot: Snapshot): ObjectState | undefined {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
-  const migration = entries.some((entry) => getEntryFate(snapshot, entry) === "migrated") ? predictMigration(snapshot) : undefined;
+  const migration = entries.some((entry) => getEntryFate(snapshot, entry) === "migrated")
+    ? predictMigration(snapshot)
+    : undefined;
   if (migration === undefined || "problem" in migration) return predictStateAfter(snapshot);
   return { ...migration.after, object: convertMaskedStringData(migration.after.object) };
 }

@@ -84,7 +84,11 @@ export function getPolicyName(policy: Value): string {
 
 export function getPodField(parent: PodField, ...keys: readonly string[]): PodField {
   return keys.reduce<PodField>(
-    ({ path, value, type }, key) => ({ path: [...path, field(key)], value: valueAt(value, key), type: type && getFieldType(type, key) }),
+    ({ path, value, type }, key) => ({
+      path: [...path, field(key)],
+      value: valueAt(value, key),
+      type: type && getFieldType(type, key),
+    }),
     parent,
   );
 }
@@ -93,11 +97,18 @@ export function getPodField(parent: PodField, ...keys: readonly string[]): PodFi
 export function selectPodFields(parent: PodField, selector: string): readonly PodField[] {
   const expand = (one: PodField): readonly PodField[] =>
     isList(one.value)
-      ? listValueChildren(one.value, one.type).map(({ element, value, type }) => ({ path: [...one.path, element], value, type }))
+      ? listValueChildren(one.value, one.type).map(({ element, value, type }) => ({
+          path: [...one.path, element],
+          value,
+          type,
+        }))
       : [one];
   return selector
     .split(".")
-    .reduce((fields, key) => fields.flatMap((one) => expand(getPodField(one, key))).filter(({ value }) => value != null), [parent]);
+    .reduce(
+      (fields, key) => fields.flatMap((one) => expand(getPodField(one, key))).filter(({ value }) => value != null),
+      [parent],
+    );
 }
 
 export function listContainers(spec: PodField): readonly PodField[] {

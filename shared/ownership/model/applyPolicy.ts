@@ -1,6 +1,7 @@
 /**
- * How a deployer applies one object, as plain data. The deployers in server/repository/deployers derive it from their own configuration, so prediction,
- * rules and fixes need not know any tool. The field manager, apply method and force that result are in `Snapshot.applier`.
+ * How a deployer applies one object, as plain data. The deployers in server/repository/deployers derive it from their
+ * own configuration, so prediction, rules and fixes need not know any tool. The field manager, apply method and force
+ * that result are in `Snapshot.applier`.
  */
 
 import type { ManagerIdentity } from "../../apply/model.ts";
@@ -11,7 +12,10 @@ import type { DataFate } from "./data.ts";
 import type { FieldSelector } from "./fieldSelector.ts";
 import type { FindingStatement, Severity } from "./finding.ts";
 
-/** How a deployer (Flux, Argo CD, Helm) applies an object. An absent property means that it behaves as `kubectl apply` does. */
+/**
+ * How a deployer (Flux, Argo CD, Helm) applies an object. An absent property means that it behaves as `kubectl apply`
+ * does.
+ */
 export interface ApplyPolicy {
   /** The name shown to users: "Flux", "Argo CD", "Helm". */
   readonly tool: string;
@@ -35,8 +39,8 @@ export interface ApplyPolicy {
   /** The deployer has no default namespace, so a namespaced object must name one. */
   readonly requiresNamespace?: boolean;
   /**
-   * True if the manifest is the whole object, so that fields which only another deployer owns are left over from it. False if the user has
-   * declared that the object is shared.
+   * True if the manifest is the whole object, so that fields which only another deployer owns are left over from it.
+   * False if the user has declared that the object is shared.
    */
   readonly succeedsOtherDeployers?: boolean;
   /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
@@ -50,15 +54,17 @@ export interface ApplyPolicy {
   /** The field manager of such a replace, if it is not the applier's. */
   readonly replaceManager?: string;
   /**
-   * Describes the older deployer versions that would apply this object client-side, as Helm 3 does. Set only if the running version is
-   * unknown.
+   * Describes the older deployer versions that would apply this object client-side, as Helm 3 does. Set only if the
+   * running version is unknown.
    */
   readonly clientSideVersionsText?: string | undefined;
   readonly release?: HelmReleaseIdentity | undefined;
   readonly advice?: DeployerAdviceTexts;
   /** Consequences of the deployer's options that concern the whole object. By default each is a warning at `kind`. */
   readonly warnings?: readonly (FindingStatement & { readonly severity?: Severity; readonly path?: FieldPath })[];
-  /** One sentence for each option that affects the apply and is not modelled. Any of them makes the result uncertain. */
+  /**
+   * One sentence for each option that affects the apply and is not modelled. Any of them makes the result uncertain.
+   */
   readonly unmodelled?: readonly string[];
 }
 
@@ -78,20 +84,30 @@ export interface IgnoredFieldsRule {
   /** The fields of these field managers are ignored too. */
   readonly managers: readonly string[];
   /**
-   * The explanation shown to the user: "Argo CD leaves it alone (ignoreDifferences of Application shop)", or why the field is applied
-   * anyway.
+   * The explanation shown to the user: "Argo CD leaves it alone (ignoreDifferences of Application shop)", or why the
+   * field is applied anyway.
    */
   readonly because: string;
 }
 
-/** The managedFields entries that the deployer merges into its own before a server-side apply, which then removes what the manifest lacks. */
+/**
+ * The managedFields entries that the deployer merges into its own before a server-side apply, which then removes what
+ * the manifest lacks.
+ */
 export interface ManagerAdoptionPolicy {
-  readonly entries: readonly { readonly manager: string; readonly isPrefix?: true; readonly operation?: ManagerIdentity["operation"] }[];
+  readonly entries: readonly {
+    readonly manager: string;
+    readonly isPrefix?: true;
+    readonly operation?: ManagerIdentity["operation"];
+  }[];
   /** If set, the deployer also adopts any Update entry that owns kubectl's last-applied annotation. */
   readonly includesLastAppliedOwners?: true;
   /** If set, the deployer adopts the entries even when it applies without force. */
   readonly adoptsWithoutForce?: true;
-  /** If set, the deployer first dry-runs the manifest with the entries as they are, and stops if the server refuses that. */
+  /**
+   * If set, the deployer first dry-runs the manifest with the entries as they are, and stops if the server refuses
+   * that.
+   */
   readonly followsDryRun?: true;
   /** The explanation shown to the user, such as "Flux removes what kubectl set". */
   readonly because: string;
@@ -112,7 +128,9 @@ export interface ObjectRecreationPolicy {
 /** A change for which the deployer uninstalls the last release instead of upgrading it. */
 export interface ReleaseUninstall {
   readonly release: { readonly name: string; readonly namespace: string };
-  /** Set if the release moves to another namespace. The uninstall looks there for each object whose manifest names none. */
+  /**
+   * Set if the release moves to another namespace. The uninstall looks there for each object whose manifest names none.
+   */
   readonly newNamespace?: string | undefined;
   /** The key path of the changed field in the deployer's object. */
   readonly keys: readonly string[];
@@ -137,7 +155,9 @@ export interface DeployerAdviceTexts {
   readonly recreate?: string | undefined;
   /** How to leave a field to another manager while the manifest keeps it. */
   readonly ignoreField?: string;
-  /** How to stop drift correction for a field, which an upgrade still applies. Completes "To leave it to its owner, …". */
+  /**
+   * How to stop drift correction for a field, which an upgrade still applies. Completes "To leave it to its owner, …".
+   */
   readonly ignoreDrift?: string | undefined;
   /** How to keep a value that the chart generates at random. Completes "set it in your values, or …". */
   readonly keepGeneratedValue?: string;
@@ -151,8 +171,8 @@ export interface DeployerAdviceTexts {
   /** The command that renders with the cluster's inputs and applies nothing. Completes "Compare with …". */
   readonly dryRunCommand?: string;
   /**
-   * The annotation that makes the deployer create the object but never update it. It is suggested in place of a configured merge option,
-   * which cannot protect atomic lists.
+   * The annotation that makes the deployer create the object but never update it. It is suggested in place of a
+   * configured merge option, which cannot protect atomic lists.
    */
   readonly createOnlyAnnotation?:
     | { readonly insteadOf: string; readonly label: string; readonly key: string; readonly value: string }
@@ -183,7 +203,9 @@ export interface PrunePolicy {
   /** Where the object comes from, if it did not just leave the files: "left over from release shop". */
   readonly origin?: string;
   /** Set if it does harm that the object stays: the harm, and its cure. */
-  readonly leftover?: { readonly consequence: string; readonly advice: string; readonly severity?: Severity } | undefined;
+  readonly leftover?:
+    | { readonly consequence: string; readonly advice: string; readonly severity?: Severity }
+    | undefined;
 }
 
 /** `target`: the manifest to edit is the object's own, or that of the object whose deletion takes it along. */
@@ -202,7 +224,10 @@ export interface PrunedObject extends PrunePolicy {
   readonly live: Value;
   /** Set if more evidence than `live` was at hand. */
   readonly dataFate?: DataFate | undefined;
-  /** Whether the deployer's next run keeps the object once it has `keepAnnotation`. Evaluated only with `keepsManualAnnotation`. */
+  /**
+   * Whether the deployer's next run keeps the object once it has `keepAnnotation`. Evaluated only with
+   * `keepsManualAnnotation`.
+   */
   readonly isKeptIfAnnotated?: boolean;
   /** Whether deleting the object also deletes the objects that it deployed. */
   readonly cascades?: boolean;

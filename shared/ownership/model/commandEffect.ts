@@ -1,4 +1,7 @@
-/** What a printed or copied command does to the cluster, as plain data. `server/checks/rules/commands` simulates it before it is offered. */
+/**
+ * What a printed or copied command does to the cluster, as plain data. `server/checks/rules/commands` simulates it
+ * before it is offered.
+ */
 import type { Value } from "../../fieldpath/value.ts";
 
 export type CommandEffect = LiveObjectEffect | UnitEffect;
@@ -14,7 +17,10 @@ export type LiveObjectEffect =
 export type UnitEffect =
   /** Deletes an object that the files no longer have. */
   | { readonly kind: "deleteRemovedObject"; readonly live: Value }
-  /** Annotates an object that the files no longer have. The deployer's pruning has been evaluated again with the annotated object. */
+  /**
+   * Annotates an object that the files no longer have. The deployer's pruning has been evaluated again with the
+   * annotated object.
+   */
   | { readonly kind: "keepRemovedObject"; readonly isKeptByNextRun: boolean }
   /** A forced server-side apply of these CRDs. */
   | { readonly kind: "applyCrds"; readonly crds: readonly AppliedCrd[] }

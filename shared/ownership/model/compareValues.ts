@@ -1,7 +1,8 @@
 /**
- * Compares field values semantically and finds the first real difference. The API server compares literally, so it reports conflicts
- * between equivalent values.
- * Invariant: when unsure, `findNotationDifferences` treats values as different and `findFirstDifference` as equal, so neither causes a false finding.
+ * Compares field values semantically and finds the first real difference. The API server compares literally, so it
+ * reports conflicts between equivalent values.
+ * Invariant: when unsure, `findNotationDifferences` treats values as different and `findFirstDifference` as equal, so
+ * neither causes a false finding.
  */
 import { quantityTypeName } from "../../apply/asStored.ts";
 import { compareQuantities, isSameQuantity } from "../../apply/quantity.ts";
@@ -31,7 +32,9 @@ export function findNotationDifferences(
   /** The distinct notation differences, or undefined if the values are not equivalent. */
   const listCauses = (value: Value): readonly NotationDifference[] | undefined => {
     const foundCauses = new Set<NotationDifference>();
-    return isEquivalent(live, value, type, { isCustomResource, isBase64Field }, foundCauses) ? [...foundCauses] : undefined;
+    return isEquivalent(live, value, type, { isCustomResource, isBase64Field }, foundCauses)
+      ? [...foundCauses]
+      : undefined;
   };
   const causes = listCauses(sent);
   if (causes !== undefined || (!isMap(sent) && !isList(sent))) return causes;
@@ -48,7 +51,8 @@ export function findScalarNotationDifference(
   sent: Value | undefined,
   type: SchemaType | undefined,
 ): NotationDifference | undefined {
-  if (live === undefined || sent === undefined || isList(live) || isList(sent) || isMap(live) || isMap(sent)) return undefined;
+  if (live === undefined || sent === undefined || isList(live) || isList(sent) || isMap(live) || isMap(sent))
+    return undefined;
   if (type === undefined || resolveSchemaType(type)?.scalar !== "untyped" || equalValues(live, sent)) return undefined;
   if (String(live) === String(sent)) return "numberOrText";
   return isSameQuantity(String(live), String(sent)) ? "amount" : undefined;
@@ -60,7 +64,13 @@ interface NotationContext {
   readonly isBase64Field: boolean;
 }
 
-function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: NotationContext, causes: Set<NotationDifference>): boolean {
+function isEquivalent(
+  live: Value,
+  sent: Value,
+  type: SchemaType,
+  valueContext: NotationContext,
+  causes: Set<NotationDifference>,
+): boolean {
   if (equalValues(live, sent)) return true;
   if (isList(live) && isList(sent)) {
     const itemType = getListItemType(type);
@@ -82,7 +92,8 @@ function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: 
       })
     );
   }
-  const cause = findScalarNotationDifference(live, sent, type) ?? findStringNotationDifference(live, sent, valueContext);
+  const cause =
+    findScalarNotationDifference(live, sent, type) ?? findStringNotationDifference(live, sent, valueContext);
   if (cause !== undefined) causes.add(cause);
   return cause !== undefined;
 }
@@ -120,7 +131,8 @@ export function parseDuration(text: string): bigint | undefined {
     durationComponentPattern.lastIndex = offset;
     const [componentText = "", integer = "", fraction = "", unit = ""] = durationComponentPattern.exec(text) ?? [];
     if (integer === "" && fraction === "") return undefined;
-    totalNanos += (BigInt(`${integer}${fraction}`) * (nanosByDurationUnit[unit] ?? 0n)) / 10n ** BigInt(fraction.length);
+    totalNanos +=
+      (BigInt(`${integer}${fraction}`) * (nanosByDurationUnit[unit] ?? 0n)) / 10n ** BigInt(fraction.length);
     offset += componentText.length;
   }
   return text.startsWith("-") ? -totalNanos : totalNanos;
@@ -142,8 +154,8 @@ const nanosByDurationUnit: Readonly<Record<string, bigint>> = {
 };
 
 /**
- * Finds the first difference between the sent and live values at or below a path. With `isInsideAtomic`, the path lies within an atomic
- * value, so omitted map keys count as removed.
+ * Finds the first difference between the sent and live values at or below a path. With `isInsideAtomic`, the path lies
+ * within an atomic value, so omitted map keys count as removed.
  */
 export function findFirstDifference(
   path: FieldPath,
@@ -155,7 +167,10 @@ export function findFirstDifference(
   if (isMap(sent) && isMap(live)) {
     const isAtomicMap = resolveSchemaType(type)?.map?.relationship === "atomic";
     const isAtomic = isInsideAtomic || isAtomicMap;
-    if (isAtomic && [...live.keys()].some((key) => !sent.has(key) && resolveSchemaType(type)?.map?.fields.has(key) !== true))
+    if (
+      isAtomic &&
+      [...live.keys()].some((key) => !sent.has(key) && resolveSchemaType(type)?.map?.fields.has(key) !== true)
+    )
       return { path, sent, live };
     for (const [key, sentValue] of sent) {
       const liveValue = live.get(key);
@@ -233,7 +248,9 @@ function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
   return sentNanos !== undefined && sentNanos === parseDuration(liveText);
 }
 
-/** Whether a quantity becomes the live one when the server rounds it up to thousandths, as it does in resource lists. */
+/**
+ * Whether a quantity becomes the live one when the server rounds it up to thousandths, as it does in resource lists.
+ */
 function quantityRoundsUpTo(sent: string, live: string): boolean {
   const [, digits, suffix] = /^(\d{1,20})(m?)$/.exec(live) ?? [];
   if (digits === undefined) return false;
@@ -252,5 +269,11 @@ const base64Pattern = /^(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/]
 const timestampPattern = /^\d{4}-\d\d-\d\dT/;
 
 export function isGoZeroValue(value: Value): boolean {
-  return value === "" || value === 0 || value === false || (isMap(value) && value.size === 0) || (isList(value) && value.length === 0);
+  return (
+    value === "" ||
+    value === 0 ||
+    value === false ||
+    (isMap(value) && value.size === 0) ||
+    (isList(value) && value.length === 0)
+  );
 }

@@ -7,7 +7,8 @@ export interface ComparisonPolicy {
   /**
    * How the deployer computes the object that it expects.
    * - `three-way`: patches the live object as a client-side apply would.
-   * - `structured-merge`: merges as a server-side apply would, but in the client, which knows only the defaults of built-in kinds.
+   * - `structured-merge`: merges as a server-side apply would, but in the client, which knows only the defaults of
+   *   built-in kinds.
    * - `dry-run`: asks the API server.
    */
   readonly method: "three-way" | "structured-merge" | "dry-run";
@@ -19,7 +20,9 @@ export interface ComparisonPolicy {
   readonly ignoredFields: readonly FieldSelector[];
   /** A changed value does not count if one of these field managers owns it. */
   readonly ignoredManagers: readonly string[];
-  /** The fields of a custom resource that are compared as a built-in type, which is named as in the OpenAPI documents. */
+  /**
+   * The fields of a custom resource that are compared as a built-in type, which is named as in the OpenAPI documents.
+   */
   readonly typedFields?: readonly { readonly keys: readonly string[]; readonly typeName: string }[];
   /** Why fields may be ignored beyond those listed here. */
   readonly unmodelled?: string | undefined;
@@ -33,9 +36,14 @@ export interface ComparisonPolicy {
   readonly skipsEqualObjects?: boolean;
   /** What the deployer last reported for the object, if it compared with the same options. */
   readonly reportedState?: "same" | "differs" | undefined;
-  /** Set if the deployer's last apply corrected the object by itself. Whoever has changed it since has done so twice. */
+  /**
+   * Set if the deployer's last apply corrected the object by itself. Whoever has changed it since has done so twice.
+   */
   readonly wasJustCorrected?: boolean;
-  /** Set if the object still differed from the very manifest that the last apply sent. `images` are those that it sent, if reported. */
+  /**
+   * Set if the object still differed from the very manifest that the last apply sent. `images` are those that it sent,
+   * if reported.
+   */
   readonly unsettledApply?: { readonly images: readonly string[] } | undefined;
   /** How to make the comparison include what admission changes, as a clause. */
   readonly admissionAdvice?: string;

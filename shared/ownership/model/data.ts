@@ -3,23 +3,32 @@ import type { SchemaType } from "../../schema/model.ts";
 
 /** What deleting an object does to stored data. */
 export type DataFate =
-  /** Nothing shows that the object holds data. `isCertain`: its kind is known, or named like one that only configures other things. */
+  /**
+   * Nothing shows that the object holds data. `isCertain`: its kind is known, or named like one that only configures
+   * other things.
+   */
   | { readonly kind: "none"; readonly isCertain: boolean }
   /** The project config exempts a kind that would otherwise count. */
   | { readonly kind: "exempt" }
   /** `suffix` follows the object's name: " with its claims". */
   | { readonly kind: "lost"; readonly suffix: string }
-  /** The object shows signs of data, but what its operator does is unknown. `reason` is a clause: "it asks for storage". */
+  /**
+   * The object shows signs of data, but what its operator does is unknown. `reason` is a clause: "it asks for storage".
+   */
   | { readonly kind: "atRisk"; readonly reason: string }
   /** The data outlives the object. `isInVolumes`: an object of another name gets new, empty volumes. */
   | { readonly kind: "retained"; readonly reason: string; readonly isInVolumes: boolean };
 
-/** What is known besides the object itself. Whatever is absent is unknown, and never counts as a sign that data is safe. */
+/**
+ * What is known besides the object itself. Whatever is absent is unknown, and never counts as a sign that data is safe.
+ */
 export interface DataEvidence {
   readonly dataKinds?: DataKindSettings | undefined;
   /** The schema of the object's kind, whose defaults complete a manifest. */
   readonly type?: SchemaType | undefined;
-  /** The live claims that go with the object: itself if it is a claim, and otherwise those that name it as their owner. */
+  /**
+   * The live claims that go with the object: itself if it is a claim, and otherwise those that name it as their owner.
+   */
   readonly claims?: readonly DeletedClaim[] | undefined;
 }
 

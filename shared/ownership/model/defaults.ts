@@ -1,6 +1,6 @@
 /**
- * The API server's default values, which the OpenAPI documents mostly lack. The table for built-in types was recorded from a real server
- * (test/cluster/tables); a custom resource's defaults come from its schema.
+ * The API server's default values, which the OpenAPI documents mostly lack. The table for built-in types was recorded
+ * from a real server (test/cluster/tables); a custom resource's defaults come from its schema.
  * Invariant: "none" or a value is returned only if it was observed or declared. Everything else is "unknown".
  */
 
@@ -40,13 +40,14 @@ export interface DefaultsContext {
 }
 
 /**
- * The default of the field at a path. `siblings`: the parent map after the apply, since some defaults depend on a sibling (imagePullPolicy
- * on the image's tag, rollingUpdate on the strategy's type).
+ * The default of the field at a path. `siblings`: the parent map after the apply, since some defaults depend on a
+ * sibling (imagePullPolicy on the image's tag, rollingUpdate on the strategy's type).
  */
 export function findServerDefault(context: DefaultsContext, path: FieldPath, siblings: ValueMap): FieldDefault {
   const lastElement = path.at(-1);
   const parentType = typeAtPath(context.kind.type, path.slice(0, -1));
-  if (lastElement === undefined || parentType === undefined || context.kind.schemaSource === "deduced") return "unknown";
+  if (lastElement === undefined || parentType === undefined || context.kind.schemaSource === "deduced")
+    return "unknown";
   // List items are never defaulted.
   if (lastElement.kind !== "field") return "none";
   if (path.length === 1 && lastElement.name === "status") return "unknown";
@@ -72,7 +73,13 @@ export function withDefaults(
   const type = typeAtPath(context.kind.type, path);
   if (type === undefined || context.kind.schemaSource === "deduced") return { value, isCertain: false };
   const defaulter = { context, isCertain: true };
-  const defaultedValue = applyDefaults(defaulter, value, type, getDefaultsKeyForType(type, path, context.kind.type), live);
+  const defaultedValue = applyDefaults(
+    defaulter,
+    value,
+    type,
+    getDefaultsKeyForType(type, path, context.kind.type),
+    live,
+  );
   return { value: defaultedValue, isCertain: defaulter.isCertain };
 }
 
@@ -99,7 +106,9 @@ function applyDefaults(
     const items =
       itemType === undefined
         ? value
-        : value.map((item, i) => applyDefaults(defaulter, item, itemType, itemType.type.named ?? "", liveItems[i], isAtomic));
+        : value.map((item, i) =>
+            applyDefaults(defaulter, item, itemType, itemType.type.named ?? "", liveItems[i], isAtomic),
+          );
     return items.length === liveItems.length && items.every((item, i) => item === liveItems[i]) ? liveItems : items;
   }
   if (!isMap(value)) return live !== undefined && equalValues(value, live) ? live : value;
@@ -126,7 +135,8 @@ function applyDefaults(
     const fieldDefault = findFieldDefault(defaulter.context, defaultsKey, type, key, value);
     const liveChild = liveMap?.get(key);
     if (fieldDefault === "unknown") defaulter.isCertain = false;
-    const knownValue = typeof fieldDefault === "string" ? undefined : withoutGatedDefault(defaultsKey, key, fieldDefault.value, liveMap);
+    const knownValue =
+      typeof fieldDefault === "string" ? undefined : withoutGatedDefault(defaultsKey, key, fieldDefault.value, liveMap);
     const defaultValue = fieldDefault === "unknown" && isAtomic ? liveChild : knownValue;
     if (defaultValue !== undefined)
       defaultedMap.set(key, liveChild !== undefined && equalValues(defaultValue, liveChild) ? liveChild : defaultValue);
@@ -137,7 +147,9 @@ function applyDefaults(
   return liveMap !== undefined && isShallowEqual(defaultedMap, liveMap) ? liveMap : defaultedMap;
 }
 
-/** The path from each type to a StatefulSet's `maxUnavailable`, which has a default only where its feature gate is on. */
+/**
+ * The path from each type to a StatefulSet's `maxUnavailable`, which has a default only where its feature gate is on.
+ */
 const gatedDefaultPaths: Readonly<Record<string, readonly string[]>> = {
   "io.k8s.api.apps.v1.StatefulSetSpec": ["updateStrategy", "rollingUpdate", "maxUnavailable"],
   "io.k8s.api.apps.v1.StatefulSetUpdateStrategy": ["rollingUpdate", "maxUnavailable"],
@@ -145,9 +157,15 @@ const gatedDefaultPaths: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Drops the gated part of a default if the live object lacks it, which shows that this server does not set it. */
-function withoutGatedDefault(defaultsKey: string, key: string, value: Value, liveMap: ValueMap | undefined): Value | undefined {
+function withoutGatedDefault(
+  defaultsKey: string,
+  key: string,
+  value: Value,
+  liveMap: ValueMap | undefined,
+): Value | undefined {
   const path = getOwnProperty(gatedDefaultPaths, defaultsKey);
-  if (path?.[0] !== key || !isMap(valueAt(liveMap, ...path.slice(0, -1))) || valueAt(liveMap, ...path) !== undefined) return value;
+  if (path?.[0] !== key || !isMap(valueAt(liveMap, ...path.slice(0, -1))) || valueAt(liveMap, ...path) !== undefined)
+    return value;
   const omit = (parent: Value, [name, ...rest]: readonly string[]): Value | undefined => {
     if (name === undefined || !isMap(parent)) return undefined;
     return withEntry(parent, name, omit(parent.get(name) ?? null, rest));
@@ -158,17 +176,27 @@ function withoutGatedDefault(defaultsKey: string, key: string, value: Value, liv
 const podSpecTypeName = "io.k8s.api.core.v1.PodSpec";
 
 /** Adds the default tolerations that a Pod lacks. Counterpart in Go: the admission plugin DefaultTolerationSeconds. */
-function addDefaultTolerations(context: DefaultsContext, podTolerations: ValueList, liveTolerations: Value | undefined): Value {
+function addDefaultTolerations(
+  context: DefaultsContext,
+  podTolerations: ValueList,
+  liveTolerations: Value | undefined,
+): Value {
   const entry = getKindSpecificDefaults(context, podSpecTypeName).tolerations;
   const defaultTolerations = entry !== undefined && entry !== "unknown" && "is" in entry ? fromPlainJson(entry.is) : [];
   if (!isList(defaultTolerations)) return podTolerations;
   const tolerates = (key: Value | undefined): boolean =>
     podTolerations.some(
       (toleration) =>
-        [undefined, key].includes(valueAt(toleration, "key")) && [undefined, "NoExecute"].includes(valueAt(toleration, "effect") as string),
+        [undefined, key].includes(valueAt(toleration, "key")) &&
+        [undefined, "NoExecute"].includes(valueAt(toleration, "effect") as string),
     );
-  const allTolerations = [...podTolerations, ...defaultTolerations.filter((toleration) => !tolerates(valueAt(toleration, "key")))];
-  return liveTolerations !== undefined && equalValues(allTolerations, liveTolerations) ? liveTolerations : allTolerations;
+  const allTolerations = [
+    ...podTolerations,
+    ...defaultTolerations.filter((toleration) => !tolerates(valueAt(toleration, "key"))),
+  ];
+  return liveTolerations !== undefined && equalValues(allTolerations, liveTolerations)
+    ? liveTolerations
+    : allTolerations;
 }
 
 /** Shallow equality of two maps. */
@@ -183,7 +211,9 @@ function listDefaultableFields(context: DefaultsContext, defaultsKey: string, ty
   if (isBuiltInKind(context.object)) {
     const crdDefaults = getOwnProperty(crdDefaultsByType, defaultsKey);
     if (crdDefaults !== undefined) return Object.keys(crdDefaults);
-    const typeFieldNames = listFieldsWithDefaultRule(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? noDefaultRules);
+    const typeFieldNames = listFieldsWithDefaultRule(
+      getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? noDefaultRules,
+    );
     const kindFieldNames = listFieldsWithDefaultRule(getKindSpecificDefaults(context, defaultsKey));
     return kindFieldNames.length === 0 ? typeFieldNames : new Set([...typeFieldNames, ...kindFieldNames]);
   }
@@ -226,7 +256,11 @@ const crdDefaultsByType: Readonly<Record<string, Readonly<Record<string, (kind: 
 };
 
 /** The default for a Namespace's labels: the server sets `kubernetes.io/metadata.name` to the Namespace's name. */
-function findNamespaceNameLabel({ object: { name: namespaceName } }: DefaultsContext, defaultsKey: string, key: string): Value | undefined {
+function findNamespaceNameLabel(
+  { object: { name: namespaceName } }: DefaultsContext,
+  defaultsKey: string,
+  key: string,
+): Value | undefined {
   const label = "kubernetes.io/metadata.name";
   if (namespaceName === undefined) return undefined;
   if (defaultsKey.endsWith(".ObjectMeta")) return key === "labels" ? new Map([[label, namespaceName]]) : undefined;
@@ -238,7 +272,12 @@ function findCrdSchemaDefault(context: DefaultsContext, parentType: SchemaType, 
   const declaredField = resolveSchemaType(parentType)?.map?.fields.get(key);
   if (declaredField?.default === undefined || declaredField.default === null) return "none";
   return {
-    value: applyDefaults({ context, isCertain: true }, declaredField.default, { schema: parentType.schema, type: declaredField.type }, ""),
+    value: applyDefaults(
+      { context, isCertain: true },
+      declaredField.default,
+      { schema: parentType.schema, type: declaredField.type },
+      "",
+    ),
   };
 }
 
@@ -261,7 +300,8 @@ function evaluateDefaultRule(rule: DefaultRule, siblings: ValueMap): FieldDefaul
 export function classifySiblingField(name: string, value: Value | undefined): string {
   if (value === undefined || (isList(value) && value.length === 0)) return "absent";
   if (isList(value) || isMap(value)) return "present";
-  if ((name === "image" || name === "reference") && typeof value === "string") return isLatestImage(value) ? "latest" : "pinned";
+  if ((name === "image" || name === "reference") && typeof value === "string")
+    return isLatestImage(value) ? "latest" : "pinned";
   return `=${printJson(value)}`;
 }
 
@@ -272,12 +312,16 @@ function isLatestImage(image: string): boolean {
   return tag === "latest" || (tag === undefined && digest === undefined);
 }
 
-/** The type's key in the defaults table: its name or, for an anonymous type, the parent struct's name plus the field. */
+/**
+ * The type's key in the defaults table: its name or, for an anonymous type, the parent struct's name plus the field.
+ */
 function getDefaultsKeyForType(type: SchemaType, path: FieldPath, root: SchemaType): string {
   if (type.type.named !== undefined) return type.type.named;
   const lastElement = path.at(-1);
   const parentType = typeAtPath(root, path.slice(0, -1));
-  return lastElement?.kind === "field" && parentType?.type.named !== undefined ? `${parentType.type.named}.${lastElement.name}` : "";
+  return lastElement?.kind === "field" && parentType?.type.named !== undefined
+    ? `${parentType.type.named}.${lastElement.name}`
+    : "";
 }
 
 function getKindSpecificDefaults({ object }: DefaultsContext, defaultsKey: string): DefaultRulesByField {
@@ -285,12 +329,13 @@ function getKindSpecificDefaults({ object }: DefaultsContext, defaultsKey: strin
 }
 
 const getKindSpecificDefaultsByType = memoize(
-  (object: DefaultsContext["object"]) => getOwnProperty(recordedServerDefaults.kinds, `${object.apiVersion} ${object.kind}`) ?? {},
+  (object: DefaultsContext["object"]) =>
+    getOwnProperty(recordedServerDefaults.kinds, `${object.apiVersion} ${object.kind}`) ?? {},
 );
 
 /**
- * A rule of the defaults table. `is` gives a constant, `as` names a sibling field to copy, and `by` names a sibling whose classification
- * selects one of `cases`. An empty object means no default.
+ * A rule of the defaults table. `is` gives a constant, `as` names a sibling field to copy, and `by` names a sibling
+ * whose classification selects one of `cases`. An empty object means no default.
  */
 export type DefaultRule =
   | "unknown"
@@ -322,16 +367,18 @@ export function compareLiveValueWithDefault(snapshot: Snapshot, path: FieldPath)
   const value = valueAtPath(live.live.object, path, kind.type);
   const siblings = getLiveSiblings(snapshot, path);
   if (siblings === undefined || value === undefined) return "other";
-  // A Job gets its default of completions only if parallelism is unset, which then gets its own default in the same write.
-  const sentSiblings = siblings.get("parallelism") === 1 ? new Map([...siblings].filter(([key]) => key !== "parallelism")) : siblings;
+  // A Job gets its default of completions only if parallelism is unset, which then gets its own default in the same
+  // write.
+  const sentSiblings =
+    siblings.get("parallelism") === 1 ? new Map([...siblings].filter(([key]) => key !== "parallelism")) : siblings;
   const liveDefault = findServerDefault(snapshot, path, sentSiblings);
   if (liveDefault === "unknown") return "unknown";
   return liveDefault !== "none" && equalValues(liveDefault.value, value) ? "default" : "other";
 }
 
 /**
- * Whether a leaf of a managedFields entry was sent as an empty map or list. A granular map or list that is a leaf must have been, because
- * otherwise the entry would own its children too.
+ * Whether a leaf of a managedFields entry was sent as an empty map or list. A granular map or list that is a leaf must
+ * have been, because otherwise the entry would own its children too.
  */
 export function wasSentEmpty({ live, kind }: Snapshot, path: FieldPath): boolean {
   const value = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;

@@ -2,8 +2,8 @@
 export type FieldSelector = readonly SelectorStep[];
 
 /**
- * One step of a field selector: a map key or list index, a wildcard (`each`), or a filter that matches if the field at `where` has one of
- * `values`.
+ * One step of a field selector: a map key or list index, a wildcard (`each`), or a filter that matches if the field at
+ * `where` has one of `values`.
  */
 export type SelectorStep =
   | string

@@ -14,13 +14,18 @@ const messagePrefixesByVerdict = {
   /** With this verdict, the statement's `detail` starts with the condition: "without --server-side: …". */
   failsIf: (apply: string) => `${apply} will fail `,
   mayFail: (apply: string) => `${apply} may fail, forced or not: `,
-  /** `possiblyFails` and `possiblyChanges` replace `fails` and `changes` for a field that depends on an unknown input. */
+  /**
+   * `possiblyFails` and `possiblyChanges` replace `fails` and `changes` for a field that depends on an unknown input.
+   */
   possiblyFails: (apply: string) => `${apply} may fail: `,
   possiblyChanges: (apply: string) => `${apply} may `,
   /** The server accepts the object, and it still does not run: "no pod will start: …". */
   succeedsBut: (apply: string) => `${apply} succeeds, but `,
   failsLater: "A later apply will fail: ",
-  /** With the verdicts `changes`, `keeps` and `changesRepeatedly`, the statement's `detail` starts with a verb: "delete data.level: …". */
+  /**
+   * With the verdicts `changes`, `keeps` and `changesRepeatedly`, the statement's `detail` starts with a verb: "delete
+   * data.level: …".
+   */
   changes: (apply: string) => `${apply} will `,
   losesData: (apply: string) => `Data loss: ${apply} will `,
   mayLoseData: (apply: string) => `Data loss: ${apply} may `,
@@ -49,16 +54,20 @@ export interface FindingStatement {
   /** The message text that follows the verdict's prefix: "the autoscaler sets replicas (live 5, file 3)". */
   readonly detail: string;
   /**
-   * What the user should do, in terms of their deploy tool: one sentence without a final period. Every error and warning has advice.
+   * What the user should do, in terms of their deploy tool: one sentence without a final period. Every error and
+   * warning has advice.
    */
   readonly advice?: string | undefined;
-  /** The command that carries out the advice. It is not part of the message: the editor offers to copy it, and `help:` prints it. */
+  /**
+   * The command that carries out the advice. It is not part of the message: the editor offers to copy it, and `help:`
+   * prints it.
+   */
   readonly command?: AdvisedCommand | undefined;
   /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
   readonly dataLoss?: boolean | undefined;
   /**
-   * The objects that the apply destroys, where those may not be the finding's own: a renamed object is reported at its successor, and a
-   * reinstall at its HelmRelease. A loss of data lists only those that hold data.
+   * The objects that the apply destroys, where those may not be the finding's own: a renamed object is reported at its
+   * successor, and a reinstall at its HelmRelease. A loss of data lists only those that hold data.
    */
   readonly lostObjects?: readonly ObjectName[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
@@ -68,11 +77,14 @@ export interface FindingStatement {
   /** Set if the advice depends on `command`: what takes its place if that is withheld as harmful. */
   readonly adviceWithoutCommand?: string | undefined;
   /**
-   * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is to remove the field;
-   * it is kept separately because a patch removes a field in another way.
+   * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is
+   * to remove the field; it is kept separately because a patch removes a field in another way.
    */
   readonly removalResult?: string | undefined;
-  /** Set if the advice is printed from the finding's resolutions, so that a later stage may print it again from what it knows of them. */
+  /**
+   * Set if the advice is printed from the finding's resolutions, so that a later stage may print it again from what it
+   * knows of them.
+   */
   readonly isFromResolutions?: true | undefined;
   /** Set for a finding about another manager's field. Its offers are not simulated yet. */
   readonly contested?: ContestedField | undefined;
@@ -97,9 +109,14 @@ export interface AdvisedCommand {
   readonly effect: CommandEffect;
   /** Sentences that list all its consequences, which the editor shows before it copies the line. */
   readonly preview?: readonly string[];
-  /** Sentences about what the user must do before it, such as keeping a former deployer from deleting the object later. */
+  /**
+   * Sentences about what the user must do before it, such as keeping a former deployer from deleting the object later.
+   */
   readonly prerequisites?: readonly string[];
-  /** For a retirement, whose patch is too long to read: the `migrate --retire` command that previews it, without its inputs. */
+  /**
+   * For a retirement, whose patch is too long to read: the `migrate --retire` command that previews it, without its
+   * inputs.
+   */
   readonly previewLine?: string | undefined;
   /** The line names no context, because the live object was read from a file. */
   readonly lacksContext?: boolean;
@@ -160,9 +177,21 @@ export function adviseFieldRemoval(result = "", removalTarget = "the line"): Adv
   return { advice: `Remove ${removalTarget}${result}`, removalResult: result };
 }
 
-export function composeFindingMessage({ verdict, detail, advice, unitName, operation, isDeferred, notes = [] }: FindingStatement): string {
+export function composeFindingMessage({
+  verdict,
+  detail,
+  advice,
+  unitName,
+  operation,
+  isDeferred,
+  notes = [],
+}: FindingStatement): string {
   const subject = isDeferred ? `A later ${(operation ?? "Apply").toLowerCase()}` : operation;
-  return [composeMessagePrefix(verdict, unitName, subject) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
+  return [
+    composeMessagePrefix(verdict, unitName, subject) + detail,
+    ...(advice === undefined ? [] : [advice]),
+    ...notes,
+  ].join(". ");
 }
 
 /** The message without its advice, for outputs that print the advice separately. */
@@ -172,7 +201,9 @@ export function composeFindingHeadline(statement: FindingStatement): string {
 
 /** The headline without the "Apply will fail" prefix, for rows of a list that already has that heading. */
 export function composeShortHeadline({ verdict, detail }: FindingStatement): string {
-  return verdict === "fails" || verdict === "failsServerSide" ? detail : composeMessagePrefix(verdict, undefined) + detail;
+  return verdict === "fails" || verdict === "failsServerSide"
+    ? detail
+    : composeMessagePrefix(verdict, undefined) + detail;
 }
 
 function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefined, operation = "Apply"): string {
@@ -181,7 +212,9 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
   return prefix(unitName === undefined ? operation : `${operation} of ${unitName}`);
 }
 
-/** Replaces parts of a finding's statement and composes its message again. New advice drops what belongs to the old one. */
+/**
+ * Replaces parts of a finding's statement and composes its message again. New advice drops what belongs to the old one.
+ */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
   return {
     ...finding,
@@ -195,12 +228,18 @@ export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<
 export interface Finding extends FindingStatement {
   readonly code: string;
   readonly severity: Severity;
-  /** The object that the finding is about. It is set when the finding is located, and never for a finding about a whole unit. */
+  /**
+   * The object that the finding is about. It is set when the finding is located, and never for a finding about a whole
+   * unit.
+   */
   readonly object?: ObjectKey | undefined;
   readonly path: FieldPath;
   /** All fields of a finding that covers several. `path` is the first. */
   readonly fields?: readonly FieldPath[];
-  /** The path within an atomic field that causes the finding. In a rendered object, it may be set by a different source file. */
+  /**
+   * The path within an atomic field that causes the finding. In a rendered object, it may be set by a different source
+   * file.
+   */
   readonly causePath?: FieldPath;
   /** Which occurrence is meant if the path appears more than once in the text. */
   readonly ordinal: number;
@@ -209,11 +248,16 @@ export interface Finding extends FindingStatement {
   /** The range to underline, as offsets relative to the YAML document. */
   readonly range: Range;
   readonly related: readonly { readonly message: string; readonly range: Range }[];
-  readonly managers: readonly Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">[];
+  readonly managers: readonly Pick<
+    ManagedFieldsEntry,
+    "manager" | "operation" | "apiVersion" | "subresource" | "time"
+  >[];
   readonly certainty: PredictionCertainty;
 }
 
-/** The command that the editor offers to copy by itself. The command of a resolution is a step of its review instead. */
+/**
+ * The command that the editor offers to copy by itself. The command of a resolution is a step of its review instead.
+ */
 export function getStandaloneCommand({ command, contested, isFromResolutions }: Finding): AdvisedCommand | undefined {
   return isFromResolutions && contested !== undefined ? undefined : command;
 }

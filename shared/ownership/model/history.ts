@@ -4,7 +4,10 @@ import type { Value } from "../../fieldpath/value.ts";
 
 export interface Commit {
   readonly id: string;
-  /** Milliseconds since the epoch. A rebase or an amendment keeps `authoredAt`, so the content may have been applied since then. */
+  /**
+   * Milliseconds since the epoch. A rebase or an amendment keeps `authoredAt`, so the content may have been applied
+   * since then.
+   */
   readonly authoredAt: number;
   readonly committedAt: number;
   /** Whether the default branch has the commit. Any other may never have been deployed. */
@@ -24,13 +27,19 @@ export interface CommitHistory {
   readonly commits: readonly Commit[];
   /** False in a shallow clone, and if older commits were left out. */
   readonly isComplete: boolean;
-  /** Whether the unit's source is a tag or a commit. Its controller's revision is then that of the source, and not of its declaration. */
+  /**
+   * Whether the unit's source is a tag or a commit. Its controller's revision is then that of the source, and not of
+   * its declaration.
+   */
   readonly isPinned: boolean;
   /** When the uncommitted changes were saved. Undefined if there are none, or if some are unsaved. */
   readonly savedAt: number | undefined;
   /** Undefined until the commit has been read. */
   findVersion(commitId: string): CommittedVersion | undefined;
-  /** Whether a commit removes lines from any manifest, as one that moves an object does. Undefined until Git has been asked. */
+  /**
+   * Whether a commit removes lines from any manifest, as one that moves an object does. Undefined until Git has been
+   * asked.
+   */
   removesLines(commitId: string): boolean | undefined;
 }
 

@@ -1,10 +1,21 @@
-/** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnoredFieldsPolicy`. */
+/**
+ * The fields of an existing object for which its deployer sends the live value instead of the manifest's; see
+ * `IgnoredFieldsPolicy`.
+ */
 
 import { isListMergedByPatch } from "../../clientside/patching.ts";
 import { isSubsetOf } from "../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
-import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import {
+  childAt,
+  type FieldSet,
+  fieldSetFromPaths,
+  hasMember,
+  isEmpty,
+  iteratePaths,
+  leaves,
+} from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
@@ -47,12 +58,14 @@ export const withIgnoredFieldsFromLive: (snapshot: Snapshot) => Value = memoize(
 
 function withLiveValues({ live, kind, object }: Snapshot, fields: readonly IgnoredField[]): Value {
   const paths = fields.filter(({ isApplied }) => !isApplied).map(({ path }) => path);
-  return live.state === "live" ? copyFieldsFromLive(object.value, live.live.object, fieldSetFromPaths(paths), kind.type) : object.value;
+  return live.state === "live"
+    ? copyFieldsFromLive(object.value, live.live.object, fieldSetFromPaths(paths), kind.type)
+    : object.value;
 }
 
 /**
- * The lists that keep their whole live value, because they contain an ignored field and the deployer's merge patch copies such lists as a
- * whole.
+ * The lists that keep their whole live value, because they contain an ignored field and the deployer's merge patch
+ * copies such lists as a whole.
  */
 const findListsKeptAtLiveValue = memoize((snapshot: Snapshot): readonly IgnoredField[] => {
   const { policy, live, kind, object } = snapshot;
@@ -70,24 +83,37 @@ const findListsKeptAtLiveValue = memoize((snapshot: Snapshot): readonly IgnoredF
 });
 
 /**
- * Finds the lists that keep their live value although the manifest changes a non-ignored field in them. Those edits never reach the
- * cluster.
+ * Finds the lists that keep their live value although the manifest changes a non-ignored field in them. Those edits
+ * never reach the cluster.
  */
-export function findListsWithLostEdits(snapshot: Snapshot): readonly { readonly path: FieldPath; readonly hasIgnoredField: boolean }[] {
+export function findListsWithLostEdits(
+  snapshot: Snapshot,
+): readonly { readonly path: FieldPath; readonly hasIgnoredField: boolean }[] {
   const { live, kind, object } = snapshot;
   if (live.state !== "live" || findListsKeptAtLiveValue(snapshot).length === 0) return [];
   const intendedObject = withLiveValues(snapshot, listIgnoredFields(snapshot));
-  const ignoredManifestPaths = listIgnoredPaths(snapshot).filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
+  const ignoredManifestPaths = listIgnoredPaths(snapshot).filter(
+    (path) => valueAtPath(object.value, path, kind.type) !== undefined,
+  );
   return findListsKeptAtLiveValue(snapshot)
     .filter(
       ({ path }) =>
-        !isSubsetOf(valueAtPath(intendedObject, path, kind.type) ?? null, valueAtPath(live.live.object, path, kind.type) ?? null),
+        !isSubsetOf(
+          valueAtPath(intendedObject, path, kind.type) ?? null,
+          valueAtPath(live.live.object, path, kind.type) ?? null,
+        ),
     )
-    .map(({ path }) => ({ path, hasIgnoredField: ignoredManifestPaths.some((ignoredPath) => isAtOrBelow(ignoredPath, path)) }));
+    .map(({ path }) => ({
+      path,
+      hasIgnoredField: ignoredManifestPaths.some((ignoredPath) => isAtOrBelow(ignoredPath, path)),
+    }));
 }
 
 /** The fields that a rule selects, in the manifest and in the live object. */
-function findIgnoreRulePaths({ object, live, kind }: Snapshot, { selectors, managers }: IgnoredFieldsRule): readonly FieldPath[] {
+function findIgnoreRulePaths(
+  { object, live, kind }: Snapshot,
+  { selectors, managers }: IgnoredFieldsRule,
+): readonly FieldPath[] {
   if (live.state !== "live") return [];
   const selectedPaths = selectors.flatMap((steps) =>
     [live.live.object, object.value].flatMap((value) => [...selectPaths(value, kind.type, steps)]),
@@ -99,7 +125,11 @@ function findIgnoreRulePaths({ object, live, kind }: Snapshot, { selectors, mana
   return [...selectedPaths, ...managerOwnedPaths];
 }
 
-export function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSelector): Generator<FieldPath, void, undefined> {
+export function* selectPaths(
+  value: Value,
+  type: SchemaType | undefined,
+  steps: FieldSelector,
+): Generator<FieldPath, void, undefined> {
   const [step, ...remainingSteps] = steps;
   if (step === undefined) yield [];
   else if (typeof step === "object" && "where" in step) {
@@ -115,15 +145,26 @@ export function* selectPaths(value: Value, type: SchemaType | undefined, steps: 
 }
 
 /** Copies the fields in `set` from the live value into `value`. */
-export function copyFieldsFromLive(value: Value, live: Value | undefined, set: FieldSet, type: SchemaType | undefined): Value {
+export function copyFieldsFromLive(
+  value: Value,
+  live: Value | undefined,
+  set: FieldSet,
+  type: SchemaType | undefined,
+): Value {
   if (isEmpty(set) || !(isMap(value) || isList(value))) return value;
-  const liveChildrenByKey = new Map(listValueChildren(live, type).map((part) => [serializePathElement(part.element), part]));
+  const liveChildrenByKey = new Map(
+    listValueChildren(live, type).map((part) => [serializePathElement(part.element), part]),
+  );
   const children = listValueChildren(value, type).flatMap((child): MapFieldOrListItem[] => {
     const liveChild = liveChildrenByKey.get(serializePathElement(child.element));
     liveChildrenByKey.delete(serializePathElement(child.element));
     if (hasMember(set, child.element)) return liveChild === undefined ? [] : [liveChild];
     const childSet = childAt(set, child.element);
-    return [childSet === undefined ? child : { ...child, value: copyFieldsFromLive(child.value, liveChild?.value, childSet, child.type) }];
+    return [
+      childSet === undefined
+        ? child
+        : { ...child, value: copyFieldsFromLive(child.value, liveChild?.value, childSet, child.type) },
+    ];
   });
   // Add the keys and items that only the live value has, but do not create a list item just to hold one of its fields.
   for (const liveChild of liveChildrenByKey.values()) {

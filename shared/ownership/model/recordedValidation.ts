@@ -4,8 +4,8 @@ import type { SchemaType } from "../../schema/model.ts";
 import data from "../../schema/required.json" with { type: "json" };
 
 /**
- * Keyed by type and field. `required`: the server's error for a new object without the field, or "" if it reports further errors.
- * `allowed`: the valid values, as the server lists them.
+ * Keyed by type and field. `required`: the server's error for a new object without the field, or "" if it reports
+ * further errors. `allowed`: the valid values, as the server lists them.
  */
 export interface RecordedValidationRules {
   readonly version: string;
@@ -17,7 +17,10 @@ type TextByTypeAndField = Readonly<Record<string, Readonly<Record<string, string
 
 export const recordedValidationRules: RecordedValidationRules = data;
 
-export function getRuleTextsByField(types: TextByTypeAndField, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
+export function getRuleTextsByField(
+  types: TextByTypeAndField,
+  { type: { named = "" } }: SchemaType,
+): Readonly<Record<string, string>> {
   return Object.hasOwn(types, named) ? (types[named] ?? {}) : {};
 }
 

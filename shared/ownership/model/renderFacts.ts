@@ -1,7 +1,10 @@
 /** What rules need to know about how an object was rendered. */
 export interface RenderFacts {
   readonly unknownInputs?: readonly UnknownTemplateInput[];
-  /** The variables that have no value. Defined, though possibly empty, whenever the deployer substitutes variables in the object. */
+  /**
+   * The variables that have no value. Defined, though possibly empty, whenever the deployer substitutes variables in
+   * the object.
+   */
   readonly unsetVariables?: readonly UnsetVariables[];
   /** Why the deployer rejects the whole apply unit. Set on only one of the unit's objects. */
   readonly rejections?: readonly DeployerRejection[];
@@ -34,9 +37,15 @@ export interface UnknownTemplateInput {
   readonly incomplete: readonly string[];
   /** Set if this input decides whether the object is rendered at all, so the real apply may omit the object. */
   readonly decidesExistence?: true;
-  /** Set if the input may differ from that of the last apply, so that a rendering that equals the live object proves nothing. */
+  /**
+   * Set if the input may differ from that of the last apply, so that a rendering that equals the live object proves
+   * nothing.
+   */
   readonly isVolatile?: true;
-  /** The keys that the chart may require the live Secret to have. `isGenerated`: no chart value supplies the key instead. */
+  /**
+   * The keys that the chart may require the live Secret to have. `isGenerated`: no chart value supplies the key
+   * instead.
+   */
   readonly requiredSecretKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
 }
 

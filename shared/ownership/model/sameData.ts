@@ -2,7 +2,8 @@
 export function isSameData(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (a instanceof Map && b instanceof Map) return isSameData([...a], [...b]);
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, index) => isSameData(item, b[index]));
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, index) => isSameData(item, b[index]));
   return isPlainObject(a) && isPlainObject(b) && isSameData(Object.entries(a), Object.entries(b));
 }
 

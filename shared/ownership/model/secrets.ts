@@ -1,9 +1,10 @@
 /**
- * Masks Secret values before other code sees them. Each value becomes a token that reveals only its length; equal bytes give equal tokens,
- * so comparisons still work. The API server treats base64 with line breaks as a different string, so its token ends with a line break. This
- * module also converts `stringData` to `data`, as the server and some deployers do.
- * Invariant: only a Secret's names and identifying metadata stay readable, however it is nested or mistyped. Anything not known to be
- * public is masked.
+ * Masks Secret values before other code sees them. Each value becomes a token that reveals only its length; equal bytes
+ * give equal tokens, so comparisons still work. The API server treats base64 with line breaks as a different string, so
+ * its token ends with a line break. This module also converts `stringData` to `data`, as the server and some deployers
+ * do.
+ * Invariant: only a Secret's names and identifying metadata stay readable, however it is nested or mistyped. Anything
+ * not known to be public is masked.
  */
 import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import { parseJson, printJson } from "../../fieldpath/json.ts";
@@ -17,7 +18,16 @@ import {
   recursiveDifference,
   union,
 } from "../../fieldpath/set.ts";
-import { isList, isMap, mapItems, mapValues, type Value, type ValueMap, valueAt, withEntry } from "../../fieldpath/value.ts";
+import {
+  isList,
+  isMap,
+  mapItems,
+  mapValues,
+  type Value,
+  type ValueMap,
+  valueAt,
+  withEntry,
+} from "../../fieldpath/value.ts";
 import { type MapNode, resolveAlias } from "../../yaml/node.ts";
 import { decodeBase64Bytes } from "../../yaml/resolveScalar.ts";
 
@@ -25,8 +35,9 @@ import { decodeBase64Bytes } from "../../yaml/resolveScalar.ts";
 export type KeyedHashFunction = (bytes: Uint8Array) => string;
 
 /**
- * Masks all Secrets in a value, including those in lists, custom resources and last-applied annotations, and those with a mistyped
- * apiVersion. Returns the same value if it has none. `isSecret`: the source text declares a Secret, even if the parsed value does not.
+ * Masks all Secrets in a value, including those in lists, custom resources and last-applied annotations, and those with
+ * a mistyped apiVersion. Returns the same value if it has none. `isSecret`: the source text declares a Secret, even if
+ * the parsed value does not.
  */
 export function maskSecret(value: Value, digest: KeyedHashFunction, isSecret = false): Value {
   return isMap(value) && (isSecret || isSecretKind(value.get("kind")))
@@ -34,12 +45,20 @@ export function maskSecret(value: Value, digest: KeyedHashFunction, isSecret = f
     : maskNestedSecrets(value, digest, false);
 }
 
-/** Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must consider all. */
+/**
+ * Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must
+ * consider all.
+ */
 export function mentionsSecretKind({ entries }: MapNode): boolean {
   return entries.some(({ key, value }) => {
     const keyNode = key && resolveAlias(key);
     const valueNode = resolveAlias(value);
-    return keyNode?.kind === "scalar" && valueNode.kind === "scalar" && /^kind$/i.test(keyNode.text) && isSecretKind(valueNode.text);
+    return (
+      keyNode?.kind === "scalar" &&
+      valueNode.kind === "scalar" &&
+      /^kind$/i.test(keyNode.text) &&
+      isSecretKind(valueNode.text)
+    );
   });
 }
 
@@ -52,13 +71,18 @@ function isSecretGeneratorKind(kind: Value | undefined): boolean {
   return typeof kind === "string" && kind.endsWith("Secret");
 }
 
-/** A Secret's public fields, each with the depth to which it stays readable. `engineVersion` and `mergePolicy` occur in templates. */
+/**
+ * A Secret's public fields, each with the depth to which it stays readable. `engineVersion` and `mergePolicy` occur in
+ * templates.
+ */
 const readableDepthByField: ReadonlyMap<string, number> = new Map(
   ["apiVersion", "kind", "type", "immutable", "engineVersion", "mergePolicy"].map((name) => [name, 0]),
 );
 
 const readableDepthByMetadataKey: ReadonlyMap<string, number> = new Map([
-  ...["name", "namespace", "generateName", "uid", "resourceVersion", "generation", "selfLink"].map((name) => [name, 0] as const),
+  ...["name", "namespace", "generateName", "uid", "resourceVersion", "generation", "selfLink"].map(
+    (name) => [name, 0] as const,
+  ),
   ...["creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => [name, 0] as const),
   ["labels", 1],
   ["finalizers", 1],
@@ -67,7 +91,8 @@ const readableDepthByMetadataKey: ReadonlyMap<string, number> = new Map([
 ]);
 
 /** Annotations in these domains are plain metadata. Others may hold a JSON or encoded copy of the secret values. */
-const publicAnnotationDomains = /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
+const publicAnnotationDomains =
+  /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
 
 const publicAnnotationValuePattern = /^[\w./:,=@ -]{0,100}$/;
 
@@ -95,19 +120,40 @@ function maskNestedSecrets(value: Value, digest: KeyedHashFunction, inSecretGene
   return mapValues(value, (item, key) => maskSecretsInMapEntry(key, item, digest, isGenerator));
 }
 
-/** Whether the map is only a reference to a Secret. References can have a `kind` too, though some leave it to a default. */
+/**
+ * Whether the map is only a reference to a Secret. References can have a `kind` too, though some leave it to a default.
+ */
 function isSecretReference(value: ValueMap): boolean {
-  return [...value].every(([key, fieldValue]) => secretReferenceFieldNames.has(key) && !isMap(fieldValue) && !isList(fieldValue));
+  return [...value].every(
+    ([key, fieldValue]) => secretReferenceFieldNames.has(key) && !isMap(fieldValue) && !isList(fieldValue),
+  );
 }
 
 const secretReferenceFieldNames: ReadonlySet<string> = new Set([
-  ...["kind", "name", "namespace", "apiVersion", "apiGroup", "group", "key", "optional", "valuesKey", "targetPath", "sectionName"],
+  ...[
+    "kind",
+    "name",
+    "namespace",
+    "apiVersion",
+    "apiGroup",
+    "group",
+    "key",
+    "optional",
+    "valuesKey",
+    "targetPath",
+    "sectionName",
+  ],
   ...["uid", "resourceVersion", "fieldPath", "controller", "blockOwnerDeletion"],
   // Fields of the resource list in an Argo CD Application's status.
   ...["version", "status", "hook", "syncWave", "requiresPruning", "requiresDeletionConfirmation"],
 ]);
 
-function maskSecretsInMapEntry(key: string, value: Value, digest: KeyedHashFunction, inSecretGenerator: boolean): Value {
+function maskSecretsInMapEntry(
+  key: string,
+  value: Value,
+  digest: KeyedHashFunction,
+  inSecretGenerator: boolean,
+): Value {
   if (key === lastAppliedAnnotation && typeof value === "string") return maskLastApplied(value, digest);
   if (isMap(value) && inSecretGenerator && key === "template") return maskSecretObject(value, digest, maskText);
   // Only Secrets have a stringData field, so mask it even if the object's kind is misspelled.
@@ -117,8 +163,8 @@ function maskSecretsInMapEntry(key: string, value: Value, digest: KeyedHashFunct
 }
 
 /**
- * Masks every field of a Secret that is not known to be public. `maskData` masks the values of `data`, which are base64 in a Secret and
- * plain text in a template.
+ * Masks every field of a Secret that is not known to be public. `maskData` masks the values of `data`, which are base64
+ * in a Secret and plain text in a template.
  */
 function maskSecretObject(secret: ValueMap, digest: KeyedHashFunction, maskData: typeof maskText = maskBase64): Value {
   return new Map(
@@ -140,7 +186,11 @@ function maskMetadata(metadata: ValueMap, digest: KeyedHashFunction): Value {
   );
 }
 
-function maskUnlessPublic(value: Value, readableDepth: number | undefined, maskString: (text: string) => string): Value {
+function maskUnlessPublic(
+  value: Value,
+  readableDepth: number | undefined,
+  maskString: (text: string) => string,
+): Value {
   return readableDepth !== undefined && isWithinDepth(value, readableDepth) ? value : maskValues(value, maskString);
 }
 
@@ -149,10 +199,15 @@ function isWithinDepth(value: Value, maxLevels: number): boolean {
   return maxLevels > 0 && [...value.values()].every((item) => isWithinDepth(item, maxLevels - 1));
 }
 
-/** Masks a map of strings. Invalid values lose their content but keep their type, so that they cause the same schema error. */
+/**
+ * Masks a map of strings. Invalid values lose their content but keep their type, so that they cause the same schema
+ * error.
+ */
 function maskValues(values: Value, maskString: (text: string) => string): Value {
   if (!isMap(values)) return maskValue(values, maskString);
-  return new Map([...values].map(([key, value]) => [secretKeyPattern.test(key) ? key : "…", maskValue(value, maskString)]));
+  return new Map(
+    [...values].map(([key, value]) => [secretKeyPattern.test(key) ? key : "…", maskValue(value, maskString)]),
+  );
 }
 
 function maskValue(value: Value, maskString: (text: string) => string): Value {
@@ -178,7 +233,8 @@ function maskAnnotation(name: string, text: Value, digest: KeyedHashFunction): V
     const maskedAnnotation = maskLastApplied(text, digest);
     return maskedAnnotation === text ? maskText(text, digest) : maskedAnnotation;
   }
-  const isPublic = typeof text === "string" && publicAnnotationValuePattern.test(text) && publicAnnotationDomains.test(name);
+  const isPublic =
+    typeof text === "string" && publicAnnotationValuePattern.test(text) && publicAnnotationDomains.test(name);
   return isPublic ? text : maskValue(text, (secretText) => maskText(secretText, digest));
 }
 
@@ -207,10 +263,15 @@ const invalidBase64Suffix = "!";
 
 /** Replaces each mask token in a string with a description. A last-applied annotation has tokens inside its JSON. */
 export function describeMaskTokens(text: string, describeByteCount: (bytes: number) => string): string {
-  return text.includes("hidden:") ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount))) : text;
+  return text.includes("hidden:")
+    ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount)))
+    : text;
 }
 
-const maskTokenPattern = new RegExp(`(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${invalidBase64Suffix}|\\\\n|\\n)?`, "g");
+const maskTokenPattern = new RegExp(
+  `(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${invalidBase64Suffix}|\\\\n|\\n)?`,
+  "g",
+);
 
 /** Renames `stringData` to `data` in a field set. */
 export function renameStringDataToData(set: FieldSet): FieldSet {
@@ -234,14 +295,18 @@ export function convertMaskedStringData(object: Value): Value {
   const stringDataMap = valueAt(object, "stringData");
   const isFullyMasked =
     isMap(stringDataMap) &&
-    [...stringDataMap.values()].every((value) => !value || (typeof value === "string" && readMaskedByteLength(value) !== undefined));
+    [...stringDataMap.values()].every(
+      (value) => !value || (typeof value === "string" && readMaskedByteLength(value) !== undefined),
+    );
   const convertedObject = isFullyMasked ? mergeStringDataIntoData(object) : object;
-  return convertedObject === object || !isMap(convertedObject) ? object : withEntry(convertedObject, "stringData", undefined);
+  return convertedObject === object || !isMap(convertedObject)
+    ? object
+    : withEntry(convertedObject, "stringData", undefined);
 }
 
 /**
- * Whether the object's kind is exactly "Secret". `maskSecret` matches more loosely, because it also sees objects that are still being
- * typed.
+ * Whether the object's kind is exactly "Secret". `maskSecret` matches more loosely, because it also sees objects that
+ * are still being typed.
  */
 export function hasSecretKind(object: Value): boolean {
   return valueAt(object, "kind") === "Secret";

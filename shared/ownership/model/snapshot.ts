@@ -25,15 +25,25 @@ export interface Snapshot {
   readonly possiblePolicies?: readonly (ApplyPolicy | undefined)[];
   /** For a new object: the live objects of the same kind that its apply unit applied earlier and no longer contains. */
   readonly replaces?: readonly PrunedObject[];
-  /** Set by `getDecisiveSnapshot` if the deployer deletes the live object before this creation. `refusedSnapshot`: its refused dry run. */
-  readonly deletedFirst?: { readonly live: Value; readonly because: string; readonly refusedSnapshot: Snapshot | undefined };
+  /**
+   * Set by `getDecisiveSnapshot` if the deployer deletes the live object before this creation. `refusedSnapshot`: its
+   * refused dry run.
+   */
+  readonly deletedFirst?: {
+    readonly live: Value;
+    readonly because: string;
+    readonly refusedSnapshot: Snapshot | undefined;
+  };
   /** For a hook, which is predicted as a new object: the object of its name that the last run left. */
   readonly formerHook?: Value | undefined;
-  /** Set if the object declares a release, which this change uninstalls. `deletedObjects` lists only kinds that can hold data. */
+  /**
+   * Set if the object declares a release, which this change uninstalls. `deletedObjects` lists only kinds that can hold
+   * data.
+   */
   readonly reinstall?: (ReleaseUninstall & { readonly deletedObjects: readonly UninstalledObject[] }) | undefined;
   /**
-   * Set if the object was rendered from a kustomization or chart. `as deployed`: including what Flux or Argo CD adds. `alone`: from the
-   * kustomization's or chart's own files only.
+   * Set if the object was rendered from a kustomization or chart. `as deployed`: including what Flux or Argo CD adds.
+   * `alone`: from the kustomization's or chart's own files only.
    */
   readonly rendered?: "as deployed" | "alone";
   readonly renderFacts?: RenderFacts;
@@ -45,15 +55,21 @@ export interface Snapshot {
   readonly appliedRevisions?: AppliedRevisions | undefined;
   /** The object as it appears in the last Helm release, if known. */
   readonly released?: Value;
-  /** If Helm's release is unread: a manifest that is closer to it than `object`, from Git or from before the edits that are being tried. */
+  /**
+   * If Helm's release is unread: a manifest that is closer to it than `object`, from Git or from before the edits that
+   * are being tried.
+   */
   readonly likelyReleased?: Value | undefined;
   /** Whether the last Helm release contains the object; undefined if that release is unknown. */
   readonly isInLastRelease?: boolean | undefined;
-  /** Set if the release's latest revision failed after a deployed one. Helm compares the next upgrade with the deployed one. */
+  /**
+   * Set if the release's latest revision failed after a deployed one. Helm compares the next upgrade with the deployed
+   * one.
+   */
   readonly failedRevision?: FailedRevision | undefined;
   /**
-   * What the release's revisions show, if they were listed. `none`: there is nothing to upgrade. `flawless`: all are listed, and none has
-   * failed.
+   * What the release's revisions show, if they were listed. `none`: there is nothing to upgrade. `flawless`: all are
+   * listed, and none has failed.
    */
   readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
   /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
@@ -63,23 +79,37 @@ export interface Snapshot {
   /** The unlisted field managers that any object of the session shows to be controllers. */
   readonly evidentControllers?: readonly string[] | undefined;
   readonly sharedWith?: CompetingUnit | undefined;
-  /** On one object of a release of the helm command: the Flux object that also upgrades that release, as in "HelmRelease shop/web". */
+  /**
+   * On one object of a release of the helm command: the Flux object that also upgrades that release, as in "HelmRelease
+   * shop/web".
+   */
   readonly upgradingHelmRelease?: string | undefined;
-  /** The name of another Helm release whose last manifest has the object, although the object's annotations may not show that. */
+  /**
+   * The name of another Helm release whose last manifest has the object, although the object's annotations may not show
+   * that.
+   */
   readonly otherListingRelease?: string | undefined;
   /** For an ExternalSecret: the Secret whose data it is about to replace. */
   readonly replacedSecret?: LiveLookupResult | undefined;
-  /** For a Secret that an ExternalSecret has written without owning it: that ExternalSecret, whose policy decides on the other keys. */
+  /**
+   * For a Secret that an ExternalSecret has written without owning it: that ExternalSecret, whose policy decides on the
+   * other keys.
+   */
   readonly writingExternalSecret?: LiveLookupResult | undefined;
   readonly undeployed?: UndeployedFile | undefined;
-  /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
+  /**
+   * Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists.
+   */
   readonly namespaceProblem?: "missing" | "terminating";
   /**
-   * For a claim that grows: whether its StorageClass allows that. `pending`: the cluster's does not, but the repository has a version that
-   * does.
+   * For a claim that grows: whether its StorageClass allows that. `pending`: the cluster's does not, but the repository
+   * has a version that does.
    */
   readonly storageClass?: "expands" | "fixed" | "missing" | "pending" | "unread" | undefined;
-  /** What an accepted dry run of this text has shown. `changedPaths`: the sent values that admission changed in its `object`. */
+  /**
+   * What an accepted dry run of this text has shown. `changedPaths`: the sent values that admission changed in its
+   * `object`.
+   */
   readonly dryRun?:
     | { readonly warnings: readonly string[]; readonly changedPaths: readonly FieldPath[]; readonly object: Value }
     | undefined;
@@ -94,8 +124,8 @@ export interface Snapshot {
   /** Set if the chart's `crds/` defines the object's kind, but the apply leaves the cluster's CRD as it is. */
   readonly keepsLiveCrd?: true;
   /**
-   * Set if the checked files declare the object more than once. `before`: the previous declaration, if any. `after`: the number of later
-   * ones. `beforeIn`: the previous declaration's file, if it is not this one.
+   * Set if the checked files declare the object more than once. `before`: the previous declaration, if any. `after`:
+   * the number of later ones. `beforeIn`: the previous declaration's file, if it is not this one.
    */
   readonly duplicates?: { readonly before: Value | undefined; readonly after: number; readonly beforeIn?: string };
   /** The current time in milliseconds since the epoch, for computing ages. */
@@ -122,7 +152,9 @@ export interface CompetingUnit extends OtherUnit {
   readonly release?: "other" | "same";
 }
 
-/** A unit of another tool that has applied the object at some time, and must let go of it before that tool is retired. */
+/**
+ * A unit of another tool that has applied the object at some time, and must let go of it before that tool is retired.
+ */
 export interface RetirableUnit extends OtherUnit {
   /** The names under which its tool has written the object. */
   readonly managers: readonly string[];
@@ -168,17 +200,24 @@ export interface KindInfo {
   /** The schema at the manifest's apiVersion. */
   readonly type: SchemaType;
   /**
-   * The schema's source: the cluster (authoritative), the bundled copy (until the cluster's is loaded), or a workspace CRD (which may not
-   * be installed yet). A finding based on a "deduced" schema is a guess and must say that the server decides.
+   * The schema's source: the cluster (authoritative), the bundled copy (until the cluster's is loaded), or a workspace
+   * CRD (which may not be installed yet). A finding based on a "deduced" schema is a guess and must say that the server
+   * decides.
    */
   readonly schemaSource: "bundled" | "server" | "workspace" | "deduced";
-  /** The schema of a workspace CRD beside that of the cluster. Only open files have it: a batch run knows which of the two is in force. */
+  /**
+   * The schema of a workspace CRD beside that of the cluster. Only open files have it: a batch run knows which of the
+   * two is in force.
+   */
   readonly workspaceType?: SchemaType;
   /** The cluster's schema, if `type` is that of a CRD which the same apply changes. */
   readonly typeBeforeApply?: SchemaType;
   /** Schema at another apiVersion of the same kind, undefined where none is known. */
   readonly typeAt: (apiVersion: string) => SchemaType | undefined;
-  /** Fields that the main endpoint resets before ownership is recorded: status, for most kinds that have it as a subresource. */
+  /**
+   * Fields that the main endpoint resets before ownership is recorded: status, for most kinds that have it as a
+   * subresource.
+   */
   readonly resetFields: FieldSet;
   readonly namespaced: boolean;
   readonly subresources: readonly string[];
@@ -201,8 +240,8 @@ export type LiveSource =
       /** True if the manifest has no namespace. */
       readonly namespaceAssumed: boolean;
       /**
-       * Where an assumed namespace comes from. `path`: the `.field-ownership.yaml` file. `default`: neither the settings nor the context
-       * name a namespace.
+       * Where an assumed namespace comes from. `path`: the `.field-ownership.yaml` file. `default`: neither the
+       * settings nor the context name a namespace.
        */
       readonly namespaceFrom?: "path" | "setting" | "context" | "default" | "pod";
     }
@@ -211,7 +250,10 @@ export type LiveSource =
 /** A live object with its ownership decoded. */
 export type LiveObject = ObjectWithManagedFields;
 
-/** The result of looking up the live object: the object, or the reason why it is unavailable, with the details to show to the user. */
+/**
+ * The result of looking up the live object: the object, or the reason why it is unavailable, with the details to show
+ * to the user.
+ */
 export type LiveLookupResult =
   | {
       readonly state: "live";
@@ -221,7 +263,10 @@ export type LiveLookupResult =
       readonly readAt: number;
       /** Why refreshing failed, so that the object may be out of date. Absent if it is current. */
       readonly stale?: RefreshFailure;
-      /** Fields whose ownership moved between managers since the object was first read, with the most recent change last. */
+      /**
+       * Fields whose ownership moved between managers since the object was first read, with the most recent change
+       * last.
+       */
       readonly ownershipChanges?: readonly OwnershipChange[];
     }
   /** A saved file without managedFields: nothing is known about owners. */
@@ -237,8 +282,8 @@ export type LiveLookupResult =
   | { readonly state: "pending" }
   | { readonly state: "untrusted"; readonly message: string }
   /**
-   * No cluster is queried: there is no kubeconfig or context, the user has not connected, or cluster access is switched off. The message
-   * says which, and what to do.
+   * No cluster is queried: there is no kubeconfig or context, the user has not connected, or cluster access is switched
+   * off. The message says which, and what to do.
    */
   | {
       readonly state: "off";
@@ -271,8 +316,8 @@ export interface ConnectableContext {
   /** The exec credential plugin, if any. */
   readonly executes: string | undefined;
   /**
-   * The key under which the user's consent is stored. It covers everything that determines which programs are run, which files are read and
-   * which hosts are contacted, and who chose the context.
+   * The key under which the user's consent is stored. It covers everything that determines which programs are run,
+   * which files are read and which hosts are contacted, and who chose the context.
    */
   readonly identity: string;
 }
@@ -280,7 +325,10 @@ export interface ConnectableContext {
 /** `replace`: the manifest overwrites the whole object, as Argo CD does with `Replace=true`. */
 export type ApplyMethod = "server-side" | "client-side" | "helm3" | "replace";
 
-/** The field manager that applies the manifest, with the evidence. If undecided, only what every possible one meets is reported. */
+/**
+ * The field manager that applies the manifest, with the evidence. If undecided, only what every possible one meets is
+ * reported.
+ */
 export type Applier =
   | {
       readonly decided: true;
@@ -290,20 +338,29 @@ export type Applier =
       readonly force: boolean | null;
       readonly inferred: boolean;
       /**
-       * Set if the apply method is a guess: Helm's annotations were added to the object by hand, so its managedFields do not show how Helm
-       * applies.
+       * Set if the apply method is a guess: Helm's annotations were added to the object by hand, so its managedFields
+       * do not show how Helm applies.
        */
       readonly isMethodAssumed?: true;
-      /** Set if the manager has none of the file's values, and so may only have taken its fields. The file's neighbours then decide. */
+      /**
+       * Set if the manager has none of the file's values, and so may only have taken its fields. The file's neighbours
+       * then decide.
+       */
       readonly isInDoubt?: true;
       /** Whether the manager applies more fields than this file contains, if configured. */
       readonly partial?: boolean;
-      /** Why this applier was chosen, as a clause for messages: "because it set 12 of this file's 13 fields in the cluster". */
+      /**
+       * Why this applier was chosen, as a clause for messages: "because it set 12 of this file's 13 fields in the
+       * cluster".
+       */
       readonly evidence: string;
     }
   | {
       readonly decided: false;
-      /** Whether to ask the user which tool applies the file. False if the live object may be an unrelated object with the same name. */
+      /**
+       * Whether to ask the user which tool applies the file. False if the live object may be an unrelated object with
+       * the same name.
+       */
       readonly ask: boolean;
       /** Possible appliers that own fields of the file, by descending field count. */
       readonly candidates: readonly { readonly manager: string; readonly fields: number }[];
@@ -327,7 +384,12 @@ export type DryRunOutcome =
   /** The object as it would be stored. */
   | { readonly kind: "accepted"; readonly object: Value; readonly warnings?: readonly string[] }
   /** `causes`: for a conflict, the fields and their managers as the server reports them. */
-  | { readonly kind: "refused"; readonly code: number; readonly message: string; readonly causes: readonly StatusCause[] };
+  | {
+      readonly kind: "refused";
+      readonly code: number;
+      readonly message: string;
+      readonly causes: readonly StatusCause[];
+    };
 
 /** One entry of `details.causes` in the server's error response. */
 export interface StatusCause {
@@ -337,10 +399,15 @@ export interface StatusCause {
 
 /** The live object, with or without managedFields; undefined if it is unavailable or may be out of date. */
 export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined {
-  return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined) ? live.live.object : undefined;
+  return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined)
+    ? live.live.object
+    : undefined;
 }
 
-/** Decodes a live object's managedFields, collecting errors in `problems`. Callers should cache it by uid and resourceVersion. */
+/**
+ * Decodes a live object's managedFields, collecting errors in `problems`. Callers should cache it by uid and
+ * resourceVersion.
+ */
 export function decodeLiveObject(object: Value): LiveObject {
   const { entries, problems } = decodeManagedFields(object);
   return { object, managedFields: entries, problems };

@@ -12,8 +12,8 @@ import { fluxHelmManager, fluxManager, helmManager } from "./managerTable.ts";
 import { isApplyEntryOf, ownsLastAppliedAnnotation } from "./owners.ts";
 
 /**
- * If the manifest is a Helm or Argo CD hook, returns a phrase saying that it runs once and leaves no live object. Undefined for other
- * objects.
+ * If the manifest is a Helm or Argo CD hook, returns a phrase saying that it runs once and leaves no live object.
+ * Undefined for other objects.
  */
 export function describeHelmOrArgoHook(manifest: Value): string | undefined {
   const hookAnnotation = ["helm.sh/hook", "argocd.argoproj.io/hook"].find(
@@ -23,7 +23,10 @@ export function describeHelmOrArgoHook(manifest: Value): string | undefined {
 }
 
 /** Whether the applier merges this managedFields entry into its own before it applies; see `ManagerAdoptionPolicy`. */
-export function isEntryAdoptedByApplier({ applier, policy }: Pick<Snapshot, "applier" | "policy">, entry: ManagedFieldsEntry): boolean {
+export function isEntryAdoptedByApplier(
+  { applier, policy }: Pick<Snapshot, "applier" | "policy">,
+  entry: ManagedFieldsEntry,
+): boolean {
   const adoption = policy?.managerAdoption;
   if (!applier.decided || adoption === undefined || entry.subresource !== "") return false;
   if (applier.force !== true && !adoption.adoptsWithoutForce) return false;
@@ -44,7 +47,12 @@ export function getLiveWithAdoptedEntries(snapshot: Snapshot, live: LiveObject):
   const applierEntry = remainingEntries.find((entry) => isApplyEntryOf(applier.manager, entry));
   const fields = adoptedEntries.map((entry) => entry.fields).reduce(union, applierEntry?.fields ?? emptySet);
   const mergedEntry = {
-    ...(applierEntry ?? { ...firstAdopted, apiVersion: object.apiVersion, manager: applier.manager, operation: "Apply" as const }),
+    ...(applierEntry ?? {
+      ...firstAdopted,
+      apiVersion: object.apiVersion,
+      manager: applier.manager,
+      operation: "Apply" as const,
+    }),
     fields,
   };
   return {
@@ -55,8 +63,8 @@ export function getLiveWithAdoptedEntries(snapshot: Snapshot, live: LiveObject):
 }
 
 /**
- * Whether the path is a label or annotation that a deployer adds, or the empty annotations map that kubectl writes to the last-applied
- * configuration of a manifest without annotations.
+ * Whether the path is a label or annotation that a deployer adds, or the empty annotations map that kubectl writes to
+ * the last-applied configuration of a manifest without annotations.
  */
 export function isDeployerMetadata(path: FieldPath): boolean {
   const key = getLabelOrAnnotationKey(path);
@@ -68,7 +76,8 @@ export function isDeployerMetadata(path: FieldPath): boolean {
 export function isMetadataAddedByManager(manager: string, path: FieldPath, policy?: ApplyPolicy): boolean {
   const key = getLabelOrAnnotationKey(path);
   if (key === undefined || key === lastAppliedAnnotation) return isDeployerMetadata(path);
-  if (policy?.trackingLabels !== undefined && equalPaths(path, fieldPath("metadata", "labels", key))) return policy.trackingLabels.has(key);
+  if (policy?.trackingLabels !== undefined && equalPaths(path, fieldPath("metadata", "labels", key)))
+    return policy.trackingLabels.has(key);
   return trackingKeysByManager.some(({ isAddedBy, keyPattern }) => isAddedBy(manager) && keyPattern.test(key));
 }
 
@@ -77,16 +86,31 @@ export function getTrackingLabelManager({ manager, with: method }: DecidedApplie
   return method === "helm3" && !isHelmManager(manager) ? helmManager : manager;
 }
 
-/** The tracking keys that each deployer adds, by manager name. If another manager owns such a key, it came from a manifest. */
-const trackingKeysByManager: readonly { readonly isAddedBy: (manager: string) => boolean; readonly keyPattern: RegExp }[] = [
-  { isAddedBy: (manager) => manager === fluxManager, keyPattern: /^kustomize\.toolkit\.fluxcd\.io\/(name|namespace|checksum)$/ },
+/**
+ * The tracking keys that each deployer adds, by manager name. If another manager owns such a key, it came from a
+ * manifest.
+ */
+const trackingKeysByManager: readonly {
+  readonly isAddedBy: (manager: string) => boolean;
+  readonly keyPattern: RegExp;
+}[] = [
+  {
+    isAddedBy: (manager) => manager === fluxManager,
+    keyPattern: /^kustomize\.toolkit\.fluxcd\.io\/(name|namespace|checksum)$/,
+  },
   { isAddedBy: (manager) => manager === fluxHelmManager, keyPattern: /^helm\.toolkit\.fluxcd\.io\/(name|namespace)$/ },
-  { isAddedBy: isHelmManager, keyPattern: /^(meta\.helm\.sh\/release-(name|namespace)|app\.kubernetes\.io\/managed-by)$/ },
+  {
+    isAddedBy: isHelmManager,
+    keyPattern: /^(meta\.helm\.sh\/release-(name|namespace)|app\.kubernetes\.io\/managed-by)$/,
+  },
   {
     isAddedBy: (manager) => getManagerTool(manager) === "argo",
     keyPattern: /^(argocd\.argoproj\.io\/(tracking-id|installation-id|instance)|app\.kubernetes\.io\/instance)$/,
   },
-  { isAddedBy: (manager) => getManagerTool(manager) === "pulumi", keyPattern: /^(pulumi\.com\/.*|app\.kubernetes\.io\/managed-by)$/ },
+  {
+    isAddedBy: (manager) => getManagerTool(manager) === "pulumi",
+    keyPattern: /^(pulumi\.com\/.*|app\.kubernetes\.io\/managed-by)$/,
+  },
 ];
 
 /** Whether the path is a tracking label or annotation that only a deployer adds. */
@@ -95,7 +119,10 @@ export function isTrackingLabel(path: FieldPath): boolean {
   return key !== undefined && trackingKeyPatterns.some((pattern) => pattern.test(key));
 }
 
-/** Whether the path is a tracking label that names who deploys the object. Other keys of a deployer are options that anybody may set. */
+/**
+ * Whether the path is a tracking label that names who deploys the object. Other keys of a deployer are options that
+ * anybody may set.
+ */
 export function namesDeployerUnit(path: FieldPath): boolean {
   return unitNamingKeys.includes(getLabelOrAnnotationKey(path) ?? "");
 }
@@ -109,10 +136,16 @@ const unitNamingKeys: readonly string[] = [
   "pulumi.com/autonamed",
 ];
 
-/** Whether a field comes from routine operations, or is addressed to a deployer, so that no file is expected to have it. */
+/**
+ * Whether a field comes from routine operations, or is addressed to a deployer, so that no file is expected to have it.
+ */
 export function isBookkeepingField(path: FieldPath): boolean {
   const key = path.at(-1);
-  return (key?.kind === "field" && toolWrittenAnnotationKeys.includes(key.name)) || isTrackingLabel(path) || isDeletionProtection(path);
+  return (
+    (key?.kind === "field" && toolWrittenAnnotationKeys.includes(key.name)) ||
+    isTrackingLabel(path) ||
+    isDeletionProtection(path)
+  );
 }
 
 const toolWrittenAnnotationKeys: readonly string[] = [
@@ -144,7 +177,11 @@ const trackingKeyPatterns: readonly RegExp[] = [
 ];
 
 /** Label and annotation keys that deployers add, but that users also write in manifests. */
-const ambiguousTrackingKeys: readonly string[] = ["app.kubernetes.io/instance", "app.kubernetes.io/managed-by", lastAppliedAnnotation];
+const ambiguousTrackingKeys: readonly string[] = [
+  "app.kubernetes.io/instance",
+  "app.kubernetes.io/managed-by",
+  lastAppliedAnnotation,
+];
 
 /** Whether the path is a tracking label or annotation of Helm or of Flux's helm-controller. */
 export function isHelmTrackingLabel(path: FieldPath): boolean {
@@ -154,7 +191,13 @@ export function isHelmTrackingLabel(path: FieldPath): boolean {
 /** The key of a label or annotation, undefined for all other paths. */
 function getLabelOrAnnotationKey(path: FieldPath): string | undefined {
   const [metadata, map, key] = path;
-  if (path.length !== 3 || metadata?.kind !== "field" || metadata.name !== "metadata" || map?.kind !== "field" || key?.kind !== "field") {
+  if (
+    path.length !== 3 ||
+    metadata?.kind !== "field" ||
+    metadata.name !== "metadata" ||
+    map?.kind !== "field" ||
+    key?.kind !== "field"
+  ) {
     return undefined;
   }
   return map.name === "labels" || map.name === "annotations" ? key.name : undefined;

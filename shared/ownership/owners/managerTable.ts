@@ -1,6 +1,7 @@
 /**
- * The table of known field managers: which tool each is, whether and how it applies manifests, and whether it reverts changes to its
- * fields. Programs choose their own names, so each row describes typical behaviour. `managers.ts` looks names up in it.
+ * The table of known field managers: which tool each is, whether and how it applies manifests, and whether it reverts
+ * changes to its fields. Programs choose their own names, so each row describes typical behaviour. `managers.ts` looks
+ * names up in it.
  */
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import type { ManagerIdentity } from "../../apply/model.ts";
@@ -23,8 +24,10 @@ export const beforeFirstApplyManager = "before-first-apply";
 export const externalSecretManagerPrefix = "externalsecrets.external-secrets.io/";
 
 /**
- * The category of a field manager. `library`: an HTTP library's default name, which says nothing of its program. `release`:
- * applies on demand. `deployer`: reconciles continuously. `nobody`: a backup tool, or the API server's name for others' writes.
+ * The category of a field manager. `library`: an HTTP library's default name, which says nothing of its program.
+ * `release`:
+ * applies on demand. `deployer`: reconciles continuously. `nobody`: a backup tool, or the API server's name for others'
+ * writes.
  */
 export type ManagerKind = keyof typeof traitsByManagerKind;
 
@@ -43,15 +46,17 @@ export const traitsByManagerKind = {
 } as const;
 
 /**
- * How to make a tool force conflicts under its own manager name. kubectl uses apply flags; for other tools, `text` is the setting or flag
- * to add.
+ * How to make a tool force conflicts under its own manager name. kubectl uses apply flags; for other tools, `text` is
+ * the setting or flag to add.
  */
-export type ForceConflictsOption = { readonly tool: "kubectl" } | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
+export type ForceConflictsOption =
+  | { readonly tool: "kubectl" }
+  | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
 
 /**
- * `only-adds-keys`: it changes no existing key unless told to. `copies-secrets`: what it writes into a Secret exists elsewhere too.
- * `used-to-apply`: older versions applied client-side under this name. `reconciles-own-kinds`: it also writes to the objects that
- * configure it. The others name a platform that has a way to opt out.
+ * `only-adds-keys`: it changes no existing key unless told to. `copies-secrets`: what it writes into a Secret exists
+ * elsewhere too. `used-to-apply`: older versions applied client-side under this name. `reconciles-own-kinds`: it also
+ * writes to the objects that configure it. The others name a platform that has a way to opt out.
  */
 export type ManagerTrait =
   | "only-adds-keys"
@@ -65,9 +70,15 @@ export type ManagerTrait =
   | "openshift-versions";
 
 export interface ManagerProfile {
-  /** The field manager's name, or a wildcard pattern such as `pulumi-*` or `*injector*`. A version or `.exe` may follow a name. */
+  /**
+   * The field manager's name, or a wildcard pattern such as `pulumi-*` or `*injector*`. A version or `.exe` may follow
+   * a name.
+   */
   readonly name: string;
-  /** The public repository of the program, or the product if it has none. `convention`: many programs are named like this. */
+  /**
+   * The public repository of the program, or the product if it has none. `convention`: many programs are named like
+   * this.
+   */
   readonly source: string;
   readonly operation?: ManagerIdentity["operation"];
   readonly subresource?: string;
@@ -121,7 +132,13 @@ const handTools: readonly ManagerProfile[] = [
     "kubernetes/kubectl",
     { kind: "hand", tool: "kubectl" },
     { name: kubectlManager, subresource: "scale", displayName: "kubectl scale" },
-    { name: kubectlManager, operation: "Apply", kind: "release", displayName: "kubectl apply", forceConflictsOption: { tool: "kubectl" } },
+    {
+      name: kubectlManager,
+      operation: "Apply",
+      kind: "release",
+      displayName: "kubectl apply",
+      forceConflictsOption: { tool: "kubectl" },
+    },
     { name: kubectlManager, displayName: "kubectl", traits: ["used-to-apply"] },
     // Old versions of kubectl used the executable's name as the field manager of a client-side apply.
     { name: "kubectl.exe", displayName: "kubectl", applies: true },
@@ -129,7 +146,9 @@ const handTools: readonly ManagerProfile[] = [
     { name: "kubectl-last-applied", kind: "clientSide", displayName: "kubectl apply", applies: false },
     ...["edit", "patch", "set", "scale", "taint", "rollout"].map((command) => describeKubectlCommand(command)),
     ...["label", "annotate"].map((command) => describeKubectlCommand(command, { traits: ["only-adds-keys"] })),
-    ...["create", "replace", "run", "expose", "autoscale"].map((command) => describeKubectlCommand(command, { writesWholeObjects: true })),
+    ...["create", "replace", "run", "expose", "autoscale"].map((command) =>
+      describeKubectlCommand(command, { writesWholeObjects: true }),
+    ),
   ),
   // Flux's documentation gives this name to edits that Flux is to keep.
   ...listRows("fluxcd/website", { kind: "hand", displayName: quotedName }, "flux-client-side-apply"),
@@ -141,7 +160,13 @@ const handTools: readonly ManagerProfile[] = [
   ...listRows("Google Cloud console", dashboard, "GoogleCloudConsole"),
   ...listRows("vmware-archive/octant", dashboard, "octant"),
   ...listRows("kubenav/kubenav", dashboard, "kubenav"),
-  ...listRows("kubernetes-sigs/headlamp", { kind: "hand", displayName: "Headlamp" }, "headlamp", "headlamp-server", "Headlamp"),
+  ...listRows(
+    "kubernetes-sigs/headlamp",
+    { kind: "hand", displayName: "Headlamp" },
+    "headlamp",
+    "headlamp-server",
+    "Headlamp",
+  ),
   ...listRows("lensapp/lens", { kind: "hand", displayName: "Lens" }, "lens", "Lens", "OpenLens"),
   ...listRows("freelensapp/freelens", { kind: "hand", displayName: "Lens" }, "Freelens"),
   ...listRows("argoproj/argo-cd", { kind: "hand", displayName: "Argo CD's UI or CLI" }, "argocd-server"),
@@ -172,7 +197,11 @@ const deployers: readonly ManagerProfile[] = [
   // If the release was last applied client-side, Helm accepts --force-conflicts only with --server-side=true.
   ...listRows(
     "helm/helm",
-    { kind: "release", displayName: "Helm", forceConflictsOption: { tool: "helm", text: "--server-side=true --force-conflicts" } },
+    {
+      kind: "release",
+      displayName: "Helm",
+      forceConflictsOption: { tool: "helm", text: "--server-side=true --force-conflicts" },
+    },
     helmManager,
   ),
   ...listRows("hashicorp/terraform-provider-kubernetes", terraform, "Terraform", "terraform-*", "HashiCorp"),
@@ -218,7 +247,11 @@ const controllers: readonly ManagerProfile[] = [
   ...listRows("convention", { ...autoscaler, displayName: quotedName }, "*autoscaler*"),
   ...listRows("kedacore/keda", { ...autoscaler, displayName: "KEDA" }, "keda", "keda-*"),
   ...listRows("kubernetes-sigs/cluster-api", { kind: "controller", displayName: "Cluster API" }, "capi-*"),
-  ...listRows("cert-manager/cert-manager", { kind: "injector", displayName: "cert-manager" }, "cert-manager-cainjector"),
+  ...listRows(
+    "cert-manager/cert-manager",
+    { kind: "injector", displayName: "cert-manager" },
+    "cert-manager-cainjector",
+  ),
   ...listRows("istio/istio", { kind: "injector", displayName: "Istio" }, "pilot-discovery"),
   ...listRows("fluxcd/flagger", { kind: "controller", displayName: "Flagger" }, "flagger"),
   ...listRows(
@@ -238,8 +271,16 @@ const controllers: readonly ManagerProfile[] = [
   ),
   ...listRows("convention", { kind: "injector", displayName: quotedName }, "*injector*"),
   ...listRows("argoproj/argo-rollouts", { kind: "controller", displayName: "Argo Rollouts" }, "rollouts-controller"),
-  ...listRows("openshift/openshift-controller-manager", { kind: "controller", displayName: "OpenShift" }, "openshift.io/*"),
-  ...listRows("openshift/cluster-version-operator", { kind: "platform", traits: ["openshift-versions"] }, "cluster-version-operator"),
+  ...listRows(
+    "openshift/openshift-controller-manager",
+    { kind: "controller", displayName: "OpenShift" },
+    "openshift.io/*",
+  ),
+  ...listRows(
+    "openshift/cluster-version-operator",
+    { kind: "platform", traits: ["openshift-versions"] },
+    "cluster-version-operator",
+  ),
   ...listRows("operator-framework/operator-lifecycle-manager", { kind: "platform" }, "olm", "catalog"),
   ...listRows("kubernetes-sigs/kubebuilder", { kind: "platform", displayName: 'the operator "*"' }, "manager"),
   ...listRows("Amazon EKS", { kind: "platform", traits: ["eks-add-ons"] }, "eks"),
@@ -266,13 +307,23 @@ const ambiguousNames: readonly ManagerProfile[] = [
   ),
 ];
 
-/** Patterns that suggest only a category. An operator or controller with the word of a later row in its name stays one. */
+/**
+ * Patterns that suggest only a category. An operator or controller with the word of a later row in its name stays one.
+ */
 const usualNames: readonly ManagerProfile[] = [
   ...listRows("convention", { kind: "nobody", restoresBackups: true }, "*backup*", "*restore*"),
   ...listRows("convention", { kind: "controller" }, "*controller"),
   ...listRows("Google GKE", { kind: "platform" }, "gke-*"),
   ...listRows("k3s-io/k3s", { kind: "platform" }, "deploy@*"),
-  ...listRows("convention", { kind: "platform" }, "*addon-manager*", "*operator*", "*Operator*", "*controller*", "*Controller*"),
+  ...listRows(
+    "convention",
+    { kind: "platform" },
+    "*addon-manager*",
+    "*operator*",
+    "*Operator*",
+    "*controller*",
+    "*Controller*",
+  ),
   ...listRows("cert-manager/cert-manager", { kind: "controller", traits: ["copies-secrets"] }, "cert-manager*"),
   ...listRows("convention", { kind: "platform", traits: ["copies-secrets"] }, "*reflector*", "*replicator*"),
   ...listRows(
@@ -286,7 +337,11 @@ const usualNames: readonly ManagerProfile[] = [
     "copilot*",
   ),
   // kubectl's plugins write under their own names. An apply under such a name is somebody's pipeline.
-  ...listRows("kubernetes/kubectl", { kind: "hand", displayName: quotedName }, { name: "kubectl-*", operation: "Update" }),
+  ...listRows(
+    "kubernetes/kubectl",
+    { kind: "hand", displayName: quotedName },
+    { name: "kubectl-*", operation: "Update" },
+  ),
   ...listRows(
     "convention",
     { kind: "program" },
@@ -299,7 +354,13 @@ const usualNames: readonly ManagerProfile[] = [
 ];
 
 /** Among the exact names, and then among the patterns, the first matching row wins. */
-export const managerProfiles: readonly ManagerProfile[] = [...handTools, ...deployers, ...controllers, ...ambiguousNames, ...usualNames];
+export const managerProfiles: readonly ManagerProfile[] = [
+  ...handTools,
+  ...deployers,
+  ...controllers,
+  ...ambiguousNames,
+  ...usualNames,
+];
 
 /** The words by which the name of a pipeline is told. */
 export const pipelineWords: readonly string[] = [

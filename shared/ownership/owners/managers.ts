@@ -8,7 +8,13 @@ import type { ConfigurableRole, PathRule } from "../../manifest/pathRules.ts";
 import { groupBy } from "../../util/collections.ts";
 import type { ApplyMethod, ManagerNameSettings } from "../model/snapshot.ts";
 import type { ForceConflictsOption, ManagerKind, ManagerProfile, ManagerTrait } from "./managerTable.ts";
-import { argoSetManager, externalSecretManagerPrefix, managerProfiles, pipelineWords, traitsByManagerKind } from "./managerTable.ts";
+import {
+  argoSetManager,
+  externalSecretManagerPrefix,
+  managerProfiles,
+  pipelineWords,
+  traitsByManagerKind,
+} from "./managerTable.ts";
 
 /** The behaviour of a known field manager. */
 export interface KnownManager {
@@ -20,10 +26,15 @@ export interface KnownManager {
 /** Looks up a field manager; returns undefined if it is unknown. */
 export function findKnownManager(owner: ManagerIdentity): KnownManager | undefined {
   const row = findManagerProfile(owner);
-  return row?.displayName === undefined ? undefined : { revertsChanges: traitsByManagerKind[row.kind].reverts, kind: row.kind };
+  return row?.displayName === undefined
+    ? undefined
+    : { revertsChanges: traitsByManagerKind[row.kind].reverts, kind: row.kind };
 }
 
-/** The category that a manager's name suggests, also where the name is only a guess. `roles.ts` decides what follows from it. */
+/**
+ * The category that a manager's name suggests, also where the name is only a guess. `roles.ts` decides what follows
+ * from it.
+ */
 export function getTypicalKind(owner: ManagerIdentity): ManagerKind {
   return findManagerProfile(owner)?.kind ?? "program";
 }
@@ -56,7 +67,9 @@ export function isPipelineName(manager: string): boolean {
 
 /** The name of the ExternalSecret on whose behalf this manager writes, if it does. */
 export function readExternalSecretName(manager: string): string | undefined {
-  return manager.startsWith(externalSecretManagerPrefix) ? manager.slice(externalSecretManagerPrefix.length) : undefined;
+  return manager.startsWith(externalSecretManagerPrefix)
+    ? manager.slice(externalSecretManagerPrefix.length)
+    : undefined;
 }
 
 export function getRevertBehavior(kind: ManagerKind): KnownManager["revertsChanges"] {
@@ -64,19 +77,30 @@ export function getRevertBehavior(kind: ManagerKind): KnownManager["revertsChang
 }
 
 /** Takes what `.field-ownership.yaml` says about manager names, and nothing else of a path's rules. */
-export function toManagerNameSettings(rules: Pick<PathRule, keyof ManagerNameSettings> | undefined): ManagerNameSettings {
+export function toManagerNameSettings(
+  rules: Pick<PathRule, keyof ManagerNameSettings> | undefined,
+): ManagerNameSettings {
   return { aliases: rules?.aliases ?? {}, us: rules?.us ?? [], roles: rules?.roles };
 }
 
 /** The role that the user gave this manager name. An exact name wins over a pattern. */
-export function findConfiguredRole(manager: string, { roles }: Pick<ManagerNameSettings, "roles">): ConfigurableRole | undefined {
+export function findConfiguredRole(
+  manager: string,
+  { roles }: Pick<ManagerNameSettings, "roles">,
+): ConfigurableRole | undefined {
   if (roles === undefined) return undefined;
   if (Object.hasOwn(roles, manager)) return roles[manager];
   return Object.entries(roles).findLast(([pattern]) => createManagerNameMatcher(pattern)(manager))?.[1];
 }
 
-/** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
-export function getManagerDisplayName(owner: ManagerIdentity, { aliases }: Pick<ManagerNameSettings, "aliases">): string {
+/**
+ * A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are
+ * quoted.
+ */
+export function getManagerDisplayName(
+  owner: ManagerIdentity,
+  { aliases }: Pick<ManagerNameSettings, "aliases">,
+): string {
   const alias = Object.keys(aliases).find((name) => createManagerNameMatcher(name)(owner.manager));
   const row = findManagerProfile(owner);
   const displayName = alias === undefined ? row?.displayName : aliases[alias];
@@ -130,7 +154,10 @@ export function getForceConflictsOption(manager: string): ForceConflictsOption |
   return row?.displayName === undefined ? { tool: "kubectl" } : row.forceConflictsOption;
 }
 
-/** Whether an entry is the ApplicationSet controller's, which writes a set back through its Go type whenever a webhook asks for a refresh. */
+/**
+ * Whether an entry is the ApplicationSet controller's, which writes a set back through its Go type whenever a webhook
+ * asks for a refresh.
+ */
 export function isSetWriteBack({ manager, subresource }: ManagerIdentity): boolean {
   return manager === argoSetManager && subresource === "";
 }
@@ -146,9 +173,14 @@ const wildcardManagerProfiles = managerProfiles
   .filter(({ name }) => name.includes("*"))
   .map((row) => ({ row, fits: createManagerNameMatcher(row.name) }));
 
-function findManagerProfile({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerProfile | undefined {
+function findManagerProfile({
+  manager,
+  operation,
+  subresource,
+}: Omit<ManagerIdentity, "apiVersion">): ManagerProfile | undefined {
   const isApplicable = (row: ManagerProfile): boolean =>
-    (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
+    (row.subresource === undefined || row.subresource === subresource) &&
+    (row.operation === undefined || row.operation === operation);
   return listProfiles(manager).find(isApplicable);
 }
 
@@ -172,7 +204,10 @@ function listProfiles(manager: string): readonly ManagerProfile[] {
   return rows;
 }
 
-/** A client's default name is its executable's, or the start of its user agent: "k9s.exe", "helm3", "Headlamp 0.39.0 (linux". */
+/**
+ * A client's default name is its executable's, or the start of its user agent: "k9s.exe", "helm3", "Headlamp 0.39.0
+ * (linux".
+ */
 function toProgramName(manager: string): string {
   const name = manager.replace(/\.exe$/i, "");
   const versionIndex = name.search(/[ _.-]?v?\d{1,4}\.\d|\d$/);

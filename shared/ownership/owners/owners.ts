@@ -1,7 +1,8 @@
 /**
- * Finds the owners of a live field, the applier's own managedFields entries, and the fields that applying a manifest would own.
- * Invariant: only managedFields count. A value in no entry, such as a default, is unowned even inside an owned item or map. A write to a
- * subresource counts as a different manager, whatever its name: `kubectl scale` is a manual edit.
+ * Finds the owners of a live field, the applier's own managedFields entries, and the fields that applying a manifest
+ * would own. Invariant: only managedFields count. A value in no entry, such as a default, is unowned even inside an
+ * owned item or map. A write to a subresource counts as a different manager, whatever its name: `kubectl scale` is a
+ * manual edit.
  */
 
 import { kubectlManager, lastAppliedPath } from "../../apply/lastApplied.ts";
@@ -9,7 +10,16 @@ import type { ManagedFieldsEntry, ManagerIdentity } from "../../apply/model.ts";
 import { stripMeta } from "../../apply/stripMeta.ts";
 import { parseLastApplied } from "../../clientside/lastApplied.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { emptySet, type FieldSet, has, leaves, recursiveDifference, size, subsetAt, union } from "../../fieldpath/set.ts";
+import {
+  emptySet,
+  type FieldSet,
+  has,
+  leaves,
+  recursiveDifference,
+  size,
+  subsetAt,
+  union,
+} from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
@@ -72,12 +82,16 @@ function isAtomic(type: SchemaType, shape: "map" | "list"): boolean {
   return resolveSchemaType(type)?.[shape]?.relationship === "atomic";
 }
 
-/** Whether this is the manager's Apply entry for the main resource. Its Update and scale entries are separate owners. */
+/**
+ * Whether this is the manager's Apply entry for the main resource. Its Update and scale entries are separate owners.
+ */
 export function isApplyEntryOf(manager: string, entry: ManagerIdentity): boolean {
   return entry.manager === manager && entry.operation === "Apply" && entry.subresource === "";
 }
 
-/** The applier's managedFields entry at the manifest's apiVersion. A client-side entry also includes server defaults. */
+/**
+ * The applier's managedFields entry at the manifest's apiVersion. A client-side entry also includes server defaults.
+ */
 export function findAppliersManagedFieldsEntry({
   applier,
   live,
@@ -95,8 +109,8 @@ export function findAppliersManagedFieldsEntry({
 }
 
 /**
- * Whether a managedFields entry belongs to the applier but is not its Apply entry: for example its Update entry, or one under another of
- * the user's manager names.
+ * Whether a managedFields entry belongs to the applier but is not its Apply entry: for example its Update entry, or one
+ * under another of the user's manager names.
  */
 export function isAppliersSecondaryEntry(
   { applier, names }: Pick<Snapshot, "applier" | "names">,
@@ -117,21 +131,31 @@ export function isEntryOfApplier(snapshot: Pick<Snapshot, "applier" | "names">, 
 }
 
 /** Whether every owner is the applier itself under a different operation or name. */
-export function isSelfConflict(snapshot: Pick<Snapshot, "applier" | "names">, managers: readonly ManagerIdentity[]): boolean {
+export function isSelfConflict(
+  snapshot: Pick<Snapshot, "applier" | "names">,
+  managers: readonly ManagerIdentity[],
+): boolean {
   return managers.length > 0 && managers.every((owner) => isAppliersSecondaryEntry(snapshot, owner));
 }
 
-/** The leaf fields that applying these objects would own, excluding identity fields and those that the endpoint resets. */
-export function computeAppliedLeafFields(objects: readonly Value[], kind: Pick<KindInfo, "type" | "resetFields">): FieldSet {
+/**
+ * The leaf fields that applying these objects would own, excluding identity fields and those that the endpoint resets.
+ */
+export function computeAppliedLeafFields(
+  objects: readonly Value[],
+  kind: Pick<KindInfo, "type" | "resetFields">,
+): FieldSet {
   const appliedFields = objects.map((object) => computeFieldSet(object, kind.type)).reduce(union, emptySet);
   return leaves(stripMeta(recursiveDifference(appliedFields, kind.resetFields)));
 }
 
 /**
- * Parses the last-applied annotation into the object that the last client-side apply sent. Undefined if there is no such annotation.
- * Memoized.
+ * Parses the last-applied annotation into the object that the last client-side apply sent. Undefined if there is no
+ * such annotation. Memoized.
  */
-export const readLastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(({ object }) => parseLastApplied(object).value);
+export const readLastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(
+  ({ object }) => parseLastApplied(object).value,
+);
 
 export function ownsLastAppliedAnnotation({
   operation,
@@ -140,7 +164,11 @@ export function ownsLastAppliedAnnotation({
   return operation === "Update" && fields !== undefined && has(fields, lastAppliedPath);
 }
 
-export function listOwnersAtOrBelow(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
+export function listOwnersAtOrBelow(
+  live: LiveObject,
+  path: FieldPath,
+  type: SchemaType,
+): readonly ManagedFieldsEntry[] {
   const { owners, descendantOwners } = findFieldOwners(live, path, type);
   return [...new Set([...owners, ...descendantOwners.map(({ entry }) => entry)])];
 }

@@ -1,12 +1,20 @@
 /**
- * Tracks fields that move between managers across versions of a watched object. Ownership moves only when a manager writes a different
- * value; dropping a field does not transfer it.
+ * Tracks fields that move between managers across versions of a watched object. Ownership moves only when a manager
+ * writes a different value; dropping a field does not transfer it.
  * Invariant: the history has a bounded size.
  */
 import { serializeManagerIdentity } from "../../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
-import { difference, emptySet, type FieldSet, intersection, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import {
+  difference,
+  emptySet,
+  type FieldSet,
+  intersection,
+  isEmpty,
+  iteratePaths,
+  leaves,
+} from "../../fieldpath/set.ts";
 import type { LiveLookupResult, LiveObject, OwnershipChange } from "../model/snapshot.ts";
 
 /** Updates the ownership history with a newer version of the object. */

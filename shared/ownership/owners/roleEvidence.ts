@@ -1,4 +1,7 @@
-/** Reads from a managedFields entry what its manager does, whatever its name. It needs no values, so metadata alone is enough. */
+/**
+ * Reads from a managedFields entry what its manager does, whatever its name. It needs no values, so metadata alone is
+ * enough.
+ */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -34,13 +37,20 @@ export interface RoleEvidence {
   readonly isGuess?: true;
 }
 
-/** What only a running program writes. A manifest may have a finalizer or a caBundle too, so those count only in a partial write. */
-export function findControllerEvidence(entry: ManagedFieldsEntry, live: LiveObject | undefined): RoleEvidence | undefined {
+/**
+ * What only a running program writes. A manifest may have a finalizer or a caBundle too, so those count only in a
+ * partial write.
+ */
+export function findControllerEvidence(
+  entry: ManagedFieldsEntry,
+  live: LiveObject | undefined,
+): RoleEvidence | undefined {
   const { manager, subresource, fields } = entry;
   const toEvidence = (text: string): RoleEvidence => ({ role: "controller", text });
   if (subresource !== "") return subresource === "status" ? toEvidence("writes status") : undefined;
   if (hasAtOrBelow(fields, fieldPath("metadata", "ownerReferences"))) return toEvidence("sets an owner reference");
-  if (live?.managedFields.some((other) => other.manager === manager && other.subresource === "status")) return toEvidence("writes status");
+  if (live?.managedFields.some((other) => other.manager === manager && other.subresource === "status"))
+    return toEvidence("writes status");
   if (holdsLock(entry)) return toEvidence("holds a lock");
   if (hasCreatedObject(entry, live) || (entry.operation === "Apply" && holdsMostFields(entry, live))) return undefined;
   if (listFieldNames(fields).has("caBundle")) return { ...toEvidence("writes a caBundle"), kind: "injector" };
@@ -51,14 +61,19 @@ export function findControllerEvidence(entry: ManagedFieldsEntry, live: LiveObje
 function holdsLock({ operation, apiVersion, fields }: ManagedFieldsEntry): boolean {
   const isRenewed = apiVersion.startsWith("coordination.k8s.io/") && has(fields, fieldPath("spec", "renewTime"));
   return (
-    operation === "Update" && (isRenewed || has(fields, fieldPath("metadata", "annotations", "control-plane.alpha.kubernetes.io/leader")))
+    operation === "Update" &&
+    (isRenewed || has(fields, fieldPath("metadata", "annotations", "control-plane.alpha.kubernetes.io/leader")))
   );
 }
 
 /** A tool writes a last-applied annotation or tracking labels when it deploys the whole object. */
-export function findDeploymentRecord(entry: Pick<ManagedFieldsEntry, "operation" | "fields">): RoleEvidence | undefined {
+export function findDeploymentRecord(
+  entry: Pick<ManagedFieldsEntry, "operation" | "fields">,
+): RoleEvidence | undefined {
   if (ownsLastAppliedAnnotation(entry)) return { role: "deployer", text: "holds the last-applied annotation" };
-  return holdsTrackingLabel(entry.fields) ? { role: "deployer", text: "holds a deployer's tracking metadata" } : undefined;
+  return holdsTrackingLabel(entry.fields)
+    ? { role: "deployer", text: "holds a deployer's tracking metadata" }
+    : undefined;
 }
 
 const holdsTrackingLabel = memoize((fields: FieldSet): boolean =>
@@ -71,25 +86,43 @@ export function guessRole(entry: ManagedFieldsEntry, live: LiveObject | undefine
   if (subresource !== "") return undefined;
   if (hasCreatedObject(entry, live)) return { role: "deployer", text: "created the object", isGuess: true };
   if (operation !== "Update") return undefined;
-  if (has(fields, fieldPath("data", "tls.crt"))) return { role: "controller", text: "writes a certificate", isGuess: true };
-  const holdsOnlyAnnotations = [...iteratePaths(leaves(fields))].every((path) => isAtOrBelow(path, fieldPath("metadata", "annotations")));
-  return holdsOnlyAnnotations && !isEmpty(fields) ? { role: "controller", text: "only annotates", isGuess: true } : undefined;
+  if (has(fields, fieldPath("data", "tls.crt")))
+    return { role: "controller", text: "writes a certificate", isGuess: true };
+  const holdsOnlyAnnotations = [...iteratePaths(leaves(fields))].every((path) =>
+    isAtOrBelow(path, fieldPath("metadata", "annotations")),
+  );
+  return holdsOnlyAnnotations && !isEmpty(fields)
+    ? { role: "controller", text: "only annotates", isGuess: true }
+    : undefined;
 }
 
 /** By API group: fields that an object cannot be created without, and that nobody changes afterwards. */
 const creationPathsByGroup: ReadonlyMap<string, readonly FieldPath[]> = new Map([
-  ["v1", [fieldPath("type"), fieldPath("spec", "sessionAffinity"), fieldPath("spec", "accessModes"), fieldPath("spec", "restartPolicy")]],
+  [
+    "v1",
+    [
+      fieldPath("type"),
+      fieldPath("spec", "sessionAffinity"),
+      fieldPath("spec", "accessModes"),
+      fieldPath("spec", "restartPolicy"),
+    ],
+  ],
   ["apps", [fieldPath("spec", "selector")]],
   [
     "batch",
-    [fieldPath("spec", "template", "spec", "restartPolicy"), fieldPath("spec", "jobTemplate", "spec", "template", "spec", "restartPolicy")],
+    [
+      fieldPath("spec", "template", "spec", "restartPolicy"),
+      fieldPath("spec", "jobTemplate", "spec", "template", "spec", "restartPolicy"),
+    ],
   ],
   ["rbac.authorization.k8s.io", [fieldPath("roleRef")]],
   ["apiextensions.k8s.io", [fieldPath("spec", "group")]],
   ["apiregistration.k8s.io", [fieldPath("spec", "group")]],
 ]);
 
-/** Whether the entry holds what only the first write of an object sets, or dates from the creation and holds most of it. */
+/**
+ * Whether the entry holds what only the first write of an object sets, or dates from the creation and holds most of it.
+ */
 export function hasCreatedObject(entry: ManagedFieldsEntry, live: LiveObject | undefined): boolean {
   const { apiVersion, operation, subresource, time, fields } = entry;
   const [group = ""] = apiVersion.split("/");
@@ -97,34 +130,50 @@ export function hasCreatedObject(entry: ManagedFieldsEntry, live: LiveObject | u
   if (creationPathsByGroup.get(group)?.some((path) => hasAtOrBelow(fields, path))) return true;
   if (group === "admissionregistration.k8s.io" && listFieldNames(fields).has("sideEffects")) return true;
   // A plain request owns the maps that it creates, and not only their keys.
-  if (operation === "Update" && has(fields, fieldPath("spec")) && (subsetAt(fields, fieldPath("spec")) ?? emptySet) !== emptySet)
+  if (
+    operation === "Update" &&
+    has(fields, fieldPath("spec")) &&
+    (subsetAt(fields, fieldPath("spec")) ?? emptySet) !== emptySet
+  )
     return true;
-  return time !== undefined && time === stringAt(live?.object, "metadata", "creationTimestamp") && holdsMostFields(entry, live);
+  return (
+    time !== undefined &&
+    time === stringAt(live?.object, "metadata", "creationTimestamp") &&
+    holdsMostFields(entry, live)
+  );
 }
 
 function holdsMostFields(entry: ManagedFieldsEntry, live: LiveObject | undefined): boolean {
   const count = size(toBodyFields(entry.fields));
   const entries = live?.managedFields ?? [entry];
   // Another manager may have applied the same fields since.
-  const holdsNoMore = (other: ManagedFieldsEntry): boolean => size(toBodyFields(other.fields)) + Number(other.time === entry.time) <= count;
+  const holdsNoMore = (other: ManagedFieldsEntry): boolean =>
+    size(toBodyFields(other.fields)) + Number(other.time === entry.time) <= count;
   return count > 0 && entries.every((other) => other.fields === entry.fields || holdsNoMore(other));
 }
 
 const metadataPath = fieldPath("metadata");
 
 /** The leaf fields outside `metadata` and `status`. Every writer of a Secret sends its `type`. */
-export const toBodyFields: (fields: FieldSet) => FieldSet = memoize((fields) => leaves(recursiveDifference(fields, boilerplateFields)));
+export const toBodyFields: (fields: FieldSet) => FieldSet = memoize((fields) =>
+  leaves(recursiveDifference(fields, boilerplateFields)),
+);
 
 const boilerplateFields = createFieldSet(metadataPath, fieldPath("type"), fieldPath("status"));
 
 const listFieldNames = memoize(
   (fields: FieldSet): ReadonlySet<string> =>
     new Set(
-      [...iteratePaths(fields)].flatMap((path) => path.slice(-1).flatMap((element) => (element.kind === "field" ? element.name : []))),
+      [...iteratePaths(fields)].flatMap((path) =>
+        path.slice(-1).flatMap((element) => (element.kind === "field" ? element.name : [])),
+      ),
     ),
 );
 
-/** The names that say nothing by themselves, and that this object shows to be controllers. A library's name stands for many programs. */
+/**
+ * The names that say nothing by themselves, and that this object shows to be controllers. A library's name stands for
+ * many programs.
+ */
 export function listEvidentControllers(live: LiveObject): readonly string[] {
   return live.managedFields
     .filter((entry) => getTypicalKind(entry) === "program" && findKnownManager(entry) === undefined)

@@ -11,7 +11,15 @@
 
 import type { ManagedFieldsEntry, ManagerIdentity } from "../../apply/model.ts";
 import { fieldPath } from "../../fieldpath/pathElement.ts";
-import { createFieldSet, emptySet, equalSets, type FieldSet, hasAtOrBelow, intersection, size } from "../../fieldpath/set.ts";
+import {
+  createFieldSet,
+  emptySet,
+  equalSets,
+  type FieldSet,
+  hasAtOrBelow,
+  intersection,
+  size,
+} from "../../fieldpath/set.ts";
 import type { ConfigurableRole } from "../../manifest/pathRules.ts";
 import { getOrCompute, memoize } from "../../util/collections.ts";
 import { mergeStringDataIntoData } from "../model/secrets.ts";
@@ -33,7 +41,13 @@ import { kubectlReplaceManager } from "./managerTable.ts";
 import { computeAppliedLeafFields, isEntryOfApplier, ownsLastAppliedAnnotation } from "./owners.ts";
 import { listContestedChanges } from "./ownershipChanges.ts";
 import type { RoleEvidence } from "./roleEvidence.ts";
-import { findControllerEvidence, findDeploymentRecord, guessRole, hasCreatedObject, toBodyFields } from "./roleEvidence.ts";
+import {
+  findControllerEvidence,
+  findDeploymentRecord,
+  guessRole,
+  hasCreatedObject,
+  toBodyFields,
+} from "./roleEvidence.ts";
 
 /** `own`: this file's deployer, under any of its names. `deployer`: another one, former or still active. */
 export type ManagerRole = "own" | ConfigurableRole;
@@ -56,7 +70,10 @@ export type ManagerEntry = ManagerIdentity & Partial<Pick<ManagedFieldsEntry, "f
 /** A manager's role, and its habits as far as they are certain. `kind` is `program` where they are not. */
 export interface ManagerClassification extends KnownManager {
   readonly role: ManagerRole;
-  /** What the role rests on, in a few words. Undefined for the applier, a tool that identifies itself, and an unknown manager. */
+  /**
+   * What the role rests on, in a few words. Undefined for the applier, a tool that identifies itself, and an unknown
+   * manager.
+   */
   readonly evidence?: string | undefined;
   /** Set if the evidence only suggests the role. Nothing is then recommended that removes a field. */
   readonly isGuess?: true | undefined;
@@ -67,33 +84,46 @@ export function classifyManager(context: RoleContext, entry: ManagerEntry): Mana
 }
 
 /** Memoized, because every finding, fix and hover asks about each of an object's entries. */
-const getClassifier = memoize((context: RoleContext) => memoize((entry: ManagerEntry) => computeClassification(context, entry)));
+const getClassifier = memoize((context: RoleContext) =>
+  memoize((entry: ManagerEntry) => computeClassification(context, entry)),
+);
 
 function computeClassification(context: RoleContext, entry: ManagerEntry): ManagerClassification {
   const { applier, names } = context;
   const habits = findKnownManager(entry) ?? unknownHabits;
   if (applier !== undefined && isEntryOfApplier({ applier, names }, entry)) return { ...habits, role: "own" };
   const configuredRole = findConfiguredRole(entry.manager, names);
-  const judgement: Judgement = configuredRole === undefined ? judgeEntry(context, entry) : { role: configuredRole, text: "by your roles" };
+  const judgement: Judgement =
+    configuredRole === undefined ? judgeEntry(context, entry) : { role: configuredRole, text: "by your roles" };
   const { role, text: evidence, isGuess } = judgement;
   // Evidence or a pattern gives a role, but no certain habits.
   const keepsHabits = role === rolesByKind[habits.kind] || (configuredRole === undefined && !isIdentified(entry));
   const kind = judgement.kind ?? (keepsHabits ? undefined : defaultKindsByRole[role]);
-  return { ...(kind === undefined ? habits : { kind, revertsChanges: getRevertBehavior(kind) }), role, evidence, isGuess };
+  return {
+    ...(kind === undefined ? habits : { kind, revertsChanges: getRevertBehavior(kind) }),
+    role,
+    evidence,
+    isGuess,
+  };
 }
 
 export function getManagerRole(context: RoleContext, entry: ManagerEntry): ManagerRole {
   return classifyManager(context, entry).role;
 }
 
-/** Whether there are managers, and all of them are edits by hand: kubectl edit, a dashboard, a script, an AI agent's tool. */
+/**
+ * Whether there are managers, and all of them are edits by hand: kubectl edit, a dashboard, a script, an AI agent's
+ * tool.
+ */
 export function isManualEdit(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
   return managers.length > 0 && managers.every((owner) => getManagerRole(context, owner) === "hand");
 }
 
 /** Whether all managers set the field automatically on every cluster that they run in. */
 export function areAllAutomaticWriters(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
-  return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(classifyManager(context, owner).kind));
+  return managers.every((owner) =>
+    ["autoscaler", "controller", "injector"].includes(classifyManager(context, owner).kind),
+  );
 }
 
 const unknownHabits: KnownManager = { kind: "program", revertsChanges: "maybe" };
@@ -137,12 +167,18 @@ function judgeEntry(context: RoleContext, entry: ManagerEntry): Judgement {
   const controllerEvidence = findControllerEvidence(fullEntry, live);
   // What the table knows of a program's habits is more exact than its fields.
   const hasKnownHabits = typicalKind !== "library" && findKnownManager(entry) !== undefined;
-  if (controllerEvidence !== undefined) return hasKnownHabits ? { role: "controller", text: controllerEvidence.text } : controllerEvidence;
+  if (controllerEvidence !== undefined)
+    return hasKnownHabits ? { role: "controller", text: controllerEvidence.text } : controllerEvidence;
   if (rolesByKind[typicalKind] !== "unknown") return { role: rolesByKind[typicalKind], text: "by its name" };
   const record = entry.subresource === "" ? findDeploymentRecord(fullEntry) : undefined;
   if (record !== undefined) return record;
-  if (context.evidentControllers?.includes(entry.manager)) return { role: "controller", text: "reconciles other objects" };
-  if (entry.operation === "Apply" && entry.subresource === "" && looksLikeEarlierApply(context, entry.manager, fullEntry.fields))
+  if (context.evidentControllers?.includes(entry.manager))
+    return { role: "controller", text: "reconciles other objects" };
+  if (
+    entry.operation === "Apply" &&
+    entry.subresource === "" &&
+    looksLikeEarlierApply(context, entry.manager, fullEntry.fields)
+  )
     return { role: "deployer", text: "applied most of this file" };
   const guess = guessRole(fullEntry, live);
   if (guess?.role === "deployer") return guess;
@@ -169,7 +205,10 @@ function findRoleOfTool(entry: ManagerEntry, live: LiveObject | undefined): Conf
   const typicalRole = rolesByKind[getTypicalKind(entry)];
   if (subresource !== "") return subresource === "status" && typicalRole !== "hand" ? "controller" : typicalRole;
   // Old versions of kubectl applied and created under the name that `kubectl rollout undo` still has.
-  if (hasManagerTrait(manager, "used-to-apply") && (ownsLastAppliedAnnotation(entry) || hasCreatedObject(toFullEntry(entry), live)))
+  if (
+    hasManagerTrait(manager, "used-to-apply") &&
+    (ownsLastAppliedAnnotation(entry) || hasCreatedObject(toFullEntry(entry), live))
+  )
     return "deployer";
   // Creating an object from a file deploys it. A replace owns only what it changed, like an edit.
   if (writesWholeObjects(manager) && manager !== kubectlReplaceManager) return "deployer";
@@ -179,12 +218,19 @@ function findRoleOfTool(entry: ManagerEntry, live: LiveObject | undefined): Conf
 /** Flux and Argo CD also write finalizers and operations to their own objects, which they did not deploy by that. */
 function isReconcilingItsOwnKind(entry: ManagerEntry): boolean {
   const { manager, operation, apiVersion, fields } = entry;
-  if (operation !== "Update" || !hasManagerTrait(manager, "reconciles-own-kinds") || !/(?:fluxcd|argoproj)\.io\//.test(apiVersion))
+  if (
+    operation !== "Update" ||
+    !hasManagerTrait(manager, "reconciles-own-kinds") ||
+    !/(?:fluxcd|argoproj)\.io\//.test(apiVersion)
+  )
     return false;
   return fields === undefined || findDeploymentRecord({ operation, fields }) === undefined;
 }
 
-/** One shared field is common between teams that share an object, so it counts only for a name that sounds like a pipeline. */
+/**
+ * One shared field is common between teams that share an object, so it counts only for a name that sounds like a
+ * pipeline.
+ */
 function looksLikeEarlierApply(context: RoleContext, manager: string, fields: FieldSet): boolean {
   const { sharedCount, manifestCount, isLikeManifest } = measureOverlap(context, fields);
   // The file may have grown since. An apply that only adds to a workload does not repeat its selector.
@@ -195,8 +241,9 @@ function looksLikeEarlierApply(context: RoleContext, manager: string, fields: Fi
 const selectorPath = fieldPath("spec", "selector");
 
 /**
- * Whether another deployer's entry comes from deploying this manifest, in some version. A tool that only adds its own keys to a shared
- * object does not, nor does the deployer of an object that the file only patches. Their fields are no leftovers.
+ * Whether another deployer's entry comes from deploying this manifest, in some version. A tool that only adds its own
+ * keys to a shared object does not, nor does the deployer of an object that the file only patches. Their fields are no
+ * leftovers.
  */
 export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEntry): boolean {
   const { role, isGuess } = classifyManager(context, entry);
@@ -217,7 +264,9 @@ export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEn
   if (hasRecord && isVersionOfCreatedObject(context)) return true;
   const deploysWholeObjects = hasRecord || getTypicalKind(entry) === "deployer" || isHelmManager(entry.manager);
   // A file that has nothing but metadata, such as a Namespace, has no fields to compare.
-  return deploysWholeObjects && (policy?.succeedsOtherDeployers === true || (manifestCount === 0 && policy !== undefined));
+  return (
+    deploysWholeObjects && (policy?.succeedsOtherDeployers === true || (manifestCount === 0 && policy !== undefined))
+  );
 }
 
 /** Whether the file describes the object as a whole, as its creator did, and does not only patch it. */
@@ -242,7 +291,10 @@ function measureOverlap({ object, kind }: RoleContext, fields: FieldSet): Manife
   if (object === undefined || kind === undefined) return { sharedCount: 0, manifestCount: 0, isLikeManifest: false };
   const manifestFields = getOrCompute(getBodyFieldsByKind(object), kind, () =>
     toBodyFields(
-      computeAppliedLeafFields([object.value, mergeStringDataIntoData(object.value)], { type: kind.type, resetFields: emptySet }),
+      computeAppliedLeafFields([object.value, mergeStringDataIntoData(object.value)], {
+        type: kind.type,
+        resetFields: emptySet,
+      }),
     ),
   );
   return compareBodyFields(manifestFields)(toBodyFields(fields));
@@ -259,7 +311,10 @@ const compareBodyFields = memoize((manifestFields: FieldSet) =>
 
 const getBodyFieldsByKind = memoize((_: Snapshot["object"]) => new Map<ManifestKind, FieldSet>());
 
-/** The names among these entries that `roles` could tell more about. A library's name stands for many programs, so it gets no role. */
+/**
+ * The names among these entries that `roles` could tell more about. A library's name stands for many programs, so it
+ * gets no role.
+ */
 export function listUnknownManagers(context: RoleContext, entries: readonly ManagerEntry[]): readonly string[] {
   const isUnknown = (entry: ManagerEntry): boolean => {
     const { role, kind, evidence, isGuess } = classifyManager(context, entry);
@@ -268,11 +323,18 @@ export function listUnknownManagers(context: RoleContext, entries: readonly Mana
   return [...new Set(entries.filter(isUnknown).map(({ manager }) => manager))].filter(isConfigurableName);
 }
 
-/** The role and its evidence in the words of hovers and `blame`. Undefined where it would add nothing to the manager's name. */
+/**
+ * The role and its evidence in the words of hovers and `blame`. Undefined where it would add nothing to the manager's
+ * name.
+ */
 export function describeRole(context: RoleContext, entry: ManagerEntry): string | undefined {
   const { role, evidence, isGuess } = classifyManager(context, entry);
   const deployer = context.applier?.decided ? "another deployer" : "a deployer";
-  const name = { own: undefined, deployer, hand: "an edit by hand", controller: "a controller", unknown: undefined }[role];
+  const name = { own: undefined, deployer, hand: "an edit by hand", controller: "a controller", unknown: undefined }[
+    role
+  ];
   const isSelfEvident = entry.subresource === "status";
-  return name && `${isGuess ? "probably " : ""}${name}${evidence === undefined || isSelfEvident ? "" : ` (${evidence})`}`;
+  return (
+    name && `${isGuess ? "probably " : ""}${name}${evidence === undefined || isSelfEvident ? "" : ` (${evidence})`}`
+  );
 }

@@ -1,7 +1,7 @@
 /**
- * What a client-side apply does: `kubectl apply` without --server-side, Argo CD by default, Helm 3. The client compares what it sent last,
- * the manifest and the live object, and sends the difference as a patch. Field ownership is ignored. With `Replace=true` Argo CD sends the
- * manifest as the whole object instead.
+ * What a client-side apply does: `kubectl apply` without --server-side, Argo CD by default, Helm 3. The client compares
+ * what it sent last, the manifest and the live object, and sends the difference as a patch. Field ownership is ignored.
+ * With `Replace=true` Argo CD sends the manifest as the whole object instead.
  * Counterparts in Go: kubectl's `patcher`, Helm 3's `createPatch`.
  */
 
@@ -35,7 +35,10 @@ import { findAppliersManagedFieldsEntry, readLastAppliedObject } from "../owners
 import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
 
-/** Predicts the result of a client-side apply. It never conflicts, and no request is sent if the client cannot build the patch. */
+/**
+ * Predicts the result of a client-side apply. It never conflicts, and no request is sent if the client cannot build the
+ * patch.
+ */
 export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutcome {
   const { object, kind } = snapshot;
   const liveObject = asMap(withoutManagedFields(live.object));
@@ -43,9 +46,13 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
   const patchResult = buildWrittenObject(snapshot, live, liveObject);
   if ("problem" in patchResult) {
     const { message, isUnpredictable, path } = patchResult.problem;
-    return isUnpredictable ? { verdict: "undecided", reasons: [message], conflicts: [] } : { verdict: "refused", code: 400, message, path };
+    return isUnpredictable
+      ? { verdict: "undecided", reasons: [message], conflicts: [] }
+      : { verdict: "refused", code: 400, message, path };
   }
-  const unknownFieldErrors = dropsUnknownFields(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
+  const unknownFieldErrors = dropsUnknownFields(snapshot)
+    ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared")
+    : [];
   const withoutUnknownFields =
     unknownFieldErrors.length === 0
       ? patchResult.value
@@ -105,7 +112,9 @@ function buildWrittenObject(snapshot: Snapshot, live: LiveObject, liveObject: Va
   }
   const patch = computeClientPatch(snapshot, live);
   if ("problem" in patch) return patch;
-  return isBuiltIn ? applyStrategicPatch(liveObject, patch.value, kind.type) : { value: applyJsonMergePatch(liveObject, patch.value) };
+  return isBuiltIn
+    ? applyStrategicPatch(liveObject, patch.value, kind.type)
+    : { value: applyJsonMergePatch(liveObject, patch.value) };
 }
 
 /** Computes the patch that a client-side apply sends (empty if nothing differs), or the problem that prevents it. */
@@ -129,7 +138,8 @@ export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchR
   // For a custom resource, Helm 3 sends the diff between releases and ignores the live object.
   if (isHelm && !snapshot.policy?.correctsDrift && !isAdoptedByInstall(snapshot, live))
     return createJsonMergePatch({ original, modified, current: original });
-  // With drift correction, the patch is computed against the live object, except for the fields that the deployer ignores.
+  // With drift correction, the patch is computed against the live object, except for the fields that the deployer
+  // ignores.
   const comparisonBase = isHelm
     ? asMap(copyFieldsFromLive(current, original, fieldSetFromPaths(listIgnoredPaths(snapshot)), kind.type))
     : current;
@@ -142,13 +152,15 @@ export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchR
  */
 function isAdoptedByInstall({ policy, released, releaseHistory = "none" }: Snapshot, live: LiveObject): boolean {
   const mayBeInstall = released === undefined && releaseHistory === "none";
-  return mayBeInstall && policy?.release?.skipsOwnershipCheck === true && readReleaseAnnotations(live.object) === undefined;
+  return (
+    mayBeInstall && policy?.release?.skipsOwnershipCheck === true && readReleaseAnnotations(live.object) === undefined
+  );
 }
 
 /**
- * The last-applied configuration, if any. kubectl and Argo CD store it in an annotation, Helm in its release. Without the release it is
- * approximated by the current values of the fields that Helm owns, minus possible server defaults, so fields that other managers have since
- * taken are missing.
+ * The last-applied configuration, if any. kubectl and Argo CD store it in an annotation, Helm in its release. Without
+ * the release it is approximated by the current values of the fields that Helm owns, minus possible server defaults, so
+ * fields that other managers have since taken are missing.
  */
 export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
   const { applier, live, kind, object, released, likelyReleased } = snapshot;
@@ -159,13 +171,17 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
   const isBuiltIn = isBuiltInKind(object);
   const liveValue = withoutManagedFields(live.live.object);
   const manifest = asMap(
-    getSentObject(likelyReleased === undefined ? snapshot : { ...snapshot, object: { ...object, value: likelyReleased } }),
+    getSentObject(
+      likelyReleased === undefined ? snapshot : { ...snapshot, object: { ...object, value: likelyReleased } },
+    ),
   );
   // Helm takes the new manifest of an object that it adopts for the old one, and so deletes nothing.
-  if (!isBuiltIn && helmEntry === undefined && readReleaseAnnotations(liveValue) === undefined) return asMap(getSentObject(snapshot));
+  if (!isBuiltIn && helmEntry === undefined && readReleaseAnnotations(liveValue) === undefined)
+    return asMap(getSentObject(snapshot));
   const estimate = (found: ValueMap, recorded: Value): ValueMap =>
     estimateLastSentManifest(manifest, { found, recorded: asMap(recorded), live: asMap(liveValue) });
-  // Another Helm client made the release. A custom resource's patch is computed from the last manifest alone, so it cannot be left out.
+  // Another Helm client made the release. A custom resource's patch is computed from the last manifest alone, so it
+  // cannot be left out.
   if (helmEntry === undefined) return isBuiltIn ? undefined : estimate(new Map(), liveValue);
   const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
@@ -176,7 +192,9 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
   // Helm's entry lacks a field that another manager has taken, although the release still has it.
   const storedManifest = mergeStringDataIntoData(manifest);
   const takenFields =
-    likelyReleased === undefined ? emptySet : difference(leaves(computeFieldSet(storedManifest, kind.type)), helmEntry.fields);
+    likelyReleased === undefined
+      ? emptySet
+      : difference(leaves(computeFieldSet(storedManifest, kind.type)), helmEntry.fields);
   const liveValues = extractItems(liveValue, union(fieldSetFromPaths(likelySentPaths), takenFields), kind.type, true);
   const likelySentValues = asMap(copyFieldsFromLive(liveValues, storedManifest, takenFields, kind.type));
   return isBuiltIn
@@ -184,7 +202,10 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
     : estimate(likelySentValues, extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
 });
 
-/** Helm owns under `data` what it sent as `stringData`. A release with `data` would make a chart without it delete every key. */
+/**
+ * Helm owns under `data` what it sent as `stringData`. A release with `data` would make a chart without it delete every
+ * key.
+ */
 function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueMap {
   const stringData = manifest.get("stringData");
   if (!isMap(stringData) || !estimate.has("data")) return estimate;
@@ -193,8 +214,8 @@ function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueM
 }
 
 /**
- * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since been set by another
- * manager. Until the release is read, assume that it had the value of `manifest` for such a field.
+ * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since
+ * been set by another manager. Until the release is read, assume that it had the value of `manifest` for such a field.
  */
 function estimateLastSentManifest(
   manifest: ValueMap,
@@ -210,7 +231,11 @@ function estimateLastSentManifest(
     else
       estimatedLastSent.set(
         key,
-        estimateLastSentManifest(value, { found: asMap(found.get(key)), recorded: asMap(helmOwnedValue), live: liveValue }),
+        estimateLastSentManifest(value, {
+          found: asMap(found.get(key)),
+          recorded: asMap(helmOwnedValue),
+          live: liveValue,
+        }),
       );
   }
   return estimatedLastSent;
@@ -226,7 +251,10 @@ export const findAnnotationSizeError: (snapshot: Snapshot) => string | undefined
   return isSurelyWithinLimit ? undefined : refuseOversizedAnnotations(withLastApplied(sentObject));
 });
 
-/** Replaces the mask tokens in a Secret's `data` and `stringData` with filler of the length of the values that they hide. */
+/**
+ * Replaces the mask tokens in a Secret's `data` and `stringData` with filler of the length of the values that they
+ * hide.
+ */
 function padMaskedSecretValues(object: Value): Value {
   if (!isMap(object) || object.get("kind") !== "Secret") return object;
   const pad = (value: Value, key: string): Value => {

@@ -1,4 +1,7 @@
-/** Which previously applied fields a manifest lacks, and whether the manifest is everything that its field manager applies. */
+/**
+ * Which previously applied fields a manifest lacks, and whether the manifest is everything that its field manager
+ * applies.
+ */
 
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
@@ -20,24 +23,37 @@ import { classifyManager } from "../owners/roles.ts";
 import { readLastSentManifest } from "./clientSideApply.ts";
 
 /**
- * The fields that the applier sent last time, from its managedFields entry. A client-side entry also holds defaults, so the last-applied
- * configuration is used instead. For a replace, all managers' fields count except those of controllers, which restore theirs.
+ * The fields that the applier sent last time, from its managedFields entry. A client-side entry also holds defaults, so
+ * the last-applied configuration is used instead. For a replace, all managers' fields count except those of
+ * controllers, which restore theirs.
  */
-export function findPreviouslySentFields(snapshot: Snapshot): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
+export function findPreviouslySentFields(
+  snapshot: Snapshot,
+): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
   const { applier, kind, live } = snapshot;
   if (applier.decided && applier.with === "replace") {
     const nonControllerEntries =
-      live.state === "live" ? live.live.managedFields.filter((owner) => classifyManager(snapshot, owner).kind !== "controller") : [];
-    return { manager: applier.manager, fields: nonControllerEntries.reduce((set, { fields }) => union(set, fields), emptySet) };
+      live.state === "live"
+        ? live.live.managedFields.filter((owner) => classifyManager(snapshot, owner).kind !== "controller")
+        : [];
+    return {
+      manager: applier.manager,
+      fields: nonControllerEntries.reduce((set, { fields }) => union(set, fields), emptySet),
+    };
   }
   if (!applier.decided || applier.with === "server-side") return findAppliersManagedFieldsEntry(snapshot);
   const lastSentObject = readLastSentManifest(snapshot);
-  return lastSentObject && { manager: getTrackingLabelManager(applier), fields: computeAppliedLeafFields([lastSentObject], kind) };
+  return (
+    lastSentObject && {
+      manager: getTrackingLabelManager(applier),
+      fields: computeAppliedLeafFields([lastSentObject], kind),
+    }
+  );
 }
 
 /**
- * Lists the leaf fields that a manager owns but the manifest lacks. Empty maps are excluded, because deployers write some that appear in no
- * file.
+ * Lists the leaf fields that a manager owns but the manifest lacks. Empty maps are excluded, because deployers write
+ * some that appear in no file.
  */
 export function listOwnedPathsNotInManifest(
   snapshot: Snapshot,
@@ -63,37 +79,47 @@ function addSecretDataPaths({ object }: Snapshot, set: FieldSet): FieldSet {
 }
 
 /**
- * Whether the manifest is everything that its field manager applies. `unknown` means that the manager owns fields that the file lacks,
- * which may come from a generator or patch that is not visible here.
+ * Whether the manifest is everything that its field manager applies. `unknown` means that the manager owns fields that
+ * the file lacks, which may come from a generator or patch that is not visible here.
  */
-export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "partial" | "unknown" = memoize((snapshot) => {
-  const { applier, kind, earlier, object } = snapshot;
-  if (!applier.decided) return "complete";
-  if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
-  if (!applier.inferred || applier.with !== "server-side") return "complete";
-  const isSentAsWritten = applier.manager === kubectlManager || (snapshot.policy?.hasKnownConfig && snapshot.rendered === undefined);
-  if (isSentAsWritten && !containsPlaceholder(object)) return "complete";
-  // A placeholder in a rendered chart is a generated value, and not a sign of a later templating step.
-  const isFullyRendered = snapshot.rendered !== undefined || !containsPlaceholder(object);
-  if (snapshot.policy?.release !== undefined && forcesConflicts(applier.manager, applier.with) !== true && isFullyRendered)
-    return "complete";
-  const previouslySent = findPreviouslySentFields(snapshot);
-  const unexplainedPaths =
-    previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent).filter(createExternalFieldFilter(snapshot));
-  if (unexplainedPaths.length === 0) return "complete";
-  // A missing field does not suggest a partial manifest if the user removed it in this editor session, or if it has its default value,
-  // which some tools send explicitly.
-  const earlierManifestFields = addSecretDataPaths(snapshot, getCachedLeafFields(earlier?.() ?? noManifests)(kind));
-  return unexplainedPaths.some(
-    (path) => !hasAtOrBelow(earlierManifestFields, path) && compareLiveValueWithDefault(snapshot, path) !== "default",
-  )
-    ? "unknown"
-    : "complete";
-});
+export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "partial" | "unknown" = memoize(
+  (snapshot) => {
+    const { applier, kind, earlier, object } = snapshot;
+    if (!applier.decided) return "complete";
+    if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
+    if (!applier.inferred || applier.with !== "server-side") return "complete";
+    const isSentAsWritten =
+      applier.manager === kubectlManager || (snapshot.policy?.hasKnownConfig && snapshot.rendered === undefined);
+    if (isSentAsWritten && !containsPlaceholder(object)) return "complete";
+    // A placeholder in a rendered chart is a generated value, and not a sign of a later templating step.
+    const isFullyRendered = snapshot.rendered !== undefined || !containsPlaceholder(object);
+    if (
+      snapshot.policy?.release !== undefined &&
+      forcesConflicts(applier.manager, applier.with) !== true &&
+      isFullyRendered
+    )
+      return "complete";
+    const previouslySent = findPreviouslySentFields(snapshot);
+    const unexplainedPaths =
+      previouslySent === undefined
+        ? []
+        : listOwnedPathsNotInManifest(snapshot, previouslySent).filter(createExternalFieldFilter(snapshot));
+    if (unexplainedPaths.length === 0) return "complete";
+    // A missing field does not suggest a partial manifest if the user removed it in this editor session, or if it has
+    // its default value, which some tools send explicitly.
+    const earlierManifestFields = addSecretDataPaths(snapshot, getCachedLeafFields(earlier?.() ?? noManifests)(kind));
+    return unexplainedPaths.some(
+      (path) => !hasAtOrBelow(earlierManifestFields, path) && compareLiveValueWithDefault(snapshot, path) !== "default",
+    )
+      ? "unknown"
+      : "complete";
+  },
+);
 
 /**
- * Returns a predicate for whether a field could be added to the object outside the workspace's files. For a rendered object there are only
- * two such cases: pipelines add labels and annotations, and a reconciler whose configuration is not in the workspace may patch any field.
+ * Returns a predicate for whether a field could be added to the object outside the workspace's files. For a rendered
+ * object there are only two such cases: pipelines add labels and annotations, and a reconciler whose configuration is
+ * not in the workspace may patch any field.
  */
 function createExternalFieldFilter({ rendered, applier, object }: Snapshot): (path: FieldPath) => boolean {
   if (rendered === undefined || !applier.decided || containsPlaceholder(object)) return () => true;
@@ -112,7 +138,8 @@ function isAtOrBelowPlaceholder({ object, kind }: Snapshot, path: FieldPath): bo
   return path.some((_, i) => {
     const ancestorPath = path.slice(0, i + 1);
     return (
-      typeof valueAtPath(object.value, ancestorPath, kind.type) === "string" && hasPlaceholderAtOrBelow(object, ancestorPath, kind.type)
+      typeof valueAtPath(object.value, ancestorPath, kind.type) === "string" &&
+      hasPlaceholderAtOrBelow(object, ancestorPath, kind.type)
     );
   });
 }

@@ -1,4 +1,7 @@
-/** Argo CD's controller writes an empty `template` into each generator of an ApplicationSet, and so comes to own a list that it never set. */
+/**
+ * Argo CD's controller writes an empty `template` into each generator of an ApplicationSet, and so comes to own a list
+ * that it never set.
+ */
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { fromPlainJson, isList, isMap, mapValues, type Value, valueAt } from "../../fieldpath/value.ts";
@@ -12,12 +15,20 @@ export function isEmptyGeneratorTemplate(value: Value | undefined): boolean {
   return value !== undefined && equalValues(value, emptyTemplate);
 }
 
-/** Whether the live generators are those of this or the last apply, apart from such templates. Overwriting them then loses nothing. */
-export function overwritesOnlyEmptyTemplates(snapshot: Snapshot, { path, live = null, sent }: FieldValueChange): boolean {
+/**
+ * Whether the live generators are those of this or the last apply, apart from such templates. Overwriting them then
+ * loses nothing.
+ */
+export function overwritesOnlyEmptyTemplates(
+  snapshot: Snapshot,
+  { path, live = null, sent }: FieldValueChange,
+): boolean {
   if (snapshot.object.kind !== "ApplicationSet" || printPath(path) !== ".spec.generators") return false;
   const liveGenerators = withoutEmptyTemplates(live);
   const appliedGenerators = [sent, valueAt(readLastSentManifest(snapshot), "spec", "generators")];
-  return appliedGenerators.some((generators) => generators !== undefined && equalValues(withoutEmptyTemplates(generators), liveGenerators));
+  return appliedGenerators.some(
+    (generators) => generators !== undefined && equalValues(withoutEmptyTemplates(generators), liveGenerators),
+  );
 }
 
 function withoutEmptyTemplates(value: Value): Value {

@@ -1,7 +1,7 @@
 /**
  * Predicts the API server's response to applying one manifest object, and how certain that is.
- * Invariant: `conflicts` excludes guesses from an unknown schema and paths at or above a placeholder. An excluded conflict turns "accepted"
- * into "undecided", never the reverse.
+ * Invariant: `conflicts` excludes guesses from an unknown schema and paths at or above a placeholder. An excluded
+ * conflict turns "accepted" into "undecided", never the reverse.
  */
 
 import { withoutLastApplied } from "../../apply/lastApplied.ts";
@@ -33,7 +33,12 @@ import { isEntryOfApplier, isSelfConflict, readLastAppliedObject } from "../owne
 import { describeStaleness, formatShortFieldPath } from "../wording/words.ts";
 import { applyClientSide, findAnnotationSizeError, getClientSideToolName } from "./clientSideApply.ts";
 import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
-import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath, isUnderPatchDirective } from "./schemaProblems.ts";
+import {
+  findFatalValidationErrors,
+  findMistypedPlaceholders,
+  getValidationErrorPath,
+  isUnderPatchDirective,
+} from "./schemaProblems.ts";
 import { getClusterLookupNamespace, getNormalizedSentObject, getSentObject } from "./sentObject.ts";
 
 export const placeholderOnlyCaveat = "it differs from the live object only in values that are set at apply time";
@@ -41,7 +46,9 @@ export const placeholderOnlyCaveat = "it differs from the live object only in va
 /** What the API server would do if the manifest were applied. */
 export interface Prediction {
   readonly verdict: "unchanged" | "changes" | "creates" | "conflict" | "refused" | "undecided";
-  /** One per path, in the server's order. After a schema error, these are the conflicts that appear once it is fixed. */
+  /**
+   * One per path, in the server's order. After a schema error, these are the conflicts that appear once it is fixed.
+   */
   readonly conflicts: readonly FieldConflict[];
   /** The API server's exact error message if it rejects the apply; otherwise undefined. */
   readonly serverMessage: string | undefined;
@@ -68,14 +75,18 @@ export interface FieldConflict {
 export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) => {
   const prediction = predictWithDeployerSteps(snapshot);
   if (prediction.verdict === "refused")
-    return { ...prediction, conflicts: findConflictsBehindErrors(dropRefusedFields(snapshot), listRefusedPaths(snapshot)) };
+    return {
+      ...prediction,
+      conflicts: findConflictsBehindErrors(dropRefusedFields(snapshot), listRefusedPaths(snapshot)),
+    };
   const invalidPaths = prediction.verdict === "undecided" ? findMistypedPlaceholders(snapshot) : [];
   const conflicts = findConflictsBehindErrors(dropManifestFields(snapshot, invalidPaths), invalidPaths);
   return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
 });
 
 const predictWithDeployerSteps = memoize(
-  (snapshot: Snapshot): Prediction => computePrediction(snapshot, getNormalizedSentObject(snapshot), getLiveWithAdoptedEntries),
+  (snapshot: Snapshot): Prediction =>
+    computePrediction(snapshot, getNormalizedSentObject(snapshot), getLiveWithAdoptedEntries),
 );
 
 /** Treats an object saved without managedFields as having none in the cluster either. */
@@ -98,12 +109,16 @@ function computePrediction(
 ): Prediction {
   const { applier, kind, live } = snapshot;
   if (live.state === "ownersUnknown") return createUndecidedPrediction("the saved object has no managedFields");
-  if (live.state !== "live" && live.state !== "absent") return createUndecidedPrediction("there is no live object to compare with");
+  if (live.state !== "live" && live.state !== "absent")
+    return createUndecidedPrediction("there is no live object to compare with");
   const stalenessReason = describeStaleness(live, snapshot.now);
   if (stalenessReason !== undefined) return createUndecidedPrediction(stalenessReason);
   if (!applier.decided && applier.isExempt) return createPrediction("unchanged");
   if (!applier.decided)
-    return refuseIfNamespaceUnavailable(snapshot, createUndecidedPrediction("the tool that applies this file is not known"));
+    return refuseIfNamespaceUnavailable(
+      snapshot,
+      createUndecidedPrediction("the tool that applies this file is not known"),
+    );
   const isPatch = applier.with !== "server-side";
   const annotationSizeError = isPatch ? findAnnotationSizeError(snapshot) : undefined;
   if (annotationSizeError !== undefined) return { ...createPrediction("refused"), serverMessage: annotationSizeError };
@@ -134,10 +149,15 @@ function computePrediction(
       };
       const schemaCaveats = listSchemaCaveats(snapshot);
       if (outcome.created)
-        return refuseIfNamespaceUnavailable(snapshot, { ...createPrediction("creates"), result, uncertain: schemaCaveats });
+        return refuseIfNamespaceUnavailable(snapshot, {
+          ...createPrediction("creates"),
+          result,
+          uncertain: schemaCaveats,
+        });
       if (outcome.unchanged || isUnchangedAfterDefaulting(snapshot, result))
         return { ...createPrediction("unchanged"), result, uncertain: schemaCaveats };
-      if (!differsOnlyInPlaceholders(snapshot, result)) return { ...createPrediction("changes"), result, uncertain: schemaCaveats };
+      if (!differsOnlyInPlaceholders(snapshot, result))
+        return { ...createPrediction("changes"), result, uncertain: schemaCaveats };
       return {
         ...createPrediction("undecided"),
         result,
@@ -157,15 +177,18 @@ function computePrediction(
         uncertain: listSchemaCaveats(snapshot),
       };
     case "conflict":
-      return { ...predictConflict(snapshot, outcome.conflicts, outcome.message, []), predictWithForce: outcome.predictWithForce };
+      return {
+        ...predictConflict(snapshot, outcome.conflicts, outcome.message, []),
+        predictWithForce: outcome.predictWithForce,
+      };
     case "undecided":
       return predictConflict(snapshot, outcome.conflicts, undefined, outcome.reasons);
   }
 }
 
 /**
- * Turns the prediction for a new object into a refusal if its namespace is missing or terminating. The server runs this admission check
- * last. Counterpart in Go: NamespaceLifecycle.
+ * Turns the prediction for a new object into a refusal if its namespace is missing or terminating. The server runs this
+ * admission check last. Counterpart in Go: NamespaceLifecycle.
  */
 function refuseIfNamespaceUnavailable(snapshot: Snapshot, prediction: Prediction): Prediction {
   const { namespaceProblem, live, object } = snapshot;
@@ -181,15 +204,16 @@ function refuseIfNamespaceUnavailable(snapshot: Snapshot, prediction: Prediction
 }
 
 /**
- * Whether the object is unchanged apart from managedFields. Defaults dropped by replacing an atomic list or map are restored, so they are
- * not a change.
+ * Whether the object is unchanged apart from managedFields. Defaults dropped by replacing an atomic list or map are
+ * restored, so they are not a change.
  */
 function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
   const { live } = snapshot;
   if (live.state !== "live") return false;
   const liveObject = withoutManagedFields(live.live.object);
   const objectAfter = withDefaults(snapshot, [], object, liveObject).value;
-  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace or a deployer's adoption may remove it.
+  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace or a deployer's adoption
+  // may remove it.
   const ignoresLastApplied =
     snapshot.policy?.managerAdoption?.includesLastAppliedOwners === true ||
     (snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with));
@@ -201,22 +225,33 @@ function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<
 /** Whether every change is at a placeholder that is substituted later. */
 function differsOnlyInPlaceholders(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
   const { live, object: manifest } = snapshot;
-  return live.state === "live" && containsPlaceholder(manifest) && listCertainChanges(snapshot, live.live, object).length === 0;
+  return (
+    live.state === "live" &&
+    containsPlaceholder(manifest) &&
+    listCertainChanges(snapshot, live.live, object).length === 0
+  );
 }
 
-/** The fields in which an applied object differs from the live one, except placeholders that may resolve to the live value. */
+/**
+ * The fields in which an applied object differs from the live one, except placeholders that may resolve to the live
+ * value.
+ */
 export function listCertainChanges(snapshot: Snapshot, live: LiveObject, appliedObject: Value): readonly FieldPath[] {
   const { kind, object } = snapshot;
   const liveObject = withoutManagedFields(live.object);
-  const { added, modified, removed } = compare(liveObject, withDefaults(snapshot, [], appliedObject, liveObject).value, kind.type);
+  const { added, modified, removed } = compare(
+    liveObject,
+    withDefaults(snapshot, [], appliedObject, liveObject).value,
+    kind.type,
+  );
   return [added, modified, removed]
     .flatMap((set) => [...iteratePaths(leaves(set))])
     .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
 }
 
 /**
- * The conflicts that will appear once the fields at `invalidPaths` are fixed or substituted. Until then, the server fails before it checks
- * ownership.
+ * The conflicts that will appear once the fields at `invalidPaths` are fixed or substituted. Until then, the server
+ * fails before it checks ownership.
  */
 function findConflictsBehindErrors(
   snapshotWithoutInvalid: Snapshot | undefined,
@@ -229,21 +264,24 @@ function findConflictsBehindErrors(
 }
 
 /**
- * Returns the snapshot without the fields that make the server reject the object before it checks ownership. Undefined if there are no such
- * fields, or if nothing else remains.
+ * Returns the snapshot without the fields that make the server reject the object before it checks ownership. Undefined
+ * if there are no such fields, or if nothing else remains.
  */
 export const dropRefusedFields: (snapshot: Snapshot) => Snapshot | undefined = memoize((snapshot) =>
   dropManifestFields(snapshot, listRefusedPaths(snapshot)),
 );
 
 function dropManifestFields(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot | undefined {
-  const value = paths.length === 0 ? null : withoutFields(snapshot.object.value, paths.map(widenMergeKeyToListItem), snapshot.kind.type);
+  const value =
+    paths.length === 0
+      ? null
+      : withoutFields(snapshot.object.value, paths.map(widenMergeKeyToListItem), snapshot.kind.type);
   return value === null ? undefined : { ...snapshot, object: { ...snapshot.object, value } };
 }
 
 /**
- * Maps the path of a merge key to the path of its list item, because an item cannot be sent without its key. Other paths are returned
- * unchanged.
+ * Maps the path of a merge key to the path of its list item, because an item cannot be sent without its key. Other
+ * paths are returned unchanged.
  */
 export function widenMergeKeyToListItem(path: FieldPath): FieldPath {
   return endsInMergeKey(path) ? path.slice(0, -1) : path;
@@ -267,7 +305,9 @@ export function withoutFields(value: Value, paths: readonly FieldPath[], type: S
   const parentPathsByKey = new Map(
     paths.filter(({ length }) => length > 1).map((path) => [printPath(path.slice(0, -1)), path.slice(0, -1)]),
   );
-  const emptiedPaths = [...parentPathsByKey.values()].filter((path) => valueAtPath(remainingValue, path, type) === null);
+  const emptiedPaths = [...parentPathsByKey.values()].filter(
+    (path) => valueAtPath(remainingValue, path, type) === null,
+  );
   return withoutFields(remainingValue, emptiedPaths, type);
 }
 
@@ -286,7 +326,8 @@ function predictConflict(
   const conflicts = groups.flatMap((group) => buildConflict(snapshot, group[0].path, group.map(toEntry)) ?? []);
   const caveats = [...reasons, ...listSchemaCaveats(snapshot)];
   const hasUncertainConflict = conflicts.length < groups.length;
-  if (hasUncertainConflict) caveats.push("values that are set at apply time, or lists of an unknown kind, may conflict");
+  if (hasUncertainConflict)
+    caveats.push("values that are set at apply time, or lists of an unknown kind, may conflict");
   return {
     verdict: conflicts.length > 0 ? "conflict" : "undecided",
     conflicts,
@@ -297,7 +338,11 @@ function predictConflict(
 }
 
 /** Builds the conflict with its values, or returns undefined if it is too uncertain to report. */
-function buildConflict(snapshot: Snapshot, path: FieldPath, managers: readonly ManagedFieldsEntry[]): FieldConflict | undefined {
+function buildConflict(
+  snapshot: Snapshot,
+  path: FieldPath,
+  managers: readonly ManagedFieldsEntry[],
+): FieldConflict | undefined {
   const { object, kind, live } = snapshot;
   const sentValue = valueAtPath(getNormalizedSentObject(snapshot), path, kind.type);
   const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
@@ -327,8 +372,9 @@ function createUndecidedPrediction(reason: string): Prediction {
 }
 
 /**
- * The fields that an apply silently takes from other managers. A forced apply takes those that would otherwise conflict, excluding the
- * applier's own entries. A client-side apply takes every field it changes. Empty if the apply is rejected.
+ * The fields that an apply silently takes from other managers. A forced apply takes those that would otherwise
+ * conflict, excluding the applier's own entries. A client-side apply takes every field it changes. Empty if the apply
+ * is rejected.
  */
 export const listOverwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) =>
   findOverwrittenFields(snapshot).filter((field) => !overwritesOnlyEmptyTemplates(snapshot, field)),
@@ -352,37 +398,61 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   if (live.state !== "live" || result === undefined) return [];
   // Compare display names too, because Argo CD writes RBAC roles under a second field manager name.
   const otherManagerEntries = live.live.managedFields.filter(
-    (entry) => !isEntryOfApplier(snapshot, entry) && getManagerDisplayName(entry, names) !== getClientSideToolName(applier, names),
+    (entry) =>
+      !isEntryOfApplier(snapshot, entry) &&
+      getManagerDisplayName(entry, names) !== getClientSideToolName(applier, names),
   );
   const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
   const overwrittenByPath = new Map<string, FieldConflict>();
-  for (const leaf of otherManagerEntries.length === 0 ? [] : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
+  for (const leaf of otherManagerEntries.length === 0
+    ? []
+    : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
     const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
     const path = findExistingPathPrefix(object.value, leaf, kind.type);
-    const [liveValue, storedValue] = [live.live.object, result.object].map((value) => valueAtPath(value, path, kind.type));
+    const [liveValue, storedValue] = [live.live.object, result.object].map((value) =>
+      valueAtPath(value, path, kind.type),
+    );
     // An empty string is not stored, but still overwrites the live value.
-    const sentValue = storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;
-    // A field that the manifest lacks is removed rather than overwritten, unless it is inside a list that the patch replaces as a whole.
+    const sentValue =
+      storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;
+    // A field that the manifest lacks is removed rather than overwritten, unless it is inside a list that the patch
+    // replaces as a whole.
     const isReplaced = path.length === leaf.length || (isList(sentValue) && !isListMergedByPatch(kind.type, path));
     if (managers.length === 0 || !isReplaced || mayResolveToLiveValue(object, path, kind.type, liveValue)) continue;
     if (
       liveValue === undefined ||
       sentValue === undefined ||
-      onlyAddsNewKeys(liveValue, sentValue, valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type)) ||
+      onlyAddsNewKeys(
+        liveValue,
+        sentValue,
+        valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type),
+      ) ||
       findNotationDifferences(snapshot, path, liveValue, sentValue)
     )
       continue;
     const owners = [...new Set([...(overwrittenByPath.get(printPath(path))?.managers ?? []), ...managers])];
-    overwrittenByPath.set(printPath(path), { path, managers: owners, live: liveValue, sent: sentValue, certainty: { kind: "certain" } });
+    overwrittenByPath.set(printPath(path), {
+      path,
+      managers: owners,
+      live: liveValue,
+      sent: sentValue,
+      certainty: { kind: "certain" },
+    });
   }
   return [...overwrittenByPath.values()];
 }
 
-/** Only adding keys to a map takes nothing from other managers, unless the last apply had them too: then they were removed since. */
+/**
+ * Only adding keys to a map takes nothing from other managers, unless the last apply had them too: then they were
+ * removed since.
+ */
 function onlyAddsNewKeys(valueBefore: Value, valueAfter: Value, lastApplied: Value | undefined): boolean {
   if (!isMap(valueBefore) || !isMap(valueAfter)) return false;
   const keepsAllEntries = [...valueBefore].every(([key, value]) => equalValues(value, valueAfter.get(key) ?? null));
-  return keepsAllEntries && [...valueAfter.keys()].every((key) => valueBefore.has(key) || valueAt(lastApplied, key) === undefined);
+  return (
+    keepsAllEntries &&
+    [...valueAfter.keys()].every((key) => valueBefore.has(key) || valueAt(lastApplied, key) === undefined)
+  );
 }
 
 /** A field that causes a conflict or is silently taken from other managers. */
@@ -407,6 +477,9 @@ const indexContestedFields = memoize((snapshot: Snapshot): ReadonlyMap<string, C
   const overwrittenFields = listOverwrittenFields(snapshot).map((conflict) => ({ conflict, taken: true }));
   const conflictingFields = predict(snapshot).conflicts.map((conflict) => ({ conflict, taken: false }));
   return new Map(
-    [...overwrittenFields, ...conflictingFields].map((contestedField) => [printPath(contestedField.conflict.path), contestedField]),
+    [...overwrittenFields, ...conflictingFields].map((contestedField) => [
+      printPath(contestedField.conflict.path),
+      contestedField,
+    ]),
   );
 });

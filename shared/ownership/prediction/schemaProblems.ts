@@ -1,7 +1,7 @@
 /**
  * Finds schema violations, which the API server rejects regardless of ownership, and suggests the intended field.
- * Invariant: nothing is reported outside the metadata of a kind without a schema, at or above a placeholder, or for strategic merge directives (`$patch`) and test
- * assertion keys (`(replicas > 1)`).
+ * Invariant: nothing is reported outside the metadata of a kind without a schema, at or above a placeholder, or for
+ * strategic merge directives (`$patch`) and test assertion keys (`(replicas > 1)`).
  */
 
 import { findUnparsableValues } from "../../apply/goValues.ts";
@@ -21,7 +21,9 @@ import type { Snapshot } from "../model/snapshot.ts";
 import { findMostSimilarName } from "../wording/nearestName.ts";
 
 /** A schema violation, or a value that a built-in type cannot parse, such as the quantity `1GiB`. */
-export type SchemaProblem = ValidationError | (ValidationProblem & { readonly kind: "unreadable"; readonly item?: undefined });
+export type SchemaProblem =
+  | ValidationError
+  | (ValidationProblem & { readonly kind: "unreadable"; readonly item?: undefined });
 
 /** All schema violations up to a limit, including those after the one at which the server stops. Memoized. */
 export const findValidationErrors: (snapshot: Snapshot) => readonly SchemaProblem[] = memoize((snapshot) =>
@@ -53,11 +55,16 @@ const validateWithPlaceholders = memoize((snapshot: Snapshot): readonly SchemaPr
     ...listValidationErrors(sentObject, type),
     ...unparsableValues.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
   ];
-  return problems.slice(0, maxValidationErrors).filter((validationError) => !isUnderPatchDirective(validationError.path));
+  return problems
+    .slice(0, maxValidationErrors)
+    .filter((validationError) => !isUnderPatchDirective(validationError.path));
 });
 
 /** Without a schema, only an object's metadata has a known type: the same as in any built-in kind. */
-export function selectTypedPart({ kind }: Pick<Snapshot, "kind">, value: Value): { readonly value: Value; readonly type: SchemaType } {
+export function selectTypedPart(
+  { kind }: Pick<Snapshot, "kind">,
+  value: Value,
+): { readonly value: Value; readonly type: SchemaType } {
   if (kind.schemaSource !== "deduced") return { value, type: kind.type };
   return {
     value: new Map([["metadata", valueAt(value, "metadata") ?? null]]),
@@ -65,12 +72,17 @@ export function selectTypedPart({ kind }: Pick<Snapshot, "kind">, value: Value):
   };
 }
 
-/** The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are dropped. */
+/**
+ * The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are
+ * dropped.
+ */
 export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
   const problems = findValidationErrors(snapshot);
-  if (isServerSideOrUnknownApplier(snapshot)) return problems.filter((problem) => !isDroppedByGoType(snapshot, problem));
+  if (isServerSideOrUnknownApplier(snapshot))
+    return problems.filter((problem) => !isDroppedByGoType(snapshot, problem));
   return problems.filter(
-    ({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknownFields(snapshot)),
+    ({ kind }) =>
+      kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknownFields(snapshot)),
   );
 }
 
@@ -79,20 +91,26 @@ export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaPr
  * validation.
  */
 export function dropsUnknownFields({ applier, policy }: Pick<Snapshot, "applier" | "policy">): boolean {
-  return applier.decided && (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true));
+  return (
+    applier.decided &&
+    (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true))
+  );
 }
 
 /**
- * Whether an unknown field never reaches the server, because the deployer first converts the object to its Go type. An object that cannot
- * be converted is sent as it is. Counterpart in Go: `UnstructuredListWithScheme` of Flux's pkg/ssa.
+ * Whether an unknown field never reaches the server, because the deployer first converts the object to its Go type. An
+ * object that cannot be converted is sent as it is. Counterpart in Go: `UnstructuredListWithScheme` of Flux's pkg/ssa.
  */
 export function isDroppedByGoType(snapshot: Snapshot, { kind, path }: SchemaProblem): boolean {
   const { policy, object } = snapshot;
-  if (kind !== "undeclared" || policy?.roundTripsThroughGoTypes !== true || kindsSentAsWritten.includes(object.kind)) return false;
+  if (kind !== "undeclared" || policy?.roundTripsThroughGoTypes !== true || kindsSentAsWritten.includes(object.kind))
+    return false;
   const bundledType = findBundledKind(object.apiVersion, object.kind)?.type;
   // The deployer keeps a field of a newer Kubernetes, and an older server then refuses it.
   if (bundledType === undefined || typeAtPath(bundledType, path) !== undefined) return false;
-  return findValidationErrors(snapshot).every((problem) => problem.kind !== "wrongType" && problem.kind !== "unreadable");
+  return findValidationErrors(snapshot).every(
+    (problem) => problem.kind !== "wrongType" && problem.kind !== "unreadable",
+  );
 }
 
 const kindsSentAsWritten: readonly string[] = ["Role", "ClusterRole", "CustomResourceDefinition", "APIService"];
@@ -100,7 +118,10 @@ const kindsSentAsWritten: readonly string[] = ["Role", "ClusterRole", "CustomRes
 /** The number of errors is limited because locating each one takes time linear in the size of its map or list. */
 const maxValidationErrors = 100;
 
-/** Whether a path has a key such as `$patch`, or an expression of a test assertion. Such a file is rarely applied as it is. */
+/**
+ * Whether a path has a key such as `$patch`, or an expression of a test assertion. Such a file is rarely applied as it
+ * is.
+ */
 export function isUnderPatchDirective(path: FieldPath): boolean {
   return path.some((element) => element.kind === "field" && /^[$(]/.test(element.name));
 }
@@ -111,8 +132,9 @@ export function getValidationErrorPath({ path, item }: SchemaProblem): FieldPath
 }
 
 /**
- * The severity and certainty of a schema violation. The target cluster's schema is authoritative. Any other schema may lack fields that the
- * cluster has, so an unknown field is only a warning; types and merge keys do not change in newer versions.
+ * The severity and certainty of a schema violation. The target cluster's schema is authoritative. Any other schema may
+ * lack fields that the cluster has, so an unknown field is only a warning; types and merge keys do not change in newer
+ * versions.
  */
 export function getSchemaErrorCertainty(
   { kind }: Snapshot,
@@ -126,14 +148,21 @@ export function getSchemaErrorCertainty(
   };
 }
 
-/** Words a schema violation with its severity and certainty. The detail names the schema's source if it may differ from the server's. */
+/**
+ * Words a schema violation with its severity and certainty. The detail names the schema's source if it may differ from
+ * the server's.
+ */
 export function qualifyBySchema(
   snapshot: Snapshot,
   errorKind: SchemaProblem["kind"],
   detail: string,
 ): Pick<Finding, "severity" | "certainty" | "detail"> {
   const { severity, certainty } = getSchemaErrorCertainty(snapshot, errorKind);
-  return { severity, certainty, detail: certainty.kind === "certain" ? detail : `${detail} (by ${nameSchemaSource(snapshot)})` };
+  return {
+    severity,
+    certainty,
+    detail: certainty.kind === "certain" ? detail : `${detail} (by ${nameSchemaSource(snapshot)})`,
+  };
 }
 
 function nameSchemaSource({ kind }: Pick<Snapshot, "kind">): string {
@@ -141,8 +170,8 @@ function nameSchemaSource({ kind }: Pick<Snapshot, "kind">): string {
 }
 
 /**
- * Whether the applier is server-side or unknown, so that the server validates the whole object as sent. Client-side kubectl and Helm 3 send
- * patches instead, in which the server accepts duplicate items.
+ * Whether the applier is server-side or unknown, so that the server validates the whole object as sent. Client-side
+ * kubectl and Helm 3 send patches instead, in which the server accepts duplicate items.
  */
 export function isServerSideOrUnknownApplier({ applier }: Snapshot): boolean {
   return !applier.decided || applier.with === "server-side";
@@ -164,7 +193,8 @@ export function suggestFieldName({ object, kind }: Snapshot, path: FieldPath): s
 export function listIntendedPathsOfTypos(snapshot: Snapshot): readonly FieldPath[] {
   return findValidationErrors(snapshot).flatMap((problem) => {
     const { kind, path } = problem;
-    const intendedName = kind === "undeclared" && !isDroppedByGoType(snapshot, problem) ? suggestFieldName(snapshot, path) : undefined;
+    const intendedName =
+      kind === "undeclared" && !isDroppedByGoType(snapshot, problem) ? suggestFieldName(snapshot, path) : undefined;
     return intendedName === undefined ? [] : [[...path.slice(0, -1), field(intendedName)]];
   });
 }

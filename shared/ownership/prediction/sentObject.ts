@@ -1,7 +1,9 @@
 /**
- * Builds the request body: the manifest plus the fields that the applier adds. These are the namespace of the context, a deployer's
- * own labels and annotations, and the defaults that Flux's library writes into objects whose type it knows.
- * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live object has.
+ * Builds the request body: the manifest plus the fields that the applier adds. These are the namespace of the context,
+ * a deployer's own labels and annotations, and the defaults that Flux's library writes into objects whose type it
+ * knows.
+ * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live
+ * object has.
  */
 
 import { normalizeAsGoClientSends } from "../../apply/asStored.ts";
@@ -10,7 +12,15 @@ import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { stripMeta } from "../../apply/stripMeta.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
-import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import {
+  childAt,
+  difference,
+  fieldSetFromPaths,
+  hasAtOrBelow,
+  isEmpty,
+  iteratePaths,
+  leaves,
+} from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -32,9 +42,12 @@ import { findValidationErrors, isDroppedByGoType } from "./schemaProblems.ts";
 /** The manifest object plus the fields that the deployer adds. Memoized. */
 export const getSentObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const { applier, live, policy } = snapshot;
-  const droppedPaths = findValidationErrors(snapshot).flatMap((problem) => (isDroppedByGoType(snapshot, problem) ? [problem.path] : []));
+  const droppedPaths = findValidationErrors(snapshot).flatMap((problem) =>
+    isDroppedByGoType(snapshot, problem) ? [problem.path] : [],
+  );
   let sentObject = removeFieldsAt(withResolvedNamespace(snapshot), droppedPaths, snapshot.kind.type);
-  for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNestedValue(sentObject, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.trackingLabels ?? [])
+    sentObject = setNestedValue(sentObject, ["metadata", "labels", key], value);
   for (const [key, value] of policy?.initialTrackingAnnotations ?? [])
     sentObject = setNestedValue(sentObject, ["metadata", "annotations", key], value);
   for (const { section, key, value } of listHelmReleaseMetadata(snapshot))
@@ -63,10 +76,15 @@ export const getNormalizedSentObject: (snapshot: Snapshot) => Value = memoize((s
   if (!isNormalizedByDeployer(snapshot)) return sentObject;
   const normalizedObject = normalizeAsGoClientSends(convertMaskedStringData(sentObject), snapshot.kind.type);
   const portsPath = portsPathsByKind.get(snapshot.object.kind);
-  return portsPath === undefined ? normalizedObject : addResetTargetPorts(snapshot, addPortProtocols(normalizedObject, portsPath));
+  return portsPath === undefined
+    ? normalizedObject
+    : addResetTargetPorts(snapshot, addPortProtocols(normalizedObject, portsPath));
 });
 
-/** A Service port's Go type cannot omit `targetPort`, so Flux sends a zero, which resets another live target to the port's own number. */
+/**
+ * A Service port's Go type cannot omit `targetPort`, so Flux sends a zero, which resets another live target to the
+ * port's own number.
+ */
 function addResetTargetPorts({ object, live, kind }: Snapshot, sentObject: Value): Value {
   if (object.kind !== "Service" || live.state !== "live") return sentObject;
   const portsPath = fieldPath("spec", "ports");
@@ -74,10 +92,13 @@ function addResetTargetPorts({ object, live, kind }: Snapshot, sentObject: Value
   const ports = children.map(({ element, value: port }) => {
     const number = valueAt(port, "port") ?? null;
     const liveTarget = valueAtPath(live.live.object, [...portsPath, element, field("targetPort")], kind.type);
-    const isReset = isMap(port) && !port.has("targetPort") && liveTarget !== undefined && !equalValues(liveTarget, number);
+    const isReset =
+      isMap(port) && !port.has("targetPort") && liveTarget !== undefined && !equalValues(liveTarget, number);
     return isReset ? new Map(port).set("targetPort", number) : port;
   });
-  return ports.some((port, index) => port !== children[index]?.value) ? setNestedValue(sentObject, ["spec", "ports"], ports) : sentObject;
+  return ports.some((port, index) => port !== children[index]?.value)
+    ? setNestedValue(sentObject, ["spec", "ports"], ports)
+    : sentObject;
 }
 
 const podPortsPath = ["spec", "containers", "ports"];
@@ -103,14 +124,17 @@ function addPortProtocols(value: Value, path: readonly string[]): Value {
 }
 
 /**
- * Whether the deployer converts the object to its Go type and back before sending it, as Flux does for built-in kinds. The conversion adds
- * defaults and empty maps.
+ * Whether the deployer converts the object to its Go type and back before sending it, as Flux does for built-in kinds.
+ * The conversion adds defaults and empty maps.
  */
 export function isNormalizedByDeployer({ policy, object }: Snapshot): boolean {
   return policy?.roundTripsThroughGoTypes === true && isBuiltInKind(object);
 }
 
-/** The namespace in which the live object was looked up in the cluster; undefined if it is unknown or the object was read from a file. */
+/**
+ * The namespace in which the live object was looked up in the cluster; undefined if it is unknown or the object was
+ * read from a file.
+ */
 export function getClusterLookupNamespace(source: LiveSource): string | undefined {
   return source.from === "cluster" ? source.namespace : undefined;
 }
@@ -130,7 +154,9 @@ function withResolvedNamespace(snapshot: Snapshot): Value {
       : live.state === "absent"
         ? getClusterLookupNamespace(live.source)
         : undefined;
-  return namespace === undefined ? manifest : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
+  return namespace === undefined
+    ? manifest
+    : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
 }
 
 /** Adds the tracking labels and annotations that the deployer set before, with their previous values. */
@@ -152,7 +178,8 @@ export function addTrackingMetadata(
       )
         continue;
       const value = valueAt(liveObject, "metadata", section, ownedKey.name);
-      if (value === undefined || valueAt(objectWithTracking, "metadata", section, ownedKey.name) !== undefined) continue;
+      if (value === undefined || valueAt(objectWithTracking, "metadata", section, ownedKey.name) !== undefined)
+        continue;
       objectWithTracking = setNestedValue(objectWithTracking, ["metadata", section, ownedKey.name], value);
     }
   }
@@ -187,13 +214,18 @@ function addDefaultsOwnedByApplier(
     buildObjectWithValueAt(path, isList(valueAtPath(live, path, type)) ? [] : new Map()),
   );
   const [mergedAdditions] = mergePairwise(
-    isEmpty(defaultedFields) ? emptyValueObjects : [extractItems(live, defaultedFields, type, true), ...emptyValueObjects],
+    isEmpty(defaultedFields)
+      ? emptyValueObjects
+      : [extractItems(live, defaultedFields, type, true), ...emptyValueObjects],
     type,
   );
   return mergedAdditions === undefined ? object : mergeValidatedValues(mergedAdditions, object, type);
 }
 
-/** A default that copies a sibling needs that sibling: `serviceAccountName` and its deprecated alias would otherwise keep each other. */
+/**
+ * A default that copies a sibling needs that sibling: `serviceAccountName` and its deprecated alias would otherwise
+ * keep each other.
+ */
 function isDefaultOfSentObject(snapshot: Snapshot, sentObject: Value, path: FieldPath): boolean {
   if (compareLiveValueWithDefault(snapshot, path) !== "default") return false;
   const fieldDefault = findDefaultOfLiveField(snapshot, path);
@@ -201,7 +233,10 @@ function isDefaultOfSentObject(snapshot: Snapshot, sentObject: Value, path: Fiel
   return valueAtPath(sentObject, [...path.slice(0, -1), field(fieldDefault.from)], snapshot.kind.type) !== undefined;
 }
 
-/** Merges objects into a list of at most one. They are merged in pairs, because merging them one by one would take quadratic time. */
+/**
+ * Merges objects into a list of at most one. They are merged in pairs, because merging them one by one would take
+ * quadratic time.
+ */
 function mergePairwise(objects: readonly Value[], type: SchemaType): readonly Value[] {
   if (objects.length < 2) return objects;
   const mergedPairs = objects.flatMap((object, i) =>

@@ -1,6 +1,6 @@
 /**
- * Makes findings and outcomes less certain if they involve a field whose rendered value depends on an input that is only available at apply
- * time.
+ * Makes findings and outcomes less certain if they involve a field whose rendered value depends on an input that is
+ * only available at apply time.
  */
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
@@ -23,32 +23,39 @@ type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 /** The name of the unknown input that a field, or its absence, depends on. */
 export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): string | undefined {
   const { unknownInputs: inputs, crdOnUpgrade } = snapshot.renderFacts ?? {};
-  if (crdOnUpgrade === "replace" && findValidationErrors(snapshot).some((error) => equalPaths(getValidationErrorPath(error), path)))
+  if (
+    crdOnUpgrade === "replace" &&
+    findValidationErrors(snapshot).some((error) => equalPaths(getValidationErrorPath(error), path))
+  )
     return "the CRD that the upgrade installs first";
   if (inputs === undefined) return undefined;
   const { pointer, exists } = findNearestJsonPointer(snapshot, path);
   const isWithin = (innerPointer: string, outerPointer: string): boolean =>
     innerPointer === outerPointer || innerPointer.startsWith(`${outerPointer}/`);
   // If a list item's name depends on an unknown input, that item may turn out to be the missing one.
-  const mayAddMissingItem = (field: string): boolean => /^\/\d+\/name$/.test(field.slice(pointer.length)) && isWithin(field, pointer);
+  const mayAddMissingItem = (field: string): boolean =>
+    /^\/\d+\/name$/.test(field.slice(pointer.length)) && isWithin(field, pointer);
   // A simulated base was rendered without a digest too.
   return inputs
     .filter(({ name }) => name !== chartDigestInputName || !isSimulated(snapshot.live))
     .find(
       ({ fields, incomplete }) =>
-        fields.some((field) => isWithin(pointer, field) || (exists ? isWithin(field, pointer) : mayAddMissingItem(field))) ||
-        incomplete.some((field) => (exists ? isWithin(field, pointer) : field === pointer)),
+        fields.some(
+          (field) => isWithin(pointer, field) || (exists ? isWithin(field, pointer) : mayAddMissingItem(field)),
+        ) || incomplete.some((field) => (exists ? isWithin(field, pointer) : field === pointer)),
     )?.name;
 }
 
 /**
- * Finds a key that the chart may require the live Secret to have, but that it lacks. For a Secret that does not exist yet, only keys that
- * no chart value supplies count.
+ * Finds a key that the chart may require the live Secret to have, but that it lacks. For a Secret that does not exist
+ * yet, only keys that no chart value supplies count.
  */
 export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): string | undefined {
   const requiredKeys = renderFacts?.unknownInputs?.flatMap(({ requiredSecretKeys = [] }) => requiredSecretKeys) ?? [];
   if (live.state === "absent") return requiredKeys.find(({ isGenerated }) => isGenerated)?.key;
-  return live.state === "live" ? requiredKeys.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key : undefined;
+  return live.state === "live"
+    ? requiredKeys.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key
+    : undefined;
 }
 
 /** Lists the fields whose live value the apply replaces with a random one, whatever the other unknown inputs are. */
@@ -57,12 +64,15 @@ export function listRegeneratedFields(snapshot: Snapshot): readonly FieldPath[] 
   if (liveObject === undefined) return [];
   // An ignore rule that only hides the difference does not keep the value.
   const isReplaced = (livePath: FieldPath): boolean =>
-    valueAtPath(liveObject, livePath, snapshot.kind.type) !== undefined && findIgnoredField(snapshot, livePath)?.isApplied !== false;
+    valueAtPath(liveObject, livePath, snapshot.kind.type) !== undefined &&
+    findIgnoredField(snapshot, livePath)?.isApplied !== false;
   return listRandomFields(snapshot).flatMap(({ path, livePath }) => (isReplaced(livePath) ? [path] : []));
 }
 
 /** Lists the fields that each rendering gives another value, with the path at which the server stores them. */
-export function listRandomFields(snapshot: Snapshot): readonly { readonly path: FieldPath; readonly livePath: FieldPath }[] {
+export function listRandomFields(
+  snapshot: Snapshot,
+): readonly { readonly path: FieldPath; readonly livePath: FieldPath }[] {
   const { renderFacts, object, kind } = snapshot;
   if (!renderFacts?.unknownInputs?.some(({ name }) => name === randomInputName)) return [];
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))]
@@ -74,13 +84,21 @@ export function listRandomFields(snapshot: Snapshot): readonly { readonly path: 
 }
 
 /** The JSON pointer of a field, or of its nearest ancestor that the object has. */
-function findNearestJsonPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonly pointer: string; readonly exists: boolean } {
+function findNearestJsonPointer(
+  { object, kind }: Snapshot,
+  livePath: FieldPath,
+): { readonly pointer: string; readonly exists: boolean } {
   // The server moves a Secret's stringData into data.
   const stringDataPath = [...fieldPath("stringData"), ...livePath.slice(1)];
-  const isSecretDataKey = object.kind === "Secret" && livePath.length === 2 && equalPaths(livePath.slice(0, 1), fieldPath("data"));
-  const path = isSecretDataKey && valueAtPath(object.value, stringDataPath, kind.type) !== undefined ? stringDataPath : livePath;
+  const isSecretDataKey =
+    object.kind === "Secret" && livePath.length === 2 && equalPaths(livePath.slice(0, 1), fieldPath("data"));
+  const path =
+    isSecretDataKey && valueAtPath(object.value, stringDataPath, kind.type) !== undefined ? stringDataPath : livePath;
   const existingPath = findExistingPathPrefix(object.value, path, kind.type);
-  return { pointer: toJsonPointer(toKeyPath(object.value, existingPath, kind.type) ?? []), exists: existingPath.length === path.length };
+  return {
+    pointer: toJsonPointer(toKeyPath(object.value, existingPath, kind.type) ?? []),
+    exists: existingPath.length === path.length,
+  };
 }
 
 const uncertainVerdictByCertain: Partial<Record<FindingVerdict, FindingVerdict>> = {
@@ -90,17 +108,17 @@ const uncertainVerdictByCertain: Partial<Record<FindingVerdict, FindingVerdict>>
 };
 
 /**
- * Lowers a finding to at most a warning if its field depends on an unknown input. Drops the finding if the field is absent and the input
- * may add it.
+ * Lowers a finding to at most a warning if its field depends on an unknown input. Drops the finding if the field is
+ * absent and the input may add it.
  */
-export function softenFindingForUnknownInputs<F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>>(
-  snapshot: Snapshot,
-  finding: F,
-  defaultSeverity: SeverityOrOff,
-): F | undefined {
+export function softenFindingForUnknownInputs<
+  F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>,
+>(snapshot: Snapshot, finding: F, defaultSeverity: SeverityOrOff): F | undefined {
   const input = "isAboutUnknownInput" in finding ? undefined : findUnknownInputAffecting(snapshot, finding.path);
-  if (input === undefined || snapshot.renderFacts?.rejections?.some(({ message }) => message === finding.detail)) return finding;
-  if (!findNearestJsonPointer(snapshot, finding.path).exists && !dependsWhollyOnUnknownInput(snapshot)) return undefined;
+  if (input === undefined || snapshot.renderFacts?.rejections?.some(({ message }) => message === finding.detail))
+    return finding;
+  if (!findNearestJsonPointer(snapshot, finding.path).exists && !dependsWhollyOnUnknownInput(snapshot))
+    return undefined;
   return {
     ...finding,
     verdict: uncertainVerdictByCertain[finding.verdict] ?? finding.verdict,
@@ -115,10 +133,14 @@ function dependsWhollyOnUnknownInput({ renderFacts }: Snapshot): boolean {
 }
 
 /**
- * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs, or if it is "unchanged" and a field depends
- * on a volatile one. `findRefusedPaths` lists the fields that the server rejects.
+ * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs, or if it is "unchanged"
+ * and a field depends on a volatile one. `findRefusedPaths` lists the fields that the server rejects.
  */
-export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outcome, findRefusedPaths: () => readonly FieldPath[]): Outcome {
+export function softenOutcomeForUnknownInputs(
+  snapshot: Snapshot,
+  outcome: Outcome,
+  findRefusedPaths: () => readonly FieldPath[],
+): Outcome {
   if (snapshot.renderFacts === undefined) return outcome;
   const { unknownInputs = [], rejections } = snapshot.renderFacts;
   if (rejections !== undefined) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
@@ -130,17 +152,21 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
   const inputDecidingExistence = unknownInputs.find(({ decidesExistence }) => decidesExistence);
   const volatileInput = unknownInputs.find(({ isVolatile }) => isVolatile);
   function qualifyUnchanged(): Outcome {
-    if (inputDecidingExistence) return createUndecidedOutcome(`whether it is kept depends on ${inputDecidingExistence.name}`);
+    if (inputDecidingExistence)
+      return createUndecidedOutcome(`whether it is kept depends on ${inputDecidingExistence.name}`);
     if (volatileInput) return createUndecidedOutcome(`whether it changes depends on ${volatileInput.name}`);
     return { ...outcome, verdict: "unchanged" };
   }
   if (outcome.verdict === "unchanged") return qualifyUnchanged();
-  const isPlainChange = outcome.verdict === "changes" || (outcome.uncertain.length === 1 && outcome.uncertain[0] === placeholderOnlyCaveat);
+  const isPlainChange =
+    outcome.verdict === "changes" || (outcome.uncertain.length === 1 && outcome.uncertain[0] === placeholderOnlyCaveat);
   if (isPlainChange && !valueAt(snapshot.object.value, "immutable") && listRegeneratedFields(snapshot).length > 0)
     return { verdict: "changes", serverMessage: undefined, uncertain: [] };
   if (outcome.verdict === "undecided") {
     const [input] = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs : [];
-    return input ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] } : outcome;
+    return input
+      ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] }
+      : outcome;
   }
   const paths =
     outcome.verdict === "changes"
@@ -150,7 +176,9 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
   const [firstPath] = paths;
   if (firstPath === undefined) {
     const wholeObjectInput = unknownInputs.find(({ fields }) => fields.includes(""));
-    return wholeObjectInput === undefined ? outcome : createUndecidedOutcome(`the object depends on ${wholeObjectInput.name}`);
+    return wholeObjectInput === undefined
+      ? outcome
+      : createUndecidedOutcome(`the object depends on ${wholeObjectInput.name}`);
   }
   if (inputNames.includes(undefined))
     return inputNames.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
@@ -161,7 +189,10 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
   return createUndecidedOutcome(`${formatShortFieldPath(firstPath)} depends on ${inputNames[0]}`);
 }
 
-/** Lists the fields that the apply changes, except placeholders that may resolve to the live value, and kubectl's copy of the manifest. */
+/**
+ * Lists the fields that the apply changes, except placeholders that may resolve to the live value, and kubectl's copy
+ * of the manifest.
+ */
 function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
   const { live } = snapshot;
   const { result } = predict(snapshot);
@@ -169,7 +200,10 @@ function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
   return listCertainChanges(snapshot, live.live, result.object).filter((path) => !equalPaths(path, lastAppliedPath));
 }
 
-/** Whether the live value has the cluster's version without its patch number, and so shows what the deployer passes to Helm. */
+/**
+ * Whether the live value has the cluster's version without its patch number, and so shows what the deployer passes to
+ * Helm.
+ */
 function differsOnlyByKubePatch(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, object, kind } = snapshot;
   const value = valueAtPath(object.value, path, kind.type);
@@ -183,10 +217,17 @@ function differsOnlyByKubePatch(snapshot: Snapshot, path: FieldPath): boolean {
 function hasOtherFluxVersion(snapshot: Snapshot, path: FieldPath): boolean {
   const liveValue = valueAtPath(getUpToDateLiveObject(snapshot.live) ?? null, path, snapshot.kind.type);
   const hasDigest = typeof liveValue === "string" && /[+_][0-9a-f]{12}$/.test(liveValue);
-  return hasDigest && findUnknownInputAffecting(snapshot, path) === chartDigestInputName && !differsOnlyByFluxVersionSuffix(snapshot, path);
+  return (
+    hasDigest &&
+    findUnknownInputAffecting(snapshot, path) === chartDigestInputName &&
+    !differsOnlyByFluxVersionSuffix(snapshot, path)
+  );
 }
 
-/** Whether the live value is the rendered chart version plus the digest or generation that Flux appends. Labels have `_` for the `+`. */
+/**
+ * Whether the live value is the rendered chart version plus the digest or generation that Flux appends. Labels have `_`
+ * for the `+`.
+ */
 function differsOnlyByFluxVersionSuffix({ live, object, kind }: Snapshot, path: FieldPath): boolean {
   const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   return (

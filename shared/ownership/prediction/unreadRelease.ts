@@ -16,13 +16,14 @@ import { listOwnedPathsNotInManifest } from "./completeness.ts";
 import { findDroppedFields, predictObjectAfterApply } from "./fields/droppedFields.ts";
 
 function isInUnreadRelease({ applier, live, policy, released }: Snapshot): boolean {
-  if (!applier.decided || released !== undefined || (applier.with !== "helm3" && policy?.release === undefined)) return false;
+  if (!applier.decided || released !== undefined || (applier.with !== "helm3" && policy?.release === undefined))
+    return false;
   return readReleaseAnnotations(getUpToDateLiveObject(live)) !== undefined;
 }
 
 /**
- * Whether the fields that a client-side upgrade seems to remove may stay. They are estimated from Helm's managedFields entry, which also has
- * what a failed upgrade set, while Helm removes only what the last deployed revision had.
+ * Whether the fields that a client-side upgrade seems to remove may stay. They are estimated from Helm's managedFields
+ * entry, which also has what a failed upgrade set, while Helm removes only what the last deployed revision had.
  */
 export function mayKeepEstimatedRemovals(snapshot: Snapshot): boolean {
   const { applier, live, releaseHistory } = snapshot;
@@ -31,8 +32,9 @@ export function mayKeepEstimatedRemovals(snapshot: Snapshot): boolean {
 }
 
 /**
- * The fields of other managers that a client-side upgrade deletes if the last release had them. Whoever changes a value takes it out of
- * Helm's entry. Controllers mostly write fields of their own, so theirs count only while the chart changes the object.
+ * The fields of other managers that a client-side upgrade deletes if the last release had them. Whoever changes a value
+ * takes it out of Helm's entry. Controllers mostly write fields of their own, so theirs count only while the chart
+ * changes the object.
  */
 export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean): readonly FieldPath[] {
   const { applier, live, kind } = snapshot;
@@ -41,7 +43,9 @@ export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean)
   const mayHaveTakenFields = (entry: ManagedFieldsEntry): boolean => {
     const role = getManagerRole(snapshot, entry);
     return (
-      entry.subresource === "" && role !== "own" && (role !== "controller" || (isChanged && getManagerTool(entry.manager) !== "kubernetes"))
+      entry.subresource === "" &&
+      role !== "own" &&
+      (role !== "controller" || (isChanged && getManagerTool(entry.manager) !== "kubernetes"))
     );
   };
   const knownRemovals = findDroppedFields(snapshot).removed.map(({ path }) => path);
@@ -65,12 +69,19 @@ const neverRenderedPaths: readonly FieldPath[] = [
   fieldPath("spec", "template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"),
 ];
 
-/** The API version at which Helm last wrote the object, if the cluster no longer serves it. A release that still names it cannot be upgraded. */
+/**
+ * The API version at which Helm last wrote the object, if the cluster no longer serves it. A release that still names
+ * it cannot be upgraded.
+ */
 export function findUnservedVersionOfRelease(snapshot: Snapshot): string | undefined {
   const { live, kind, object } = snapshot;
   if (live.state !== "live" || !isInUnreadRelease(snapshot)) return undefined;
-  const versions = live.live.managedFields.flatMap(({ manager, apiVersion }) => (isHelmManager(manager) ? apiVersion : []));
+  const versions = live.live.managedFields.flatMap(({ manager, apiVersion }) =>
+    isHelmManager(manager) ? apiVersion : [],
+  );
   const isUnserved = (apiVersion: string): boolean =>
-    isBuiltInKind(object) ? findBundledKind(apiVersion, object.kind) === undefined : kind.served?.includes(apiVersion) === false;
+    isBuiltInKind(object)
+      ? findBundledKind(apiVersion, object.kind) === undefined
+      : kind.served?.includes(apiVersion) === false;
   return versions.includes(object.apiVersion) ? undefined : versions.find(isUnserved);
 }

@@ -23,8 +23,8 @@ import { type Prediction, predictWithoutDeployerSteps } from "./predict.ts";
 /** One difference between the server's response and the prediction. */
 export type DryRunDifference =
   /**
-   * Added by the server: `defaulted`, `admitted` (by admission), `filledIn` (by either). `canonical`: an equivalent notation. `reset`: this
-   * endpoint does not write the field. `changed`: modified by admission or conversion.
+   * Added by the server: `defaulted`, `admitted` (by admission), `filledIn` (by either). `canonical`: an equivalent
+   * notation. `reset`: this endpoint does not write the field. `changed`: modified by admission or conversion.
    */
   | {
       readonly cause: "defaulted" | "admitted" | "filledIn" | "canonical" | "reset" | "changed";
@@ -38,8 +38,8 @@ export type DryRunDifference =
 
 export interface DryRunVerification {
   /**
-   * `decided`: the prediction was undecided, so only the dry run gives an answer. The outcome is `agrees` even if there are expected
-   * differences, such as server defaults.
+   * `decided`: the prediction was undecided, so only the dry run gives an answer. The outcome is `agrees` even if there
+   * are expected differences, such as server defaults.
    */
   readonly outcome: "agrees" | "differs" | "decided";
   readonly answer: DryRunOutcome;
@@ -55,7 +55,9 @@ export function verifyPrediction(snapshot: Snapshot, dryRunOutcome: DryRunOutcom
       : diffRefusedDryRun(prediction, dryRunOutcome);
   if (prediction.verdict === "undecided") return { outcome: "decided", answer: dryRunOutcome, differences };
   const isVerdictPredicted =
-    dryRunOutcome.kind === "accepted" ? prediction.result !== undefined : isPredictedRefusal(prediction, dryRunOutcome.code);
+    dryRunOutcome.kind === "accepted"
+      ? prediction.result !== undefined
+      : isPredictedRefusal(prediction, dryRunOutcome.code);
   const matchesPrediction = isVerdictPredicted && differences.every(isExpectedDryRunDifference);
   return { outcome: matchesPrediction ? "agrees" : "differs", answer: dryRunOutcome, differences };
 }
@@ -86,16 +88,26 @@ function listConflictCauses(conflicts: Prediction["conflicts"]): readonly Status
   return conflicts.flatMap(({ path, managers }) => managers.map((manager) => formatConflictCause({ manager, path })));
 }
 
-function subtractCauses(causes: readonly StatusCause[], excludedCauses: readonly StatusCause[]): readonly StatusCause[] {
+function subtractCauses(
+  causes: readonly StatusCause[],
+  excludedCauses: readonly StatusCause[],
+): readonly StatusCause[] {
   const otherKeys = new Set(excludedCauses.map(({ field, message }) => `${field}\n${message}`));
   return causes.filter(({ field, message }) => !otherKeys.has(`${field}\n${message}`));
 }
 
-function diffAcceptedDryRun(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly DryRunDifference[] {
-  if (result === undefined) return listConflictCauses(conflicts).map((conflict) => ({ cause: "conflictNotThere", conflict }));
+function diffAcceptedDryRun(
+  snapshot: Snapshot,
+  { conflicts, result }: Prediction,
+  object: Value,
+): readonly DryRunDifference[] {
+  if (result === undefined)
+    return listConflictCauses(conflicts).map((conflict) => ({ cause: "conflictNotThere", conflict }));
   const { type, resetFields } = snapshot.kind;
   // The server drops the namespace of a cluster-scoped object.
-  const ignoredPaths = snapshot.kind.namespaced ? serverSetMetadataPaths : [...serverSetMetadataPaths, fieldPath("metadata", "namespace")];
+  const ignoredPaths = snapshot.kind.namespaced
+    ? serverSetMetadataPaths
+    : [...serverSetMetadataPaths, fieldPath("metadata", "namespace")];
   const { removed, modified, added } = compare(result.object, object, type);
   const differingPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
     (path) => !ignoredPaths.some((ignoredPath) => isAtOrBelow(path, ignoredPath)),
@@ -123,20 +135,27 @@ function diffAcceptedDryRun(snapshot: Snapshot, { conflicts, result }: Predictio
 }
 
 /** Metadata that every write sets, even in a dry run. */
-export const serverSetMetadataPaths: readonly FieldPath[] = serverSetMetadataFields.map((name) => fieldPath("metadata", name));
+export const serverSetMetadataPaths: readonly FieldPath[] = serverSetMetadataFields.map((name) =>
+  fieldPath("metadata", name),
+);
 
 /** Finds, per manager, the paths that it owns in only one of the prediction and the response. */
 function diffManagedFieldsEntries(
   predictedEntries: readonly ManagedFieldsEntry[],
   serverEntries: readonly ManagedFieldsEntry[],
 ): readonly DryRunDifference[] {
-  return diffOwnership(predictedEntries, serverEntries).flatMap(({ who: manager, lost, gained }): readonly DryRunDifference[] => {
-    const paths = [...iteratePaths(union(lost, gained))];
-    return paths.length === 0 ? [] : [{ cause: "owners", manager, paths }];
-  });
+  return diffOwnership(predictedEntries, serverEntries).flatMap(
+    ({ who: manager, lost, gained }): readonly DryRunDifference[] => {
+      const paths = [...iteratePaths(union(lost, gained))];
+      return paths.length === 0 ? [] : [{ cause: "owners", manager, paths }];
+    },
+  );
 }
 
-/** Describes a difference between the dry run and the prediction in one sentence. Secret values are shown only as their length. */
+/**
+ * Describes a difference between the dry run and the prediction in one sentence. Secret values are shown only as their
+ * length.
+ */
 export function describeDryRunDifference(mismatch: DryRunDifference): string {
   switch (mismatch.cause) {
     case "conflictMissed":

@@ -1,6 +1,7 @@
 /**
  * Reads the merge strategies of a CRD's lists and maps, and finds how applying the CRD changes them.
- * Invariant: runs in time linear in the CRD's size, and skips the contents of atomic lists and maps, where strategies have no effect.
+ * Invariant: runs in time linear in the CRD's size, and skips the contents of atomic lists and maps, where strategies
+ * have no effect.
  */
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
@@ -54,8 +55,14 @@ export function listCrdVersions(crd: Value): readonly CrdVersion[] {
   });
 }
 
-/** Finds atomic lists that could merge by name. Lists already in the live CRD are skipped; `findMergeStrategyChanges` covers those. */
-export function findMergeableAtomicLists(version: CrdVersion, liveVersion: CrdVersion | undefined): readonly MergeableAtomicList[] {
+/**
+ * Finds atomic lists that could merge by name. Lists already in the live CRD are skipped; `findMergeStrategyChanges`
+ * covers those.
+ */
+export function findMergeableAtomicLists(
+  version: CrdVersion,
+  liveVersion: CrdVersion | undefined,
+): readonly MergeableAtomicList[] {
   const atomicLists: MergeableAtomicList[] = [];
   walkSchemaPairs(version, liveVersion, (schema, liveSchema, location) => {
     if (isAtomic(liveSchema)) return false;
@@ -108,7 +115,12 @@ function walkSchemaPairs(
   liveVersion: CrdVersion | undefined,
   visit: (schema: ValueMap, liveSchema: Value | undefined, location: CrdSchemaLocation) => boolean,
 ): void {
-  const descend = (schema: Value | undefined, liveSchema: Value | undefined, location: CrdSchemaLocation, depth: number): void => {
+  const descend = (
+    schema: Value | undefined,
+    liveSchema: Value | undefined,
+    location: CrdSchemaLocation,
+    depth: number,
+  ): void => {
     if (!isMap(schema) || depth > maxNestingDepth || !visit(schema, liveSchema, location)) return;
     const properties = schema.get("properties");
     for (const [name, property] of isMap(properties) ? properties : []) {
@@ -120,10 +132,20 @@ function walkSchemaPairs(
       ["additionalProperties", "[*]"],
     ] as const) {
       const path = [...location.path, field(keyword)];
-      descend(schema.get(keyword), valueAt(liveSchema, keyword), { path, name: `${location.name}${displaySuffix}` }, depth + 1);
+      descend(
+        schema.get(keyword),
+        valueAt(liveSchema, keyword),
+        { path, name: `${location.name}${displaySuffix}` },
+        depth + 1,
+      );
     }
   };
-  descend(version.schema, liveVersion?.schema, { path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")], name: "" }, 0);
+  descend(
+    version.schema,
+    liveVersion?.schema,
+    { path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")], name: "" },
+    0,
+  );
 }
 
 function getSchemaType(schema: Value): string | undefined {
@@ -148,6 +170,7 @@ function describeMergeStrategy(schema: Value | undefined): string | undefined {
 function findMergeKeyCandidate(itemSchema: Value | undefined): string | undefined {
   if (stringAt(itemSchema, "type") !== "object") return undefined;
   return ["name", "key", "id"].find(
-    (name) => listAt(itemSchema, "required").includes(name) && stringAt(itemSchema, "properties", name, "type") === "string",
+    (name) =>
+      listAt(itemSchema, "required").includes(name) && stringAt(itemSchema, "properties", name, "type") === "string",
   );
 }

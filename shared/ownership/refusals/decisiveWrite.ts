@@ -1,6 +1,7 @@
 /**
- * Finds the request that decides an apply's result, where the deployer sends more than one. Flux dry-runs an object before it adopts
- * kubectl's fields, and under `force` it answers a refusal by deleting the object and creating it again.
+ * Finds the request that decides an apply's result, where the deployer sends more than one. Flux dry-runs an object
+ * before it adopts kubectl's fields, and under `force` it answers a refusal by deleting the object and creating it
+ * again.
  */
 
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -12,7 +13,10 @@ import { predict } from "../prediction/predict.ts";
 import { findExclusiveFieldPairs } from "./excludedFields.ts";
 import { findInvalidFields } from "./validation/invalidFields.ts";
 
-/** Returns the snapshot of a refused dry run, or of the creation that follows a deletion. Otherwise returns the snapshot itself. */
+/**
+ * Returns the snapshot of a refused dry run, or of the creation that follows a deletion. Otherwise returns the snapshot
+ * itself.
+ */
 export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
   const { live, policy } = snapshot;
   if (live.state !== "live" || live.stale !== undefined || policy === undefined) return snapshot;
@@ -40,7 +44,10 @@ function withoutLateAdoption(snapshot: Snapshot): Snapshot {
 
 /** The fields for which the API server's validation rejects the merged object. */
 export function listInvalidPaths(snapshot: Snapshot): readonly FieldPath[] {
-  return [...findExclusiveFieldPairs(snapshot).filter(({ mayBeRemoved }) => !mayBeRemoved), ...findInvalidFields(snapshot)]
+  return [
+    ...findExclusiveFieldPairs(snapshot).filter(({ mayBeRemoved }) => !mayBeRemoved),
+    ...findInvalidFields(snapshot),
+  ]
     .map(({ path }) => path)
     .filter((path) => !hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type));
 }

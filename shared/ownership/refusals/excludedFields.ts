@@ -28,7 +28,11 @@ export const findExclusiveFieldPairs: (snapshot: Snapshot) => readonly Exclusive
     if (rule === undefined || !isMap(sentValue) || !isMap(after)) return [];
     return findPairsViolatingExclusion(path, sentValue, after, rule).map((pair) => {
       const keepers = listOwnersAtOrBelow(liveObject, pair.stays, kind.type);
-      return { ...pair, keepers, mayBeRemoved: isLastReleaseUnknown && keepers.some(({ manager }) => manager !== applier.manager) };
+      return {
+        ...pair,
+        keepers,
+        mayBeRemoved: isLastReleaseUnknown && keepers.some(({ manager }) => manager !== applier.manager),
+      };
     });
   });
 });
@@ -39,7 +43,10 @@ interface ExclusiveFieldPair {
   readonly stays: FieldPath;
   /** The managers that own the remaining field or its descendants; empty if it is unowned. */
   readonly keepers: readonly ManagedFieldsEntry[];
-  /** Helm 3 removes a field that its last release had, whoever owns it now. Without that release, another manager's field may not stay. */
+  /**
+   * Helm 3 removes a field that its last release had, whoever owns it now. Without that release, another manager's
+   * field may not stay.
+   */
   readonly mayBeRemoved: boolean;
 }
 

@@ -1,4 +1,6 @@
-/** What only one object may hold at a time: a node port, the host and path of an Ingress, the workload of an autoscaler. */
+/**
+ * What only one object may hold at a time: a node port, the host and path of an Ingress, the workload of an autoscaler.
+ */
 import { stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { listReferences, selectFields } from "./references.ts";
 
@@ -13,18 +15,20 @@ export interface ExclusiveKey {
 }
 
 /** For each kind that can be refused, the API versions and kinds of the objects that may hold its keys. */
-export const rivalsByKind: ReadonlyMap<string, readonly { readonly apiVersion: string; readonly kind: string; readonly plural: string }[]> =
-  new Map([
-    ["Service", [{ apiVersion: "v1", kind: "Service", plural: "services" }]],
-    ["Ingress", [{ apiVersion: "networking.k8s.io/v1", kind: "Ingress", plural: "ingresses" }]],
+export const rivalsByKind: ReadonlyMap<
+  string,
+  readonly { readonly apiVersion: string; readonly kind: string; readonly plural: string }[]
+> = new Map([
+  ["Service", [{ apiVersion: "v1", kind: "Service", plural: "services" }]],
+  ["Ingress", [{ apiVersion: "networking.k8s.io/v1", kind: "Ingress", plural: "ingresses" }]],
+  [
+    "ScaledObject",
     [
-      "ScaledObject",
-      [
-        { apiVersion: "keda.sh/v1alpha1", kind: "ScaledObject", plural: "scaledobjects" },
-        { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", plural: "horizontalpodautoscalers" },
-      ],
+      { apiVersion: "keda.sh/v1alpha1", kind: "ScaledObject", plural: "scaledobjects" },
+      { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", plural: "horizontalpodautoscalers" },
     ],
-  ]);
+  ],
+]);
 
 export function listExclusiveKeys(object: Value, namespace: string | undefined): readonly ExclusiveKey[] {
   const readAnnotation = (name: string): string | undefined => stringAt(object, "metadata", "annotations", name);
@@ -35,7 +39,8 @@ export function listExclusiveKeys(object: Value, namespace: string | undefined):
         .filter(({ value }) => typeof value !== "string" && Number(value) > 0)
         .map(({ value, pointer }) => ({ description: `node port ${value}`, scope: undefined, pointer }));
     case "Ingress": {
-      // The webhook refuses two canaries, and two Ingresses that both lack the annotation. Counterpart in Go: `checkOverlap`.
+      // The webhook refuses two canaries, and two Ingresses that both lack the annotation. Counterpart in Go:
+      // `checkOverlap`.
       const canary = readAnnotation("nginx.ingress.kubernetes.io/canary");
       if (canary !== undefined && canary !== "true") return [];
       const scope = readAnnotation("kubernetes.io/ingress.class") ?? stringAt(object, "spec", "ingressClassName");
@@ -52,7 +57,11 @@ export function listExclusiveKeys(object: Value, namespace: string | undefined):
     }
     case "HorizontalPodAutoscaler":
     case "ScaledObject":
-      if (stringAt(object, "kind") !== "ScaledObject" && readAnnotation("validations.keda.sh/hpa-ownership") === "false") return [];
+      if (
+        stringAt(object, "kind") !== "ScaledObject" &&
+        readAnnotation("validations.keda.sh/hpa-ownership") === "false"
+      )
+        return [];
       return listReferences(object).map(({ kind, name, pointer }) => ({
         description: `${kind} ${name}`,
         scope: namespace,

@@ -10,11 +10,19 @@ import { memoize } from "../../util/collections.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../owners/appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
-import { findHelmOwnershipMismatches, isReleaseMembershipInDoubt, unknownMembershipCaveat } from "../owners/releaseOwnership.ts";
+import {
+  findHelmOwnershipMismatches,
+  isReleaseMembershipInDoubt,
+  unknownMembershipCaveat,
+} from "../owners/releaseOwnership.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../prediction/fields/missingIgnoredFields.ts";
 import { assumeChartValuesAreNew, unknownLastReleaseCaveat } from "../prediction/fields/unpatchedFields.ts";
 import { listRefusedPaths, type Prediction, predict } from "../prediction/predict.ts";
-import { findFatalValidationErrors, getSchemaErrorCertainty, isServerSideOrUnknownApplier } from "../prediction/schemaProblems.ts";
+import {
+  findFatalValidationErrors,
+  getSchemaErrorCertainty,
+  isServerSideOrUnknownApplier,
+} from "../prediction/schemaProblems.ts";
 import { softenOutcomeForUnknownInputs } from "../prediction/unknownInputs.ts";
 import { findQuotaRefusals } from "./admission/objectQuotas.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
@@ -23,7 +31,11 @@ import { claimSizePath, findDoubtfulClaimGrowth, isGrowthRefused } from "./valid
 import { findImmutableFieldChanges } from "./validation/immutable.ts";
 import { findInvalidFields, formatValidationError } from "./validation/invalidFields.ts";
 import { findEntriesBlockingApply } from "./validation/oldVersionEntries.ts";
-import { findFinalizersAddedWhileDeleting, findRemovedStoredVersions, patchClearsResourceVersion } from "./validation/stateRefusals.ts";
+import {
+  findFinalizersAddedWhileDeleting,
+  findRemovedStoredVersions,
+  patchClearsResourceVersion,
+} from "./validation/stateRefusals.ts";
 
 /** The verdict shared by hovers, the status bar, diagnostics and the CLI, so that they agree. */
 export type FinalApplyOutcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
@@ -51,8 +63,8 @@ function getOutcomeOfDecisiveWrite(snapshot: Snapshot): FinalApplyOutcome {
 }
 
 /**
- * The managedFields entries that the deployer tries to adopt in an object that it has just deleted. That request fails, so only its next
- * retry creates the object. Counterpart in Go: `ApplyAll` of Flux's pkg/ssa.
+ * The managedFields entries that the deployer tries to adopt in an object that it has just deleted. That request fails,
+ * so only its next retry creates the object. Counterpart in Go: `ApplyAll` of Flux's pkg/ssa.
  */
 export function listEntriesAdoptedAfterDeletion(snapshot: Snapshot): readonly ManagedFieldsEntry[] {
   const { live } = snapshot.deletedFirst?.refusedSnapshot ?? snapshot;
@@ -62,10 +74,16 @@ export function listEntriesAdoptedAfterDeletion(snapshot: Snapshot): readonly Ma
 }
 
 const getOutcomeGivenUnknownInputs: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snapshot) =>
-  softenOutcomeForUnknownInputs(snapshot, computeOutcome(snapshot), () => [...listRefusedFields(snapshot), ...listRefusedPaths(snapshot)]),
+  softenOutcomeForUnknownInputs(snapshot, computeOutcome(snapshot), () => [
+    ...listRefusedFields(snapshot),
+    ...listRefusedPaths(snapshot),
+  ]),
 );
 
-/** Returns a caveat if only the chart's `crds/` accepts a new or changed object. The cluster keeps its own CRD, which may be older. */
+/**
+ * Returns a caveat if only the chart's `crds/` accepts a new or changed object. The cluster keeps its own CRD, which
+ * may be older.
+ */
 export function findOutdatedCrdCaveat(snapshot: Snapshot): string | undefined {
   const { keepsLiveCrd, kind, live, object } = snapshot;
   if (!keepsLiveCrd || kind.schemaSource === "server") return undefined;
@@ -76,16 +94,27 @@ export function findOutdatedCrdCaveat(snapshot: Snapshot): string | undefined {
     : undefined;
 }
 
-/** Returns a caveat if the cluster's CRD refuses the object, but the deployer may first apply the workspace's, which accepts it. */
+/**
+ * Returns a caveat if the cluster's CRD refuses the object, but the deployer may first apply the workspace's, which
+ * accepts it.
+ */
 export const findPendingCrdCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { kind, policy, keepsLiveCrd } = snapshot;
-  if (kind.workspaceType === undefined || policy === undefined || keepsLiveCrd || computeOutcome(snapshot).verdict !== "refused")
+  if (
+    kind.workspaceType === undefined ||
+    policy === undefined ||
+    keepsLiveCrd ||
+    computeOutcome(snapshot).verdict !== "refused"
+  )
     return undefined;
   const { verdict } = computeOutcome({ ...snapshot, kind: { ...kind, type: kind.workspaceType } });
   return verdict === "refused" ? undefined : "only the CRD in this workspace accepts it";
 });
 
-/** Returns a caveat if the server refuses what the chart's defaults render. A conflict stands, since it holds for nearly any value. */
+/**
+ * Returns a caveat if the server refuses what the chart's defaults render. A conflict stands, since it holds for nearly
+ * any value.
+ */
 export function findGuessedValuesCaveat(snapshot: Snapshot): string | undefined {
   const isRefused = snapshot.renderFacts?.hasGuessedValues === true && computeOutcome(snapshot).verdict === "refused";
   return isRefused ? "it was rendered without the release's own values" : undefined;
@@ -96,7 +125,12 @@ export const pendingCrdAdvice = "Run Check Workspace to see whether that CRD is 
 /** Returns a caveat if the apply fails only with some versions of the deployer. */
 export const findDeployerVersionCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier, policy } = snapshot;
-  if (!applier.decided || policy?.clientSideVersionsText === undefined || computeOutcome(snapshot).verdict !== "refused") return undefined;
+  if (
+    !applier.decided ||
+    policy?.clientSideVersionsText === undefined ||
+    computeOutcome(snapshot).verdict !== "refused"
+  )
+    return undefined;
   const clientSideOutcome = computeOutcome({ ...snapshot, applier: { ...applier, with: "helm3", force: null } });
   return clientSideOutcome.verdict === "refused" ? undefined : `only ${policy.clientSideVersionsText} accept it`;
 });
@@ -107,7 +141,10 @@ const computeOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snaps
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
   const outcomesPerApplier = listSnapshotsPerApplier(snapshot).map(getFinalApplyOutcome);
-  if (outcomesPerApplier[0] !== undefined && outcomesPerApplier.every(({ verdict }) => verdict === "conflict" || verdict === "refused")) {
+  if (
+    outcomesPerApplier[0] !== undefined &&
+    outcomesPerApplier.every(({ verdict }) => verdict === "conflict" || verdict === "refused")
+  ) {
     return { verdict: outcomesPerApplier[0].verdict, serverMessage: undefined, uncertain: [] };
   }
   const refusedFields = listRefusedFields(snapshot);
@@ -118,21 +155,27 @@ const computeOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snaps
   const invalidFields = findInvalidFields(snapshot);
   return {
     verdict: "refused",
-    serverMessage: invalidFields.length === refusedFields.length ? formatValidationError(snapshot, invalidFields) : undefined,
+    serverMessage:
+      invalidFields.length === refusedFields.length ? formatValidationError(snapshot, invalidFields) : undefined,
     uncertain: [],
   };
 });
 
 /**
- * Downgrades a predicted success to "undecided" if the deployer has an option that is not modelled or that may make the apply fail, or if
- * the result depends on an unknown previous Helm release.
+ * Downgrades a predicted success to "undecided" if the deployer has an option that is not modelled or that may make the
+ * apply fail, or if the result depends on an unknown previous Helm release.
  */
 function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Prediction): FinalApplyOutcome {
   const { policy } = snapshot;
-  const possibleFailures = (policy?.warnings ?? []).filter(({ verdict }) => verdict === "mayFail").map(({ detail }) => detail);
+  const possibleFailures = (policy?.warnings ?? [])
+    .filter(({ verdict }) => verdict === "mayFail")
+    .map(({ detail }) => detail);
   const reasons = [...(policy?.unmodelled ?? []), ...possibleFailures];
   const withNewValues = assumeChartValuesAreNew(snapshot);
-  if (withNewValues !== undefined && (prediction.verdict === "unchanged" || computeOutcome(withNewValues).verdict === "refused"))
+  if (
+    withNewValues !== undefined &&
+    (prediction.verdict === "unchanged" || computeOutcome(withNewValues).verdict === "refused")
+  )
     reasons.push(unknownLastReleaseCaveat);
   if (isReleaseMembershipInDoubt(snapshot)) reasons.push(unknownMembershipCaveat);
   if (findExclusiveFieldPairs(snapshot).some(({ mayBeRemoved }) => mayBeRemoved)) reasons.push(unknownRemovalCaveat);
@@ -142,8 +185,8 @@ function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Predic
 }
 
 /**
- * Whether the deployer has options that are not modelled. Such an option may ignore a field or recreate the object, so changing an
- * immutable field need not fail.
+ * Whether the deployer has options that are not modelled. Such an option may ignore a field or recreate the object, so
+ * changing an immutable field need not fail.
  */
 export function hasUnmodelledDeployerOptions({ policy }: Snapshot): boolean {
   return (policy?.unmodelled?.length ?? 0) > 0;
@@ -153,24 +196,35 @@ export function hasUnmodelledDeployerOptions({ policy }: Snapshot): boolean {
 export function isRecreatedByDeployer(snapshot: Snapshot): boolean {
   if (getDecisiveSnapshot(snapshot).deletedFirst !== undefined) return snapshot.live.state === "live";
   const recreation = snapshot.live.state === "live" ? snapshot.policy?.recreation : undefined;
-  return recreation !== undefined && (recreation.recreatesOnEveryApply === true || findImmutableFieldChanges(snapshot).length > 0);
+  return (
+    recreation !== undefined &&
+    (recreation.recreatesOnEveryApply === true || findImmutableFieldChanges(snapshot).length > 0)
+  );
 }
 
 /**
- * Whether the apply fails for every applier: kubectl or the cluster's schema rejects it, or the manifest does not match the live object's
- * identity.
+ * Whether the apply fails for every applier: kubectl or the cluster's schema rejects it, or the manifest does not match
+ * the live object's identity.
  */
 function isRefusedForEveryApplier(snapshot: Snapshot): boolean {
   const { live, object, kind } = snapshot;
   if (live.state === "live" && live.stale === undefined) {
-    if (refuseFailedPrecondition({ live: live.live, config: object.value, resetFields: kind.resetFields }) !== undefined) return true;
+    if (
+      refuseFailedPrecondition({ live: live.live, config: object.value, resetFields: kind.resetFields }) !== undefined
+    )
+      return true;
     if (isServerSideOrUnknownApplier(snapshot) && live.live.problems.length > 0) return true;
   }
   if (isServerSideOrUnknownApplier(snapshot) && isList(valueAt(object.value, "metadata", "managedFields"))) return true;
   if (patchClearsResourceVersion(snapshot)) return true;
-  if (findRemovedStoredVersions(snapshot).length > 0 || findFinalizersAddedWhileDeleting(snapshot).length > 0) return true;
+  if (findRemovedStoredVersions(snapshot).length > 0 || findFinalizersAddedWhileDeleting(snapshot).length > 0)
+    return true;
   if (lacksRequiredNamespace(snapshot)) return true;
-  if (hasNamespaceMismatch(snapshot) || isKindMissingFromCluster(snapshot) || findMetadataTypeError(snapshot.object.value) !== undefined)
+  if (
+    hasNamespaceMismatch(snapshot) ||
+    isKindMissingFromCluster(snapshot) ||
+    findMetadataTypeError(snapshot.object.value) !== undefined
+  )
     return true;
   return findFatalValidationErrors(snapshot).some(
     (validationError) => getSchemaErrorCertainty(snapshot, validationError.kind).severity === "error",
@@ -186,11 +240,17 @@ export function hasNamespaceMismatch({ object, kind, namespaceFlag }: Snapshot):
 
 /** Whether a namespaced object names no namespace, although its deployer has no default. */
 export function lacksRequiredNamespace({ object, kind, policy, rendered, live, applier }: Snapshot): boolean {
-  if (policy?.requiresNamespace !== true || object.namespace !== undefined || !kind.namespaced || kind.schemaSource === "deduced")
+  if (
+    policy?.requiresNamespace !== true ||
+    object.namespace !== undefined ||
+    !kind.namespaced ||
+    kind.schemaSource === "deduced"
+  )
     return false;
   if (!applier.decided) return false;
   if (rendered !== undefined) return rendered === "as deployed";
-  // If the deployer has applied a manifest that is checked as written, something that is not visible here supplies the namespace.
+  // If the deployer has applied a manifest that is checked as written, something that is not visible here supplies the
+  // namespace.
   if (live.state !== "live") return live.state === "absent";
   return !live.live.managedFields.some(({ manager }) => manager === applier.manager);
 }
@@ -200,7 +260,10 @@ export function isKindMissingFromCluster({ live, definesKind = false }: Snapshot
   return live.state === "noSuchKind" && live.source.from === "cluster" && !definesKind;
 }
 
-/** The rejected fields: immutable ones that change (unless the object is recreated), mutually exclusive ones and invalid ones. */
+/**
+ * The rejected fields: immutable ones that change (unless the object is recreated), mutually exclusive ones and invalid
+ * ones.
+ */
 export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listRefusedFields(getDecisiveSnapshot(snapshot));
   const { object, kind, live, applier, policy } = snapshot;

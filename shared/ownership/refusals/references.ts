@@ -1,4 +1,7 @@
-/** The table of references between objects: what an object needs, and what it offers. Findings and navigation both read it. */
+/**
+ * The table of references between objects: what an object needs, and what it offers. Findings and navigation both read
+ * it.
+ */
 
 import { asMap, isList, isMap, listAt, listScalars, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { getOrCompute } from "../../util/collections.ts";
@@ -81,7 +84,11 @@ const fluxRows = (kind: string): readonly Row[] => [
 /** By user, the kinds as "group/Kind" with their rows. */
 const table: readonly (readonly [Reference["user"], RegExp, readonly Row[]])[] = [
   ["pod", /^\/Pod$/, below("spec", podRows)],
-  ["pod", /^(?:apps\/(?:Deployment|\w{1,8}Set)|batch\/Job|argoproj\.io\/Rollout)$/, below("spec/template/spec", podRows)],
+  [
+    "pod",
+    /^(?:apps\/(?:Deployment|\w{1,8}Set)|batch\/Job|argoproj\.io\/Rollout)$/,
+    below("spec/template/spec", podRows),
+  ],
   ["pod", /^batch\/CronJob$/, below("spec/jobTemplate/spec/template/spec", podRows)],
   ["route", /^networking\.k8s\.io\/Ingress$/, ingressRows],
   [
@@ -100,7 +107,9 @@ const table: readonly (readonly [Reference["user"], RegExp, readonly Row[]])[] =
   ["flux", /^helm\.toolkit\.fluxcd\.io\/HelmRelease$/, fluxRows("HelmRelease")],
 ];
 
-/** The Secrets that controllers make, by the kind of their source. The first of the fields that is set names the Secret. */
+/**
+ * The Secrets that controllers make, by the kind of their source. The first of the fields that is set names the Secret.
+ */
 const secretNameFieldsByKind: ReadonlyMap<string, readonly string[]> = new Map([
   ["ExternalSecret", ["spec/target/name", "metadata/name"]],
   ["SealedSecret", ["metadata/name"]],
@@ -108,7 +117,8 @@ const secretNameFieldsByKind: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** What every namespace gets from Kubernetes or from a common add-on. */
-const builtInTargetPattern = /^(?:ServiceAccount default|ConfigMap (?:kube-root-ca\.crt|openshift-service-ca\.crt|istio-ca-root-cert))$/;
+const builtInTargetPattern =
+  /^(?:ServiceAccount default|ConfigMap (?:kube-root-ca\.crt|openshift-service-ca\.crt|istio-ca-root-cert))$/;
 
 const claimTemplateNames = "spec/volumeClaimTemplates/*/metadata/name";
 
@@ -123,7 +133,11 @@ function findTableEntry(apiVersion: string, kind: string): (typeof table)[number
 
 /** Whether the functions below read more of such an object than its name. */
 export function hasLinks({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
-  return ["ConfigMap", "Secret", "Service"].includes(kind) || secretNameFieldsByKind.has(kind) || !!findTableEntry(apiVersion, kind);
+  return (
+    ["ConfigMap", "Secret", "Service"].includes(kind) ||
+    secretNameFieldsByKind.has(kind) ||
+    !!findTableEntry(apiVersion, kind)
+  );
 }
 
 /** All that the functions below read of a manifest. It is much smaller than the manifest's parse. */
@@ -164,8 +178,16 @@ export function selectFields(root: Value, path: string, rootPointer = ""): reado
   return fields;
 }
 
-/** `segments` is the root's pointer and the steps that led to `value`. They are joined only for a match, since most paths have none. */
-function collectFields(value: Value, steps: readonly string[], segments: (string | number)[], fields: SelectedField[]): void {
+/**
+ * `segments` is the root's pointer and the steps that led to `value`. They are joined only for a match, since most
+ * paths have none.
+ */
+function collectFields(
+  value: Value,
+  steps: readonly string[],
+  segments: (string | number)[],
+  fields: SelectedField[],
+): void {
   const step = steps[segments.length - 1];
   if (step === undefined) fields.push({ value, pointer: segments.join("/") });
   else if (step !== "*") {
@@ -200,20 +222,27 @@ export function listReferences(object: Value): readonly Reference[] {
       const name = readName(valueAt(value, row.name ?? "name"));
       const kind = readTyped("kind") ?? row.kind;
       const namespace = readTyped("namespace");
-      if (name === undefined || readName(kind) === undefined || kind === undefined || readTyped("group") !== undefined) return [];
+      if (name === undefined || readName(kind) === undefined || kind === undefined || readTyped("group") !== undefined)
+        return [];
       if (readName(namespace) !== namespace || builtInTargetPattern.test(`${kind} ${name}`)) return [];
       const parts = (row.parts ?? []).flatMap((path) => selectFields(value, path, pointer));
-      if (parts.length === 0 && row.defaultPart !== undefined) parts.push({ value: row.defaultPart, pointer: `${pointer}/name` });
+      if (parts.length === 0 && row.defaultPart !== undefined)
+        parts.push({ value: row.defaultPart, pointer: `${pointer}/name` });
       // The AWS load balancer controller takes such a backend from an annotation.
       if (parts[0]?.value === "use-annotation") return [];
       const reference = {
         ...{ user, kind, namespace, name, pointer: `${pointer}/${row.name ?? "name"}` },
         apiVersion: kind === ownKind ? apiVersion : (readTyped("apiVersion") ?? getUsualApiVersion(user, kind)),
-        isOptional: isIdle || row.isOptional === true || valueAt(value, "optional") === true || isUnused(object, pointer, value),
+        isOptional:
+          isIdle || row.isOptional === true || valueAt(value, "optional") === true || isUnused(object, pointer, value),
         isBuildInput: row.isBuildInput === true,
       };
-      const namedParts = parts.flatMap((part) => (readName(part.value) ? { name: String(part.value), pointer: part.pointer } : []));
-      return namedParts.length === 0 ? [{ ...reference, part: undefined }] : namedParts.map((part) => ({ ...reference, part }));
+      const namedParts = parts.flatMap((part) =>
+        readName(part.value) ? { name: String(part.value), pointer: part.pointer } : [],
+      );
+      return namedParts.length === 0
+        ? [{ ...reference, part: undefined }]
+        : namedParts.map((part) => ({ ...reference, part }));
     }),
   );
 }
@@ -223,7 +252,10 @@ function getUsualApiVersion(user: Reference["user"], kind: string): string {
   return user === "flux" && kind !== "ConfigMap" && kind !== "Secret" ? "source.toolkit.fluxcd.io/v1" : "v1";
 }
 
-/** A backend without weight gets no request. The kubelet skips a volume that no container mounts, but the scheduler waits for each claim. */
+/**
+ * A backend without weight gets no request. The kubelet skips a volume that no container mounts, but the scheduler
+ * waits for each claim.
+ */
 function isUnused(object: Value, pointer: string, reference: Value): boolean {
   const [podPath = "", volumePath] = pointer.slice(1).split("/volumes/");
   if (volumePath === undefined) return readName(valueAt(reference, "weight")) === "0";
@@ -233,12 +265,18 @@ function isUnused(object: Value, pointer: string, reference: Value): boolean {
   if (selectFields(object, claimTemplateNames).some(({ value }) => value === volumeName)) return true;
   if (pointer.endsWith("Claim")) return false;
   const containers = [...listAt(pod, "containers"), ...listAt(pod, "initContainers")];
-  return !containers.some((container) => listAt(container, "volumeMounts").some((mount) => stringAt(mount, "name") === volumeName));
+  return !containers.some((container) =>
+    listAt(container, "volumeMounts").some((mount) => stringAt(mount, "name") === volumeName),
+  );
 }
 
 export function listOffers(object: Value): readonly Offer[] {
   const kind = stringAt(object, "kind") ?? "";
-  const toOffer = (offeredKind: string, paths: readonly string[], facts: Omit<Offer, keyof Target>): readonly Offer[] => {
+  const toOffer = (
+    offeredKind: string,
+    paths: readonly string[],
+    facts: Omit<Offer, keyof Target>,
+  ): readonly Offer[] => {
     const [field] = paths.flatMap((path) => selectFields(object, path));
     const name = readName(field?.value);
     return field && name ? [{ kind: offeredKind, namespace: undefined, name, pointer: field.pointer, ...facts }] : [];
@@ -262,10 +300,13 @@ export function listOffers(object: Value): readonly Offer[] {
 function readParts(object: Value): Offer["parts"] {
   const kind = stringAt(object, "apiVersion") === "v1" ? stringAt(object, "kind") : undefined;
   if (kind === "Service" && stringAt(object, "spec", "type") !== "ExternalName") {
-    const ports = ["port", "name"].flatMap((field) => selectFields(object, `spec/ports/*/${field}`).map(({ value }) => readName(value)));
+    const ports = ["port", "name"].flatMap((field) =>
+      selectFields(object, `spec/ports/*/${field}`).map(({ value }) => readName(value)),
+    );
     return ports.includes(undefined) ? undefined : { names: ports.map(String), pointer: "/spec/ports" };
   }
-  if ((kind !== "ConfigMap" && kind !== "Secret") || stringAt(object, "type") === "kubernetes.io/service-account-token") return undefined;
+  if ((kind !== "ConfigMap" && kind !== "Secret") || stringAt(object, "type") === "kubernetes.io/service-account-token")
+    return undefined;
   // A generator, replicator or injector adds keys where a label or an annotation asks for that.
   const isFilled = hasMetadataKey(valueAt(object, "metadata"), /generat|replicate-from|reflects|inject/);
   return isFilled ? undefined : readKeys(object, ["data", "stringData", "binaryData"]);
@@ -303,7 +344,9 @@ const passiveKindPattern = /(?:Monitor|Rule|Route|Middleware|Policy|Autoscaler|S
 
 /** Whether an unknown operator may make objects from this one, and name them after it. */
 export function isOperated({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
-  return /\.\w{1,63}(?<!\.k8s\.io)\//.test(apiVersion) && !passiveKindPattern.test(kind) && !secretNameFieldsByKind.has(kind);
+  return (
+    /\.\w{1,63}(?<!\.k8s\.io)\//.test(apiVersion) && !passiveKindPattern.test(kind) && !secretNameFieldsByKind.has(kind)
+  );
 }
 
 const jobPaths = ["containers", "initContainers"].flatMap((list) =>
@@ -318,14 +361,19 @@ const requestPathsByKind: ReadonlyMap<string, readonly string[]> = new Map([
 const maxNamedClaims = 100;
 
 /**
- * Lists the words with which an object may ask for another that the table does not know: in the spec that an operator reads, in the
- * arguments or the script of a Job, as a claim template, or in an annotation such as OpenShift's for a serving certificate.
+ * Lists the words with which an object may ask for another that the table does not know: in the spec that an operator
+ * reads, in the arguments or the script of a Job, as a claim template, or in an annotation such as OpenShift's for a
+ * serving certificate.
  */
 export function listRequestedNames(object: Value): readonly string[] {
   const key = { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };
   const annotations = valueAt(object, "metadata", "annotations");
-  const requests = isMap(annotations) ? [...annotations].flatMap(([name, value]) => (/secret|config-?map/i.test(name) ? value : [])) : [];
-  const fields = (isOperated(key) ? ["spec"] : (requestPathsByKind.get(key.kind) ?? [])).flatMap((path) => selectFields(object, path));
+  const requests = isMap(annotations)
+    ? [...annotations].flatMap(([name, value]) => (/secret|config-?map/i.test(name) ? value : []))
+    : [];
+  const fields = (isOperated(key) ? ["spec"] : (requestPathsByKind.get(key.kind) ?? [])).flatMap((path) =>
+    selectFields(object, path),
+  );
   const files = key.kind === "ConfigMap" ? listScalars(valueAt(object, "data")) : [];
   const scripts = files.filter((text) => /\bcreate (?:secret|configmap|cm) /.test(String(text)));
   const length = Math.min(Number(readName(valueAt(object, "spec", "replicas"))) || 1, maxNamedClaims);

@@ -1,4 +1,6 @@
-/** Describes how an apply changes a live value: both values, or for an atomic list or map the items or keys that differ. */
+/**
+ * Describes how an apply changes a live value: both values, or for an atomic list or map the items or keys that differ.
+ */
 
 import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -36,11 +38,19 @@ export function describeValueChange(context: DefaultsContext, change: FieldValue
   return changes.isReordered ? "the file has the same items in another order" : formatLiveAndFileValues(live, sent);
 }
 
-/** Returns the phrase `drops httpPort from the items "read" and "write"`, or none if the items lack only the server's defaults. */
-export function describeDroppedItemFields(context: DefaultsContext, path: FieldPath, changes: CollectionChanges): readonly string[] {
+/**
+ * Returns the phrase `drops httpPort from the items "read" and "write"`, or none if the items lack only the server's
+ * defaults.
+ */
+export function describeDroppedItemFields(
+  context: DefaultsContext,
+  path: FieldPath,
+  changes: CollectionChanges,
+): readonly string[] {
   const { lacks, addedNames, changeDescriptions, reducedItems } = changes;
   // Without a schema the defaults are unknown, and other changes explain the difference better than a guess.
-  if (context.kind.schemaSource === "deduced" && lacks.length + addedNames.length + changeDescriptions.length > 0) return [];
+  if (context.kind.schemaSource === "deduced" && lacks.length + addedNames.length + changeDescriptions.length > 0)
+    return [];
   const items = reducedItems
     .map(({ name, live, sent }) => {
       const storedItem = withDefaults(context, [...path, { kind: "index", index: 0 }], sent, live).value;
@@ -49,20 +59,26 @@ export function describeDroppedItemFields(context: DefaultsContext, path: FieldP
     .filter(({ fieldNames }) => fieldNames.length > 0);
   const fieldNames = new Set(items.flatMap((item) => item.fieldNames));
   const itemNames = new Set(items.map(({ name }) => name));
-  return items.length === 0 ? [] : [`drops ${formatList([...fieldNames])} from ${describeItemsOrKeys(changes, [...itemNames])}`];
+  return items.length === 0
+    ? []
+    : [`drops ${formatList([...fieldNames])} from ${describeItemsOrKeys(changes, [...itemNames])}`];
 }
 
 /**
- * The names of the fields that only the live value has, at any depth, if it differs from the file's in nothing else: it has the same items
- * in the same order, with all their values. Otherwise undefined.
+ * The names of the fields that only the live value has, at any depth, if it differs from the file's in nothing else: it
+ * has the same items in the same order, with all their values. Otherwise undefined.
  */
-export function listLiveOnlyFields({ live, sent }: Pick<FieldValueChange, "live" | "sent">): readonly string[] | undefined {
+export function listLiveOnlyFields({
+  live,
+  sent,
+}: Pick<FieldValueChange, "live" | "sent">): readonly string[] | undefined {
   const names = sent !== undefined && isSubsetOf(sent, live) ? listMissingKeys(live, sent) : [];
   return names.length > 0 ? [...new Set(names)] : undefined;
 }
 
 function listMissingKeys(live: Value | undefined, sent: Value | undefined): readonly string[] {
-  if (isMap(live) && isMap(sent)) return [...live].flatMap(([key, value]) => (sent.has(key) ? listMissingKeys(value, sent.get(key)) : key));
+  if (isMap(live) && isMap(sent))
+    return [...live].flatMap(([key, value]) => (sent.has(key) ? listMissingKeys(value, sent.get(key)) : key));
   if (!isList(live) || !isList(sent) || !isSubsetOf(sent, live)) return [];
   return live.flatMap((item, index) => listMissingKeys(item, sent[index]));
 }
@@ -79,8 +95,8 @@ export function formatLiveAndFileValues(live: Value | undefined, sent: Value | u
 const maxItemNameLength = 40;
 
 /**
- * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write. Returns undefined if
- * the values are not equivalent.
+ * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write.
+ * Returns undefined if the values are not equivalent.
  */
 export function explainEquivalentValues(
   context: DefaultsContext,
@@ -98,7 +114,8 @@ function describeEquivalence(
   context: DefaultsContext,
   { path, live, sent }: FieldValueChange,
 ): Pick<FindingStatement, "detail" | "advice"> | undefined {
-  const causes = live === undefined || sent === undefined ? undefined : findNotationDifferences(context, path, live, sent);
+  const causes =
+    live === undefined || sent === undefined ? undefined : findNotationDifferences(context, path, live, sent);
   if (causes === undefined || live === undefined || sent === undefined) return undefined;
   const name = formatShortFieldPath(path);
   if (isList(live) || isMap(live))
@@ -106,7 +123,8 @@ function describeEquivalence(
   const [manifestText, liveText] = causes.includes("numberOrText")
     ? [formatShortValue(sent), formatShortValue(live)]
     : [String(sent), String(live)];
-  if (causes.includes("bytes")) return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
+  if (causes.includes("bytes"))
+    return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
   return {
     detail: `${name} is ${manifestText} here and ${liveText} in the cluster`,
     advice: `Same ${scalarNounsByCause[causes[0] ?? "defaults"]}: write ${liveText}`,
@@ -152,10 +170,13 @@ export function compareCollections(live: Value | undefined, sent: Value | undefi
   if (isList(live) && (isList(sent) || sent === null)) return compareListItems(live, sent ?? []);
   if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
   const sentMap = sent ?? new Map<string, Value>();
-  const differingEntries = [...sentMap].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
+  const differingEntries = [...sentMap].filter(
+    ([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null),
+  );
   const nonSubsetEntries = differingEntries.filter(([key, value]) => !isSubsetOf(value, live.get(key) ?? null));
   // If there are other changes, assume that a value with fewer fields only lacks the server's defaults.
-  const reportedEntries = nonSubsetEntries.length === 0 && live.size === sentMap.size ? differingEntries : nonSubsetEntries;
+  const reportedEntries =
+    nonSubsetEntries.length === 0 && live.size === sentMap.size ? differingEntries : nonSubsetEntries;
   return {
     noun: "key",
     lacks: [...live.keys()].filter((key) => !sentMap.has(key)),
@@ -196,7 +217,9 @@ function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
     noun: "item",
     lacks: [...new Set(live.filter((_, index) => sentIndexes[index] === undefined).map(getItemDisplayName))],
     addedNames: [...new Set([...unpairedSentItems.values()].map(getItemDisplayName))],
-    changeDescriptions: pairs.filter((pair) => !isSubsetOf(pair.sent, pair.live)).map((pair) => describeChangedItem(pair.live, pair.sent)),
+    changeDescriptions: pairs
+      .filter((pair) => !isSubsetOf(pair.sent, pair.live))
+      .map((pair) => describeChangedItem(pair.live, pair.sent)),
     reducedItems: pairs.flatMap((pair) =>
       isMap(pair.live) && isMap(pair.sent) && listMissingKeys(pair.live, pair.sent).length > 0
         ? [{ name: getItemDisplayName(pair.live), live: pair.live, sent: pair.sent }]
@@ -225,7 +248,8 @@ function describeChangedKeys(live: Value, sent: Value): string {
 }
 
 /**
- * Names list items or map keys for a message: `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several words stay unquoted.
+ * Names list items or map keys for a message: `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several
+ * words stay unquoted.
  */
 export function describeItemsOrKeys({ noun }: Pick<CollectionChanges, "noun">, names: readonly string[]): string {
   return `the ${pluralize(names.length, noun, `${noun}s`)} ${formatList(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
@@ -234,9 +258,13 @@ export function describeItemsOrKeys({ noun }: Pick<CollectionChanges, "noun">, n
 /** A list item's display name: its name or key, a rule's subject, or else its first value. */
 export function getItemDisplayName(item: Value): string {
   const nameValue = isMap(item) ? itemNameKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
-  const isNamed = isList(nameValue) ? nameValue.every((value) => typeof value === "string") : typeof nameValue === "string";
+  const isNamed = isList(nameValue)
+    ? nameValue.every((value) => typeof value === "string")
+    : typeof nameValue === "string";
   const name = isNamed ? (isList(nameValue) ? nameValue : [nameValue]).join(", ") : String(listScalars(item)[0] ?? "");
-  return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name) ? name : formatShortValue(item, maxItemNameLength);
+  return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name)
+    ? name
+    : formatShortValue(item, maxItemNameLength);
 }
 
 const itemNameKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];

@@ -1,4 +1,7 @@
-/** Shortens two values for a message. Invariant: values that differ are never shortened to the same text, unless they are hidden. */
+/**
+ * Shortens two values for a message. Invariant: values that differ are never shortened to the same text, unless they
+ * are hidden.
+ */
 import type { Value } from "../../fieldpath/value.ts";
 import { computeSpanningEdit } from "../../manifest/applyEdits.ts";
 import { readMaskedByteLength } from "../model/secrets.ts";
@@ -13,20 +16,34 @@ const commonCharsBeforeDifference = 4;
 /** The length limit when lists and maps are printed in order to find where they differ. */
 const maxPrintedLength = 1_000_000;
 
-/** Shortens two values to about `maxLength` characters each. Long values are cut to the part that differs: "…:1.4.1" and "…:1.5.0". */
+/**
+ * Shortens two values to about `maxLength` characters each. Long values are cut to the part that differs: "…:1.4.1" and
+ * "…:1.5.0".
+ */
 export function shortenDifferingValues(first: Value, second: Value, maxLength = 40): readonly [string, string] {
   const shortenedPair = [formatShortValue(first, maxLength), formatShortValue(second, maxLength)] as const;
   if (typeof first !== "string" || typeof second !== "string") {
     return shortenedPair[0] === shortenedPair[1]
-      ? cutToDifference(formatShortValue(first, maxPrintedLength), formatShortValue(second, maxPrintedLength), maxLength, false)
+      ? cutToDifference(
+          formatShortValue(first, maxPrintedLength),
+          formatShortValue(second, maxPrintedLength),
+          maxLength,
+          false,
+        )
       : shortenedPair;
   }
   const isMasked = readMaskedByteLength(first) !== undefined || readMaskedByteLength(second) !== undefined;
-  const canShowWhole = Math.max(first.length, second.length) <= maxUnshortenedStringLength && shortenedPair[0] !== shortenedPair[1];
+  const canShowWhole =
+    Math.max(first.length, second.length) <= maxUnshortenedStringLength && shortenedPair[0] !== shortenedPair[1];
   return isMasked || canShowWhole ? shortenedPair : cutToDifference(first, second, maxLength, true);
 }
 
-function cutToDifference(first: string, second: string, maxLength: number, escapesAsJson: boolean): readonly [string, string] {
+function cutToDifference(
+  first: string,
+  second: string,
+  maxLength: number,
+  escapesAsJson: boolean,
+): readonly [string, string] {
   const { start: firstDifferenceIndex, end } = computeSpanningEdit(first, second).range;
   let start = firstDifferenceIndex;
   let commonSuffixLength = first.length - end;
@@ -39,7 +56,8 @@ function cutToDifference(first: string, second: string, maxLength: number, escap
   if (isTooLong && firstDifferenceIndex - start > maxLength / 2)
     start = Math.max(start, firstDifferenceIndex - commonCharsBeforeDifference);
   const sliceDifference = (text: string): string => text.slice(start, text.length - commonSuffixLength);
-  const differsOnlyInSpace = sliceDifference(first).trim().slice(0, maxLength) === sliceDifference(second).trim().slice(0, maxLength);
+  const differsOnlyInSpace =
+    sliceDifference(first).trim().slice(0, maxLength) === sliceDifference(second).trim().slice(0, maxLength);
   const formatExcerpt = (text: string): string => {
     const excerptText = differsOnlyInSpace ? sliceDifference(text) : sliceDifference(text).trim();
     const leadingEllipsis = start > 0 ? "…" : "";

@@ -1,6 +1,6 @@
 /**
- * Groups fields that are missing from the manifest. A finding for such a field is shown at its nearest existing ancestor, and fields with
- * the same ancestor share one finding.
+ * Groups fields that are missing from the manifest. A finding for such a field is shown at its nearest existing
+ * ancestor, and fields with the same ancestor share one finding.
  */
 
 import { equalPaths, type FieldPath } from "../../fieldpath/pathElement.ts";
@@ -17,13 +17,20 @@ export function groupByExistingAncestor<T extends { readonly path: FieldPath }>(
   { object, kind }: Snapshot,
   missingFields: readonly T[],
 ): readonly NonEmptyArray<T>[] {
-  const getAncestor = ({ path }: T): string => printPath(findExistingPathPrefix(object.value, path.slice(0, -1), kind.type));
+  const getAncestor = ({ path }: T): string =>
+    printPath(findExistingPathPrefix(object.value, path.slice(0, -1), kind.type));
   return [...groupBy(missingFields, getAncestor).values()];
 }
 
 /** The group that has the field at `path`; empty if none has. */
-export function findAncestorGroup<T extends { readonly path: FieldPath }>(snapshot: Snapshot, fields: readonly T[], path: FieldPath): T[] {
-  return groupByExistingAncestor(snapshot, fields).find((group) => group.some((field) => equalPaths(field.path, path))) ?? [];
+export function findAncestorGroup<T extends { readonly path: FieldPath }>(
+  snapshot: Snapshot,
+  fields: readonly T[],
+  path: FieldPath,
+): T[] {
+  return (
+    groupByExistingAncestor(snapshot, fields).find((group) => group.some((field) => equalPaths(field.path, path))) ?? []
+  );
 }
 
 /** A non-empty array. */

@@ -1,8 +1,9 @@
 /**
  * Builds kubectl command lines for the user to review, copy and run.
- * Invariants: every argument is quoted for a POSIX shell and is also inert in PowerShell and fish. No command is produced if it would
- * contain terminal control or hidden characters. A command can change only the intended object: it names the context and namespace that the
- * object was read from, and a patch for a saved object, whose context is unknown, tests the uid.
+ * Invariants: every argument is quoted for a POSIX shell and is also inert in PowerShell and fish. No command is
+ * produced if it would contain terminal control or hidden characters. A command can change only the intended object: it
+ * names the context and namespace that the object was read from, and a patch for a saved object, whose context is
+ * unknown, tests the uid.
  */
 
 import { kubectlManager } from "../../apply/lastApplied.ts";
@@ -40,21 +41,32 @@ export function findCommonKubectlTarget(objects: readonly Pick<Snapshot, "live">
     (live.state === "live" || live.state === "absent") && live.source.from === "cluster" ? live.source : undefined,
   );
   const [source] = sources;
-  if (source === undefined || !sources.every((objectSource) => objectSource?.context === source.context)) return undefined;
+  if (source === undefined || !sources.every((objectSource) => objectSource?.context === source.context))
+    return undefined;
   const namespaces = new Set(sources.flatMap((objectSource) => objectSource?.namespace ?? []));
-  // `--namespace` takes only one namespace. Objects in several namespaces can share a command only if each sets its own.
+  // `--namespace` takes only one namespace. Objects in several namespaces can share a command only if each sets its
+  // own.
   if (namespaces.size > 1 && sources.some((objectSource) => objectSource?.namespaceAssumed)) return undefined;
   const [namespace] = namespaces.size === 1 ? namespaces : [];
   return { source, namespace };
 }
 
-/** The cluster that a command must name. Empty for a saved object and for the base of a change, whose cluster is not known. */
-export function getCommandContext(source: LiveSource | undefined): { readonly kubeconfig?: string | undefined; readonly context?: string } {
+/**
+ * The cluster that a command must name. Empty for a saved object and for the base of a change, whose cluster is not
+ * known.
+ */
+export function getCommandContext(source: LiveSource | undefined): {
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string;
+} {
   return source?.from === "cluster" && !source.isSimulated ? source : {};
 }
 
 /** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
-export function composeKubectlCommand({ source, namespace }: KubectlTarget, args: readonly string[]): string | undefined {
+export function composeKubectlCommand(
+  { source, namespace }: KubectlTarget,
+  args: readonly string[],
+): string | undefined {
   const { kubeconfig, context } = getCommandContext(source);
   const targetFlags = [
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
@@ -71,19 +83,34 @@ export function toAdvisedCommand(
   line: string | undefined,
   effect: CommandEffect,
 ): AdvisedCommand | undefined {
-  return line === undefined ? undefined : { line, purpose, effect, lacksContext: getCommandContext(source).context === undefined };
+  return line === undefined
+    ? undefined
+    : { line, purpose, effect, lacksContext: getCommandContext(source).context === undefined };
 }
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
 export function composeApplyCommand(
   target: KubectlTarget,
-  { manager, force, source }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
+  {
+    manager,
+    force,
+    source,
+  }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
 ): string | undefined {
   const managerFlags = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
-  return composeKubectlCommand(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...managerFlags, ...source]);
+  return composeKubectlCommand(target, [
+    "apply",
+    "--server-side",
+    ...(force ? ["--force-conflicts"] : []),
+    ...managerFlags,
+    ...source,
+  ]);
 }
 
-/** Quotes and joins the words of a shell command, without a newline that would run it when pasted. Undefined if it has unsafe characters. */
+/**
+ * Quotes and joins the words of a shell command, without a newline that would run it when pasted. Undefined if it has
+ * unsafe characters.
+ */
 export function composeCommandLine(words: readonly string[]): string | undefined {
   const line = words.map(quoteShellWord).join(" ");
   return unsafeCharacterPattern.test(line) ? undefined : line;
@@ -99,7 +126,11 @@ export function toPatchCommand(
   if (lineWithoutPatch === undefined) return undefined;
   const { live, namespace } = target;
   return {
-    object: { kind: stringAt(live.object, "kind") ?? "", namespace, name: stringAt(live.object, "metadata", "name") ?? "" },
+    object: {
+      kind: stringAt(live.object, "kind") ?? "",
+      namespace,
+      name: stringAt(live.object, "metadata", "name") ?? "",
+    },
     lineWithoutPatch,
     body: printJson(addUidTest(target, operations)),
     undoBody: undoOperations && printJson(addUidTest(target, undoOperations)),
@@ -123,7 +154,13 @@ export function buildPatchCommand(
 ): AdvisedCommand | undefined {
   const patch = toPatchCommand(target, operations, undoOperations);
   if (patch === undefined) return undefined;
-  const line = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", patch.body]);
+  const line = composeKubectlCommand(target, [
+    "patch",
+    formatResourceArgument(target),
+    "--type=json",
+    "-p",
+    patch.body,
+  ]);
   const command = toAdvisedCommand(target.source, purpose, line, { kind: "jsonPatch", operations });
   return command && { ...command, patch };
 }
@@ -133,9 +170,17 @@ export function getUid({ object }: LiveObject): string | undefined {
 }
 
 /** An operation of a JSON patch (RFC 6902). `pathSegments`: the path to the value, as map keys and list indexes. */
-export function createPatchOperation(op: "test" | "add" | "replace" | "remove", pathSegments: KeyPath, value?: Value): Value {
+export function createPatchOperation(
+  op: "test" | "add" | "replace" | "remove",
+  pathSegments: KeyPath,
+  value?: Value,
+): Value {
   const path = toJsonPointer(pathSegments);
-  return new Map<string, Value>([["op", op], ["path", path], ...(value === undefined ? [] : [["value", value] as const])]);
+  return new Map<string, Value>([
+    ["op", op],
+    ["path", path],
+    ...(value === undefined ? [] : [["value", value] as const]),
+  ]);
 }
 
 /** The object's name as kubectl's commands take it: "configmap/web", "Deployment.v1.apps/web". */
@@ -152,10 +197,16 @@ function quoteShellWord(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, `'"$&"'`)}'`;
 }
 
-/** Control characters that could end a paste early, formatting characters that disguise a line, and quotes that fish reads as escaped. */
+/**
+ * Control characters that could end a paste early, formatting characters that disguise a line, and quotes that fish
+ * reads as escaped.
+ */
 const unsafeCharacterPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;
 
-/** A JSON patch addresses a list item by its index, so these operations test the merge keys of the items on `path`, whose key path is `keys`. */
+/**
+ * A JSON patch addresses a list item by its index, so these operations test the merge keys of the items on `path`,
+ * whose key path is `keys`.
+ */
 export function createMergeKeyTests(root: Value, path: FieldPath, keys: KeyPath): readonly Value[] {
   return path.flatMap((element, depth) =>
     (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {

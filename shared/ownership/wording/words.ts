@@ -15,8 +15,15 @@ import type { LiveLookupResult, LiveSource, Snapshot } from "../model/snapshot.t
 import { getManagerDisplayName } from "../owners/managers.ts";
 import { isEntryOfApplier } from "../owners/owners.ts";
 
-/** An object's display name, "Deployment shop/web", for messages that name the context. An assumed namespace is shown with its source. */
-export function getObjectNameWithoutContext({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
+/**
+ * An object's display name, "Deployment shop/web", for messages that name the context. An assumed namespace is shown
+ * with its source.
+ */
+export function getObjectNameWithoutContext({
+  object,
+  live,
+  kind,
+}: Pick<Snapshot, "object" | "live" | "kind">): string {
   const name = object.name ?? object.generateName ?? "";
   const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
   if (kind.namespaced && source?.namespaceAssumed) {
@@ -27,7 +34,11 @@ export function getObjectNameWithoutContext({ object, live, kind }: Pick<Snapsho
 }
 
 /** Formats an object's kind, namespace and name, such as "Deployment shop/web". */
-export function formatObjectKey(key: { readonly kind: string; readonly namespace: string | undefined; readonly name: string }): string {
+export function formatObjectKey(key: {
+  readonly kind: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}): string {
   return `${key.kind} ${key.namespace === undefined ? "" : `${key.namespace}/`}${key.name}`;
 }
 
@@ -35,16 +46,26 @@ export function formatObjectKey(key: { readonly kind: string; readonly namespace
  * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file".
  * `max` as in `formatList`.
  */
-export function formatOwnerNames(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
+export function formatOwnerNames(
+  snapshot: Pick<Snapshot, "applier" | "names">,
+  owners: readonly ManagerIdentity[],
+  max?: number,
+): string {
   return formatList(
-    [...new Set(owners.map((owner) => (isEntryOfApplier(snapshot, owner) ? "this file" : getManagerDisplayName(owner, snapshot.names))))],
+    [
+      ...new Set(
+        owners.map((owner) =>
+          isEntryOfApplier(snapshot, owner) ? "this file" : getManagerDisplayName(owner, snapshot.names),
+        ),
+      ),
+    ],
     max,
   );
 }
 
 /**
- * The verdict for an error that only server-side apply raises: `failsServerSide` instead of `fails` if the applier is unknown or is
- * inferred to be kubectl, whose user chooses the apply method per command.
+ * The verdict for an error that only server-side apply raises: `failsServerSide` instead of `fails` if the applier is
+ * unknown or is inferred to be kubectl, whose user chooses the apply method per command.
  */
 export function getServerSideFailureVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
   const mayBeClientSide = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
@@ -52,15 +73,30 @@ export function getServerSideFailureVerdict({ applier }: Pick<Snapshot, "applier
 }
 
 /** Describes the evidence for a candidate when the applier is unknown. */
-export function describeLikelyApplier({ manager, fields: fieldCount }: { readonly manager: string; readonly fields: number }): string {
+export function describeLikelyApplier({
+  manager,
+  fields: fieldCount,
+}: {
+  readonly manager: string;
+  readonly fields: number;
+}): string {
   return `"${manager}" set ${formatCount(fieldCount, "field")} of it`;
 }
 
-export function describeUnknownApplier({ isExempt, evidence }: { readonly isExempt?: true; readonly evidence: string }): string {
+export function describeUnknownApplier({
+  isExempt,
+  evidence,
+}: {
+  readonly isExempt?: true;
+  readonly evidence: string;
+}): string {
   return isExempt ? `It is not applied: ${evidence}` : `Who applies this file is not known: ${evidence}`;
 }
 
-/** Describes where a live object was read, such as "context prod, namespace shop" or "the live object saved in live/web.yaml". */
+/**
+ * Describes where a live object was read, such as "context prod, namespace shop" or "the live object saved in
+ * live/web.yaml".
+ */
 export function describeLiveSource(source: LiveSource): string {
   if (source.from === "file") return `the live object saved in ${source.file}`;
   if (source.namespace === undefined) return `context ${source.context}`;
@@ -91,8 +127,8 @@ export function describeNamespaceOrigin({
 }
 
 /**
- * Describes why a live object may be out of date, such as "stale, read 5 minutes ago: 10.0.0.1:6443 cannot be reached". Undefined if it is
- * not stale.
+ * Describes why a live object may be out of date, such as "stale, read 5 minutes ago: 10.0.0.1:6443 cannot be reached".
+ * Undefined if it is not stale.
  */
 export function describeStaleness(live: LiveLookupResult, now: number): string | undefined {
   if (live.state !== "live" || live.stale === undefined) return undefined;
@@ -100,17 +136,28 @@ export function describeStaleness(live: LiveLookupResult, now: number): string |
 }
 
 /** Describes when the live object was read ("read 5 minutes ago") or, for a saved object, when its file was written. */
-export function describeReadTime({ source, readAt }: Extract<LiveLookupResult, { readonly state: "live" }>, now: number): string {
+export function describeReadTime(
+  { source, readAt }: Extract<LiveLookupResult, { readonly state: "live" }>,
+  now: number,
+): string {
   return source.from === "file" ? `written ${formatAge(readAt, now)}` : `read ${formatAge(readAt, now)}`;
 }
 
-export const ignoredStatusStatement: FindingStatement = { verdict: "ignores", detail: "status: only controllers write it" };
+export const ignoredStatusStatement: FindingStatement = {
+  verdict: "ignores",
+  detail: "status: only controllers write it",
+};
 
-/** A short field name for use next to its line: `replicas`, `data.level`, or from the innermost list item, `containers[web].image`. */
+/**
+ * A short field name for use next to its line: `replicas`, `data.level`, or from the innermost list item,
+ * `containers[web].image`.
+ */
 export function formatShortFieldPath(path: FieldPath): string {
   const lastItemIndex = path.findLastIndex(({ kind }) => kind !== "field");
   const start =
-    lastItemIndex < 1 ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1 : lastItemIndex - 1;
+    lastItemIndex < 1
+      ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1
+      : lastItemIndex - 1;
   const steps = path.slice(Math.min(start, path.length - 1));
   return steps.map(formatShortPathElement).join("").replace(/^\./, "");
 }
@@ -136,7 +183,9 @@ export function formatShortValue(value: Value, maxLength = 60): string {
 function printValueWithinLength(value: Value, lengthBudget: number): string {
   if (typeof value === "string") {
     const byteCount = readMaskedByteLength(value);
-    return byteCount === undefined ? JSON.stringify(value.slice(0, lengthBudget + 1)) : `(hidden, ${formatCount(byteCount, "byte")})`;
+    return byteCount === undefined
+      ? JSON.stringify(value.slice(0, lengthBudget + 1))
+      : `(hidden, ${formatCount(byteCount, "byte")})`;
   }
   if (!isCollection(value)) return String(value);
   let text = isList(value) ? "[" : "{";
@@ -148,7 +197,10 @@ function printValueWithinLength(value: Value, lengthBudget: number): string {
 }
 
 /** How a field manager wrote: "Apply" or "Update", and through a subresource "by scaling" or "status update". */
-export function describeWriteMethod({ operation, subresource }: Pick<ManagerIdentity, "operation" | "subresource">): string {
+export function describeWriteMethod({
+  operation,
+  subresource,
+}: Pick<ManagerIdentity, "operation" | "subresource">): string {
   if (subresource === "") return operation;
   return subresource === "scale" ? "by scaling" : `${subresource} ${operation.toLowerCase()}`;
 }

@@ -1,6 +1,7 @@
 /**
- * Moves a Deployment from one tool to another while its file drops a label, an env item and a container, and changes a shared value.
- * Throws unless we predict what stays, and our cure removes it, holds over two applies, and removes nothing that its preview did not list.
+ * Moves a Deployment from one tool to another while its file drops a label, an env item and a container, and changes a
+ * shared value. Throws unless we predict what stays, and our cure removes it, holds over two applies, and removes
+ * nothing that its preview did not list.
  */
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -32,7 +33,9 @@ export interface Stage {
   readonly deployers: string;
 }
 
-/** What the real tools did: the Deployment before the edit's apply, after it, and after the cure and two more applies. */
+/**
+ * What the real tools did: the Deployment before the edit's apply, after it, and after the cure and two more applies.
+ */
 export interface HandOverOutcome {
   readonly stays: boolean;
   readonly manifest: string;
@@ -108,7 +111,13 @@ async function play(
     const [stdout, stderr]: [string[], string[]] = [[], []];
     // What Helm 3 removes depends on its last release.
     const releaseFlags = to.helm === "helm3" && isInstalled ? ["--read-release"] : [];
-    const checkArguments = [...to.prepare(site, manifest), ...releaseFlags, `--kubeconfig=${cluster.kubeconfig}`, "-o", "json"];
+    const checkArguments = [
+      ...to.prepare(site, manifest),
+      ...releaseFlags,
+      `--kubeconfig=${cluster.kubeconfig}`,
+      "-o",
+      "json",
+    ];
     await runCommandLine([...args, ...checkArguments], {
       cwd: root,
       variables: { PATH: process.env.PATH, [toolPathEnvVariables.helm]: join(deployers, to.helm ?? "helm4") },
@@ -136,9 +145,23 @@ async function play(
   const after = await readLive();
   const findingsAfter = await check();
   const stayingFields = droppedFields.filter((path) => listLeaves(after).some(([leaf]) => isAtOrBelow(leaf, path)));
-  assert.deepEqual(listFieldsSaidToStay(findingsBefore), stayingFields, `before the apply: ${printFindings(findingsBefore)}`);
-  assert.deepEqual(listFieldsSaidToStay(findingsAfter), stayingFields, `after the apply: ${printFindings(findingsAfter)}`);
-  const outcome = { stays: stayingFields.length > 0, manifest, checkArguments: to.prepare(site, manifest), before, after };
+  assert.deepEqual(
+    listFieldsSaidToStay(findingsBefore),
+    stayingFields,
+    `before the apply: ${printFindings(findingsBefore)}`,
+  );
+  assert.deepEqual(
+    listFieldsSaidToStay(findingsAfter),
+    stayingFields,
+    `after the apply: ${printFindings(findingsAfter)}`,
+  );
+  const outcome = {
+    stays: stayingFields.length > 0,
+    manifest,
+    checkArguments: to.prepare(site, manifest),
+    before,
+    after,
+  };
   if (!outcome.stays) return { ...outcome, cured: after };
 
   const [finding, ...otherFindings] = findingsAfter;
@@ -186,7 +209,9 @@ async function play(
 
 export function listFieldsSaidToStay(findings: readonly JsonFinding[]): readonly string[] {
   return findings
-    .flatMap(({ code, message, fields = [] }) => (code === "left-behind" && message.includes(" won't delete ") ? fields : []))
+    .flatMap(({ code, message, fields = [] }) =>
+      code === "left-behind" && message.includes(" won't delete ") ? fields : [],
+    )
     .toSorted();
 }
 
@@ -203,7 +228,8 @@ const serverSetPaths = [".status", ".metadata.managedFields", ".metadata.resourc
 /** Each scalar with its path in kubectl's notation. All lists of this Deployment are keyed by name. */
 function listLeaves(value: unknown, path = ""): readonly (readonly [string, unknown])[] {
   if (serverSetPaths.includes(path)) return [];
-  if (Array.isArray(value)) return value.flatMap((item) => listLeaves(item, `${path}[name=${JSON.stringify(item.name)}]`));
+  if (Array.isArray(value))
+    return value.flatMap((item) => listLeaves(item, `${path}[name=${JSON.stringify(item.name)}]`));
   if (typeof value !== "object" || value === null) return [[path, value]];
   return Object.entries(value).flatMap(([key, child]) => listLeaves(child, `${path}.${key}`));
 }

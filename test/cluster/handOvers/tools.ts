@@ -1,4 +1,7 @@
-/** The tools between which a Deployment moves. Argo CD, Terraform and Pulumi are imitated with kubectl under their field managers. */
+/**
+ * The tools between which a Deployment moves. Argo CD, Terraform and Pulumi are imitated with kubectl under their field
+ * managers.
+ */
 import { join } from "node:path";
 import type { ProgramResult } from "../runProgram.ts";
 
@@ -33,8 +36,10 @@ function createFileTool(
       return ["-f", "web.yaml", `--field-manager=${manager}`, `--apply-with=${method}`];
     },
     deploy({ run, namespace }, manifest, isForced) {
-      const flags = method === "server-side" ? ["--server-side", ...(isForced || options.forces ? ["--force-conflicts"] : [])] : [];
-      const tracking = options.tracking === undefined ? "" : `  annotations: {${options.tracking.replace("$NAMESPACE", namespace)}}\n`;
+      const flags =
+        method === "server-side" ? ["--server-side", ...(isForced || options.forces ? ["--force-conflicts"] : [])] : [];
+      const tracking =
+        options.tracking === undefined ? "" : `  annotations: {${options.tracking.replace("$NAMESPACE", namespace)}}\n`;
       return run(
         "kubectl",
         ["apply", `--field-manager=${manager}`, ...flags, "-f-"],
@@ -48,7 +53,13 @@ function createHelmTool(name: string, helm: "helm3" | "helm4"): DeployTool {
   const prepare: DeployTool["prepare"] = (site, manifest) => {
     site.write(join("chart", "Chart.yaml"), "apiVersion: v2\nname: web\nversion: 1.0.0\n");
     site.write(join("chart", "templates", "web.yaml"), manifest);
-    return ["--helm=chart", "--release=web", `--namespace=${site.namespace}`, "--take-ownership", `--server-side=${helm === "helm4"}`];
+    return [
+      "--helm=chart",
+      "--release=web",
+      `--namespace=${site.namespace}`,
+      "--take-ownership",
+      `--server-side=${helm === "helm4"}`,
+    ];
   };
   return {
     name,
@@ -57,9 +68,18 @@ function createHelmTool(name: string, helm: "helm3" | "helm4"): DeployTool {
     deploy(site, manifest, isForced) {
       prepare(site, manifest);
       const flags = helm === "helm4" ? ["--server-side=true", ...(isForced ? ["--force-conflicts"] : [])] : [];
-      return site.run(helm, ["upgrade", "--install", "web", "./chart", `--namespace=${site.namespace}`, "--take-ownership", ...flags]);
+      return site.run(helm, [
+        "upgrade",
+        "--install",
+        "web",
+        "./chart",
+        `--namespace=${site.namespace}`,
+        "--take-ownership",
+        ...flags,
+      ]);
     },
-    letGo: ({ run, namespace }) => run("kubectl", ["delete", "secret", "--selector=owner=helm,name=web", `--namespace=${namespace}`]),
+    letGo: ({ run, namespace }) =>
+      run("kubectl", ["delete", "secret", "--selector=owner=helm,name=web", `--namespace=${namespace}`]),
   };
 }
 
@@ -90,13 +110,24 @@ export const deployTools: Readonly<Record<ToolId, DeployTool>> = {
     deploy: ({ run, namespace }, manifest) => run("flux", ["web", namespace], manifest),
   },
   argoClient: createFileTool("Argo CD client-side", "argocd-controller", "client-side", { tracking: argoTracking }),
-  argoServer: createFileTool("Argo CD server-side", "argocd-controller", "server-side", { forces: true, tracking: argoTracking }),
+  argoServer: createFileTool("Argo CD server-side", "argocd-controller", "server-side", {
+    forces: true,
+    tracking: argoTracking,
+  }),
   terraform: createFileTool("Terraform", "Terraform", "server-side"),
   pulumi: createFileTool("Pulumi", "pulumi-kubernetes-5f2a9c1e", "server-side"),
 };
 
-/** The former tool, the new one, and whether dropped fields stay: if the new tool first applies the unchanged file, and if it does not. */
-export const handOverMatrix: readonly (readonly [from: ToolId, to: ToolId, staysLater: boolean, staysAtOnce: boolean])[] = [
+/**
+ * The former tool, the new one, and whether dropped fields stay: if the new tool first applies the unchanged file, and
+ * if it does not.
+ */
+export const handOverMatrix: readonly (readonly [
+  from: ToolId,
+  to: ToolId,
+  staysLater: boolean,
+  staysAtOnce: boolean,
+])[] = [
   ["helm3", "flux", true, true],
   ["kubectlClient", "kubectlServer", false, false],
   ["kubectlClient", "ci", false, false],

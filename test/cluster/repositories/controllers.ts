@@ -1,6 +1,6 @@
 /**
- * In a real cluster, controllers write to the objects that somebody applied: status, revisions, scale and more. The test server has none,
- * so this sends their requests, with their field managers.
+ * In a real cluster, controllers write to the objects that somebody applied: status, revisions, scale and more. The
+ * test server has none, so this sends their requests, with their field managers.
  */
 import type { ClusterClient, ClusterObject, ClusterRequest } from "../connect.ts";
 
@@ -23,7 +23,13 @@ export async function runControllers(cluster: ClusterClient, objects: readonly C
 
 function requestFor(by: string, below: string | undefined, path: string, patch: object): ClusterRequest {
   const contentType = `application/${Array.isArray(patch) ? "json" : "merge"}-patch+json`;
-  return { method: "PATCH", path: below === undefined ? path : `${path}/${below}`, body: patch, contentType, manager: by };
+  return {
+    method: "PATCH",
+    path: below === undefined ? path : `${path}/${below}`,
+    body: patch,
+    contentType,
+    manager: by,
+  };
 }
 
 async function scale(cluster: ClusterClient, { metadata, spec }: ClusterObject): Promise<void> {
@@ -34,7 +40,11 @@ async function scale(cluster: ClusterClient, { metadata, spec }: ClusterObject):
 }
 
 /** The controller fills in the rules of the selected roles, by a server-side apply. */
-async function aggregate(cluster: ClusterClient, { apiVersion, kind, metadata: { name } }: ClusterObject, path: string): Promise<void> {
+async function aggregate(
+  cluster: ClusterClient,
+  { apiVersion, kind, metadata: { name } }: ClusterObject,
+  path: string,
+): Promise<void> {
   const rules = [{ apiGroups: [""], resources: ["configmaps"], verbs: ["get"] }];
   await cluster.must({
     method: "PATCH",
@@ -53,18 +63,34 @@ function writesTo(object: ClusterObject): readonly Write[] {
     case "Deployment":
       return [
         { by, patch: { metadata: { annotations: { "deployment.kubernetes.io/revision": "1" } } } },
-        status({ observedGeneration: 1, replicas: 1, updatedReplicas: 1, unavailableReplicas: 1, conditions: [condition("Progressing")] }),
+        status({
+          observedGeneration: 1,
+          replicas: 1,
+          updatedReplicas: 1,
+          unavailableReplicas: 1,
+          conditions: [condition("Progressing")],
+        }),
       ];
     case "StatefulSet":
-      return [status({ observedGeneration: 1, replicas: 1, currentRevision: "a", updateRevision: "a", collisionCount: 0 })];
+      return [
+        status({ observedGeneration: 1, replicas: 1, currentRevision: "a", updateRevision: "a", collisionCount: 0 }),
+      ];
     case "DaemonSet":
       return [
-        status({ currentNumberScheduled: 1, desiredNumberScheduled: 1, numberMisscheduled: 0, numberReady: 1, observedGeneration: 1 }),
+        status({
+          currentNumberScheduled: 1,
+          desiredNumberScheduled: 1,
+          numberMisscheduled: 0,
+          numberReady: 1,
+          observedGeneration: 1,
+        }),
       ];
     case "HorizontalPodAutoscaler":
       return [status({ currentReplicas: 5, desiredReplicas: 5, conditions: [condition("AbleToScale")] })];
     case "PodDisruptionBudget":
-      return [status({ currentHealthy: 1, desiredHealthy: 1, disruptionsAllowed: 0, expectedPods: 1, observedGeneration: 1 })];
+      return [
+        status({ currentHealthy: 1, desiredHealthy: 1, disruptionsAllowed: 0, expectedPods: 1, observedGeneration: 1 }),
+      ];
     case "CronJob":
       return [status({ lastScheduleTime: now, lastSuccessfulTime: now })];
     case "Job":
@@ -73,7 +99,13 @@ function writesTo(object: ClusterObject): readonly Write[] {
       return [status({ hard: { "requests.cpu": "8" }, used: { "requests.cpu": "1500m" } })];
     case "PersistentVolumeClaim":
       return [
-        { by, patch: { metadata: { annotations: { "pv.kubernetes.io/bind-completed": "yes" } }, spec: { volumeName: "pv-1" } } },
+        {
+          by,
+          patch: {
+            metadata: { annotations: { "pv.kubernetes.io/bind-completed": "yes" } },
+            spec: { volumeName: "pv-1" },
+          },
+        },
         status({ phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "1Ti" } }),
       ];
     case "Ingress":
@@ -82,9 +114,19 @@ function writesTo(object: ClusterObject): readonly Write[] {
       return (object.spec as { type?: string }).type === "LoadBalancer" ? cloudWrites : [];
     case "ValidatingWebhookConfiguration":
     case "MutatingWebhookConfiguration":
-      return [{ by: "cert-manager-cainjector", patch: [{ op: "add", path: "/webhooks/0/clientConfig/caBundle", value: authority }] }];
+      return [
+        {
+          by: "cert-manager-cainjector",
+          patch: [{ op: "add", path: "/webhooks/0/clientConfig/caBundle", value: authority }],
+        },
+      ];
     case "Application":
-      return [{ by: "argocd-application-controller", patch: { status: { health: { status: "Healthy" }, sync: { status: "Synced" } } } }];
+      return [
+        {
+          by: "argocd-application-controller",
+          patch: { status: { health: { status: "Healthy" }, sync: { status: "Synced" } } },
+        },
+      ];
     case "Kustomization":
     case "GitRepository":
       return [
@@ -96,7 +138,10 @@ function writesTo(object: ClusterObject): readonly Write[] {
       return [status(ready, "cert-manager-certificates-readiness")];
     case "Backup":
     case "Workflow":
-      return [{ by: "manager", patch: { metadata: { finalizers: ["example.test/cleanup"] } } }, status(ready, "manager")];
+      return [
+        { by: "manager", patch: { metadata: { finalizers: ["example.test/cleanup"] } } },
+        status(ready, "manager"),
+      ];
     default:
       return [];
   }
@@ -106,10 +151,21 @@ const now = "2026-11-02T08:00:00Z";
 const authority = Buffer.from("-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n").toString("base64");
 const ready = { conditions: [{ ...condition("Ready"), observedGeneration: 1 }] };
 const cloudWrites: readonly Write[] = [
-  { by: "cloud-controller-manager", patch: { metadata: { finalizers: ["service.kubernetes.io/load-balancer-cleanup"] } } },
-  { by: "cloud-controller-manager", below: "status", patch: { status: { loadBalancer: { ingress: [{ hostname: "lb.example.test" }] } } } },
+  {
+    by: "cloud-controller-manager",
+    patch: { metadata: { finalizers: ["service.kubernetes.io/load-balancer-cleanup"] } },
+  },
+  {
+    by: "cloud-controller-manager",
+    below: "status",
+    patch: { status: { loadBalancer: { ingress: [{ hostname: "lb.example.test" }] } } },
+  },
 ];
 
-function condition(type: string): { readonly type: string; readonly status: string; readonly lastTransitionTime: string } {
+function condition(type: string): {
+  readonly type: string;
+  readonly status: string;
+  readonly lastTransitionTime: string;
+} {
   return { type, status: "True", lastTransitionTime: now, ...{ reason: "AsItShouldBe", message: "" } };
 }

@@ -28,21 +28,37 @@ export function deploy(step: Step, folder: string, programs: Programs): Promise<
   if ("kubectl" in step) return byKubectl(step.kubectl, folder, programs);
   if ("flux" in step) return byFlux(step.flux, step.path, folder, programs);
   if ("argocd" in step)
-    return applyAsArgo(programs, textsBelow(join(folder, step.path)), { name: step.argocd, serverSide: step.serverSide === true });
+    return applyAsArgo(programs, textsBelow(join(folder, step.path)), {
+      name: step.argocd,
+      serverSide: step.serverSide === true,
+    });
   return byHelm(step, folder, programs);
 }
 
-async function byKubectl(args: readonly string[], folder: string, programs: Programs): Promise<readonly ClusterObject[]> {
+async function byKubectl(
+  args: readonly string[],
+  folder: string,
+  programs: Programs,
+): Promise<readonly ClusterObject[]> {
   await programs.must("kubectl", args);
   const path = args.at(-1) ?? "";
   if (args[0] !== "apply") return [];
-  return objectsIn(args.includes("-k") ? await programs.must("kubectl", ["kustomize", path]) : textsBelow(join(folder, path)));
+  return objectsIn(
+    args.includes("-k") ? await programs.must("kubectl", ["kustomize", path]) : textsBelow(join(folder, path)),
+  );
 }
 
 /** What Flux does before it applies: it builds kustomizations, decrypts, and substitutes variables. */
-async function byFlux(name: string, path: string, folder: string, programs: Programs): Promise<readonly ClusterObject[]> {
+async function byFlux(
+  name: string,
+  path: string,
+  folder: string,
+  programs: Programs,
+): Promise<readonly ClusterObject[]> {
   const spec = { path, postBuild: { substitute: { cluster: "production" } } };
-  const objects = objectsIn(await programs.must("fluxBuild", [folder], { input: JSON.stringify({ spec }) })).map(decrypted);
+  const objects = objectsIn(await programs.must("fluxBuild", [folder], { input: JSON.stringify({ spec }) })).map(
+    decrypted,
+  );
   await programs.must("flux", [name, "flux-system"], { input: textOf(objects) });
   return objects;
 }
@@ -53,24 +69,32 @@ function decrypted(object: ClusterObject): ClusterObject {
 }
 
 /**
- * Leaves objects as a sync does, which calls kubectl's code. It runs no hooks and prunes nothing: test/controllers has the real Argo CD.
- * Returns the objects without their tracking annotation.
+ * Leaves objects as a sync does, which calls kubectl's code. It runs no hooks and prunes nothing: test/controllers has
+ * the real Argo CD. Returns the objects without their tracking annotation.
  */
 export async function applyAsArgo(
   programs: Programs,
   manifests: string,
   { name = "shop", namespace, serverSide = false }: { name?: string; namespace?: string; serverSide?: boolean } = {},
 ): Promise<readonly ClusterObject[]> {
-  const synced = objectsIn(manifests).filter(({ metadata }) => !JSON.stringify(metadata).includes("argocd.argoproj.io/hook"));
+  const synced = objectsIn(manifests).filter(
+    ({ metadata }) => !JSON.stringify(metadata).includes("argocd.argoproj.io/hook"),
+  );
   const tracked = synced.map(({ metadata, ...rest }) => {
     const group = rest.apiVersion.replace(/\/?[^/]*$/, "");
     const id = `${name}:${group}/${rest.kind}:${metadata.namespace ?? namespace ?? ""}/${metadata.name}`;
     return {
       ...rest,
-      metadata: { ...metadata, annotations: { ...(metadata.annotations as object), "argocd.argoproj.io/tracking-id": id } },
+      metadata: {
+        ...metadata,
+        annotations: { ...(metadata.annotations as object), "argocd.argoproj.io/tracking-id": id },
+      },
     };
   });
-  const flags = [...(serverSide ? ["--server-side", "--force-conflicts"] : []), ...(namespace ? [`--namespace=${namespace}`] : [])];
+  const flags = [
+    ...(serverSide ? ["--server-side", "--force-conflicts"] : []),
+    ...(namespace ? [`--namespace=${namespace}`] : []),
+  ];
   const input = textOf(tracked.toSorted((a, b) => Number(b.kind === "Namespace") - Number(a.kind === "Namespace")));
   await programs.must("kubectl", ["apply", "--field-manager=argocd-controller", ...flags, "-f", "-"], { input });
   return synced;

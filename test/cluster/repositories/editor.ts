@@ -18,13 +18,20 @@ export interface OpenRepository {
   /** All findings, once the objects of these files were compared. */
   squiggles(compared: readonly string[]): Promise<readonly Squiggle[]>;
   /** Waits until the findings are these. Mistakes in the text are shown only after a pause in typing. */
-  squigglesUntil(compared: readonly string[], wanted: (found: readonly Squiggle[]) => boolean): Promise<readonly Squiggle[]>;
+  squigglesUntil(
+    compared: readonly string[],
+    wanted: (found: readonly Squiggle[]) => boolean,
+  ): Promise<readonly Squiggle[]>;
   /** Changes the text of a file, as typing does. */
   change(file: string, change: (text: string) => string): Promise<void>;
   close(): Promise<void>;
 }
 
-export async function openRepository(folder: string, files: readonly string[], kubeconfig: string): Promise<OpenRepository> {
+export async function openRepository(
+  folder: string,
+  files: readonly string[],
+  kubeconfig: string,
+): Promise<OpenRepository> {
   const uriOf = (file: string): string => pathToFileURL(join(folder, file)).href;
   const editor = await startLanguageServer({
     folderUri: pathToFileURL(folder).href,

@@ -15,7 +15,9 @@ export interface Programs {
 
 type RunOptions = Omit<ProgramOptions, "folder">;
 
-/** The folder with Helm 3, Helm 4 and the program that applies as Flux does. They are built first if they are missing. */
+/**
+ * The folder with Helm 3, Helm 4 and the program that applies as Flux does. They are built first if they are missing.
+ */
 export function buildDeployers(): string {
   return runBuildScript("deployers/build.sh");
 }

@@ -1,4 +1,7 @@
-/** A repository of test/data/repositories: its files, how it is deployed, and the findings to expect before and after edits. */
+/**
+ * A repository of test/data/repositories: its files, how it is deployed, and the findings to expect before and after
+ * edits.
+ */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,8 +11,8 @@ import type { Step } from "./deployers.ts";
 export interface Expected {
   readonly applied: readonly Step[];
   /**
-   * The expected applier for objects of this kind, or of any, in files with this path prefix. The first match wins. Null: none
-   * is inferred.
+   * The expected applier for objects of this kind, or of any, in files with this path prefix. The first match wins.
+   * Null: none is inferred.
    */
   readonly as: readonly {
     readonly path: string;

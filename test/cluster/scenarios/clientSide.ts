@@ -28,8 +28,10 @@ const object = (version: string, kind: string, body: string, metadata = ""): str
   `apiVersion: ${version}\nkind: ${kind}\nmetadata: {name: it${metadata}}\n${body}\n`;
 const configMap = (data: string, metadata = ""): string => object("v1", "ConfigMap", `data: ${data}`, metadata);
 const secret = (body: string): string => object("v1", "Secret", body);
-const service = (ports: string, more = ""): string => object("v1", "Service", `spec: {selector: {app: it}, ports: ${ports}${more}}`);
-const widget = (spec: string, metadata = ""): string => object("shop.example.org/v1", "Widget", `spec: ${spec}`, metadata);
+const service = (ports: string, more = ""): string =>
+  object("v1", "Service", `spec: {selector: {app: it}, ports: ${ports}${more}}`);
+const widget = (spec: string, metadata = ""): string =>
+  object("shop.example.org/v1", "Widget", `spec: ${spec}`, metadata);
 
 const http = "{name: http, port: 80, targetPort: 8080}";
 const tcp = "{name: dns-tcp, port: 53, protocol: TCP}";
@@ -43,7 +45,12 @@ const ofDeployments: readonly ClientSideScenario[] = [
     answer: { refused: 'strict decoding error: unknown field "spec.replica"' },
   },
   { title: "unknown field of null", before: web(), now: web({ spec: "replica: null" }), answer: "patch" },
-  { title: "text for a number", before: web(), now: web({ spec: "replicas: two" }), answer: { refused: "unrecognized type: int32" } },
+  {
+    title: "text for a number",
+    before: web(),
+    now: web({ spec: "replicas: two" }),
+    answer: { refused: "unrecognized type: int32" },
+  },
   {
     title: "broken amount",
     before: web(),
@@ -62,8 +69,19 @@ const ofDeployments: readonly ClientSideScenario[] = [
     answer: "patch",
   },
   { title: "replicas never sent", before: web(), others: [scaledTo5], now: web(), answer: "nothing" },
-  { title: "replicas null", before: web({ spec: "replicas: 3" }), now: web({ spec: "replicas: null" }), answer: "patch" },
-  { title: "created and replicas removed", created: true, before: web({ spec: "replicas: 3" }), now: web(), answer: "patch" },
+  {
+    title: "replicas null",
+    before: web({ spec: "replicas: 3" }),
+    now: web({ spec: "replicas: null" }),
+    answer: "patch",
+  },
+  {
+    title: "created and replicas removed",
+    created: true,
+    before: web({ spec: "replicas: 3" }),
+    now: web(),
+    answer: "patch",
+  },
   {
     title: "strategy replaced",
     before: web({ spec: "strategy: {rollingUpdate: {maxSurge: 2}}" }),
@@ -150,7 +168,9 @@ const ofDeployments: readonly ClientSideScenario[] = [
   {
     title: "containerPort of two protocols",
     before: web({ container: "ports: [{containerPort: 53, protocol: TCP}, {containerPort: 53, protocol: UDP}]" }),
-    now: web({ container: "ports: [{containerPort: 53, protocol: TCP, name: dns}, {containerPort: 53, protocol: UDP}]" }),
+    now: web({
+      container: "ports: [{containerPort: 53, protocol: TCP, name: dns}, {containerPort: 53, protocol: UDP}]",
+    }),
     answer: "patch",
   },
   {
@@ -168,7 +188,9 @@ const ofDeployments: readonly ClientSideScenario[] = [
   {
     title: "tolerations of others",
     before: web({ pod: "tolerations: [{key: gpu, operator: Exists}]" }),
-    others: [edited("spec: {template: {spec: {tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]}}}")],
+    others: [
+      edited("spec: {template: {spec: {tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]}}}"),
+    ],
     now: web({ pod: "tolerations: [{key: gpu, operator: Exists}]" }),
     answer: "patch",
   },
@@ -211,14 +233,22 @@ const ofDeployments: readonly ClientSideScenario[] = [
   {
     title: "restarted by others",
     before: web(),
-    others: [{ by: "kubectl-rollout", strategic: "spec: {template: {metadata: {annotations: {kubectl.kubernetes.io/restartedAt: now}}}}" }],
+    others: [
+      {
+        by: "kubectl-rollout",
+        strategic: "spec: {template: {metadata: {annotations: {kubectl.kubernetes.io/restartedAt: now}}}}",
+      },
+    ],
     now: web(),
     answer: "nothing",
   },
 ];
 
 function imageSet(): Write {
-  return { by: "kubectl-set", strategic: "spec: {template: {spec: {containers: [{name: app, image: 'example.org/app:hotfix'}]}}}" };
+  return {
+    by: "kubectl-set",
+    strategic: "spec: {template: {spec: {containers: [{name: app, image: 'example.org/app:hotfix'}]}}}",
+  };
 }
 
 function spread(when: string, maxSkew: number): string {
@@ -226,26 +256,49 @@ function spread(when: string, maxSkew: number): string {
 }
 
 const ofServices: readonly ClientSideScenario[] = [
-  { title: "two protocols untouched", before: service(`[${tcp}, ${udp}]`), now: service(`[${tcp}, ${udp}]`), answer: "nothing" },
+  {
+    title: "two protocols untouched",
+    before: service(`[${tcp}, ${udp}]`),
+    now: service(`[${tcp}, ${udp}]`),
+    answer: "nothing",
+  },
   { title: "second protocol added", before: service(`[${tcp}]`), now: service(`[${tcp}, ${udp}]`), answer: "patch" },
-  { title: "port beside two protocols", before: service(`[${tcp}, ${udp}]`), now: service(`[${tcp}, ${udp}, ${http}]`), answer: "patch" },
+  {
+    title: "port beside two protocols",
+    before: service(`[${tcp}, ${udp}]`),
+    now: service(`[${tcp}, ${udp}, ${http}]`),
+    answer: "patch",
+  },
   {
     title: "one of two protocols removed",
     before: service(`[${tcp}, ${udp}, ${http}]`),
     now: service(`[${tcp}, ${http}]`),
     answer: "patch",
   },
-  { title: "port moved", before: service(`[${http}]`), now: service("[{name: http, port: 81, targetPort: 8080}]"), answer: "patch" },
+  {
+    title: "port moved",
+    before: service(`[${http}]`),
+    now: service("[{name: http, port: 81, targetPort: 8080}]"),
+    answer: "patch",
+  },
   {
     title: "node port stays",
     before: service(`[${http}]`, ", type: NodePort"),
     now: service("[{name: http, port: 80, targetPort: 9090}]", ", type: NodePort, sessionAffinity: ClientIP"),
     answer: "patch",
   },
-  { title: "off the nodes", before: service(`[${http}]`, ", type: NodePort"), now: service(`[${http}]`), answer: "patch" },
+  {
+    title: "off the nodes",
+    before: service(`[${http}]`, ", type: NodePort"),
+    now: service(`[${http}]`),
+    answer: "patch",
+  },
   {
     title: "no load balancer any more",
-    before: service(`[${http}]`, ", type: LoadBalancer, externalTrafficPolicy: Local, loadBalancerClass: example.org/lb"),
+    before: service(
+      `[${http}]`,
+      ", type: LoadBalancer, externalTrafficPolicy: Local, loadBalancerClass: example.org/lb",
+    ),
     now: service(`[${http}]`),
     answer: "patch",
   },
@@ -265,7 +318,12 @@ const ofServices: readonly ClientSideScenario[] = [
 ];
 
 const ofConfigMaps: readonly ClientSideScenario[] = [
-  { title: "keys", before: configMap("{a: one, b: two, c: three}"), now: configMap("{a: 'one ', c: three, d: <four>}"), answer: "patch" },
+  {
+    title: "keys",
+    before: configMap("{a: one, b: two, c: three}"),
+    now: configMap("{a: 'one ', c: three, d: <four>}"),
+    answer: "patch",
+  },
   {
     title: "keys of others",
     before: configMap("{a: one}"),
@@ -273,10 +331,21 @@ const ofConfigMaps: readonly ClientSideScenario[] = [
     now: configMap("{a: one}"),
     answer: "patch",
   },
-  { title: "created", created: true, before: configMap("{a: one, b: two}"), now: configMap("{a: one}"), answer: "patch" },
+  {
+    title: "created",
+    created: true,
+    before: configMap("{a: one, b: two}"),
+    now: configMap("{a: one}"),
+    answer: "patch",
+  },
   { title: "data emptied", before: configMap("{a: one}"), now: configMap("{}"), answer: "patch" },
   { title: "key null", before: configMap("{a: one, b: two}"), now: configMap("{a: one, b: null}"), answer: "patch" },
-  { title: "key null from the start", before: configMap("{a: one, b: null}"), now: configMap("{a: one, b: null}"), answer: "patch" },
+  {
+    title: "key null from the start",
+    before: configMap("{a: one, b: null}"),
+    now: configMap("{a: one, b: null}"),
+    answer: "patch",
+  },
   {
     title: "finalizers",
     before: configMap("{a: one}", ", finalizers: [example.org/one, example.org/two]"),
@@ -304,7 +373,13 @@ const ofConfigMaps: readonly ClientSideScenario[] = [
     now: configMap("{a: two}"),
     answer: { refused: "invalid JSON document" },
   },
-  { title: "empty annotation", before: configMap("{a: one, b: two}"), others: [noted("")], now: configMap("{a: one}"), answer: "patch" },
+  {
+    title: "empty annotation",
+    before: configMap("{a: one, b: two}"),
+    others: [noted("")],
+    now: configMap("{a: one}"),
+    answer: "patch",
+  },
   {
     title: "annotation of another object",
     before: configMap("{a: one, b: two}"),
@@ -338,9 +413,24 @@ function owner(name: string): string {
 }
 
 const ofOtherKinds: readonly ClientSideScenario[] = [
-  { title: "secret data", before: secret("data: {a: b25l, b: dHdv}"), now: secret("data: {a: b25lIQ==}"), answer: "patch" },
-  { title: "secret text", before: secret("stringData: {a: one, b: two}"), now: secret("stringData: {a: one, b: two}"), answer: "patch" },
-  { title: "secret text removed", before: secret("stringData: {a: one, b: two}"), now: secret("stringData: {a: one}"), answer: "patch" },
+  {
+    title: "secret data",
+    before: secret("data: {a: b25l, b: dHdv}"),
+    now: secret("data: {a: b25lIQ==}"),
+    answer: "patch",
+  },
+  {
+    title: "secret text",
+    before: secret("stringData: {a: one, b: two}"),
+    now: secret("stringData: {a: one, b: two}"),
+    answer: "patch",
+  },
+  {
+    title: "secret text removed",
+    before: secret("stringData: {a: one, b: two}"),
+    now: secret("stringData: {a: one}"),
+    answer: "patch",
+  },
   {
     title: "volume claims with defaults",
     before: statefulSet("replicas: 1"),
@@ -362,8 +452,16 @@ const ofOtherKinds: readonly ClientSideScenario[] = [
   },
   {
     title: "role rules",
-    before: object("rbac.authorization.k8s.io/v1", "Role", "rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]"),
-    now: object("rbac.authorization.k8s.io/v1", "Role", "rules: [{apiGroups: [''], resources: [pods], verbs: [get, list]}]"),
+    before: object(
+      "rbac.authorization.k8s.io/v1",
+      "Role",
+      "rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]",
+    ),
+    now: object(
+      "rbac.authorization.k8s.io/v1",
+      "Role",
+      "rules: [{apiGroups: [''], resources: [pods], verbs: [get, list]}]",
+    ),
     answer: "patch",
   },
   {
@@ -374,13 +472,23 @@ const ofOtherKinds: readonly ClientSideScenario[] = [
   },
   {
     title: "autoscaler",
-    before: autoscaler(5, "[{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 60}}}]"),
-    now: autoscaler(9, "[{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 70}}}]"),
+    before: autoscaler(
+      5,
+      "[{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 60}}}]",
+    ),
+    now: autoscaler(
+      9,
+      "[{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 70}}}]",
+    ),
     answer: "patch",
   },
   {
     title: "quota",
-    before: object("v1", "ResourceQuota", "spec: {hard: {requests.nvidia.com/gpu: 1, requests.example.org/disk: 1000m}}"),
+    before: object(
+      "v1",
+      "ResourceQuota",
+      "spec: {hard: {requests.nvidia.com/gpu: 1, requests.example.org/disk: 1000m}}",
+    ),
     now: object("v1", "ResourceQuota", "spec: {hard: {requests.nvidia.com/gpu: 2, requests.example.org/disk: 1000m}}"),
     answer: "patch",
   },
@@ -424,7 +532,11 @@ function statefulSet(spec: string): string {
 
 function cronJob(schedule: string, image: string): string {
   const pod = `{restartPolicy: Never, containers: [{name: job, image: '${image}'}]}`;
-  return object("batch/v1", "CronJob", `spec: {schedule: ${schedule}, jobTemplate: {spec: {template: {spec: ${pod}}}}}`);
+  return object(
+    "batch/v1",
+    "CronJob",
+    `spec: {schedule: ${schedule}, jobTemplate: {spec: {template: {spec: ${pod}}}}}`,
+  );
 }
 
 function ingress(host: string): string {
@@ -466,7 +578,12 @@ spec:
 }
 
 const ofCustomKinds: readonly ClientSideScenario[] = [
-  { title: "widget untouched", before: widget("{size: 2, tags: [b, a]}"), now: widget("{size: 2, tags: [b, a]}"), answer: "nothing" },
+  {
+    title: "widget untouched",
+    before: widget("{size: 2, tags: [b, a]}"),
+    now: widget("{size: 2, tags: [b, a]}"),
+    answer: "nothing",
+  },
   { title: "widget size", before: widget("{size: 2, color: blue}"), now: widget("{size: 3}"), answer: "patch" },
   {
     title: "widget set of others",
@@ -494,8 +611,19 @@ const ofCustomKinds: readonly ClientSideScenario[] = [
     now: widget("{config: {a: {b: 1.5, c: [2]}}}"),
     answer: "patch",
   },
-  { title: "widget null", before: widget("{size: 2, color: blue}"), now: widget("{size: null, color: blue}"), answer: "patch" },
-  { title: "widget created", created: true, before: widget("{size: 2, color: blue}"), now: widget("{size: 2}"), answer: "patch" },
+  {
+    title: "widget null",
+    before: widget("{size: 2, color: blue}"),
+    now: widget("{size: null, color: blue}"),
+    answer: "patch",
+  },
+  {
+    title: "widget created",
+    created: true,
+    before: widget("{size: 2, color: blue}"),
+    now: widget("{size: 2}"),
+    answer: "patch",
+  },
   {
     title: "widget scaled and size removed",
     before: widget("{size: 2, color: blue}"),
@@ -503,7 +631,12 @@ const ofCustomKinds: readonly ClientSideScenario[] = [
     now: widget("{color: blue}"),
     answer: "patch",
   },
-  { title: "widget atomic map", before: widget("{limits: {a: 1, b: 2}}"), now: widget("{limits: {b: 2, c: 3}}"), answer: "patch" },
+  {
+    title: "widget atomic map",
+    before: widget("{limits: {a: 1, b: 2}}"),
+    now: widget("{limits: {b: 2, c: 3}}"),
+    answer: "patch",
+  },
   {
     title: "widget finalizers",
     before: widget("{size: 1}", ", finalizers: [example.org/one]"),

@@ -122,9 +122,15 @@ export const copiedCommands: readonly FixScenario[] = [
   {
     title: "a hand-over from client-side apply, while other managers own fields too",
     history: [
-      { by: "kubectl-client-side-apply", applyClientSide: deployment("fi-migrated", { spec: "replicas: 2\nminReadySeconds: 1" }) },
+      {
+        by: "kubectl-client-side-apply",
+        applyClientSide: deployment("fi-migrated", { spec: "replicas: 2\nminReadySeconds: 1" }),
+      },
       { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" },
-      { by: "kubectl-set", strategic: "spec: {template: {spec: {containers: [{name: app, image: 'example.org/app:hotfix'}]}}}" },
+      {
+        by: "kubectl-set",
+        strategic: "spec: {template: {spec: {containers: [{name: app, image: 'example.org/app:hotfix'}]}}}",
+      },
     ],
     manifest: deployment("fi-migrated", { spec: "minReadySeconds: 7", image: "example.org/app:hotfix" }),
     manager: "argocd-controller",
@@ -141,7 +147,9 @@ export const copiedCommands: readonly FixScenario[] = [
   },
   {
     title: "a Secret's entry is handed over without its values",
-    history: [{ by: "kubectl-client-side-apply", applyClientSide: secret("fi-hidden, labels: {tier: old}", "{a: eDE=}") }],
+    history: [
+      { by: "kubectl-client-side-apply", applyClientSide: secret("fi-hidden, labels: {tier: old}", "{a: eDE=}") },
+    ],
     manifest: secret("fi-hidden, labels: {tier: new}", "{a: eDE=}"),
     manager: "ci",
     code: "apply-conflict",
@@ -178,7 +186,9 @@ export const copiedCommands: readonly FixScenario[] = [
       { by: "ci", apply: deployment("fi-quote", { container: "env: [{name: A, value: a}, {name: B, value: b}]" }) },
       { by: "ops", apply: deployment("fi-quote", { container: "env: [{name: A, value: ops}]" }), force: true },
     ],
-    manifest: deployment("fi-quote", { container: `env: [{name: A, value: "'; touch no\\nEOF\\n\`x\` $HOME"}, {name: B, value: b}]` }),
+    manifest: deployment("fi-quote", {
+      container: `env: [{name: A, value: "'; touch no\\nEOF\\n\`x\` $HOME"}, {name: B, value: b}]`,
+    }),
     manager: "ci",
     code: "apply-conflict",
     fix: "keep-mine",
@@ -190,11 +200,17 @@ export const copiedCommands: readonly FixScenario[] = [
     history: [
       {
         by: "ci",
-        apply: service("fi-port", "{name: http, port: 80, targetPort: 80}, {name: dns, port: 53, protocol: UDP, targetPort: 53}"),
+        apply: service(
+          "fi-port",
+          "{name: http, port: 80, targetPort: 80}, {name: dns, port: 53, protocol: UDP, targetPort: 53}",
+        ),
       },
       { by: "ops", apply: service("fi-port", "{name: dns, port: 53, protocol: UDP, targetPort: 5353}"), force: true },
     ],
-    manifest: service("fi-port", "{name: http, port: 80, targetPort: 80}, {name: dns, port: 53, protocol: UDP, targetPort: 54}"),
+    manifest: service(
+      "fi-port",
+      "{name: http, port: 80, targetPort: 80}, {name: dns, port: 53, protocol: UDP, targetPort: 54}",
+    ),
     manager: "ci",
     code: "apply-conflict",
     fix: "keep-mine",

@@ -67,9 +67,18 @@ export const customResources: readonly Scenario[] = [
   {
     title: "sets and keyed lists merge, leaves of a shared item conflict",
     history: [
-      { by: "operator", apply: widget("lists", "tags: [a, b]\n  parts: [{name: wheel, count: 4}, {name: wheel, side: right, count: 4}]") },
+      {
+        by: "operator",
+        apply: widget(
+          "lists",
+          "tags: [a, b]\n  parts: [{name: wheel, count: 4}, {name: wheel, side: right, count: 4}]",
+        ),
+      },
     ],
-    manifest: widget("lists", "tags: [b, c]\n  parts:\n    - name: wheel\n      count: 5\n    - name: door\n      count: 2"),
+    manifest: widget(
+      "lists",
+      "tags: [b, c]\n  parts:\n    - name: wheel\n      count: 5\n    - name: door\n      count: 2",
+    ),
     manager: "ci",
     expected: { answer: "conflict", paths: ['.spec.parts[name="wheel",side="left"].count'] },
   },

@@ -1,6 +1,9 @@
 import type { Scenario } from "./scenario.ts";
 
-/** Deployments with an autoscaler, manual edits, other appliers and quantities, and some that the server refuses before the merge. */
+/**
+ * Deployments with an autoscaler, manual edits, other appliers and quantities, and some that the server refuses before
+ * the merge.
+ */
 export const deployments: readonly Scenario[] = [
   {
     title: "replicas owned by an autoscaler",
@@ -26,7 +29,10 @@ export const deployments: readonly Scenario[] = [
     title: "image set by hand",
     history: [
       { by: "ci", apply: deployment("image", {}) },
-      { by: "kubectl-set", strategic: "spec: {template: {spec: {containers: [{name: app, image: 'example.org/app:hotfix'}]}}}" },
+      {
+        by: "kubectl-set",
+        strategic: "spec: {template: {spec: {containers: [{name: app, image: 'example.org/app:hotfix'}]}}}",
+      },
     ],
     manifest: deployment("image", { image: "example.org/app:2" }),
     manager: "ci",
@@ -37,7 +43,9 @@ export const deployments: readonly Scenario[] = [
     history: [
       {
         by: "platform",
-        apply: deployment("tolerations", { pod: "tolerations:\n  - key: gpu\n    operator: Exists\n    effect: NoSchedule" }),
+        apply: deployment("tolerations", {
+          pod: "tolerations:\n  - key: gpu\n    operator: Exists\n    effect: NoSchedule",
+        }),
       },
       { by: "ci", apply: deployment("tolerations", {}) },
     ],
@@ -57,7 +65,10 @@ export const deployments: readonly Scenario[] = [
     history: [
       { by: "ci", apply: deployment("three", { spec: "replicas: 2", pod: "terminationGracePeriodSeconds: 30" }) },
       { by: "hpa", subresource: "scale", merge: "spec: {replicas: 7}" },
-      { by: "kubectl-edit", merge: "spec: {template: {spec: {terminationGracePeriodSeconds: 60}}, minReadySeconds: 9}" },
+      {
+        by: "kubectl-edit",
+        merge: "spec: {template: {spec: {terminationGracePeriodSeconds: 60}}, minReadySeconds: 9}",
+      },
       {
         by: "annotator",
         apply:
@@ -85,12 +96,15 @@ export const deployments: readonly Scenario[] = [
     history: [
       {
         by: "platform",
-        apply: deployment("container", { container: "env:\n  - {name: MODE, value: fast}\nports:\n  - {containerPort: 80, name: web}" }),
+        apply: deployment("container", {
+          container: "env:\n  - {name: MODE, value: fast}\nports:\n  - {containerPort: 80, name: web}",
+        }),
       },
       { by: "ci", apply: deployment("container", { container: "env:\n  - {name: LEVEL, value: debug}" }) },
     ],
     manifest: deployment("container", {
-      container: "env:\n  - name: LEVEL\n    value: info\n  - name: MODE\n    value: slow\nports:\n  - containerPort: 80\n    name: http",
+      container:
+        "env:\n  - name: LEVEL\n    value: info\n  - name: MODE\n    value: slow\nports:\n  - containerPort: 80\n    name: http",
     }),
     manager: "ci",
     expected: {
@@ -145,7 +159,13 @@ export const deployments: readonly Scenario[] = [
   {
     title: "own fields changed and dropped",
     history: [
-      { by: "ci", apply: deployment("own", { spec: "replicas: 2\nminReadySeconds: 3", container: "env:\n  - {name: A, value: a}" }) },
+      {
+        by: "ci",
+        apply: deployment("own", {
+          spec: "replicas: 2\nminReadySeconds: 3",
+          container: "env:\n  - {name: A, value: a}",
+        }),
+      },
       { by: "hpa", subresource: "scale", merge: "spec: {replicas: 4}" },
     ],
     manifest: deployment("own", { spec: "minReadySeconds: 4", image: "example.org/app:2" }),

@@ -3,8 +3,8 @@ import { deployment } from "./deployments.ts";
 import type { Scenario } from "./scenario.ts";
 
 /**
- * What an apply does besides setting fields: the finding that predicts it, and the live value at `path` after the apply. `undefined`: the
- * field is gone. A step of a path is a key, or `key=value` for an item of a list.
+ * What an apply does besides setting fields: the finding that predicts it, and the live value at `path` after the
+ * apply. `undefined`: the field is gone. A step of a path is a key, or `key=value` for an item of a list.
  */
 export interface EffectScenario extends Pick<Scenario, "title" | "definitions" | "history" | "manifest" | "manager"> {
   readonly force?: true;
@@ -77,7 +77,9 @@ export const effects: readonly EffectScenario[] = [
   },
   {
     title: "a list item is deleted",
-    history: [{ by: "ci", apply: deployment("fx-item", { container: "env: [{name: A, value: a}, {name: B, value: b}]" }) }],
+    history: [
+      { by: "ci", apply: deployment("fx-item", { container: "env: [{name: A, value: a}, {name: B, value: b}]" }) },
+    ],
     manifest: deployment("fx-item", { container: "env: [{name: A, value: a}]" }),
     manager: "ci",
     code: "removes-field",
@@ -89,7 +91,10 @@ export const effects: readonly EffectScenario[] = [
     title: "an item is deleted with other managers' fields in it",
     history: [
       { by: "ci", apply: twoContainers("fx-along", "") },
-      { by: "sizer", strategic: "spec: {template: {spec: {containers: [{name: side, resources: {limits: {cpu: '1'}}}]}}}" },
+      {
+        by: "sizer",
+        strategic: "spec: {template: {spec: {containers: [{name: side, resources: {limits: {cpu: '1'}}}]}}}",
+      },
     ],
     manifest: deployment("fx-along", {}),
     manager: "ci",
@@ -138,7 +143,9 @@ export const effects: readonly EffectScenario[] = [
   },
   {
     title: "a whole map is deleted",
-    history: [{ by: "ci", apply: deployment("fx-map", { container: "resources: {limits: {cpu: '1'}, requests: {cpu: '1'}}" }) }],
+    history: [
+      { by: "ci", apply: deployment("fx-map", { container: "resources: {limits: {cpu: '1'}, requests: {cpu: '1'}}" }) },
+    ],
     manifest: deployment("fx-map", { container: "resources: {requests: {cpu: '1'}}" }),
     manager: "ci",
     code: "removes-field",
@@ -187,7 +194,9 @@ export const effects: readonly EffectScenario[] = [
     history: [
       {
         by: "platform",
-        apply: deployment("fx-list", { pod: "tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]" }),
+        apply: deployment("fx-list", {
+          pod: "tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]",
+        }),
       },
     ],
     manifest: deployment("fx-list", { pod: "tolerations: [{key: spot, operator: Exists}]" }),
@@ -245,7 +254,8 @@ export const effects: readonly EffectScenario[] = [
     manifest: deployment("fx-order", { container: "env: [{name: B, value: b}, {name: A, value: a}]" }),
     manager: "ci",
     code: "reorders-list",
-    words: 'Apply will reorder containers[app].env, and "ops" will put the old order back, each time with a restart of the pods',
+    words:
+      'Apply will reorder containers[app].env, and "ops" will put the old order back, each time with a restart of the pods',
     path: [...container, "env"],
     becomes: [
       { name: "B", value: "b" },

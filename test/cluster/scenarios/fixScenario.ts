@@ -1,7 +1,10 @@
 import { deployment } from "./deployments.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** A value of the live object, undefined if there must be none. A step of the path is a key, or `key=value` for an item of a list. */
+/**
+ * A value of the live object, undefined if there must be none. A step of the path is a key, or `key=value` for an item
+ * of a list.
+ */
 type Holds = readonly [path: readonly string[], value: unknown];
 
 /** A fix, and what its result does on the real server. */
@@ -15,7 +18,10 @@ export interface FixScenario extends Pick<Scenario, "title" | "definitions" | "h
   readonly us?: readonly string[];
   /** The code of the finding. */
   readonly code: string;
-  /** Intent of the resolution or id of the fix, and where several have that a part of the title; "fix-all" is "fix all that is safe". */
+  /**
+   * Intent of the resolution or id of the fix, and where several have that a part of the title; "fix-all" is "fix all
+   * that is safe".
+   */
   readonly fix: string;
   /** If the fix is a command: the only fields of the live object that it changes. Absent if the fix is an edit. */
   readonly changes?: readonly Holds[];

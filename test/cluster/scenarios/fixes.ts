@@ -140,7 +140,11 @@ export const textFixes: readonly FixScenario[] = [
   {
     title: "export leftovers",
     history: [{ by: "ci", apply: configMap("fi-export", "{a: x1}") }],
-    manifest: configMap("fi-export", "{a: x2}", "uid: 00000000-0000-0000-0000-000000000000\n  resourceVersion: '1'\n  generation: 3"),
+    manifest: configMap(
+      "fi-export",
+      "{a: x2}",
+      "uid: 00000000-0000-0000-0000-000000000000\n  resourceVersion: '1'\n  generation: 3",
+    ),
     manager: "ci",
     code: "server-set-field",
     fix: "clean-export",

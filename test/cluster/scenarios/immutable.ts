@@ -16,7 +16,15 @@ export interface Change extends Pick<EffectScenario, "title" | "path" | "fix"> {
 }
 
 /** As an effect: either predicted and refused, or neither. */
-export function tried({ was, is, words, live, becomes = live, refused = "field is immutable", ...rest }: Change): EffectScenario {
+export function tried({
+  was,
+  is,
+  words,
+  live,
+  becomes = live,
+  refused = "field is immutable",
+  ...rest
+}: Change): EffectScenario {
   return {
     ...rest,
     history: [{ by: "ci", apply: was }],
@@ -45,7 +53,8 @@ export const immutable: readonly EffectScenario[] = [
     title: "a StatefulSet's volumeClaimTemplates",
     was: statefulSet("im-claims", claims("accessModes: [ReadWriteOnce]")),
     is: statefulSet("im-claims", claims("accessModes: [ReadWriteMany]")),
-    words: "volumeClaimTemplates[0].spec.accessModes is part of volumeClaimTemplates, which can't change once the object exists",
+    words:
+      "volumeClaimTemplates[0].spec.accessModes is part of volumeClaimTemplates, which can't change once the object exists",
     path: ["spec", "volumeClaimTemplates", "apiVersion=v1", "spec", "accessModes"],
     live: ["ReadWriteOnce"],
   },
@@ -162,7 +171,10 @@ export const immutable: readonly EffectScenario[] = [
   },
   {
     title: "a volume that a Pod loses",
-    was: pod("im-pod-volume", "image: app:1\n  volumes:\n    - name: a\n      emptyDir: {}\n    - name: b\n      emptyDir: {}"),
+    was: pod(
+      "im-pod-volume",
+      "image: app:1\n  volumes:\n    - name: a\n      emptyDir: {}\n    - name: b\n      emptyDir: {}",
+    ),
     is: pod("im-pod-volume", "image: app:1\n  volumes:\n    - name: a\n      emptyDir: {}"),
     words: "volumes[b] is part of volumes, which can't change once the object exists (live {name",
     path: ["spec", "volumes", "name=b", "name"],

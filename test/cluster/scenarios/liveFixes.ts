@@ -83,9 +83,16 @@ export const liveFixes: readonly FixScenario[] = [
   {
     title: "the live items of an atomic list become co-owned",
     history: [
-      { by: "ops", apply: deployment("fi-list", { pod: "tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]" }) },
+      {
+        by: "ops",
+        apply: deployment("fi-list", {
+          pod: "tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]",
+        }),
+      },
     ],
-    manifest: deployment("fi-list", { pod: "tolerations:\n  # cheap\n  - key: spot\n    operator: Exists\n  - key: mine" }),
+    manifest: deployment("fi-list", {
+      pod: "tolerations:\n  # cheap\n  - key: spot\n    operator: Exists\n  - key: mine",
+    }),
     manager: "ci",
     code: "apply-conflict",
     fix: "take-theirs",
@@ -128,7 +135,12 @@ export const liveFixes: readonly FixScenario[] = [
     manager: "ci",
     code: "moved-item",
     fix: "keep-item-key",
-    holds: [[["spec", "template", "spec", "topologySpreadConstraints", "topologyKey=zone", "whenUnsatisfiable"], "ScheduleAnyway"]],
+    holds: [
+      [
+        ["spec", "template", "spec", "topologySpreadConstraints", "topologyKey=zone", "whenUnsatisfiable"],
+        "ScheduleAnyway",
+      ],
+    ],
   },
   {
     title: "a key that was left out",

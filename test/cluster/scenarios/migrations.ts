@@ -21,8 +21,10 @@ export interface MigrationScenario {
 /** `kubectl apply`, under its default field manager. */
 const applied = (text: string): Write => ({ by: "kubectl-client-side-apply", applyClientSide: text });
 const hpa: Write = { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" };
-const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
-const secret = (name: string, content: string): string => `apiVersion: v1\nkind: Secret\nmetadata: {name: ${name}}\n${content}\n`;
+const configMap = (name: string, data: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
+const secret = (name: string, content: string): string =>
+  `apiVersion: v1\nkind: Secret\nmetadata: {name: ${name}}\n${content}\n`;
 const widget = (name: string, spec: string): string =>
   `apiVersion: shop.example.org/v1\nkind: Widget\nmetadata: {name: ${name}}\nspec: ${spec}\n`;
 const service = (name: string, ports: string): string =>
@@ -86,7 +88,10 @@ export const migrations: readonly MigrationScenario[] = [
   },
   {
     title: "fields added by kubectl edit stay, and those it changed conflict",
-    history: [applied(configMap("mv-edited", '{a: "1", gone: x}')), { by: "kubectl-edit", merge: 'data: {a: "2", more: y}' }],
+    history: [
+      applied(configMap("mv-edited", '{a: "1", gone: x}')),
+      { by: "kubectl-edit", merge: 'data: {a: "2", more: y}' },
+    ],
     manifest: configMap("mv-edited", '{a: "1"}'),
     conflicts: [".data.a"],
     removed: [".data.gone"],
@@ -114,7 +119,12 @@ export const migrations: readonly MigrationScenario[] = [
   {
     title: "a Secret that keeps its keys",
     history: [
-      applied(secret("mv-secret-kept", "data: {a: YQ==}").replace("name: mv-secret-kept", "name: mv-secret-kept, labels: {gone: x}")),
+      applied(
+        secret("mv-secret-kept", "data: {a: YQ==}").replace(
+          "name: mv-secret-kept",
+          "name: mv-secret-kept, labels: {gone: x}",
+        ),
+      ),
     ],
     manifest: secret("mv-secret-kept", "data: {a: YQ==}"),
     removed: [".metadata.labels"],
@@ -135,9 +145,19 @@ export const migrations: readonly MigrationScenario[] = [
           "{size: 2, color: blue, tags: [a, b], parts: [{name: x, count: 1}, {name: u}], limits: {a: 1}, config: {k: {l: 1}}, plain: [{name: a}]}",
         ),
       ),
-      { by: "painter", merge: "spec: {parts: [{name: x, side: left, count: 1}, {name: u, side: left}, {name: z, side: left}]}" },
+      {
+        by: "painter",
+        merge: "spec: {parts: [{name: x, side: left, count: 1}, {name: u, side: left}, {name: z, side: left}]}",
+      },
     ],
     manifest: widget("mv-widget", "{tags: [b], parts: [{name: x, count: 1}], config: {k: {}}, plain: [{name: a}]}"),
-    removed: [".spec.color", ".spec.config.k.l", ".spec.limits", '.spec.parts[name="u",side="left"]', ".spec.size", '.spec.tags[="a"]'],
+    removed: [
+      ".spec.color",
+      ".spec.config.k.l",
+      ".spec.limits",
+      '.spec.parts[name="u",side="left"]',
+      ".spec.size",
+      '.spec.tags[="a"]',
+    ],
   },
 ];

@@ -7,7 +7,10 @@ export const otherKinds: readonly Scenario[] = [
     history: [
       {
         by: "platform",
-        apply: service("ports", "- {port: 80, targetPort: 8080, name: web}\n    - {port: 443, targetPort: 8443, name: tls}"),
+        apply: service(
+          "ports",
+          "- {port: 80, targetPort: 8080, name: web}\n    - {port: 443, targetPort: 8443, name: tls}",
+        ),
       },
     ],
     manifest: service("ports", "- port: 80\n      targetPort: 9090\n      name: web"),
@@ -65,7 +68,10 @@ export const otherKinds: readonly Scenario[] = [
   {
     title: "finalizers, a set: each manager adds its own",
     history: [
-      { by: "operator", apply: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: finalizers\n  finalizers: [example.org/operator]\n" },
+      {
+        by: "operator",
+        apply: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: finalizers\n  finalizers: [example.org/operator]\n",
+      },
       { by: "other", merge: "metadata: {finalizers: [example.org/operator, example.org/other]}" },
     ],
     manifest:
@@ -89,7 +95,8 @@ export const otherKinds: readonly Scenario[] = [
       },
       {
         by: "ci",
-        apply: "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: aggregated\n  labels: {app: shop}\n",
+        apply:
+          "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: aggregated\n  labels: {app: shop}\n",
       },
     ],
     manifest: clusterRole("aggregated", "[]"),
@@ -134,7 +141,10 @@ export const otherKinds: readonly Scenario[] = [
   {
     title: "an owner recorded at another version of the kind, in which the field is another one",
     history: [
-      { by: "platform", apply: autoscaler("autoscaling/v1", "converted", "web", "maxReplicas: 5\n  targetCPUUtilizationPercentage: 60") },
+      {
+        by: "platform",
+        apply: autoscaler("autoscaling/v1", "converted", "web", "maxReplicas: 5\n  targetCPUUtilizationPercentage: 60"),
+      },
     ],
     manifest: autoscaler(
       "autoscaling/v2",

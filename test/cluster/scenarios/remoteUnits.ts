@@ -1,4 +1,7 @@
-/** The ways in which Flux, Argo CD and helmfile name a remote chart. Each sets the value `color` to green, in the one line that says so. */
+/**
+ * The ways in which Flux, Argo CD and helmfile name a remote chart. Each sets the value `color` to green, in the one
+ * line that says so.
+ */
 import { configMap, deployerObject } from "../../support/catalog.ts";
 
 export interface FormInputs {
@@ -22,7 +25,11 @@ const helmRelease = ({ namespace }: FormInputs, ...spec: readonly string[]): str
   deployerObject("HelmRelease", "shop", "releaseName: shop", `targetNamespace: ${namespace}`, ...spec);
 const fromRepository = (inputs: FormInputs, ...spec: readonly string[]): string =>
   deployerObject("HelmRepository", "charts", `url: ${inputs.http}`) +
-  helmRelease(inputs, `chart: {spec: {chart: shop, version: ${inputs.version}, sourceRef: {kind: HelmRepository, name: charts}}}`, ...spec);
+  helmRelease(
+    inputs,
+    `chart: {spec: {chart: shop, version: ${inputs.version}, sourceRef: {kind: HelmRepository, name: charts}}}`,
+    ...spec,
+  );
 const values = "values: {color: green}";
 
 const destination = ({ namespace }: FormInputs): string => `destination: {name: in-cluster, namespace: ${namespace}}`;
@@ -47,7 +54,12 @@ export const forms: readonly Form[] = [
     files: (inputs) => ({
       "kustomization.yaml":
         "resources: [release.yaml, source.yaml]\nconfigMapGenerator: [{name: values, namespace: default, files: [prod.yaml], options: {disableNameSuffixHash: true}}]",
-      "source.yaml": deployerObject("OCIRepository", "shop", `url: ${inputs.oci}/shop`, `ref: {tag: ${inputs.version}}`),
+      "source.yaml": deployerObject(
+        "OCIRepository",
+        "shop",
+        `url: ${inputs.oci}/shop`,
+        `ref: {tag: ${inputs.version}}`,
+      ),
       "release.yaml": helmRelease(
         inputs,
         "chartRef: {kind: OCIRepository, name: shop}",
@@ -89,7 +101,11 @@ export const forms: readonly Form[] = [
       ),
     }),
   },
-  { name: "$values", tool: "argo", files: (inputs) => ({ "app.yaml": liveApplication(inputs), "prod.yaml": "color: green\n" }) },
+  {
+    name: "$values",
+    tool: "argo",
+    files: (inputs) => ({ "app.yaml": liveApplication(inputs), "prod.yaml": "color: green\n" }),
+  },
   {
     name: "an ApplicationSet",
     tool: "argo",
@@ -106,7 +122,12 @@ export const forms: readonly Form[] = [
     name: "an Application made by a chart",
     tool: "argo",
     files: (inputs) => ({
-      "root.yaml": deployerObject("Application", "root", "destination: {name: in-cluster, namespace: default}", "source: {path: apps}"),
+      "root.yaml": deployerObject(
+        "Application",
+        "root",
+        "destination: {name: in-cluster, namespace: default}",
+        "source: {path: apps}",
+      ),
       "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
       "apps/values.yaml": `version: ${inputs.version}\n`,
       "apps/templates/shop.yaml": liveApplication({ ...inputs, version: "{{ .Values.version }}" }),
@@ -135,8 +156,10 @@ export const password = "planted-password";
 
 /** HelmReleases whose `color` is only known in the cluster. */
 export function unknownValueForms(inputs: FormInputs): readonly Readonly<Record<string, string>>[] {
-  // Each form has only its own key, since Flux fails a Kustomization whose variables include a name such as `values.yaml`.
-  const secret = (entry: string): string => `apiVersion: v1\nkind: Secret\nmetadata: {name: keys}\nstringData: {${entry}}\n`;
+  // Each form has only its own key, since Flux fails a Kustomization whose variables include a name such as
+  // `values.yaml`.
+  const secret = (entry: string): string =>
+    `apiVersion: v1\nkind: Secret\nmetadata: {name: keys}\nstringData: {${entry}}\n`;
   return [
     {
       "release.yaml": fromRepository(inputs, "valuesFrom: [{kind: Secret, name: keys}]"),
@@ -145,7 +168,12 @@ export function unknownValueForms(inputs: FormInputs): readonly Readonly<Record<
     { "release.yaml": fromRepository(inputs, "values: {color: 'ENC[AES256_GCM,data:abc,type:str]'}") },
     {
       "app/release.yaml": fromRepository(inputs, `values: {color: 'dark-\${COLOR}'}`),
-      "ks.yaml": deployerObject("Kustomization", "apps", "path: app", "postBuild: {substituteFrom: [{kind: Secret, name: keys}]}"),
+      "ks.yaml": deployerObject(
+        "Kustomization",
+        "apps",
+        "path: app",
+        "postBuild: {substituteFrom: [{kind: Secret, name: keys}]}",
+      ),
       "secret.yaml": secret(`COLOR: ${password}`),
     },
   ];

@@ -1,6 +1,6 @@
 /**
- * A scenario is data: earlier writes to one object, and a manifest that somebody applies now. Each scenario has its own object name, in the
- * namespace of the context, so that all can share one server.
+ * A scenario is data: earlier writes to one object, and a manifest that somebody applies now. Each scenario has its own
+ * object name, in the namespace of the context, so that all can share one server.
  */
 
 /** One earlier write to the object of the manifest. `by` is the field manager. */
@@ -14,7 +14,10 @@ export type Write =
   | { readonly by: string; readonly merge: string; readonly subresource?: "status" | "scale" }
   /** As `kubectl set image` sends it. */
   | { readonly by: string; readonly strategic: string }
-  /** A new CustomResourceDefinition of the object's kind. `served`: a text that its OpenAPI document contains from then on. */
+  /**
+   * A new CustomResourceDefinition of the object's kind. `served`: a text that its OpenAPI document contains from then
+   * on.
+   */
   | { readonly by: string; readonly define: string; readonly served: string }
   /** Deletes the object. With a finalizer it stays, marked as being deleted. */
   | { readonly by: string; readonly delete: true }
@@ -30,8 +33,8 @@ export interface Scenario {
   /** The field manager that applies the manifest. */
   readonly manager: string;
   /**
-   * The real server's response, so that a reader need not run it. `paths` are in the order of the message. `undecided`: the
-   * result depends on what only the server knows, so we must not predict one.
+   * The real server's response, so that a reader need not run it. `paths` are in the order of the message. `undecided`:
+   * the result depends on what only the server knows, so we must not predict one.
    */
   readonly expected:
     | { readonly answer: "accepted" | "undecided" }

@@ -3,10 +3,12 @@ import type { EffectScenario } from "./effects.ts";
 import type { Scenario } from "./scenario.ts";
 
 const limits = '.spec.template.spec.containers[name="app"].resources.limits';
-const memory = (name: string, amount: string): string => deployment(name, { container: `resources: {limits: {memory: ${amount}}}` });
+const memory = (name: string, amount: string): string =>
+  deployment(name, { container: `resources: {limits: {memory: ${amount}}}` });
 const bytes = (name: string, text: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\nbinaryData: {key: ${text}}\n`;
-const secret = (name: string): string => `apiVersion: v1\nkind: Secret\nmetadata: {name: ${name}}\ndata: {key: "YWJj\\nZGVm"}\n`;
+const secret = (name: string): string =>
+  `apiVersion: v1\nkind: Secret\nmetadata: {name: ${name}}\ndata: {key: "YWJj\\nZGVm"}\n`;
 const ports = (name: string, protocol: string): string =>
   `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: ${name}}\nspec:\n  podSelector: {}\n  ingress:\n    - ports: [{port: 80${protocol}}]\n`;
 const subjects = (name: string): string =>
@@ -39,8 +41,8 @@ const clock = (name: string, spec: string): string =>
   `apiVersion: shop.example.org/v1\nkind: Clock\nmetadata:\n  name: ${name}\nspec: {${spec}}\n`;
 
 /**
- * Values that mean the same but are written differently: a conflict with another owner, unless the server changes the text to the live
- * value.
+ * Values that mean the same but are written differently: a conflict with another owner, unless the server changes the
+ * text to the live value.
  */
 export const spellings: readonly Scenario[] = [
   same("a quantity", memory("spell-own", "1024Mi")),
@@ -54,8 +56,18 @@ export const spellings: readonly Scenario[] = [
     ports("spell-ports-spelled", ""),
     ports("spell-ports-spelled", ", protocol: TCP"),
   ),
-  others("a quantity in another unit", memory("spell-unit-other", "1Gi"), memory("spell-unit-other", "1073741824"), `${limits}.memory`),
-  others("base64 with a line break", bytes("spell-bytes", '"YWJj\\nZGVm"'), bytes("spell-bytes", '"YWJj\\nZGVm"'), ".binaryData.key"),
+  others(
+    "a quantity in another unit",
+    memory("spell-unit-other", "1Gi"),
+    memory("spell-unit-other", "1073741824"),
+    `${limits}.memory`,
+  ),
+  others(
+    "base64 with a line break",
+    bytes("spell-bytes", '"YWJj\\nZGVm"'),
+    bytes("spell-bytes", '"YWJj\\nZGVm"'),
+    ".binaryData.key",
+  ),
   others("defaults inside an atomic list", ports("spell-ports", ""), ports("spell-ports", ""), ".spec.ingress"),
   others("a default that depends on a sibling", subjects("spell-subjects"), subjects("spell-subjects"), ".subjects"),
   same("base64 with a line break in a Secret", secret("spell-secret-own")),
@@ -83,7 +95,13 @@ function accepted(title: string, before: string, manifest: string): Scenario {
 
 function others(what: string, before: string, manifest: string, path: string): Scenario {
   const title = `${what}, as another applied it: a conflict`;
-  return { title, history: [{ by: "ops", apply: before }], manifest, manager: "ci", expected: { answer: "conflict", paths: [path] } };
+  return {
+    title,
+    history: [{ by: "ops", apply: before }],
+    manifest,
+    manager: "ci",
+    expected: { answer: "conflict", paths: [path] },
+  };
 }
 
 const container = ["spec", "template", "spec", "containers", "name=app"];
@@ -214,7 +232,14 @@ function stateful(strategy: string): string {
 }
 
 /** `by`: the field manager that applied the object before. */
-function excluded(title: string, before: string, manifest: string, words: string, refused: string, by = "ci"): EffectScenario {
+function excluded(
+  title: string,
+  before: string,
+  manifest: string,
+  words: string,
+  refused: string,
+  by = "ci",
+): EffectScenario {
   return {
     title,
     history: [{ by, apply: before }],

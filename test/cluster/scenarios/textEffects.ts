@@ -92,7 +92,9 @@ export const textEffects: readonly EffectScenario[] = [
     title: "kubectl takes over the client-side entry, and deletes its fields that are not in the file",
     manager: "kubectl",
     through: "kubectl",
-    history: [{ by: "kubectl-client-side-apply", applyClientSide: configMap("tx-migrated", "{key: value, legacy: unused}") }],
+    history: [
+      { by: "kubectl-client-side-apply", applyClientSide: configMap("tx-migrated", "{key: value, legacy: unused}") },
+    ],
     manifest: configMap("tx-migrated", "{key: value}"),
     code: "left-behind",
     words: "left over from",
@@ -104,7 +106,10 @@ export const textEffects: readonly EffectScenario[] = [
     title: "null in place of a map does not remove other managers' keys",
     history: [
       { by: "ci", apply: deployment("tx-null-map", {}) },
-      { by: "sizer", strategic: "spec: {template: {spec: {containers: [{name: app, resources: {limits: {cpu: '1'}}}]}}}" },
+      {
+        by: "sizer",
+        strategic: "spec: {template: {spec: {containers: [{name: app, resources: {limits: {cpu: '1'}}}]}}}",
+      },
     ],
     manifest: deployment("tx-null-map", { container: "resources: null" }),
     code: "null-value",
@@ -183,7 +188,9 @@ export const textEffects: readonly EffectScenario[] = [
     ...byCi,
     title: "a value from a YAML merge key conflicts where it is used",
     through: "kubectl",
-    history: [{ by: "ops", apply: `${deployment("tx-merged", {})}        - {name: helper, image: "example.org/app:2"}\n` }],
+    history: [
+      { by: "ops", apply: `${deployment("tx-merged", {})}        - {name: helper, image: "example.org/app:2"}\n` },
+    ],
     manifest: merged("tx-merged"),
     code: "apply-conflict",
     words: '"ops" sets containers[helper].image (live …:2, file …:1)',

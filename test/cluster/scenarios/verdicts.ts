@@ -1,5 +1,8 @@
-/** Manifests that were applied, and edits of them with the error that each must get; none where the server accepts it. */
-const head = (apiVersion: string, kind: string): string => `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: NAME}\n`;
+/**
+ * Manifests that were applied, and edits of them with the error that each must get; none where the server accepts it.
+ */
+const head = (apiVersion: string, kind: string): string =>
+  `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: NAME}\n`;
 const pods =
   "selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a}}, spec: {containers: [{name: web, image: a, ports: [{name: http, containerPort: 80}]}]}}";
 const claims =

@@ -1,11 +1,16 @@
-/** Makes changed copies of an object, with one change each: another value of a field, a field removed, or a field added. */
+/**
+ * Makes changed copies of an object, with one change each: another value of a field, a field removed, or a field added.
+ */
 import { isSameQuantity } from "../../../shared/apply/quantity.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import type { ClusterObject } from "../connect.ts";
 
 export interface Change {
-  /** The changed path without the keys of list items: `.spec.containers[].image`. An added or removed item: `.spec.containers[]`. */
+  /**
+   * The changed path without the keys of list items: `.spec.containers[].image`. An added or removed item:
+   * `.spec.containers[]`.
+   */
   readonly path: string;
   readonly mode: "change" | "add" | "drop";
   readonly object: ClusterObject;
@@ -17,12 +22,23 @@ export interface Change {
 export type Pool = Map<string, Set<string>>;
 
 /** All changes at or below a dotted path, or anywhere. The object's own values are added to the pool. */
-export function changesOf(object: ClusterObject, root: SchemaType, below: readonly string[] | undefined, pool: Pool): readonly Change[] {
+export function changesOf(
+  object: ClusterObject,
+  root: SchemaType,
+  below: readonly string[] | undefined,
+  pool: Pool,
+): readonly Change[] {
   const changes: Change[] = [];
   const note = (path: string, mode: Change["mode"], at: readonly string[], value: unknown): void => {
     changes.push({ path, mode, object: replaced(object, at, value), read: (from) => valueAt(from, at) });
   };
-  const visit = (value: unknown, type: SchemaType | undefined, at: readonly string[], path: string, field: string): void => {
+  const visit = (
+    value: unknown,
+    type: SchemaType | undefined,
+    at: readonly string[],
+    path: string,
+    field: string,
+  ): void => {
     if (at.length > 0 && field !== "") remember(pool, field, value);
     const inside = (below ?? []).every((name, i) => at[i] === undefined || at[i] === name);
     if (!inside) return;
@@ -31,12 +47,16 @@ export function changesOf(object: ClusterObject, root: SchemaType, below: readon
       if (reached) for (const other of others(pool, field, value)) note(path, "change", at, other);
       const element = type && getListItemType(type);
       if (reached && value.length > 1) note(`${path}[]`, "drop", at, value.slice(0, -1));
-      if (reached) for (const more of moreItems(pool, element?.type.named ?? "", value)) note(`${path}[]`, "add", at, [...value, more]);
-      for (const [i, item] of value.entries()) visit(item, element, [...at, `${i}`], `${path}[]`, element?.type.named ?? "");
+      if (reached)
+        for (const more of moreItems(pool, element?.type.named ?? "", value))
+          note(`${path}[]`, "add", at, [...value, more]);
+      for (const [i, item] of value.entries())
+        visit(item, element, [...at, `${i}`], `${path}[]`, element?.type.named ?? "");
     } else if (typeof value === "object" && value !== null) {
       const fields = type === undefined ? undefined : resolveSchemaType(type)?.map?.fields;
       if (fields === undefined || fields.size === 0) {
-        if (reached) for (const other of [...others(pool, field, value), { ...value, more: "x" }]) note(path, "change", at, other);
+        if (reached)
+          for (const other of [...others(pool, field, value), { ...value, more: "x" }]) note(path, "change", at, other);
         return;
       }
       for (const name of new Set([...fields.keys(), ...Object.keys(value)])) {
@@ -61,19 +81,30 @@ export function changesOf(object: ClusterObject, root: SchemaType, below: readon
 
 /** A changed selector together with the pod's labels, because the object would be invalid otherwise. */
 export function withOtherSelector(object: ClusterObject): readonly Change[] {
-  const spec = object.spec as { readonly selector?: { readonly matchLabels?: object }; readonly template?: object } | undefined;
+  const spec = object.spec as
+    | { readonly selector?: { readonly matchLabels?: object }; readonly template?: object }
+    | undefined;
   if (spec?.selector?.matchLabels === undefined || spec.template === undefined) return [];
   const labels = { app: "other" };
   const relabelled = replaced(object, ["spec", "template", "metadata", "labels"], labels);
   const changed = replaced(relabelled, ["spec", "selector"], { matchLabels: labels });
-  return [{ path: ".spec.selector", mode: "change", object: changed, read: (from) => valueAt(from, ["spec", "selector"]) }];
+  return [
+    { path: ".spec.selector", mode: "change", object: changed, read: (from) => valueAt(from, ["spec", "selector"]) },
+  ];
 }
 
 /** The completions of an Indexed Job can change, but only together with its parallelism. */
 export function withOtherCompletions(object: ClusterObject): readonly Change[] {
   if (valueAt(object, ["spec", "completionMode"]) !== "Indexed") return [];
   const changed = replaced(replaced(object, ["spec", "completions"], 7), ["spec", "parallelism"], 7);
-  return [{ path: ".spec.completions", mode: "change", object: changed, read: (from) => valueAt(from, ["spec", "completions"]) }];
+  return [
+    {
+      path: ".spec.completions",
+      mode: "change",
+      object: changed,
+      read: (from) => valueAt(from, ["spec", "completions"]),
+    },
+  ];
 }
 
 function remember(pool: Pool, field: string, value: unknown): void {
@@ -91,7 +122,8 @@ function others(pool: Pool, field: string, value: unknown): readonly unknown[] {
 
 /** Whether two values are equal, or equal quantities, which a server accepts even in an immutable field. */
 export function isSame(a: unknown, b: unknown): boolean {
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b || isSameQuantity(String(a), String(b));
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null)
+    return a === b || isSameQuantity(String(a), String(b));
   const left = new Map(Object.entries(a));
   const right = new Map(Object.entries(b));
   return left.size === right.size && [...left].every(([key, value]) => right.has(key) && isSame(value, right.get(key)));
@@ -102,7 +134,8 @@ function moreItems(pool: Pool, field: string, value: readonly unknown[]): readon
   const last = value.at(-1) as { readonly name?: unknown; readonly metadata?: { readonly name?: unknown } } | undefined;
   if (typeof last?.name === "string") return [{ ...last, name: `${last.name}x` }, ...others(pool, field, undefined)];
   const { metadata } = last ?? {};
-  const named = typeof metadata?.name === "string" ? [{ ...last, metadata: { ...metadata, name: `${metadata.name}x` } }] : [];
+  const named =
+    typeof metadata?.name === "string" ? [{ ...last, metadata: { ...metadata, name: `${metadata.name}x` } }] : [];
   return [...named, ...others(pool, field, undefined)];
 }
 

@@ -1,11 +1,16 @@
 /**
- * Learns the table of defaults from objects that were sent and what the server made of them: for each type and field the simplest rule that
- * explains all observations. Fields that no rule explains, or whose value the server chooses again each time, are "unknown".
+ * Learns the table of defaults from objects that were sent and what the server made of them: for each type and field
+ * the simplest rule that explains all observations. Fields that no rule explains, or whose value the server chooses
+ * again each time, are "unknown".
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
-import { classifySiblingField, type DefaultRule, type RecordedServerDefaults } from "../../../shared/ownership/model/defaults.ts";
+import {
+  classifySiblingField,
+  type DefaultRule,
+  type RecordedServerDefaults,
+} from "../../../shared/ownership/model/defaults.ts";
 import { getGoSerializationRules } from "../../../shared/schema/goFields.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
@@ -21,13 +26,21 @@ export interface Observation {
   readonly free: boolean;
 }
 
-/** Observes every field that was left out. `again` is a second answer of the server: a value that differs there is no default. */
+/**
+ * Observes every field that was left out. `again` is a second answer of the server: a value that differs there is no
+ * default.
+ */
 export function observe(kind: string, root: SchemaType, sent: Value, got: Value, again: Value): Observation[] {
   const seen: Observation[] = [];
-  const walk = (type: SchemaType, name: string, [a, b, c]: readonly [Value | undefined, Value | undefined, Value | undefined]): void => {
+  const walk = (
+    type: SchemaType,
+    name: string,
+    [a, b, c]: readonly [Value | undefined, Value | undefined, Value | undefined],
+  ): void => {
     if (isList(a) && isList(b) && isList(c) && a.length === b.length && a.length === c.length) {
       const element = getListItemType(type);
-      for (const [i, item] of a.entries()) if (element !== undefined) walk(element, element.type.named ?? "", [item, b[i], c[i]]);
+      for (const [i, item] of a.entries())
+        if (element !== undefined) walk(element, element.type.named ?? "", [item, b[i], c[i]]);
     }
     if (!isMap(a) || !isMap(b) || !isMap(c)) return;
     const declared = resolveSchemaType(type)?.map?.fields ?? new Map();
@@ -36,7 +49,8 @@ export function observe(kind: string, root: SchemaType, sent: Value, got: Value,
       if (type === root && field === "status") continue;
       const below = getFieldType(type, field);
       if (a.has(field)) {
-        if (below !== undefined) walk(below, below.type.named ?? `${name}.${field}`, [a.get(field), b.get(field), c.get(field)]);
+        if (below !== undefined)
+          walk(below, below.type.named ?? `${name}.${field}`, [a.get(field), b.get(field), c.get(field)]);
       } else if (name !== "") {
         const outcome = b.get(field);
         const other = c.get(field);
@@ -58,8 +72,8 @@ export function observe(kind: string, root: SchemaType, sent: Value, got: Value,
 }
 
 /**
- * Fields whose default can't be learned from dry runs of single objects: it depends on the cluster, its other objects, the user, the time,
- * the live object, or more than two other fields.
+ * Fields whose default can't be learned from dry runs of single objects: it depends on the cluster, its other objects,
+ * the user, the time, the live object, or more than two other fields.
  */
 const beyondRules: ReadonlySet<string> = new Set([
   "io.k8s.api.resource.v1.DeviceTaint.timeAdded",
@@ -67,9 +81,21 @@ const beyondRules: ReadonlySet<string> = new Set([
   "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta.labels.",
   ...["groups", "uid", "username"].map((field) => `io.k8s.api.certificates.v1.CertificateSigningRequestSpec.${field}`),
   ...[
-    ...["clusterIP", "clusterIPs", "healthCheckNodePort", "ipFamilies", "ipFamilyPolicy"].map((field) => `ServiceSpec.${field}`),
-    ...["ServicePort.nodePort", "NodeSpec.podCIDR", "NodeSpec.podCIDRs", "PodSpec.preemptionPolicy", "PodSpec.priority"],
-    ...["PersistentVolumeClaimSpec.dataSource", "PersistentVolumeClaimSpec.dataSourceRef", "ReplicationControllerSpec.selector"],
+    ...["clusterIP", "clusterIPs", "healthCheckNodePort", "ipFamilies", "ipFamilyPolicy"].map(
+      (field) => `ServiceSpec.${field}`,
+    ),
+    ...[
+      "ServicePort.nodePort",
+      "NodeSpec.podCIDR",
+      "NodeSpec.podCIDRs",
+      "PodSpec.preemptionPolicy",
+      "PodSpec.priority",
+    ],
+    ...[
+      "PersistentVolumeClaimSpec.dataSource",
+      "PersistentVolumeClaimSpec.dataSourceRef",
+      "ReplicationControllerSpec.selector",
+    ],
     ...["LimitRangeItem.default", "LimitRangeItem.defaultRequest", "ResourceRequirements.requests", "Volume.emptyDir"],
     ...[
       "LimitRangeItem.default.",
@@ -108,7 +134,9 @@ export function learn(version: string, observations: readonly Observation[]): Re
 
 /** The rule that fits most kinds is shared. The other kinds get their own. */
 function explained(seen: readonly Observation[], beyond: boolean): Explained {
-  const byKind = [...grouped(seen, ({ kind }) => kind)].sort(([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1));
+  const byKind = [...grouped(seen, ({ kind }) => kind)].sort(
+    ([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1),
+  );
   const rule = (some: readonly Observation[]): DefaultRule =>
     beyond && some.some(({ outcome }) => outcome !== undefined) ? "unknown" : ruleFor(some);
   if (seen[0]?.free === true) return { shared: {}, own: byKind.map(([kind, ofKind]) => [kind, rule(ofKind)]) };
@@ -132,17 +160,21 @@ function ruleFor(seen: readonly Observation[], depth = 2): DefaultRule {
   const [first] = seen;
   if (first === undefined) return {};
   if (seen.some(({ outcome }) => outcome === unstable)) return "unknown";
-  if (seen.every(({ outcome }) => same(outcome, first.outcome))) return first.outcome === undefined ? {} : { is: plainJson(first.outcome) };
+  if (seen.every(({ outcome }) => same(outcome, first.outcome)))
+    return first.outcome === undefined ? {} : { is: plainJson(first.outcome) };
   if (depth === 0) return "unknown";
   const siblings = [...new Set(seen.flatMap(({ siblings }) => [...siblings.keys()]))].sort();
-  const copied = siblings.find((sibling) => seen.every(({ siblings, outcome }) => same(outcome, siblings.get(sibling))));
+  const copied = siblings.find((sibling) =>
+    seen.every(({ siblings, outcome }) => same(outcome, siblings.get(sibling))),
+  );
   if (copied !== undefined) return { as: copied };
   for (let more = 0; more < depth; more++) {
     for (const feature of [presence, classifySiblingField]) {
       for (const sibling of siblings) {
         const cases = grouped(seen, ({ siblings }) => feature(sibling, siblings.get(sibling)));
         const rules = new Map([...cases].map(([key, some]) => [key, ruleFor(some, more)]));
-        if (cases.size > 1 && ![...rules.values()].includes("unknown")) return { by: sibling, cases: plain(rules, (rule) => rule) };
+        if (cases.size > 1 && ![...rules.values()].includes("unknown"))
+          return { by: sibling, cases: plain(rules, (rule) => rule) };
       }
     }
   }

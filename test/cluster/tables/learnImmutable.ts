@@ -1,6 +1,7 @@
 /**
  * Learns the table of immutable fields from changes that a server accepted or refused.
- * Invariant: a field is in the table only if some change of it was refused and none was accepted, in every state that was tried.
+ * Invariant: a field is in the table only if some change of it was refused and none was accepted, in every state that
+ * was tried.
  */
 
 /** A change that was tried. `refused` is the server's message, undefined if it accepted the change. */
@@ -61,7 +62,8 @@ function findImmutablePaths(seen: readonly Tried[]): Record<string, readonly str
   const visit = (node: Node, path: string): void => {
     const reasons = reasonsBelow(node).filter((reason) => isFinal.test(reason));
     if (path !== "" && !path.endsWith("[]") && reasons.length > 0 && isImmutable(node)) {
-      const reason = [...new Set(reasons)].sort((a, b) => count(reasons, b) - count(reasons, a) || (a < b ? -1 : 1))[0] ?? "";
+      const reason =
+        [...new Set(reasons)].sort((a, b) => count(reasons, b) - count(reasons, a) || (a < b ? -1 : 1))[0] ?? "";
       found[reason] = [...(found[reason] ?? []), path];
       return;
     }

@@ -1,6 +1,6 @@
 /**
- * Finds out which defaults a real server fills in, by dry runs: of each kind's smallest object, of that with one more field, and of the
- * server's answer with one field removed, as when an apply no longer sets it.
+ * Finds out which defaults a real server fills in, by dry runs: of each kind's smallest object, of that with one more
+ * field, and of the server's answer with one field removed, as when an apply no longer sets it.
  */
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { RecordedServerDefaults } from "../../../shared/ownership/model/defaults.ts";
@@ -21,7 +21,10 @@ export async function probeDefaults(cluster: ClusterClient): Promise<RecordedSer
   return learn(gitVersion.replace(/^v/, ""), observations);
 }
 
-/** Observes how the server defaults an object, and returns the result in a form that can be sent again; undefined if it is rejected. */
+/**
+ * Observes how the server defaults an object, and returns the result in a form that can be sent again; undefined if it
+ * is rejected.
+ */
 async function tryOut(
   cluster: ClusterClient,
   type: SchemaType,
@@ -34,14 +37,24 @@ async function tryOut(
   if (reply.status >= 300 || again.status >= 300) return undefined;
   const sent = parseJson(JSON.stringify(object)).value;
   observations.push(
-    ...observe(`${object.apiVersion} ${object.kind}`, type, sent, parseJson(reply.text).value, parseJson(again.text).value),
+    ...observe(
+      `${object.apiVersion} ${object.kind}`,
+      type,
+      sent,
+      parseJson(reply.text).value,
+      parseJson(again.text).value,
+    ),
   );
   const { status: _, ...got } = JSON.parse(reply.text) as ClusterObject & { readonly status?: unknown };
   return { ...got, metadata: object.metadata };
 }
 
 /** The paths of all map keys below a path. List items go by their index. */
-function* fieldsOf(value: unknown, below: readonly string[] | undefined, at: readonly string[] = []): Generator<readonly string[]> {
+function* fieldsOf(
+  value: unknown,
+  below: readonly string[] | undefined,
+  at: readonly string[] = [],
+): Generator<readonly string[]> {
   if (typeof value !== "object" || value === null) return;
   for (const [key, child] of Object.entries(value)) {
     const path = [...at, key];

@@ -1,6 +1,6 @@
 /**
- * Finds out which fields are immutable on a real server: creates an object, then tries one change after the other by dry runs. Only changes
- * that would be valid in a new object count.
+ * Finds out which fields are immutable on a real server: creates an object, then tries one change after the other by
+ * dry runs. Only changes that would be valid in a new object count.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterClient, ClusterObject } from "../connect.ts";
@@ -41,7 +41,11 @@ export async function probeImmutable(cluster: ClusterClient): Promise<ImmutableT
           known.set(key, outcome.refused === undefined ? 2 : (known.get(key) ?? 0) + 1);
           seen.push({ kind, when, path: change.path, mode: change.mode, ...outcome });
         }
-        await cluster.request({ method: "DELETE", path: await cluster.pathOf(live), query: { gracePeriodSeconds: "0" } });
+        await cluster.request({
+          method: "DELETE",
+          path: await cluster.pathOf(live),
+          query: { gracePeriodSeconds: "0" },
+        });
       }
     }
   }
@@ -98,14 +102,22 @@ async function createWith(
   const created = await cluster.request({ method: "POST", path: path.slice(0, path.lastIndexOf("/")), body: asked });
   if (created.status >= 300) return undefined;
   if (status !== undefined) {
-    await cluster.must({ method: "PATCH", path: `${path}/status`, body: { status }, contentType: "application/merge-patch+json" });
+    await cluster.must({
+      method: "PATCH",
+      path: `${path}/status`,
+      body: { status },
+      contentType: "application/merge-patch+json",
+    });
   }
   // Changes of a CRD's names are validated only once it is established.
   if (object.kind === "CustomResourceDefinition") await sleep(2_000);
   return JSON.parse((await cluster.request({ path })).text) as ClusterObject;
 }
 
-/** The result of a change; undefined if it proves nothing, because the object is invalid or the server kept the old value. */
+/**
+ * The result of a change; undefined if it proves nothing, because the object is invalid or the server kept the old
+ * value.
+ */
 async function tryChange(
   cluster: ClusterClient,
   live: ClusterObject,
@@ -113,24 +125,35 @@ async function tryChange(
 ): Promise<Pick<Tried, "refused"> | undefined> {
   const { status: _, ...wanted } = object as ClusterObject & { readonly status?: unknown };
   const fresh = named(wanted, "fresh", live.metadata.namespace);
-  // A new Job is refused if it brings the selector that was generated for another, unless that counts as chosen by hand.
+  // A new Job is refused if it brings the selector that was generated for another, unless that counts as chosen by
+  // hand.
   if (fresh.kind === "Job") Object.assign(fresh, { spec: { ...(fresh.spec as object), manualSelector: true } });
   const place = await cluster.pathOf(fresh);
-  const creation = { method: "POST", path: place.slice(0, place.lastIndexOf("/")), body: fresh, query: { dryRun: "All" } };
+  const creation = {
+    method: "POST",
+    path: place.slice(0, place.lastIndexOf("/")),
+    body: fresh,
+    query: { dryRun: "All" },
+  };
   const path = await cluster.pathOf(live);
   const updated = await cluster.request({ method: "PUT", path, body: object, query: { dryRun: "All" } });
   if (updated.status < 300) {
     return isSame(read(JSON.parse(updated.text)), read(live)) ? undefined : { refused: undefined };
   }
   if ((await cluster.request(creation)).status >= 300) return undefined;
-  const { details } = JSON.parse(updated.text) as { readonly details?: { readonly causes?: readonly { readonly message: string }[] } };
+  const { details } = JSON.parse(updated.text) as {
+    readonly details?: { readonly causes?: readonly { readonly message: string }[] };
+  };
   const message = details?.causes?.[0]?.message;
   return { refused: updated.status === 422 && message !== undefined ? message : undefined };
 }
 
 /** The object as a new one with this name. A CRD's name follows from its kind and group. */
 function named(object: ClusterObject, name: string, namespace: string | undefined): ClusterObject {
-  const { names, group } = (object.spec ?? {}) as { readonly names?: { readonly plural?: string }; readonly group?: string };
+  const { names, group } = (object.spec ?? {}) as {
+    readonly names?: { readonly plural?: string };
+    readonly group?: string;
+  };
   const own = object.kind === "CustomResourceDefinition" ? `${names?.plural}.${group}` : name;
   // clusterIPs must agree with clusterIP, which may be the changed field.
   if (object.kind === "Service") object = { ...object, spec: { ...(object.spec as object), clusterIPs: undefined } };

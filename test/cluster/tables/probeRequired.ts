@@ -1,6 +1,6 @@
 /**
- * Probes the real server for required fields and allowed string values, by dry runs. Invariant: a field is required only if
- * every valid object with its struct has the field, and the server names it when it is missing.
+ * Probes the real server for required fields and allowed string values, by dry runs. Invariant: a field is required
+ * only if every valid object with its struct has the field, and the server names it when it is missing.
  */
 
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -28,7 +28,8 @@ export async function probeRequired(cluster: ClusterClient): Promise<RecordedVal
       for (const { name, at, value } of struct.present) {
         if (typeof value === "string" && allowed.get(name) !== "") {
           const causes = causesOf(await create(cluster, changed(object, at, `${value}-not`)));
-          const list = causes?.find(({ field }) => field === printed(at))?.message.split(": supported values: ")[1] ?? "";
+          const list =
+            causes?.find(({ field }) => field === printed(at))?.message.split(": supported values: ")[1] ?? "";
           allowed.set(name, (allowed.get(name) ?? list) === list ? list : "");
         }
         if (optional.has(name)) continue;
@@ -65,7 +66,11 @@ function byType(entries: ReadonlyMap<string, string>): Record<string, Record<str
 type Step = string | number;
 
 interface Struct {
-  readonly present: readonly { readonly name: string; readonly at: readonly Step[]; readonly value: Value | undefined }[];
+  readonly present: readonly {
+    readonly name: string;
+    readonly at: readonly Step[];
+    readonly value: Value | undefined;
+  }[];
   readonly absent: readonly string[];
 }
 
@@ -94,7 +99,12 @@ function isOwn(name: Step | undefined): boolean {
 
 async function create(cluster: ClusterClient, object: ClusterObject): Promise<ClusterReply> {
   const path = await cluster.pathOf(object);
-  return cluster.request({ method: "POST", path: path.slice(0, path.lastIndexOf("/")), body: object, query: { dryRun: "All" } });
+  return cluster.request({
+    method: "POST",
+    path: path.slice(0, path.lastIndexOf("/")),
+    body: object,
+    query: { dryRun: "All" },
+  });
 }
 
 interface Cause {
@@ -104,12 +114,17 @@ interface Cause {
 }
 
 function causesOf({ status, text }: ClusterReply): readonly Cause[] | undefined {
-  return status === 422 ? (JSON.parse(text) as { readonly details?: { readonly causes?: readonly Cause[] } }).details?.causes : undefined;
+  return status === 422
+    ? (JSON.parse(text) as { readonly details?: { readonly causes?: readonly Cause[] } }).details?.causes
+    : undefined;
 }
 
 /** The path as the server prints it: `spec.ports[0].port`. */
 function printed(at: readonly Step[]): string {
-  return at.reduce<string>((text, step) => (typeof step === "number" ? `${text}[${step}]` : text === "" ? step : `${text}.${step}`), "");
+  return at.reduce<string>(
+    (text, step) => (typeof step === "number" ? `${text}[${step}]` : text === "" ? step : `${text}.${step}`),
+    "",
+  );
 }
 
 /** The object with another value at a path, or with none. */

@@ -1,6 +1,6 @@
 /**
- * Finds out which fields the endpoints of a real server reset before a write: each part of an object is applied alone, by a dry run. If the
- * server does not record it for the applier, it was reset.
+ * Finds out which fields the endpoints of a real server reset before a write: each part of an object is applied alone,
+ * by a dry run. If the server does not record it for the applier, it was reset.
  * Invariant: a refused part proves nothing, and a top-level field without any accepted part is an error.
  */
 import type { ResetFieldsTable } from "../../../shared/apply/resetFields.ts";
@@ -91,14 +91,18 @@ async function owns(
     query,
   });
   if (reply.status >= 300) return undefined;
-  const answer = JSON.parse(reply.text) as { readonly metadata: { readonly managedFields?: readonly { readonly manager: string }[] } };
+  const answer = JSON.parse(reply.text) as {
+    readonly metadata: { readonly managedFields?: readonly { readonly manager: string }[] };
+  };
   return answer.metadata.managedFields?.some(({ manager }) => manager === "probe") ?? false;
 }
 
 /** The parts that are not recorded, or the whole top-level field if none of its parts is. */
 function resets(seen: ReadonlyMap<string, boolean | undefined>, title: string): readonly string[] {
   return [...new Set([...seen.keys()].map((part) => part.replace(/\..*/, "")))].flatMap((top) => {
-    const shown = [...seen].filter(([part, owned]) => owned !== undefined && (part === top || part.startsWith(`${top}.`)));
+    const shown = [...seen].filter(
+      ([part, owned]) => owned !== undefined && (part === top || part.startsWith(`${top}.`)),
+    );
     if (shown.length === 0) throw new Error(`${title} takes no ${top} of those in data/`);
     const reset = shown.filter(([, owned]) => owned === false).map(([part]) => part);
     return reset.length === shown.length ? [top] : reset;

@@ -1,6 +1,6 @@
 /**
- * The tables of shared/schema that are learned from a real server are up to date. `npm run test:tables -- -u` writes them
- * again, for another version of Kubernetes or after new entries in data/.
+ * The tables of shared/schema that are learned from a real server are up to date. `npm run test:tables -- -u` writes
+ * them again, for another version of Kubernetes or after new entries in data/.
  */
 import { dirname } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -21,17 +21,25 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 test("defaults.json matches the server's defaults", async () => {
-  await expect(printTable({ ...(await probeDefaults(cluster)) })).toMatchFileSnapshot("../../../shared/schema/defaults.json");
+  await expect(printTable({ ...(await probeDefaults(cluster)) })).toMatchFileSnapshot(
+    "../../../shared/schema/defaults.json",
+  );
 }, 300_000);
 
 test("required.json matches the server's required fields", async () => {
-  await expect(printTable({ ...(await probeRequired(cluster)) })).toMatchFileSnapshot("../../../shared/schema/required.json");
+  await expect(printTable({ ...(await probeRequired(cluster)) })).toMatchFileSnapshot(
+    "../../../shared/schema/required.json",
+  );
 }, 300_000);
 
 test("resetFields.json matches the fields that the server's endpoints reset", async () => {
-  await expect(printTable({ ...(await probeResets(cluster)) })).toMatchFileSnapshot("../../../shared/schema/resetFields.json");
+  await expect(printTable({ ...(await probeResets(cluster)) })).toMatchFileSnapshot(
+    "../../../shared/schema/resetFields.json",
+  );
 }, 300_000);
 
 test("immutable.json matches the server's immutable fields", async () => {
-  await expect(printTable({ ...(await probeImmutable(cluster)) })).toMatchFileSnapshot("../../../shared/schema/immutable.json");
+  await expect(printTable({ ...(await probeImmutable(cluster)) })).toMatchFileSnapshot(
+    "../../../shared/schema/immutable.json",
+  );
 }, 900_000);

@@ -1,4 +1,7 @@
-/** The objects that are sent to the server to learn its tables: the smallest of each kind, and the same with one more field. */
+/**
+ * The objects that are sent to the server to learn its tables: the smallest of each kind, and the same with one more
+ * field.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
@@ -14,9 +17,11 @@ export interface Try {
 }
 
 /** An entry of a file that only these tables need. All of `set`, by dotted path, is set together. */
-const extra = jsonLines<{ readonly apiVersion: string; readonly kind: string; readonly set: Readonly<Record<string, unknown>> }>(
-  "tries.jsonl",
-);
+const extra = jsonLines<{
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly set: Readonly<Record<string, unknown>>;
+}>("tries.jsonl");
 
 /** Kinds that the random tests don't have. Some accept only certain names. */
 const moreKinds = [
@@ -32,8 +37,12 @@ function* allTries(): Generator<Try> {
   for (const { apiVersion, kind, base, options } of [...everyKind, ...moreKinds]) {
     const type = findBundledKind(apiVersion, kind)?.type;
     if (type === undefined) continue;
-    const more = extra.filter((one) => one.apiVersion === apiVersion && one.kind === kind).map(({ set }) => Object.entries(set));
-    const choices = Object.entries(options).flatMap(([path, values]) => values.map((value): [string, unknown][] => [[path, value]]));
+    const more = extra
+      .filter((one) => one.apiVersion === apiVersion && one.kind === kind)
+      .map(({ set }) => Object.entries(set));
+    const choices = Object.entries(options).flatMap(([path, values]) =>
+      values.map((value): [string, unknown][] => [[path, value]]),
+    );
     for (const choice of [[], ...choices, ...more]) {
       const object = structuredClone({ ...base, apiVersion, kind, metadata: { name: "probe" } }) as ClusterObject;
       for (const [path, value] of choice) setAt(object, path.split("."), value);

@@ -1,7 +1,19 @@
-/** The steps that every tool shares: which objects the application has, what others do to them, and how a commit edits them. */
+/**
+ * The steps that every tool shares: which objects the application has, what others do to them, and how a commit edits
+ * them.
+ */
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { getAt, type Json, listAt, type Manifest, merge } from "../manifest.ts";
-import { type Draft, defineChange, defineDisturbance, defineSetup, findContainer, findObject, type Step, takeObject } from "./draft.ts";
+import {
+  type Draft,
+  defineChange,
+  defineDisturbance,
+  defineSetup,
+  findContainer,
+  findObject,
+  type Step,
+  takeObject,
+} from "./draft.ts";
 import * as make from "./objects.ts";
 
 function addObject(name: string, weight: number, create: (id: string) => Manifest): Step {
@@ -30,7 +42,13 @@ const setups: readonly Step[] = [
   }),
 ];
 
-export async function patchAs(cluster: ClusterClient, manager: string, path: string, body: Json, type = "merge"): Promise<void> {
+export async function patchAs(
+  cluster: ClusterClient,
+  manager: string,
+  path: string,
+  body: Json,
+  type = "merge",
+): Promise<void> {
   await cluster.must({ method: "PATCH", path, body, manager, contentType: `application/${type}-patch+json` });
 }
 
@@ -58,14 +76,18 @@ const disturbances: readonly Step[] = [
   editPodTemplate("restarted", "kubectl-rollout", {
     metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": "2026-01-05T08:00:00Z" } },
   }),
-  editPodTemplate("sidecar-injected", "injector", { spec: { containers: [{ name: "proxy", image: "registry.example.test/proxy:1" }] } }),
+  editPodTemplate("sidecar-injected", "injector", {
+    spec: { containers: [{ name: "proxy", image: "registry.example.test/proxy:1" }] },
+  }),
   defineDisturbance("port-edited-by-hand", { needs: ["service"] }, (cluster, draft) =>
     patchAs(cluster, "kubectl-edit", toCorePath(draft, "services/web"), {
       spec: { ports: [{ name: "http", port: 81, targetPort: "http" }] },
     }),
   ),
   defineDisturbance("config-patched", { needs: ["config"] }, (cluster, draft) =>
-    patchAs(cluster, "kubectl-patch", toCorePath(draft, "configmaps/settings"), { data: { theme: "light", added: "by hand" } }),
+    patchAs(cluster, "kubectl-patch", toCorePath(draft, "configmaps/settings"), {
+      data: { theme: "light", added: "by hand" },
+    }),
   ),
   defineDisturbance("claim-grown-by-hand", { needs: ["claim"] }, (cluster, draft) =>
     patchAs(cluster, "kubectl-patch", toCorePath(draft, "persistentvolumeclaims/data"), {
@@ -78,7 +100,10 @@ const disturbances: readonly Step[] = [
     }),
   ),
   defineDisturbance("created-by-hand", { weight: 0 }, (cluster, { namespace }) =>
-    cluster.create({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "manual", namespace }, data: { old: "1" } }, "kubectl-create"),
+    cluster.create(
+      { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "manual", namespace }, data: { old: "1" } },
+      "kubectl-create",
+    ),
   ),
   defineDisturbance("service-deleted-by-hand", { needs: ["service"] }, async (cluster, draft) => {
     await cluster.must({ method: "DELETE", path: toCorePath(draft, "services/web") });
@@ -107,9 +132,19 @@ const edits: readonly Step[] = [
   setValue("set-value", 2, [], { replicas: 3 }, { level: "debug" }, { tag: null }),
   setValue("grow-claim", 1, ["claim"], { size: "10Gi" }),
   setValue("shrink-claim", 1, ["claim"], { size: "2Gi" }),
-  changeContainer("edit-env", { env: [logLevel] }, { env: [logLevel, { name: "REGION", value: "west" }, { name: "CACHE", value: "on" }] }),
-  changeContainer("env-from-field", { env: [logLevel, { name: "REGION", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }] }),
-  changeContainer("edit-resources", { resources: null }, { resources: { requests: { cpu: 0.5 }, limits: { memory: "1024Mi" } } }),
+  changeContainer(
+    "edit-env",
+    { env: [logLevel] },
+    { env: [logLevel, { name: "REGION", value: "west" }, { name: "CACHE", value: "on" }] },
+  ),
+  changeContainer("env-from-field", {
+    env: [logLevel, { name: "REGION", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],
+  }),
+  changeContainer(
+    "edit-resources",
+    { resources: null },
+    { resources: { requests: { cpu: 0.5 }, limits: { memory: "1024Mi" } } },
+  ),
   changeContainer("add-probe", { readinessProbe: { httpGet: { path: "/ready", port: "http" } } }),
   changeContainer("rename-container", { name: "server" }),
   editObject("drop-replicas", "Deployment", undefined, { spec: { replicas: null } }),
@@ -117,8 +152,16 @@ const edits: readonly Step[] = [
   editObject("change-selector", "Deployment", undefined, {
     spec: { selector: { matchLabels: { tier: "front" } }, template: { metadata: { labels: { tier: "front" } } } },
   }),
-  editObject("change-port", "Service", "service", { spec: { ports: [{ name: "http", port: 8080, targetPort: "http" }] } }),
-  editObject("change-service", "Service", "service", { spec: { clusterIP: "None" } }, { spec: { sessionAffinity: "ClientIP" } }),
+  editObject("change-port", "Service", "service", {
+    spec: { ports: [{ name: "http", port: 8080, targetPort: "http" }] },
+  }),
+  editObject(
+    "change-service",
+    "Service",
+    "service",
+    { spec: { clusterIP: "None" } },
+    { spec: { sessionAffinity: "ClientIP" } },
+  ),
   editObject(
     "edit-config",
     "ConfigMap",
@@ -142,12 +185,21 @@ const edits: readonly Step[] = [
     { spec: { accessModes: ["ReadWriteMany"] } },
   ),
   editObject("edit-widget", "Widget", "widget", { spec: { size: 2 } }, { spec: { shape: null } }),
-  editObject("edit-role", "ClusterRole", "cluster-role", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["get", "list"] }] }),
-  editObject("drop-short-names", "CustomResourceDefinition", "own-definition", { spec: { names: { shortNames: null } } }),
-  defineChange("bump-job", { needs: ["job"] }, (draft) => merge(findContainer(draft, "Job"), { image: "registry.example.test/migrate:2" })),
+  editObject("edit-role", "ClusterRole", "cluster-role", {
+    rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["get", "list"] }],
+  }),
+  editObject("drop-short-names", "CustomResourceDefinition", "own-definition", {
+    spec: { names: { shortNames: null } },
+  }),
+  defineChange("bump-job", { needs: ["job"] }, (draft) =>
+    merge(findContainer(draft, "Job"), { image: "registry.example.test/migrate:2" }),
+  ),
   defineChange("edit-stateful-set", { needs: ["stateful-set"] }, (draft, random) => {
     if (random.below(2) === 0) merge(findContainer(draft, "StatefulSet"), { image: "registry.example.test/db:17" });
-    else merge(getAt(findObject(draft, "StatefulSet"), "spec.volumeClaimTemplates.0.spec.resources.requests"), { storage: "2Gi" });
+    else
+      merge(getAt(findObject(draft, "StatefulSet"), "spec.volumeClaimTemplates.0.spec.resources.requests"), {
+        storage: "2Gi",
+      });
   }),
   defineChange("label-all", {}, (draft, random) => {
     const labels = random.pick([{ team: "checkout" }, { "app.kubernetes.io/part-of": "store" }]);
@@ -166,7 +218,11 @@ const additionsAndRemovals: readonly Step[] = [
   defineChange("add-object", { weight: 2 }, (draft, random) => {
     draft.objects.push(random.pick([make.createConfigMap("added"), make.createClaim("cache", "1Gi")]));
   }),
-  defineChange("add-existing-object", { needs: ["created-by-hand"] }, (draft) => void draft.objects.push(make.createConfigMap("manual"))),
+  defineChange(
+    "add-existing-object",
+    { needs: ["created-by-hand"] },
+    (draft) => void draft.objects.push(make.createConfigMap("manual")),
+  ),
   defineChange("add-kind-with-definition", {}, (draft) => {
     draft.definitions.push(make.createDefinition(draft.id, "Sprocket"));
     draft.objects.push(make.createCustomResource(draft.id, "Sprocket"));
@@ -176,8 +232,16 @@ const additionsAndRemovals: readonly Step[] = [
     { weight: 2, needs: ["service"] },
     (draft, random) => void takeObject(draft, random.pick(draft.objects).kind),
   ),
-  defineChange("remove-claim", { weight: 2, needs: ["claim"] }, (draft) => void takeObject(draft, "PersistentVolumeClaim")),
-  defineChange("remove-definition", { needs: ["own-definition"] }, (draft) => void takeObject(draft, "CustomResourceDefinition")),
+  defineChange(
+    "remove-claim",
+    { weight: 2, needs: ["claim"] },
+    (draft) => void takeObject(draft, "PersistentVolumeClaim"),
+  ),
+  defineChange(
+    "remove-definition",
+    { needs: ["own-definition"] },
+    (draft) => void takeObject(draft, "CustomResourceDefinition"),
+  ),
   defineChange("rename-object", { weight: 2 }, (draft, random) => {
     const object = random.pick(draft.objects.filter(({ kind }) => kind !== "CustomResourceDefinition"));
     merge(object, { metadata: { name: `${getAt(object, "metadata.name")}-v2` } });
@@ -190,8 +254,17 @@ const additionsAndRemovals: readonly Step[] = [
 
 const typingErrors: readonly Step[] = [
   changeContainer("misspell-field", { env: null, envs: [logLevel] }, { imagePullPolicey: "Always" }),
-  changeContainer("wrong-type", { env: [{ name: "PORT", value: 8080 }] }, { ports: [{ name: "http", containerPort: "http" }] }),
-  changeContainer("invalid-value", { resources: { requests: { memory: "512Mi" } } }, { imagePullPolicy: "always" }, { image: null }),
+  changeContainer(
+    "wrong-type",
+    { env: [{ name: "PORT", value: 8080 }] },
+    { ports: [{ name: "http", containerPort: "http" }] },
+  ),
+  changeContainer(
+    "invalid-value",
+    { resources: { requests: { memory: "512Mi" } } },
+    { imagePullPolicy: "always" },
+    { image: null },
+  ),
   editObject("invalid-label", "PersistentVolumeClaim", "claim", { metadata: { labels: { owner: "team a" } } }),
   editObject("misspell-widget", "Widget", "widget", { spec: { sise: 3 } }, { spec: { size: "large" } }),
   editObject("wrong-api-version", "Ingress", "ingress", { apiVersion: "networking.k8s.io/v1beta1" }),
@@ -200,4 +273,10 @@ const typingErrors: readonly Step[] = [
   }),
 ];
 
-export const applicationSteps: readonly Step[] = [...setups, ...disturbances, ...edits, ...additionsAndRemovals, ...typingErrors];
+export const applicationSteps: readonly Step[] = [
+  ...setups,
+  ...disturbances,
+  ...edits,
+  ...additionsAndRemovals,
+  ...typingErrors,
+];

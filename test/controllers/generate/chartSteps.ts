@@ -26,12 +26,19 @@ export const chartSteps: readonly Step[] = [
   defineSetup(
     "claim-kept",
     15,
-    (draft) => merge(findObject(draft, "PersistentVolumeClaim"), { metadata: { annotations: { "helm.sh/resource-policy": "keep" } } }),
+    (draft) =>
+      merge(findObject(draft, "PersistentVolumeClaim"), {
+        metadata: { annotations: { "helm.sh/resource-policy": "keep" } },
+      }),
     ["claim"],
   ),
   defineSetup("chart-label", 40, (draft) => {
     const label = '    helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}';
-    draft.chart.templates["about.yaml"] = printConfigMap("about", `${instanceLabel}\n${label}`, "level: {{ .Values.level | quote }}");
+    draft.chart.templates["about.yaml"] = printConfigMap(
+      "about",
+      `${instanceLabel}\n${label}`,
+      "level: {{ .Values.level | quote }}",
+    );
   }),
   defineSetup("random-value", 3, (draft) => {
     draft.chart.templates["random.yaml"] = printConfigMap("node", instanceLabel, "id: {{ randAlphaNum 12 | quote }}");
@@ -46,7 +53,11 @@ export const chartSteps: readonly Step[] = [
   defineChange("hook-becomes-object", { needs: ["hook"] }, (draft) =>
     merge(findObject(draft, "ServiceAccount"), { metadata: { annotations: null } }),
   ),
-  defineChange("definition-becomes-template", { needs: ["widget"] }, (draft) => void draft.objects.push(...draft.definitions.splice(0))),
+  defineChange(
+    "definition-becomes-template",
+    { needs: ["widget"] },
+    (draft) => void draft.objects.push(...draft.definitions.splice(0)),
+  ),
   defineChange("rename-chart", {}, (draft) => {
     draft.chart.name = "store";
   }),
@@ -62,7 +73,8 @@ export const chartSteps: readonly Step[] = [
     "lookup-guard",
     [],
     ...["web", "legacy"].map(
-      (name) => `{{- if lookup "apps/v1" "Deployment" "NAMESPACE" "${name}" }}\n{{- fail "Migrate the data first" }}\n{{- end }}\n`,
+      (name) =>
+        `{{- if lookup "apps/v1" "Deployment" "NAMESPACE" "${name}" }}\n{{- fail "Migrate the data first" }}\n{{- end }}\n`,
     ),
   ),
 ];

@@ -8,7 +8,10 @@ import { createDeployment } from "./objects.ts";
 export interface Draft {
   readonly id: string;
   readonly namespace: string;
-  /** The application. A text such as `__tag__` refers to a value, and is printed as a template action, a variable or the value itself. */
+  /**
+   * The application. A text such as `__tag__` refers to a value, and is printed as a template action, a variable or the
+   * value itself.
+   */
   objects: Manifest[];
   /** The CRDs that the application needs: a chart's crds/, or part of the unit that is applied first. */
   definitions: Manifest[];
@@ -68,9 +71,15 @@ export interface Unit {
 
 export interface Step {
   readonly name: string;
-  /** A setup shapes the first commit, a disturbance writes to the cluster after it is deployed, and a change makes the second commit. */
+  /**
+   * A setup shapes the first commit, a disturbance writes to the cluster after it is deployed, and a change makes the
+   * second commit.
+   */
   readonly phase: "setup" | "disturbance" | "change";
-  /** For a setup, the percentage of scenarios that have it. Otherwise its weight among the steps of its phase; by default 1. */
+  /**
+   * For a setup, the percentage of scenarios that have it. Otherwise its weight among the steps of its phase; by
+   * default 1.
+   */
   readonly weight?: number;
   /** The setups and disturbances without which it has nothing to act on. */
   readonly needs?: readonly string[];
@@ -139,5 +148,10 @@ export function defineDisturbance(
   options: StepOptions,
   write: (cluster: ClusterClient, draft: Draft) => Promise<void>,
 ): Step {
-  return { name, phase: "disturbance", ...options, apply: (draft) => void draft.disturbances.push((cluster) => write(cluster, draft)) };
+  return {
+    name,
+    phase: "disturbance",
+    ...options,
+    apply: (draft) => void draft.disturbances.push((cluster) => write(cluster, draft)),
+  };
 }

@@ -1,7 +1,15 @@
 /** The steps for a Flux repository: the options of its Kustomizations and HelmRelease, and moves between them. */
 import { type Json, type Manifest, merge } from "../manifest.ts";
 import { patchAs } from "./applicationSteps.ts";
-import { type Draft, defineChange, defineDisturbance, defineSetup, findObject, type Step, takeObject } from "./draft.ts";
+import {
+  type Draft,
+  defineChange,
+  defineDisturbance,
+  defineSetup,
+  findObject,
+  type Step,
+  takeObject,
+} from "./draft.ts";
 import { createClaim, createConfigMap, createManifest } from "./objects.ts";
 import { printObjects, printYaml } from "./print.ts";
 
@@ -13,7 +21,14 @@ function markClaimByHand(name: string, manager: string, metadata: Json): Step {
   );
 }
 
-function annotate(name: string, weight: number, kind: string, needs: readonly string[], option: string, value: string): Step {
+function annotate(
+  name: string,
+  weight: number,
+  kind: string,
+  needs: readonly string[],
+  option: string,
+  value: string,
+): Step {
   const annotations = { [`${group}/${option}`]: value };
   return defineSetup(name, weight, (draft) => merge(findObject(draft, kind), { metadata: { annotations } }), needs);
 }
@@ -22,7 +37,9 @@ function setUpApps(name: string, weight: number, spec: Json): Step {
   return defineSetup(name, weight, ({ units }) => merge(units.apps.spec, spec));
 }
 
-/** A Kustomization may reconcile the new revision before its parent has updated its spec, so such a change comes alone. */
+/**
+ * A Kustomization may reconcile the new revision before its parent has updated its spec, so such a change comes alone.
+ */
 function changeApps(name: string, ...specs: readonly Json[]): Step {
   return defineChange(name, { isAlone: true }, ({ units }, random) => merge(units.apps.spec, random.pick(specs)));
 }
@@ -47,7 +64,9 @@ export const unitSteps: readonly Step[] = [
   }),
   setUpApps("no-prune", 8, { prune: false }),
   defineDisturbance("apps-suspended", {}, (cluster, { id }) =>
-    patchAs(cluster, "flux", `/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/${id}-flux/kustomizations/apps`, { spec: { suspend: true } }),
+    patchAs(cluster, "flux", `/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/${id}-flux/kustomizations/apps`, {
+      spec: { suspend: true },
+    }),
   ),
   defineChange("remove-unit", { weight: 2, isAlone: true }, ({ units }) => {
     units.apps.isAbsent = true;
@@ -72,17 +91,21 @@ export const kustomizationSteps: readonly Step[] = [
   defineSetup(
     "claim-labelled-not-pruned",
     3,
-    (draft) => merge(findObject(draft, "PersistentVolumeClaim"), { metadata: { labels: { [`${group}/prune`]: "disabled" } } }),
+    (draft) =>
+      merge(findObject(draft, "PersistentVolumeClaim"), { metadata: { labels: { [`${group}/prune`]: "disabled" } } }),
     ["claim"],
   ),
-  markClaimByHand("claim-unreconciled-by-hand", "kubectl-annotate", { annotations: { [`${group}/reconcile`]: "disabled" } }),
+  markClaimByHand("claim-unreconciled-by-hand", "kubectl-annotate", {
+    annotations: { [`${group}/reconcile`]: "disabled" },
+  }),
   markClaimByHand("claim-relabelled-by-hand", "kubectl-label", { labels: { [`${group}/name`]: "other" } }),
   setUpApps("replicas-ignored", 8, { ignore: [{ paths: ["/spec/replicas"], target: { kind: "Deployment" } }] }),
   annotate("merge-deployment", 8, "Deployment", [], "ssa", "Merge"),
   annotate("config-created-once", 5, "ConfigMap", ["config"], "ssa", "IfNotPresent"),
   annotate("job-forced", 5, "Job", ["job"], "force", "enabled"),
   defineSetup("generated-config", 10, ({ units: { apps } }) => {
-    if (apps.namespaceFrom !== "objects") apps.kustomization.configMapGenerator = [{ name: "flags", literals: ["beta=off"] }];
+    if (apps.namespaceFrom !== "objects")
+      apps.kustomization.configMapGenerator = [{ name: "flags", literals: ["beta=off"] }];
   }),
   defineSetup("second-namespace", 5, ({ id, units, disturbances }) => {
     const namespace = `${id}-archive`;
@@ -112,10 +135,14 @@ export const kustomizationSteps: readonly Step[] = [
     Object.assign(draft.flux.files, { "volume/kustomization.yaml": printYaml(component), "volume/claim.yaml": claim });
     merge(draft.units.apps.spec, { components: ["../volume"] });
   }),
-  defineChange("move-claim-from-component", { weight: 0, needs: ["done:move-claim-to-component"] }, ({ objects, units }) => {
-    objects.push(createClaim());
-    merge(units.apps.spec, { components: null });
-  }),
+  defineChange(
+    "move-claim-from-component",
+    { weight: 0, needs: ["done:move-claim-to-component"] },
+    ({ objects, units }) => {
+      objects.push(createClaim());
+      merge(units.apps.spec, { components: null });
+    },
+  ),
   defineChange("second-source", { weight: 0 }, ({ flux }) => {
     flux.hasSecondSource = true;
   }),
@@ -123,7 +150,8 @@ export const kustomizationSteps: readonly Step[] = [
   moveObject("move-claim", "PersistentVolumeClaim", "claim"),
   moveObject("move-service", "Service", "service"),
   defineChange("edit-generated-config", { needs: ["generated-config"] }, ({ units: { apps } }) => {
-    if (apps.namespaceFrom !== "objects") apps.kustomization.configMapGenerator = [{ name: "flags", literals: ["beta=on"] }];
+    if (apps.namespaceFrom !== "objects")
+      apps.kustomization.configMapGenerator = [{ name: "flags", literals: ["beta=on"] }];
   }),
   defineChange("list-missing-file", {}, ({ units }) => {
     units.apps.kustomization.resources = ["misspelt.yaml"];
@@ -148,7 +176,11 @@ function takeSecondNamespace({ units }: Draft): Manifest[] {
 function createRelease({ id }: Draft): Manifest {
   const sourceRef = { kind: "GitRepository", name: "flux-system", namespace: `${id}-flux` };
   // Without nodes no workload becomes ready.
-  const noWaiting = { install: { disableWait: true }, upgrade: { disableWait: true }, uninstall: { disableWait: true } };
+  const noWaiting = {
+    install: { disableWait: true },
+    upgrade: { disableWait: true },
+    uninstall: { disableWait: true },
+  };
   const spec = { interval: "10h", chart: { spec: { chart: "./charts/shop", sourceRef } }, ...noWaiting };
   return { apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", metadata: { name: "shop" }, spec };
 }
@@ -182,7 +214,8 @@ export const releaseSteps: readonly Step[] = [
     phase: "disturbance",
     apply({ release, namespace, disturbances }) {
       const path = `/apis/helm.toolkit.fluxcd.io/v2/namespaces/${namespace}/helmreleases/shop`;
-      if (release !== undefined) disturbances.push((cluster) => patchAs(cluster, "flux", path, { spec: { suspend: true } }));
+      if (release !== undefined)
+        disturbances.push((cluster) => patchAs(cluster, "flux", path, { spec: { suspend: true } }));
     },
   },
   defineChange("manifests-become-release", { needs: ["manifests-first"], isAlone: true }, (draft) => {
@@ -202,7 +235,13 @@ export const releaseSteps: readonly Step[] = [
     { postRenderers: [{ kustomize: { patches: [replicasPatch] } }] },
     { commonMetadata: { labels: { team: "checkout" } } },
   ),
-  changeRelease("set-release-option", 2, { suspend: true }, { maxHistory: 3 }, { upgrade: { serverSideApply: "enabled" } }),
+  changeRelease(
+    "set-release-option",
+    2,
+    { suspend: true },
+    { maxHistory: 3 },
+    { upgrade: { serverSideApply: "enabled" } },
+  ),
   defineChange("release-becomes-manifests", { isAlone: true }, (draft) => {
     draft.release = undefined;
   }),

@@ -6,10 +6,17 @@ import { patchAs } from "./applicationSteps.ts";
 import { defineChange, defineDisturbance, defineSetup, type Step } from "./draft.ts";
 
 /** Reads the first revision of the release. Helm encodes it in base64 before Kubernetes does. */
-async function readRevision(cluster: ClusterClient, namespace: string): Promise<{ path: string; secret: Manifest; release: Json }> {
+async function readRevision(
+  cluster: ClusterClient,
+  namespace: string,
+): Promise<{ path: string; secret: Manifest; release: Json }> {
   const path = `/api/v1/namespaces/${namespace}/secrets/sh.helm.release.v1.shop.v1`;
   const secret = (await cluster.must({ path })) as Manifest;
-  return { path, secret, release: JSON.parse(String(gunzipSync(Buffer.from(atob(String(getAt(secret, "data.release"))), "base64")))) };
+  return {
+    path,
+    secret,
+    release: JSON.parse(String(gunzipSync(Buffer.from(atob(String(getAt(secret, "data.release"))), "base64")))),
+  };
 }
 
 function encodeRevision(release: Json): Json {
@@ -39,7 +46,8 @@ export const helmSteps: readonly Step[] = [
   // As after a cluster upgrade that removed the API version. Only the stored manifest shows it.
   defineDisturbance("removed-api-in-release", { needs: ["read-release"] }, async (cluster, { namespace }) => {
     const { path, release } = await readRevision(cluster, namespace);
-    release.manifest += "---\napiVersion: policy/v1beta1\nkind: PodDisruptionBudget\nmetadata:\n  name: web\nspec:\n  minAvailable: 1\n";
+    release.manifest +=
+      "---\napiVersion: policy/v1beta1\nkind: PodDisruptionBudget\nmetadata:\n  name: web\nspec:\n  minAvailable: 1\n";
     await patchAs(cluster, "helm", path, { data: encodeRevision(release) });
   }),
   defineChange("take-ownership", { needs: ["created-by-hand"] }, (draft) => {

@@ -47,20 +47,29 @@ export function createStatefulSet(): Manifest {
       selector: { matchLabels: { app: "db" } },
       template: createPodTemplate("db", { image: "registry.example.test/db:16" }),
       volumeClaimTemplates: [
-        { metadata: { name: "db" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } },
+        {
+          metadata: { name: "db" },
+          spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+        },
       ],
     },
   });
 }
 
 export function createJob(): Manifest {
-  const template = createPodTemplate("migrate", { image: "registry.example.test/migrate:1" }, { restartPolicy: "Never" });
+  const template = createPodTemplate(
+    "migrate",
+    { image: "registry.example.test/migrate:1" },
+    { restartPolicy: "Never" },
+  );
   return createManifest("batch/v1", "Job", "migrate", { spec: { template } });
 }
 
 export function createIngress(): Manifest {
   const paths = [{ path: "/", pathType: "Prefix", backend: { service: { name: "web", port: { name: "http" } } } }];
-  return createManifest("networking.k8s.io/v1", "Ingress", "web", { spec: { rules: [{ host: "shop.example.test", http: { paths } }] } });
+  return createManifest("networking.k8s.io/v1", "Ingress", "web", {
+    spec: { rules: [{ host: "shop.example.test", http: { paths } }] },
+  });
 }
 
 export function createClusterRole(id: string): Manifest {

@@ -5,11 +5,17 @@ import type { Files } from "../model.ts";
 import type { Draft } from "./draft.ts";
 
 export function printYaml(...documents: readonly (Json | readonly Json[])[]): string {
-  return documents.map((document) => stringify(document, { version: "1.1", aliasDuplicateObjects: false, lineWidth: 0 })).join("---\n");
+  return documents
+    .map((document) => stringify(document, { version: "1.1", aliasDuplicateObjects: false, lineWidth: 0 }))
+    .join("---\n");
 }
 
 /** Prints one file per object. `printValue` gives the text for a reference to a value. */
-export function printObjects(folder: string, objects: readonly Manifest[], printValue: (name: string) => string): Files {
+export function printObjects(
+  folder: string,
+  objects: readonly Manifest[],
+  printValue: (name: string) => string,
+): Files {
   return Object.fromEntries(
     objects.map((object) => [
       `${folder}/${object.kind.toLowerCase()}-${String(object.metadata.name ?? "unnamed").replace(/\..*|.*:/, "")}.yaml`,

@@ -22,7 +22,9 @@ export function drawRecipe(tool: Tool, seed: number): Recipe {
 }
 
 function drawStep(steps: readonly Step[], phase: Step["phase"], random: Random): Step {
-  return random.pick(steps.filter((step) => step.phase === phase).flatMap((step) => Array<Step>(step.weight ?? 1).fill(step)));
+  return random.pick(
+    steps.filter((step) => step.phase === phase).flatMap((step) => Array<Step>(step.weight ?? 1).fill(step)),
+  );
 }
 
 /** Marks a change that is part of the first commit, as when a scenario is the second of two advised commits. */
@@ -50,12 +52,20 @@ export function buildScenario(tool: Tool, recipe: Recipe, id: string): Scenario 
   applyPhase("change", done);
   const before = tool.print(draft);
   applyPhase("disturbance");
-  const printChartContent = (): string => JSON.stringify([draft.objects, draft.definitions, draft.defaults, draft.chart.templates]);
+  const printChartContent = (): string =>
+    JSON.stringify([draft.objects, draft.definitions, draft.defaults, draft.chart.templates]);
   const chartBefore = printChartContent();
   // The chart's version is raised with its content, unless a change sets it.
   draft.chart.version = "";
   draft.helm.program = undefined;
   applyPhase("change");
   draft.chart.version ||= printChartContent() === chartBefore ? "1.0.0" : "1.1.0";
-  return { id, recipe, before, after: tool.print(draft, before), disturbances: draft.disturbances, rewrites: draft.rewrites };
+  return {
+    id,
+    recipe,
+    before,
+    after: tool.print(draft, before),
+    disturbances: draft.disturbances,
+    rewrites: draft.rewrites,
+  };
 }

@@ -1,4 +1,6 @@
-/** `npm run test:controllers -- --hand-overs`: plays the moves to and from Flux and Argo CD with their real controllers. */
+/**
+ * `npm run test:controllers -- --hand-overs`: plays the moves to and from Flux and Argo CD with their real controllers.
+ */
 import { dirname } from "node:path";
 import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { playHandOver } from "../../cluster/handOvers/play.ts";
@@ -34,8 +36,16 @@ export function playHandOvers(programs: Programs, records: boolean): Promise<num
         // One Application that changes its sync option goes on.
         const { letGo: _, ...continuingTool } = fromTool;
         const isSameApplication = from === "argoClient" && to === "argoServer";
-        const handOver = { from: isSameApplication ? continuingTool : fromTool, to: toTool, timing, namespace: `s${firstId + index}` };
-        return { name: `${fromTool.name} to ${toTool.name}, with the edit ${timing}`, ...(await playHandOver(stage, handOver)) };
+        const handOver = {
+          from: isSameApplication ? continuingTool : fromTool,
+          to: toTool,
+          timing,
+          namespace: `s${firstId + index}`,
+        };
+        return {
+          name: `${fromTool.name} to ${toTool.name}, with the edit ${timing}`,
+          ...(await playHandOver(stage, handOver)),
+        };
       }),
     );
     stage.connection.dispose();
@@ -59,7 +69,10 @@ type Deploy = (id: string, commit: Commit, phase: "before" | "after") => Promise
 
 /** A running tool deploys one batch at a time, so the cases that wait meanwhile share the next one. */
 function createBatchDeployer(tool: RunningTool): Deploy {
-  const waiting = new Map<string, { readonly scenarios: Scenario[]; readonly results: Promise<ReadonlyMap<string, DeployResult>> }>();
+  const waiting = new Map<
+    string,
+    { readonly scenarios: Scenario[]; readonly results: Promise<ReadonlyMap<string, DeployResult>> }
+  >();
   let last: Promise<unknown> = Promise.resolve();
   return async (id, commit, phase) => {
     const scenarios: Scenario[] = [];
@@ -72,7 +85,14 @@ function createBatchDeployer(tool: RunningTool): Deploy {
     };
     if (!waiting.has(phase)) last = batch.results.catch(() => undefined);
     waiting.set(phase, batch);
-    batch.scenarios.push({ id, recipe: { seed: 0, steps: [] }, before: commit, after: commit, disturbances: [], rewrites: [] });
+    batch.scenarios.push({
+      id,
+      recipe: { seed: 0, steps: [] },
+      before: commit,
+      after: commit,
+      disturbances: [],
+      rewrites: [],
+    });
     return (await batch.results).get(id);
   };
 }
@@ -113,7 +133,11 @@ function createFluxTool(deploy: Deploy): DeployTool {
         },
       );
       return toProgramResult(
-        await deploy(site.namespace, createCommit(site, { [bootstrapFile]: bootstrap, "app/web.yaml": manifest }), "before"),
+        await deploy(
+          site.namespace,
+          createCommit(site, { [bootstrapFile]: bootstrap, "app/web.yaml": manifest }),
+          "before",
+        ),
       );
     },
     /** As we advise: without `prune`, the Kustomization leaves its objects. */
@@ -140,7 +164,10 @@ function createArgoTool(imitation: DeployTool, deploy: Deploy, syncOptions: read
       const id = site.namespace;
       const application = createArgoObject("Application", id, createApplicationSpec(id, id));
       merge(application, { spec: { source: { path: "app" }, syncPolicy: { syncOptions: [...syncOptions] } } });
-      const commit = createCommit(site, { [`${bootstrapFolder}/application.yaml`]: printYaml(application), "app/web.yaml": manifest });
+      const commit = createCommit(site, {
+        [`${bootstrapFolder}/application.yaml`]: printYaml(application),
+        "app/web.yaml": manifest,
+      });
       const phase = deployedByArgo.has(id) ? "after" : "before";
       deployedByArgo.add(id);
       return toProgramResult(await deploy(id, commit, phase));

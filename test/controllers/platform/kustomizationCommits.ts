@@ -22,7 +22,8 @@ const addFile = (name: string, text: string) => [
   append(`apps/prod/${name}`, text),
   replace(overlay, "resources:\n", `resources:\n  - ${name}\n`),
 ];
-const addVariable = (name: string, value: string) => append(deployment, `            - name: ${name}\n              value: ${value}\n`);
+const addVariable = (name: string, value: string) =>
+  append(deployment, `            - name: ${name}\n              value: ${value}\n`);
 const addSource = (reference: string) => append(apps, `      - {${reference}}\n`);
 const selectByTeam = append(overlay, "labels:\n  - {pairs: {team: shop}, includeSelectors: true}\n");
 const addJob = (annotations: string) =>
@@ -42,7 +43,8 @@ const splitDatabase = [
     printKustomization("db", "apps/base/db", "  targetNamespace: @id-shop\n  dependsOn: [{name: configs}]\n"),
   ),
 ];
-const variablesGenerator = "configMapGenerator:\n  - {name: claims, envs: [claims.env], options: {disableNameSuffixHash: true}}\n";
+const variablesGenerator =
+  "configMapGenerator:\n  - {name: claims, envs: [claims.env], options: {disableNameSuffixHash: true}}\n";
 const autoscaling = `apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [autoscaler.yaml]
@@ -63,12 +65,17 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
   "variable-falls-to-default": { edits: [replace(settings, '  replicas: "3"\n', "")] },
   "number-in-env-variable": { edits: [append(settings, '  port: "5432"\n'), addVariable("PORT", '"%{port}"')] },
   "script-with-shell-variable": {
-    edits: addFile("script.yaml", printObject("v1", "ConfigMap", "name: script", "data:\n  run.sh: |\n    cd %{HOME}\n    ls")),
+    edits: addFile(
+      "script.yaml",
+      printObject("v1", "ConfigMap", "name: script", "data:\n  run.sh: |\n    cd %{HOME}\n    ls"),
+    ),
   },
   "variable-in-upper-case": { edits: [addVariable("LEVEL", "%{tier^^}")] },
   "optional-secret-missing": { edits: [addSource("kind: Secret, name: overrides, optional: true"), bump] },
   "required-settings-missing": { edits: [addSource("kind: ConfigMap, name: team-settings"), bump] },
-  "settings-renamed": { edits: [replace(settings, "cluster-settings", "settings"), replace(apps, "cluster-settings", "settings"), bump] },
+  "settings-renamed": {
+    edits: [replace(settings, "cluster-settings", "settings"), replace(apps, "cluster-settings", "settings"), bump],
+  },
   "settings-move-to-dependency": { edits: [move(settings, "infrastructure/configs/settings.yaml"), bump] },
   "variable-only-in-cluster": {
     drift: patchLive("Terraform", liveSettings, { data: { region: "north" } }),
@@ -80,7 +87,10 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
   },
   "built-variable-names-claim": {
     earlier: [
-      append("variables/kustomization.yaml", `${overlayHeader}namespace: @id-flux\nresources: [notes.yaml]\n${variablesGenerator}`),
+      append(
+        "variables/kustomization.yaml",
+        `${overlayHeader}namespace: @id-flux\nresources: [notes.yaml]\n${variablesGenerator}`,
+      ),
       append("variables/notes.yaml", printObject("v1", "ConfigMap", "name: notes")),
       append("variables/claims.env", "claim=uploads\n"),
       append(infrastructure, printKustomization("variables", "variables")),
@@ -95,7 +105,12 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
       append(shop, "transformers: [naming.yaml]\n"),
       append(
         "apps/base/shop/naming.yaml",
-        printObject("builtin", "PatchTransformer", "name: naming", "path: name.json\ntarget: {kind: PersistentVolumeClaim}"),
+        printObject(
+          "builtin",
+          "PatchTransformer",
+          "name: naming",
+          "path: name.json\ntarget: {kind: PersistentVolumeClaim}",
+        ),
       ),
       append("apps/base/shop/name.json", '[{"op": "replace", "path": "/metadata/name", "value": "orders"}]\n'),
     ],
@@ -128,7 +143,10 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
   },
   "patch-deletes-claim": {
     edits: [
-      append(overlay, 'patches:\n  - patch: "{$patch: delete, apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups}}"\n'),
+      append(
+        overlay,
+        'patches:\n  - patch: "{$patch: delete, apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups}}"\n',
+      ),
     ],
   },
   "root-patches-children": {
@@ -156,7 +174,10 @@ patches:
   "labels-with-force": { edits: [selectByTeam, append(apps, "  force: true\n")] },
   "force-and-other-class": { earlier: [append(apps, "  force: true\n")], edits: [replace(claim, "fast", "slow")] },
   "target-namespace-changes": {
-    edits: [append(namespaces, printObject("v1", "Namespace", "name: @id-store")), append(apps, "  targetNamespace: @id-store\n")],
+    edits: [
+      append(namespaces, printObject("v1", "Namespace", "name: @id-store")),
+      append(apps, "  targetNamespace: @id-store\n"),
+    ],
   },
   "target-namespace-missing": { edits: [append(apps, "  targetNamespace: @id-store\n")] },
   "name-suffix-in-spec": { edits: [append(apps, "  nameSuffix: -prod\n")] },
@@ -180,7 +201,9 @@ patches:
     edits: [replace(apps, "name: apps", "name: workloads")],
   },
   "dependency-renamed": { edits: [replace(infrastructure, "name: configs", "name: policies"), bump] },
-  "overlay-folder-renamed": { edits: [bump, move("apps/prod/", "apps/production/"), replace(apps, "apps/prod", "apps/production")] },
+  "overlay-folder-renamed": {
+    edits: [bump, move("apps/prod/", "apps/production/"), replace(apps, "apps/prod", "apps/production")],
+  },
   "namespace-moves-to-apps": {
     edits: [
       replace(namespaces, printObject("v1", "Namespace", "name: @id-shop"), ""),
@@ -197,9 +220,14 @@ patches:
   },
   "chain-stops-at-issuer": { edits: [replace(issuer, "http", "tls"), bump] },
   "definition-and-use": {
-    edits: [append(definition, "                email: {type: string}\n"), append(issuer, "  email: ops@example.test\n")],
+    edits: [
+      append(definition, "                email: {type: string}\n"),
+      append(issuer, "  email: ops@example.test\n"),
+    ],
   },
-  "definition-narrows": { edits: [replace(definition, "[http, dns]", "[dns]"), replace(issuer, "solver: http", "solver: dns")] },
+  "definition-narrows": {
+    edits: [replace(definition, "[http, dns]", "[dns]"), replace(issuer, "solver: http", "solver: dns")],
+  },
   "definition-removed": { edits: [remove(definition), bump] },
   "role-changes": { edits: [replace("infrastructure/configs/access.yaml", "name: view", "name: edit"), bump] },
   "hotfix-by-kubectl": {
@@ -219,7 +247,9 @@ patches:
     edits: [bump, replace(shop, "LOG=info", "LOG=debug")],
   },
   "database-volume-grows": { edits: [replace("apps/base/db/db.yaml", "1Gi", "5Gi"), bump] },
-  "strategy-becomes-recreate": { edits: [replace(deployment, "  selector:", "  strategy: {type: Recreate}\n  selector:")] },
+  "strategy-becomes-recreate": {
+    edits: [replace(deployment, "  selector:", "  strategy: {type: Recreate}\n  selector:")],
+  },
   "new-unit-without-namespace": {
     edits: [
       append("apps/reports/claim.yaml", printObject("v1", "PersistentVolumeClaim", "name: reports", claimSpec)),

@@ -45,14 +45,19 @@ export const platformReleaseSteps: readonly Step[] = toSteps(withRelease, {
   },
   "generated-values-edited": { earlier: generateValues, edits: [replace(values, "replicas: 2", "replicas: 5")] },
   "values-map-drops-claim": { edits: [replace(values, "persistence: true", "persistance: true")] },
-  "values-map-unchanged": { drift: deleteLive("/api/v1/namespaces/@id-shop/configmaps/shop"), edits: [append("README.md", "Shop\n")] },
+  "values-map-unchanged": {
+    drift: deleteLive("/api/v1/namespaces/@id-shop/configmaps/shop"),
+    edits: [append("README.md", "Shop\n")],
+  },
   "values-key-renamed": { edits: [replace(values, "values.yaml:", "values.yml:")] },
   "values-map-removed": { edits: [remove(values), replace(overlay, "  - values.yaml\n", "")] },
   "optional-values-removed": {
     earlier: [replace(release, "shop-values}", "shop-values, optional: true}")],
     edits: [remove(values), replace(overlay, "  - values.yaml\n", "")],
   },
-  "values-move-inline": { edits: [replace(values, "    persistence: true\n", ""), append(release, "    persistence: true\n")] },
+  "values-move-inline": {
+    edits: [replace(values, "    persistence: true\n", ""), append(release, "    persistence: true\n")],
+  },
   "value-by-target-path": {
     edits: [
       ...addFile("log.yaml", printObject("v1", "ConfigMap", "name: log", "data: {level: debug}")),
@@ -66,21 +71,32 @@ export const platformReleaseSteps: readonly Step[] = toSteps(withRelease, {
   "schema-added": {
     edits: [
       raiseVersion,
-      append("charts/shop/values.schema.json", '{"type": "object", "properties": {"replicas": {"type": "integer", "minimum": 3}}}'),
+      append(
+        "charts/shop/values.schema.json",
+        '{"type": "object", "properties": {"replicas": {"type": "integer", "minimum": 3}}}',
+      ),
     ],
   },
   "full-name-overridden": { edits: [append(release, "    fullnameOverride: store\n")] },
-  "post-renderer-adds-selector": { edits: [postRender("{op: add, path: /spec/template/spec/nodeSelector, value: {pool: web}}")] },
+  "post-renderer-adds-selector": {
+    edits: [postRender("{op: add, path: /spec/template/spec/nodeSelector, value: {pool: web}}")],
+  },
   "post-renderer-misses-path": { edits: [postRender("{op: replace, path: /spec/strategy/type, value: Recreate}")] },
   "release-name-set": { edits: [setOption("releaseName: store")] },
-  "object-renamed-release-kept": { edits: [replace(release, "name: shop\n", "name: store\n"), setOption("releaseName: shop")] },
+  "object-renamed-release-kept": {
+    edits: [replace(release, "name: shop\n", "name: store\n"), setOption("releaseName: shop")],
+  },
   "release-gets-own-unit": {
     edits: [
       move("apps/prod/", "apps/shop/"),
       append(overlay, `${overlayHeader}resources: []\n`),
       append(
         "clusters/prod/shop.yaml",
-        printKustomization("shop", "apps/shop", "  dependsOn: [{name: apps}]\n  postBuild: {substitute: {domain: example.test}}\n"),
+        printKustomization(
+          "shop",
+          "apps/shop",
+          "  dependsOn: [{name: apps}]\n  postBuild: {substitute: {domain: example.test}}\n",
+        ),
       ),
     ],
   },
@@ -89,7 +105,11 @@ export const platformReleaseSteps: readonly Step[] = toSteps(withRelease, {
   },
   "claim-moves-into-chart": {
     earlier: addFile("cache.yaml", cache),
-    edits: [raiseVersion, move("apps/prod/cache.yaml", `${templates}/cache.yaml`), replace(overlay, "  - cache.yaml\n", "")],
+    edits: [
+      raiseVersion,
+      move("apps/prod/cache.yaml", `${templates}/cache.yaml`),
+      replace(overlay, "  - cache.yaml\n", ""),
+    ],
   },
   "claim-moves-out-of-chart": {
     earlier: [append(`${templates}/cache.yaml`, cache)],
@@ -106,22 +126,34 @@ export const platformReleaseSteps: readonly Step[] = toSteps(withRelease, {
     drift: patchLive("kubectl-scale", liveDeployment, { spec: { replicas: 7 } }),
     edits: [setOption("driftDetection: {mode: enabled}")],
   },
-  "scaled-then-upgraded": { drift: patchLive("kubectl-scale", liveDeployment, { spec: { replicas: 7 } }), edits: [bump] },
+  "scaled-then-upgraded": {
+    drift: patchLive("kubectl-scale", liveDeployment, { spec: { replicas: 7 } }),
+    edits: [bump],
+  },
   "release-suspended-by-hand": {
     drift: patchLive("flux", liveRelease, { spec: { suspend: true } }),
     edits: [bump, replace(values, "true", "false")],
   },
-  "values-set-by-dashboard": { drift: patchLive("dashboard", liveRelease, { spec: { values: { replicas: 6 } } }), edits: [bump] },
+  "values-set-by-dashboard": {
+    drift: patchLive("dashboard", liveRelease, { spec: { values: { replicas: 6 } } }),
+    edits: [bump],
+  },
   "client-side-key-removed": {
     earlier: [applyClientSide, append(release, "    settings: {extra: one}\n")],
     drift: patchLive("kubectl-edit", "/api/v1/namespaces/@id-shop/configmaps/shop", { data: { extra: "two" } }),
     edits: [replace(release, "    settings: {extra: one}\n", "")],
   },
-  "client-side-forced": { earlier: [applyClientSide], edits: [replace(release, "upgrade: {", "upgrade: {force: true, "), bump] },
+  "client-side-forced": {
+    earlier: [applyClientSide],
+    edits: [replace(release, "upgrade: {", "upgrade: {force: true, "), bump],
+  },
   "template-edit-beside-restart": {
     drift: patchLive("kubectl-rollout", liveDeployment, {
       spec: { template: { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": "now" } } } },
     }),
-    edits: [replace(`${templates}/deployment.yaml`, "name: HOST", "name: HOSTNAME"), append(release, "    settings: {log: debug}\n")],
+    edits: [
+      replace(`${templates}/deployment.yaml`, "name: HOST", "name: HOSTNAME"),
+      append(release, "    settings: {log: debug}\n"),
+    ],
   },
 });

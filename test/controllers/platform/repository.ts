@@ -1,4 +1,7 @@
-/** A Flux repository in the usual layout, written by hand. `@id` stands for the scenario's ID, and `%{…}` for a post-build variable. */
+/**
+ * A Flux repository in the usual layout, written by hand. `@id` stands for the scenario's ID, and `%{…}` for a
+ * post-build variable.
+ */
 import type { Files } from "../model.ts";
 
 export function printKustomization(name: string, path: string, more = ""): string {
@@ -21,7 +24,8 @@ export function printObject(apiVersion: string, kind: string, metadata: string, 
 }
 
 export const overlayHeader = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n";
-export const claimSpec = "spec: {accessModes: [ReadWriteOnce], storageClassName: fast, resources: {requests: {storage: 1Gi}}}";
+export const claimSpec =
+  "spec: {accessModes: [ReadWriteOnce], storageClassName: fast, resources: {requests: {storage: 1Gi}}}";
 
 const platform: Files = {
   "clusters/prod/settings.yaml": printObject(
@@ -112,7 +116,12 @@ spec:
               value: %{tier}
 `,
   "apps/base/shop/service.yaml":
-    printObject("v1", "Service", "name: shop", "spec:\n  selector: {app: shop}\n  ports: [{name: http, port: 80, targetPort: http}]") +
+    printObject(
+      "v1",
+      "Service",
+      "name: shop",
+      "spec:\n  selector: {app: shop}\n  ports: [{name: http, port: 80, targetPort: http}]",
+    ) +
     printObject(
       "networking.k8s.io/v1",
       "Ingress",
@@ -169,7 +178,8 @@ export const withRelease: Files = {
   ),
   "charts/shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
   "charts/shop/values.yaml": "replicas: 1\npersistence: false\nsettings: {log: info, cache: small}\n",
-  "charts/shop/templates/_helpers.tpl": '{{- define "name" }}{{ .Values.fullnameOverride | default .Release.Name }}{{ end }}\n',
+  "charts/shop/templates/_helpers.tpl":
+    '{{- define "name" }}{{ .Values.fullnameOverride | default .Release.Name }}{{ end }}\n',
   "charts/shop/templates/deployment.yaml": `apiVersion: apps/v1
 kind: Deployment
 metadata:

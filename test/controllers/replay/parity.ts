@@ -1,4 +1,6 @@
-/** Plans a recorded commit in each way that the product offers, since all of them must give the answer of the whole run. */
+/**
+ * Plans a recorded commit in each way that the product offers, since all of them must give the answer of the whole run.
+ */
 import { deepStrictEqual, doesNotMatch, match, strictEqual } from "node:assert";
 import { join, relative } from "node:path";
 import type { Session } from "../../../server/editor/session/model.ts";
@@ -31,7 +33,10 @@ export function toAnswers(plans: readonly Plan[]): Answers {
   return Object.fromEntries(plans.map((plan) => [plan.unit.id, toAnswer(plan)]));
 }
 
-/** A way to plan a commit. It gives one set of answers for each time that it reports. `selects`: it leaves units out on purpose. */
+/**
+ * A way to plan a commit. It gives one set of answers for each time that it reports. `selects`: it leaves units out on
+ * purpose.
+ */
 export interface FrontEnd {
   readonly name: string;
   readonly selects?: true;
@@ -39,10 +44,17 @@ export interface FrontEnd {
   plan(outcome: Outcome, withContext: WithContext): Promise<readonly Answers[]>;
 }
 
-/** `mayRenderAhead`: an open file may be rendered again after its last answer, so only the answers tell whether a rendering is missing. */
+/**
+ * `mayRenderAhead`: an open file may be rendered again after its last answer, so only the answers tell whether a
+ * rendering is missing.
+ */
 export type WithContext = <T>(work: (context: PlanningContext) => Promise<T>, mayRenderAhead?: boolean) => Promise<T>;
 
-async function planWithFlags(commit: Commit, flags: readonly string[], withContext: WithContext): Promise<readonly Plan[]> {
+async function planWithFlags(
+  commit: Commit,
+  flags: readonly string[],
+  withContext: WithContext,
+): Promise<readonly Plan[]> {
   const checkArguments = [...commit.checkArguments, ...flags];
   return (await withContext((context) => predict({ ...commit, checkArguments }, context))).plans;
 }
@@ -90,7 +102,12 @@ function withSession<T>(
 ): Promise<T> {
   return withCheckout(commit, context, console.log, async ({ cwd, variables, cluster, now }) => {
     const session = openSession({
-      settings: { ...defaultSettings, "cluster.connect": "auto", "cluster.kubeconfig": context.kubeconfig, "changes.base": "HEAD~1" },
+      settings: {
+        ...defaultSettings,
+        "cluster.connect": "auto",
+        "cluster.kubeconfig": context.kubeconfig,
+        "changes.base": "HEAD~1",
+      },
       disk: { roots: [cwd], liveGlobs: [] },
       catalog: { env: { ...process.env, ...variables } },
       trusted: true,
@@ -119,7 +136,10 @@ function checkWorkspace(commit: Commit, context: PlanningContext): Promise<reado
   });
 }
 
-/** Gives the answers of the background plan, once each open file has shown exactly its errors and losses, in squiggles and in the status. */
+/**
+ * Gives the answers of the background plan, once each open file has shown exactly its errors and losses, in squiggles
+ * and in the status.
+ */
 function openChangedFiles(commit: Commit, context: PlanningContext): Promise<readonly Answers[]> {
   return withSession(commit, context, true, async (session, root) => {
     const [comparison] = (await session.changes?.whenCurrent())?.comparisons ?? [];
@@ -134,7 +154,11 @@ function openChangedFiles(commit: Commit, context: PlanningContext): Promise<rea
       await session.changes?.whenCurrent();
       const expected = harms.filter((finding) => finding.file === file);
       const describe = (findings: readonly Pick<PlanFinding, "severity" | "code" | "verdict">[]): readonly string[] =>
-        [...new Set(findings.map(({ severity, code, verdict }) => `${relative(root, file)}: ${severity} ${code} ${verdict}`))].sort();
+        [
+          ...new Set(
+            findings.map(({ severity, code, verdict }) => `${relative(root, file)}: ${severity} ${code} ${verdict}`),
+          ),
+        ].sort();
       deepStrictEqual(describe((await session.getDiagnostics(file)).filter(isErrorOrLoss)), describe(expected));
       const icon = (await session.getStatus(file))?.icon;
       if (expected.some(losesData)) strictEqual(icon, "dataLoss");

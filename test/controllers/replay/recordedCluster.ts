@@ -1,6 +1,6 @@
 /**
- * Serves a recorded cluster state on loopback. It holds objects rather than responses, so a recording stays valid when the product asks
- * other questions.
+ * Serves a recorded cluster state on loopback. It holds objects rather than responses, so a recording stays valid when
+ * the product asks other questions.
  */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -23,7 +23,9 @@ export async function withRecordedCluster<T>(
 ): Promise<T> {
   const server = createServer(({ url = "", headers }, response) => {
     const [status, body] = respond(state, new URL(url, "http://127.0.0.1"), headers.accept ?? "");
-    response.writeHead(status, { "content-type": "application/json" }).end(Buffer.isBuffer(body) ? body : JSON.stringify(body));
+    response
+      .writeHead(status, { "content-type": "application/json" })
+      .end(Buffer.isBuffer(body) ? body : JSON.stringify(body));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const config = {
@@ -34,7 +36,9 @@ export async function withRecordedCluster<T>(
   };
   const cluster = createCluster();
   try {
-    return await withFiles({ config: JSON.stringify(config) }, (folder) => work({ cluster, kubeconfig: join(folder, "config") }));
+    return await withFiles({ config: JSON.stringify(config) }, (folder) =>
+      work({ cluster, kubeconfig: join(folder, "config") }),
+    );
   } finally {
     cluster.dispose();
     server.closeAllConnections();
@@ -43,17 +47,27 @@ export async function withRecordedCluster<T>(
 }
 
 /** The resources that discovery lists, by API version. */
-function listVersions({ documents }: ClusterState): readonly (readonly [apiVersion: string, resources: readonly Json[]])[] {
+function listVersions({
+  documents,
+}: ClusterState): readonly (readonly [apiVersion: string, resources: readonly Json[]])[] {
   return ["/api", "/apis"]
     .flatMap((root) => listAt(documents[root], "items"))
     .flatMap((group) =>
       listAt(group, "versions").map(
-        (version) => [[getAt(group, "metadata.name"), version.version].filter(Boolean).join("/"), listAt(version, "resources")] as const,
+        (version) =>
+          [
+            [getAt(group, "metadata.name"), version.version].filter(Boolean).join("/"),
+            listAt(version, "resources"),
+          ] as const,
       ),
     );
 }
 
-function respond(state: ClusterState, { pathname, searchParams }: URL, accept: string): readonly [status: number, body: unknown] {
+function respond(
+  state: ClusterState,
+  { pathname, searchParams }: URL,
+  accept: string,
+): readonly [status: number, body: unknown] {
   if (pathname in state.documents) return [200, state.documents[pathname]];
   const versions = listVersions(state);
   if (pathname === "/openapi/v3") {
@@ -76,18 +90,29 @@ function respond(state: ClusterState, { pathname, searchParams }: URL, accept: s
     if (kind === undefined) break;
     const objects = state.objects.filter(
       (object) =>
-        object.apiVersion === apiVersion && object.kind === kind && (namespace === undefined || object.metadata.namespace === namespace),
+        object.apiVersion === apiVersion &&
+        object.kind === kind &&
+        (namespace === undefined || object.metadata.namespace === namespace),
     );
-    const show = (object: Manifest): Json => (accept.includes("as=PartialObjectMetadata") ? { metadata: object.metadata } : object);
+    const show = (object: Manifest): Json =>
+      accept.includes("as=PartialObjectMetadata") ? { metadata: object.metadata } : object;
     if (name === undefined) {
-      const items = objects.filter((object) => matchesSelector(object, searchParams.get("labelSelector") ?? "")).map(show);
+      const items = objects
+        .filter((object) => matchesSelector(object, searchParams.get("labelSelector") ?? ""))
+        .map(show);
       return [200, { apiVersion, kind: `${kind}List`, metadata: {}, items }];
     }
     const object = objects.find(({ metadata }) => metadata.name === name);
     if (object !== undefined) return [200, show(object)];
     return [
       404,
-      { kind: "Status", code: 404, reason: "NotFound", message: `${plural} "${name}" not found`, details: { name, kind: plural } },
+      {
+        kind: "Status",
+        code: 404,
+        reason: "NotFound",
+        message: `${plural} "${name}" not found`,
+        details: { name, kind: plural },
+      },
     ];
   }
   return [404, "404 page not found"];

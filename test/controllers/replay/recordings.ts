@@ -25,12 +25,17 @@ export function toRecordingFile(tool: string, folder: string = dataFolder): stri
 
 /** Reads a file of recordings, or the folder of one case. */
 export function readRecordings(path: string): readonly Recording[] {
-  return JSON.parse(String(brotliDecompressSync(readFileSync(statSync(path).isDirectory() ? toRecordingFile("case", path) : path))));
+  return JSON.parse(
+    String(brotliDecompressSync(readFileSync(statSync(path).isDirectory() ? toRecordingFile("case", path) : path))),
+  );
 }
 
 export function writeRecordings(file: string, recordings: readonly Recording[]): void {
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, brotliCompressSync(JSON.stringify(recordings), { params: { [constants.BROTLI_PARAM_QUALITY]: 7 } }));
+  writeFileSync(
+    file,
+    brotliCompressSync(JSON.stringify(recordings), { params: { [constants.BROTLI_PARAM_QUALITY]: 7 } }),
+  );
 }
 
 export function readKnownDifferences(): KnownDifferences {
@@ -40,13 +45,18 @@ export function readKnownDifferences(): KnownDifferences {
 /** Replaces the entries of one tool. */
 export function writeKnownDifferences(tool: string, differences: KnownDifferences): void {
   const others = Object.entries(readKnownDifferences()).filter(([name]) => !name.startsWith(`${tool} `));
-  const entries = [...others, ...Object.entries(differences)].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
+  const entries = [...others, ...Object.entries(differences)].sort(([a], [b]) =>
+    a.localeCompare(b, "en", { numeric: true }),
+  );
   writeFileSync(knownDifferencesFile, `${JSON.stringify(Object.fromEntries(entries), undefined, 2)}\n`);
 }
 
 export function writeCase(folder: string, played: Played): void {
   const { commit, previousFiles, before, after, errors } = played.outcome;
-  const commands = [`kubectl ownership check ${commit.checkArguments.join(" ")}`, commit.command?.join(" ") ?? []].flat();
+  const commands = [
+    `kubectl ownership check ${commit.checkArguments.join(" ")}`,
+    commit.command?.join(" ") ?? [],
+  ].flat();
   rmSync(folder, { recursive: true, force: true });
   writeFiles(join(folder, "commit"), commit.files);
   writeFiles(join(folder, "previous"), previousFiles);

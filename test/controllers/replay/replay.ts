@@ -19,8 +19,9 @@ export async function replay(outcome: Outcome, renderers: Renderers): Promise<Co
 }
 
 /**
- * A stand-in for helm or kubectl that prints what the real one printed for the same arguments, files and input. Equal calls are numbered,
- * because a chart with random values is rendered twice. With `real`, it records. A version that was not recorded is unknown.
+ * A stand-in for helm or kubectl that prints what the real one printed for the same arguments, files and input. Equal
+ * calls are numbered, because a chart with random values is rendered twice. With `real`, it records. A version that was
+ * not recorded is unknown.
  */
 function printStandIn(store: string, real: string | undefined): string {
   const onMissing =
@@ -45,13 +46,19 @@ exit "$code"
 
 interface Replay {
   readonly comparison: Comparison;
-  /** The whole run's answers, and those of each other front end by its name. Commands such as `helm upgrade` have no commit to share. */
+  /**
+   * The whole run's answers, and those of each other front end by its name. Commands such as `helm upgrade` have no
+   * commit to share.
+   */
   readonly answers: Answers;
   readonly answersByFrontEnd: ReadonlyMap<string, readonly Answers[]>;
   readonly renderings: Files;
 }
 
-/** Replays with recorded renderings, or records them if the real programs are given. `others`: the front ends besides the whole run. */
+/**
+ * Replays with recorded renderings, or records them if the real programs are given. `others`: the front ends besides
+ * the whole run.
+ */
 export async function replayWithRenderings(
   outcome: Outcome,
   recorded: Files,
@@ -67,14 +74,24 @@ export async function replayWithRenderings(
       const result = await withRecordedCluster(outcome.before, (context) => work({ ...context, ...standIns }));
       const names = readdirSync(store).sort();
       if (names.includes("missing") && !mayRenderAhead)
-        throw new Error("Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record");
+        throw new Error(
+          "Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record",
+        );
       const outputs = real === undefined ? [] : names.filter((name) => /\.(?:out|err|code)$/.test(name));
-      renderings = { ...renderings, ...Object.fromEntries(outputs.map((name) => [name, readFileSync(join(store, name), "utf8")])) };
+      renderings = {
+        ...renderings,
+        ...Object.fromEntries(outputs.map((name) => [name, readFileSync(join(store, name), "utf8")])),
+      };
       return result;
     });
   const prediction = await withContext((context) => predict(outcome.commit, context));
   const answersByFrontEnd = new Map<string, readonly Answers[]>();
   for (const { name, plan } of outcome.commit.command === undefined ? others : [])
     answersByFrontEnd.set(name, await plan(outcome, withContext));
-  return { comparison: compareOutcome(outcome, prediction), answers: toAnswers(prediction.plans), answersByFrontEnd, renderings };
+  return {
+    comparison: compareOutcome(outcome, prediction),
+    answers: toAnswers(prediction.plans),
+    answersByFrontEnd,
+    renderings,
+  };
 }

@@ -1,4 +1,7 @@
-/** Applications that stay OutOfSync, with the fixes that must be offered for each. `$ID` stands for the case's name and namespace. */
+/**
+ * Applications that stay OutOfSync, with the fixes that must be offered for each. `$ID` stands for the case's name and
+ * namespace.
+ */
 import type { Files } from "../model.ts";
 
 export interface SettlingCase {
@@ -36,7 +39,10 @@ const deployment = `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}
 const scale =
   'patch deployment/web -n $ID --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=kube-controller-manager';
 
-const withDivisor = deployment.replace('"web:1"', '"web:1", env: [{name: CPUS, valueFrom: {resourceFieldRef: {resource: limits.cpu}}}]');
+const withDivisor = deployment.replace(
+  '"web:1"',
+  '"web:1", env: [{name: CPUS, valueFrom: {resourceFieldRef: {resource: limits.cpu}}}]',
+);
 
 const service = 'apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec:\n  clusterIP: ""\n  ports: [{port: 80}]\n';
 
@@ -125,8 +131,17 @@ export const settlingCases: readonly SettlingCase[] = [
     isServerSide: true,
     fixes: ["server-side-diff", "ignore-difference"],
   },
-  { name: "defaults in a custom resource's list", files: { "object.yaml": route }, isServerSide: true, fixes: everyFix },
-  { name: "a pruned field", files: { "object.yaml": `${route}  timeout: 5\n` }, fixes: ["remove-field", "ignore-difference"] },
+  {
+    name: "defaults in a custom resource's list",
+    files: { "object.yaml": route },
+    isServerSide: true,
+    fixes: everyFix,
+  },
+  {
+    name: "a pruned field",
+    files: { "object.yaml": `${route}  timeout: 5\n` },
+    fixes: ["remove-field", "ignore-difference"],
+  },
   { name: "an empty address", files: { "object.yaml": service }, fixes: ["write-as-stored", "ignore-difference"] },
   { name: "a zero value in an atomic map", files: { "object.yaml": withDivisor }, isServerSide: true, fixes: everyFix },
   { name: "a dropped false", files: { "object.yaml": definition }, fixes: ["write-as-stored", "ignore-difference"] },

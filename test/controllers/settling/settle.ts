@@ -1,6 +1,6 @@
 /**
- * Tries the rule stays-out-of-sync with the real Argo CD. Each object must be OutOfSync exactly if we say so, and each fix, as the editor
- * offers it, must leave its Application Synced.
+ * Tries the rule stays-out-of-sync with the real Argo CD. Each object must be OutOfSync exactly if we say so, and each
+ * fix, as the editor offers it, must leave its Application Synced.
  */
 
 import { readFileSync } from "node:fs";
@@ -18,7 +18,13 @@ import { printYaml } from "../generate/print.ts";
 import { getAt, type Json, listAt, type Manifest, merge, parseManifests } from "../manifest.ts";
 import type { Commit, Files, Programs, RunningTool, Scenario } from "../model.ts";
 import { type PlanningContext, predict, withCheckout } from "../predict.ts";
-import { argoNamespace, bootstrapFolder, createApplicationSpec, createArgoObject, toRepositoryUrl } from "../tools/argoRepository.ts";
+import {
+  argoNamespace,
+  bootstrapFolder,
+  createApplicationSpec,
+  createArgoObject,
+  toRepositoryUrl,
+} from "../tools/argoRepository.ts";
 import { isOutOfSync, isSynced } from "../tools/argoStatus.ts";
 import { routeDefinition, type SettlingCase, settlingCases } from "./cases.ts";
 import { changedByNextApply, clientSideOddObjects, oddObjects } from "./oddObjects.ts";
@@ -32,7 +38,10 @@ interface Trial {
   readonly scenario: Scenario;
 }
 
-/** Returns one line for each thing that went wrong. A quick run tries one fix of each case, which still covers every kind of fix. */
+/**
+ * Returns one line for each thing that went wrong. A quick run tries one fix of each case, which still covers every
+ * kind of fix.
+ */
 export async function trySettling(
   cluster: ClusterClient,
   argo: RunningTool,
@@ -40,13 +49,20 @@ export async function trySettling(
   isQuick: boolean,
 ): Promise<readonly string[]> {
   await installDefinitions(cluster, [], parseManifests(routeDefinition));
-  const context = { cluster: createCluster(), kubeconfig: cluster.kubeconfig, kubectl: cluster.kubectlPath, helm: programs.helm3 };
+  const context = {
+    cluster: createCluster(),
+    kubeconfig: cluster.kubeconfig,
+    kubectl: cluster.kubectlPath,
+    helm: programs.helm3,
+  };
   try {
     const oddScenarios = listOddScenarios();
     const trials = listTrials(cluster, oddScenarios.length, isQuick);
     const predictedBefore = await listAll(oddScenarios, ({ before }) => listPredictedObjects(before, context));
     await argo.deploy([...oddScenarios, ...trials.map(({ scenario }) => scenario)], "before");
-    const predictedAfter = isQuick ? undefined : await listAll(oddScenarios, ({ before }) => listPredictedObjects(before, context));
+    const predictedAfter = isQuick
+      ? undefined
+      : await listAll(oddScenarios, ({ before }) => listPredictedObjects(before, context));
     const applications = await readApplications(cluster);
     const actual = oddScenarios.flatMap(({ id }) => listOutOfSyncObjects(applications.get(id)));
     return [
@@ -76,7 +92,10 @@ function createScenario(
   const syncOptions = ["CreateNamespace=true", ...(options.isServerSide ? ["ServerSideApply=true"] : [])];
   merge(application, { metadata, spec: { source: { path: "app" }, syncPolicy: { syncOptions } } });
   const template = { metadata: { name: "{{name}}" }, spec: application.spec };
-  const generator = createArgoObject("ApplicationSet", id, { generators: [{ list: { elements: [{ name: id }] } }], template });
+  const generator = createArgoObject("ApplicationSet", id, {
+    generators: [{ list: { elements: [{ name: id }] } }],
+    template,
+  });
   const commit: Commit = {
     files: {
       ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`app/${name}`, text.replaceAll("$ID", id)])),
@@ -110,7 +129,9 @@ function listTrials(cluster: ClusterClient, firstIndex: number, isQuick: boolean
   return sampleInShortRun("cases of stays-out-of-sync", settlingCases, 7)
     .flatMap((settlingCase, caseIndex) => {
       const { fixes } = settlingCase;
-      return fixes.filter((_, index) => !isQuick || index === caseIndex % fixes.length).map((fixId) => ({ settlingCase, fixId }));
+      return fixes
+        .filter((_, index) => !isQuick || index === caseIndex % fixes.length)
+        .map((fixId) => ({ settlingCase, fixId }));
     })
     .map(({ settlingCase, fixId }, index) => {
       const scenario = createScenario(firstIndex + index, settlingCase.files, settlingCase);
@@ -121,7 +142,10 @@ function listTrials(cluster: ClusterClient, firstIndex: number, isQuick: boolean
 }
 
 async function readApplications(cluster: ClusterClient): Promise<ReadonlyMap<string, Manifest>> {
-  const applications = await listObjects(cluster, `/apis/argoproj.io/v1alpha1/namespaces/${argoNamespace}/applications`);
+  const applications = await listObjects(
+    cluster,
+    `/apis/argoproj.io/v1alpha1/namespaces/${argoNamespace}/applications`,
+  );
   return new Map(applications.map((application) => [application.metadata.name, application]));
 }
 
@@ -140,13 +164,17 @@ function saysOutOfSync({ message }: { readonly message: string }): boolean {
 async function listPredictedObjects(commit: Commit, context: PlanningContext): Promise<readonly string[]> {
   const { plans } = await predict(commit, context);
   return plans.flatMap(({ objects }) =>
-    objects.flatMap(({ object, findings }) => (findings.some(saysOutOfSync) ? `${commit.namespace}/${object.name}` : [])),
+    objects.flatMap(({ object, findings }) =>
+      findings.some(saysOutOfSync) ? `${commit.namespace}/${object.name}` : [],
+    ),
   );
 }
 
 function describeMismatches(time: string, predicted: readonly string[], actual: readonly string[]): readonly string[] {
   return [
-    ...actual.filter((name) => !predicted.includes(name)).map((name) => `${name} stays OutOfSync, and we do not say so ${time}`),
+    ...actual
+      .filter((name) => !predicted.includes(name))
+      .map((name) => `${name} stays OutOfSync, and we do not say so ${time}`),
     ...predicted.filter((name) => !actual.includes(name)).map((name) => `${name} is Synced, and we warn ${time}`),
   ];
 }
@@ -158,7 +186,8 @@ async function tryFixes(
   trials: readonly Trial[],
 ): Promise<readonly string[]> {
   const problems: string[] = [];
-  const report = ({ settlingCase, fixId }: Trial, problem: string): number => problems.push(`${settlingCase.name}, ${fixId}: ${problem}`);
+  const report = ({ settlingCase, fixId }: Trial, problem: string): number =>
+    problems.push(`${settlingCase.name}, ${fixId}: ${problem}`);
   await argo.listUnsettled?.(trials.map(({ scenario }) => scenario));
   const applicationsBefore = await readApplications(cluster);
   const fixed = await listAll(trials, async (trial): Promise<readonly Trial[]> => {
@@ -189,7 +218,10 @@ async function tryFixes(
   return problems;
 }
 
-/** Opens the case's file in a session. Returns the files that each fix of its finding edits; undefined if there is no finding. */
+/**
+ * Opens the case's file in a session. Returns the files that each fix of its finding edits; undefined if there is no
+ * finding.
+ */
 function listFixes(
   commit: Commit,
   { opened = "object.yaml" }: SettlingCase,
@@ -200,7 +232,11 @@ function listFixes(
       settings: readSettings({ cluster: { connect: "auto", kubeconfig: context.kubeconfig } }),
       disk: { roots: [cwd], liveGlobs: [] },
       catalog: {
-        env: { PATH: process.env.PATH, [toolPathEnvVariables.kubectl]: context.kubectl, [toolPathEnvVariables.helm]: context.helm },
+        env: {
+          PATH: process.env.PATH,
+          [toolPathEnvVariables.kubectl]: context.kubectl,
+          [toolPathEnvVariables.helm]: context.helm,
+        },
       },
       ...{ cluster: () => cluster(), trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
     });

@@ -67,7 +67,9 @@ async function startArgo(cluster: ClusterClient, programs: Programs): Promise<Ru
       for (const object of before) if (object.kind === "Application") await patch(batch, object, hardRefresh);
       const after = await waitForRest(batch);
       pause(batch);
-      return after.filter((object) => isOutOfSync(object) || before.some((old) => isSame(old, object) && hasStartedSync(old, object)));
+      return after.filter(
+        (object) => isOutOfSync(object) || before.some((old) => isSame(old, object) && hasStartedSync(old, object)),
+      );
     },
     async stop() {
       await Promise.all([...installation.controllers, ...installation.services].map((program) => program.stop()));
@@ -94,12 +96,16 @@ function printFolder({ files }: Commit, folder: string): string {
     .join("");
 }
 
-async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "before" | "after"): Promise<Map<string, DeployResult>> {
+async function deploy(
+  batch: Batch,
+  scenarios: readonly Scenario[],
+  commit: "before" | "after",
+): Promise<Map<string, DeployResult>> {
   for (const scenario of scenarios) push(batch, scenario[commit]);
   const input = scenarios.map((scenario) => printFolder(scenario[commit], bootstrapFolder)).join("");
   const { stderr } = await batch.cluster.kubectl(["apply", "-f", "-"], input);
-  // An Application that sees the commit before its parent has updated it would sync with its old spec, so parents go first,
-  // unless the scenario asks for just that.
+  // An Application that sees the commit before its parent has updated it would sync with its old spec, so parents go
+  // first, unless the scenario asks for just that.
   const existing = commit === "before" ? [] : await listArgoObjects(batch);
   const staged = scenarios.filter(
     ({ id, before, after }) =>
@@ -119,7 +125,8 @@ async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "bef
     const due = existing.filter((object) => findStage(object) === stage);
     if (stage > 0 && due.length === 0) continue;
     await refresh(batch, due);
-    // A resumed controller may learn of a disturbance before it learns of the commit, and heal with the old revision and spec.
+    // A resumed controller may learn of a disturbance before it learns of the commit, and heal with the old revision
+    // and spec.
     if (stage === 0 && commit === "after") await batch.controllers[0].restart();
     resume(batch);
     objects = await waitForRest(batch);
@@ -129,14 +136,18 @@ async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "bef
         : objects.filter((object) => findStage(object) <= stage || !existing.some((old) => isSame(old, object)));
     objects = await syncManually(batch, objects, seen, manualSyncs);
   }
-  // A comparison may have read the controller's cache before the sync's writes arrived there. And after a failed comparison, one that an
-  // event starts takes the cached empty differences for Synced.
-  const isUnconfirmed = (object: Manifest): boolean => existing.some((old) => isSame(old, object) && !hasStartedSync(old, object));
-  const printVerdicts = (): string => objects.map((object) => [isSynced(object), findError(object) === undefined]).join();
+  // A comparison may have read the controller's cache before the sync's writes arrived there. And after a failed
+  // comparison, one that an event starts takes the cached empty differences for Synced.
+  const isUnconfirmed = (object: Manifest): boolean =>
+    existing.some((old) => isSame(old, object) && !hasStartedSync(old, object));
+  const printVerdicts = (): string =>
+    objects.map((object) => [isSynced(object), findError(object) === undefined]).join();
   for (let [round, last] = [0, ""]; round < 3 && last !== printVerdicts(); round++) {
     last = printVerdicts();
     const doubtful = objects.filter((object) =>
-      object.kind === "Application" ? !isSynced(object) || (round === 0 && isUnconfirmed(object)) : commit === "before" && round === 0,
+      object.kind === "Application"
+        ? !isSynced(object) || (round === 0 && isUnconfirmed(object))
+        : commit === "before" && round === 0,
     );
     if (doubtful.length === 0) break;
     await refresh(batch, doubtful);
@@ -148,7 +159,8 @@ async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "bef
     scenarios.map(({ id }) => {
       const own = objects.filter((object) => findScenarioId(object) === id && !deploysElsewhere(object));
       const errors = own.flatMap((object) => {
-        const error = findError(object) ?? (isBusy(object) ? `busy: ${getAt(object, "status.operationState.message")}` : undefined);
+        const error =
+          findError(object) ?? (isBusy(object) ? `busy: ${getAt(object, "status.operationState.message")}` : undefined);
         return error === undefined ? [] : `${identify(object.kind, object.metadata)}: ${error}`;
       });
       const refusals = stderr.split("\n").filter((line) => /^(?:Error|The )/.test(line) && line.includes(`${id}-`));
@@ -177,36 +189,57 @@ async function listArgoObjects({ cluster, ids }: Batch): Promise<readonly Manife
 }
 
 async function patch({ cluster }: Batch, { kind, metadata }: Manifest, body: Json): Promise<void> {
-  const request = { path: `${toPath(kind)}/${metadata.name}`, body, manager: "argocd-server", contentType: "application/merge-patch+json" };
+  const request = {
+    path: `${toPath(kind)}/${metadata.name}`,
+    body,
+    manager: "argocd-server",
+    contentType: "application/merge-patch+json",
+  };
   // Its parent may have pruned it since it was listed.
   await cluster.must({ method: "PATCH", ...request }).catch(ignoreNotFound);
 }
 
-/** The backoff after a self-heal lasts ten hours here. In a real cluster it would have ended by the time of the next commit. */
+/**
+ * The backoff after a self-heal lasts ten hours here. In a real cluster it would have ended by the time of the next
+ * commit.
+ */
 async function endSelfHealBackoff(batch: Batch, application: Manifest): Promise<void> {
   if (getAt(application, "status.operationState.operation.sync.autoHealAttemptsCount") === undefined) return;
-  await patch(batch, application, { status: { operationState: { operation: { sync: { autoHealAttemptsCount: null } } } } });
+  await patch(batch, application, {
+    status: { operationState: { operation: { sync: { autoHealAttemptsCount: null } } } },
+  });
 }
 
 async function refresh(batch: Batch, objects: readonly Manifest[]): Promise<void> {
   await mapConcurrently(objects, (object) =>
-    patch(batch, object, { metadata: { annotations: refreshAnnotations[object.kind as keyof typeof refreshAnnotations] } }),
+    patch(batch, object, {
+      metadata: { annotations: refreshAnnotations[object.kind as keyof typeof refreshAnnotations] },
+    }),
   );
 }
 
-/** Syncs each candidate that is OutOfSync and not automated, once and without pruning. Returns the objects as they are then. */
+/**
+ * Syncs each candidate that is OutOfSync and not automated, once and without pruning. Returns the objects as they are
+ * then.
+ */
 async function syncManually(
   batch: Batch,
   objects: readonly Manifest[],
   candidates: readonly Manifest[],
   done: Set<unknown>,
 ): Promise<readonly Manifest[]> {
-  const due = candidates.filter((object) => isOutOfSync(object) && !isAutomated(object) && !done.has(object.metadata.uid));
+  const due = candidates.filter(
+    (object) => isOutOfSync(object) && !isAutomated(object) && !done.has(object.metadata.uid),
+  );
   for (const application of due) {
     done.add(application.metadata.uid);
     const sync = { syncOptions: getAt(application, "spec.syncPolicy.syncOptions"), syncStrategy: { hook: {} } };
-    // Argo CD's API server clears the last operation too. Its results would otherwise count as tasks of the new one that are done.
-    await patch(batch, application, { operation: { initiatedBy: { username: "admin" }, sync }, status: { operationState: null } });
+    // Argo CD's API server clears the last operation too. Its results would otherwise count as tasks of the new one
+    // that are done.
+    await patch(batch, application, {
+      operation: { initiatedBy: { username: "admin" }, sync },
+      status: { operationState: null },
+    });
   }
   return due.length > 0 ? waitForRest(batch) : objects;
 }
@@ -221,7 +254,8 @@ async function waitForRest(batch: Batch): Promise<readonly Manifest[]> {
     const pending = objects
       .filter(({ metadata }) => !batch.abandonedNames.has(metadata.name))
       .filter((object) => isBusy(object) || !versions.has(object.metadata.resourceVersion));
-    // A sync can miss the event that it waits for. It then goes on only at the periodic refresh, which is switched off here.
+    // A sync can miss the event that it waits for. It then goes on only at the periodic refresh, which is switched off
+    // here.
     await refresh(
       batch,
       pending.filter((object) => versions.has(object.metadata.resourceVersion) && awaitsEvent(object)),

@@ -28,7 +28,10 @@ export function findArgoPrograms(): Programs {
   if (redis === "") throw new Error("Argo CD needs Redis: install redis-server");
   return {
     ...findHelmPrograms(),
-    argocd: buildProgram("controllers/argoCd", "argocd", { module: "github.com/argoproj/argo-cd/v3", crds: "manifests/crds" }),
+    argocd: buildProgram("controllers/argoCd", "argocd", {
+      module: "github.com/argoproj/argo-cd/v3",
+      crds: "manifests/crds",
+    }),
     kustomize: join(runInstallScript("cluster/condaPrograms.sh", "kustomize=5.8.1"), "kustomize"),
     "git-daemon": join(ask("git --exec-path"), "git-daemon"),
     redis,
@@ -47,20 +50,36 @@ function listInstalledObjects(): readonly Manifest[] {
   ];
   const data = {
     "resource.customizations.ignoreResourceUpdates.all": printYaml({ jsonPointers: ["/status"] }),
-    ...Object.fromEntries(waitingKinds.map((kind) => [`resource.customizations.health.${kind}`, 'return {status = "Healthy"}'])),
+    ...Object.fromEntries(
+      waitingKinds.map((kind) => [`resource.customizations.health.${kind}`, 'return {status = "Healthy"}']),
+    ),
   };
   // These workloads never run. They show the version, as those of a real installation do.
-  const workloads = Object.entries({ "argocd-application-controller": "StatefulSet", "argocd-repo-server": "Deployment" }).map(
-    ([name, kind]) => {
-      const labels = { "app.kubernetes.io/name": name };
-      const template = { metadata: { labels }, spec: { containers: [{ name, image: `quay.io/argoproj/argocd:${version}` }] } };
-      return { apiVersion: "apps/v1", kind, metadata: toMetadata(name), spec: { selector: { matchLabels: labels }, template } };
-    },
-  );
+  const workloads = Object.entries({
+    "argocd-application-controller": "StatefulSet",
+    "argocd-repo-server": "Deployment",
+  }).map(([name, kind]) => {
+    const labels = { "app.kubernetes.io/name": name };
+    const template = {
+      metadata: { labels },
+      spec: { containers: [{ name, image: `quay.io/argoproj/argocd:${version}` }] },
+    };
+    return {
+      apiVersion: "apps/v1",
+      kind,
+      metadata: toMetadata(name),
+      spec: { selector: { matchLabels: labels }, template },
+    };
+  });
   return [
     { apiVersion: "v1", kind: "Namespace", metadata: { name: argoNamespace } },
     { apiVersion: "v1", kind: "ConfigMap", metadata: toMetadata("argocd-cm"), data },
-    { apiVersion: "v1", kind: "Secret", metadata: toMetadata("argocd-secret"), stringData: { "server.secretkey": "unused" } },
+    {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: toMetadata("argocd-secret"),
+      stringData: { "server.secretkey": "unused" },
+    },
     createArgoObject("AppProject", "default", {
       sourceRepos: ["*"],
       destinations: [{ server: "*", namespace: "*" }],
@@ -93,7 +112,8 @@ export async function installArgo(cluster: ClusterClient, programs: Programs): P
     ARGOCD_PLUGINSOCKFILEPATH: createFolder("plugins"),
     ARGOCD_ASK_PASS_SOCK: join(cluster.folder, "askpass.sock"),
   };
-  const start = (program: string, flags: string): Controller => startController(program, flags.split(/\s+/), cluster, environment);
+  const start = (program: string, flags: string): Controller =>
+    startController(program, flags.split(/\s+/), cluster, environment);
   /** The link's name selects the component, and is the field manager of the writes that name none. */
   const startComponent = (name: string, flags: string): Controller => {
     symlinkSync(argocd, join(bin, `argocd-${name}`));
@@ -101,7 +121,10 @@ export async function installArgo(cluster: ClusterClient, programs: Programs): P
   };
   const services = [
     start(redis, `--bind 127.0.0.1 --dir ${cluster.folder} --appendonly no`),
-    start(programs["git-daemon"] ?? "", `--listen=127.0.0.1 --reuseaddr --export-all --max-connections=0 --base-path=${gitFolder}`),
+    start(
+      programs["git-daemon"] ?? "",
+      `--listen=127.0.0.1 --reuseaddr --export-all --max-connections=0 --base-path=${gitFolder}`,
+    ),
     // With a cached revision, an edited ApplicationSet would run its new generator on the files of the last commit.
     startComponent(
       "repo-server",

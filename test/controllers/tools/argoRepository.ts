@@ -1,4 +1,7 @@
-/** Prints a draft as an Argo CD repository. kubectl applies its bootstrap folder: the Applications, or a root Application that has them. */
+/**
+ * Prints a draft as an Argo CD repository. kubectl applies its bootstrap folder: the Applications, or a root
+ * Application that has them.
+ */
 import { posix } from "node:path";
 import type { Draft, Unit } from "../generate/draft.ts";
 import { createConfigMap } from "../generate/objects.ts";
@@ -68,12 +71,19 @@ export function printSources(draft: Draft): Files {
   const { units, argo, defaults, overrides, objects, definitions } = draft;
   const { apps, extras } = units;
   const printValue = (name: string): string => String(overrides[name] ?? defaults[name]);
-  const others = extras.isAbsent ? {} : printObjects(extras.path, [createConfigMap("dashboards"), ...extras.objects], printValue);
+  const others = extras.isAbsent
+    ? {}
+    : printObjects(extras.path, [createConfigMap("dashboards"), ...extras.objects], printValue);
   if (apps.isAbsent) return others;
   if (argo.sourceType === "helm") {
     // One template serves all Applications of a set, so their values are in the chart.
     const chart = printChart(apps.path, argo.set ? { ...draft, defaults: { ...defaults, ...overrides } } : draft);
-    const valuesFile = argo.valuesIn === "valueFiles" ? `${apps.path}/prod.yaml` : argo.valuesIn === "ref" ? "values/prod.yaml" : undefined;
+    const valuesFile =
+      argo.valuesIn === "valueFiles"
+        ? `${apps.path}/prod.yaml`
+        : argo.valuesIn === "ref"
+          ? "values/prod.yaml"
+          : undefined;
     return { ...others, ...chart, ...(valuesFile && { [valuesFile]: printYaml(overrides) }) };
   }
   const manifests = printFolder(apps.path, [...definitions, ...objects], printValue);
@@ -110,8 +120,11 @@ function createApplication({ id, units, argo, overrides }: Draft, unit: Unit): M
 
 function createApplicationSet(draft: Draft, { generator, spec }: NonNullable<Draft["argo"]["set"]>): Manifest {
   const { id, units } = draft;
-  const elements = [units.apps, units.extras].filter(({ isAbsent }) => !isAbsent).map(({ name, path }) => ({ name, folder: path }));
-  const [name, path] = generator === "list" ? ["{{ .name }}", "{{ .folder }}"] : ["{{ .path.basename }}", "{{ .path.path }}"];
+  const elements = [units.apps, units.extras]
+    .filter(({ isAbsent }) => !isAbsent)
+    .map(({ name, path }) => ({ name, folder: path }));
+  const [name, path] =
+    generator === "list" ? ["{{ .name }}", "{{ .folder }}"] : ["{{ .path.basename }}", "{{ .path.path }}"];
   const { metadata, spec: applicationSpec } = createApplication(draft, units.apps);
   const git = { repoURL: toRepositoryUrl(id), revision: "main", directories: [{ path: "apps/*" }] };
   const set = createArgoObject("ApplicationSet", `${id}-set`, {

@@ -36,7 +36,9 @@ export function isAutomated(application: Manifest): boolean {
 
 /** Whether a sync waits for a hook, a deletion or an object's health, and no refresh is requested. */
 export function awaitsEvent(application: Manifest): boolean {
-  return /^waiting for /.test(String(getAt(application, "status.operationState.message"))) && !hasRefreshRequest(application);
+  return (
+    /^waiting for /.test(String(getAt(application, "status.operationState.message"))) && !hasRefreshRequest(application)
+  );
 }
 
 function hasRefreshRequest({ metadata }: Manifest): boolean {
@@ -46,7 +48,9 @@ function hasRefreshRequest({ metadata }: Manifest): boolean {
 
 /** Whether a sync stands still until a person confirms it, or a sync window opens. */
 function awaitsPermission(application: Manifest): boolean {
-  return /Waiting for pruning confirmation|blocked by sync window/.test(String(getAt(application, "status.operationState.message")));
+  return /Waiting for pruning confirmation|blocked by sync window/.test(
+    String(getAt(application, "status.operationState.message")),
+  );
 }
 
 /** Says why an Application is blocked, or why an ApplicationSet is rejected. */
@@ -62,7 +66,8 @@ export function findError(object: Manifest): string | undefined {
       ({ status, hookPhase }) => status === "SyncFailed" || hookPhase === "Failed",
     );
     return (
-      failures.map(({ kind, name, message }) => `${kind} ${name}: ${message}`)[0] ?? String(getAt(object, "status.operationState.message"))
+      failures.map(({ kind, name, message }) => `${kind} ${name}: ${message}`)[0] ??
+      String(getAt(object, "status.operationState.message"))
     );
   }
   const error = conditions.find(({ type }) => String(type).endsWith("Error"));
@@ -74,7 +79,8 @@ export function isBusy(object: Manifest): boolean {
   if ((object.metadata.annotations as Json | undefined)?.["argocd.argoproj.io/skip-reconcile"] === "true") return false;
   const hasRequest = hasRefreshRequest(object);
   // The ApplicationSet controller leaves the request in place if it cannot generate.
-  if (object.kind === "ApplicationSet") return findError(object) === undefined && (hasRequest || object.status === undefined);
+  if (object.kind === "ApplicationSet")
+    return findError(object) === undefined && (hasRequest || object.status === undefined);
   const isSyncing = object.operation !== undefined || getAt(object, "status.operationState.phase") === "Running";
   return hasRequest || getAt(object, "status.sync.status") === undefined || (isSyncing && !awaitsPermission(object));
 }

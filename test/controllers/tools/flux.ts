@@ -44,7 +44,15 @@ export const kustomizeController: Tool = {
 export const helmController: Tool = {
   name: "helm-controller",
   renderer: "helm4",
-  steps: [...applicationSteps, ...chartSteps, ...unitSteps, ...releaseSteps, ...claimSwitchSteps, ...orderSteps, ...platformReleaseSteps],
+  steps: [
+    ...applicationSteps,
+    ...chartSteps,
+    ...unitSteps,
+    ...releaseSteps,
+    ...claimSwitchSteps,
+    ...orderSteps,
+    ...platformReleaseSteps,
+  ],
   print: printFluxRepository,
   findPrograms() {
     const program = process.env.TEST_HELM_CONTROLLER;
@@ -88,8 +96,8 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
     async deploy(scenarios, commit) {
       const heads = toHeads(scenarios, commit);
       if (commit === "before") await mapConcurrently(scenarios, ({ before }) => bootstrap(cluster, before.files));
-      // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, unless a scenario sets the order.
-      // It is not paused for the first commit, since it exits if its start takes two minutes.
+      // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, unless a scenario
+      // sets the order. It is not paused for the first commit, since it exits if its start takes two minutes.
       if (commit === "after") flux.helm?.signal("SIGSTOP");
       if (commit === "after") await deliverFirstParts(flux, scenarios);
       const unready = await reconcileKustomizations(flux, heads);
@@ -99,7 +107,10 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
           const own = unready.filter(([object]) => findScenarioId(object) === id);
           return [
             id,
-            { errors: own.map(([object]) => describeError(object)), isStuck: own.some(([, progress]) => progress === "pending") },
+            {
+              errors: own.map(([object]) => describeError(object)),
+              isStuck: own.some(([, progress]) => progress === "pending"),
+            },
           ];
         }),
       );
@@ -114,12 +125,16 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
 function toHeads(scenarios: readonly Scenario[], commit: "before" | "after"): Heads {
   // The plan looks only the first commit up. The second needs another hash even if it changes nothing.
   const toHash = (id: string, files: Files): string => hashCommit(commit === "before" ? files : { id });
-  return new Map(scenarios.map(({ id, [commit]: { files } }) => [id, { revision: `main@sha1:${toHash(id, files)}`, files }]));
+  return new Map(
+    scenarios.map(({ id, [commit]: { files } }) => [id, { revision: `main@sha1:${toHash(id, files)}`, files }]),
+  );
 }
 
 /** Lets the controller of the application act on the part of each commit that comes first. */
 async function deliverFirstParts(flux: Flux, scenarios: readonly Scenario[]): Promise<void> {
-  const [filesFirst = [], specFirst = []] = ["files", "spec"].map((part) => scenarios.filter(({ after }) => after.first === part));
+  const [filesFirst = [], specFirst = []] = ["files", "spec"].map((part) =>
+    scenarios.filter(({ after }) => after.first === part),
+  );
   if (filesFirst.length + specFirst.length === 0) return;
   const { cluster, helm } = flux;
   const oldHeads = toHeads(specFirst, "before");
@@ -141,7 +156,13 @@ async function deliverFirstParts(flux: Flux, scenarios: readonly Scenario[]): Pr
 
 function setSuspended(cluster: ClusterClient, id: string, name: string, suspend: true | null): Promise<unknown> {
   const path = `/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/${id}-flux/kustomizations/${name}`;
-  return cluster.must({ method: "PATCH", path, body: { spec: { suspend } }, manager: "flux", contentType: "application/merge-patch+json" });
+  return cluster.must({
+    method: "PATCH",
+    path,
+    body: { spec: { suspend } },
+    manager: "flux",
+    contentType: "application/merge-patch+json",
+  });
 }
 
 function describeError(object: Manifest): string {
@@ -151,7 +172,13 @@ function describeError(object: Manifest): string {
 async function bootstrap(cluster: ClusterClient, files: Files): Promise<void> {
   for (const body of parseManifests(files[bootstrapFile] ?? "")) {
     const path = await cluster.pathOf(body);
-    await cluster.must({ method: "PATCH", path, body, manager: "kustomize-controller", contentType: "application/apply-patch+yaml" });
+    await cluster.must({
+      method: "PATCH",
+      path,
+      body,
+      manager: "kustomize-controller",
+      contentType: "application/apply-patch+yaml",
+    });
   }
 }
 
@@ -173,7 +200,10 @@ async function listWithHeads(
 type Observation = readonly [object: Manifest, progress: Progress];
 
 /** Waits until the controller is done with each object, and returns those that failed or never came to rest. */
-async function waitForProgress(controller: Controller, observe: () => Promise<readonly Observation[]>): Promise<Observation[]> {
+async function waitForProgress(
+  controller: Controller,
+  observe: () => Promise<readonly Observation[]>,
+): Promise<Observation[]> {
   const lastByGeneration = new Map<string, Observation>();
   let current: readonly Observation[] = [];
   await pollWhilePending(async () => {
@@ -207,27 +237,41 @@ async function requestReconciliation({ cluster }: Flux, object: Manifest, reques
 
 /** `laggingHeads` are the commits at which second sources stay. */
 async function reconcileKustomizations(flux: Flux, heads: Heads, laggingHeads?: Heads): Promise<Observation[]> {
-  const repositories = await listWithHeads(flux, heads, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories", laggingHeads);
+  const repositories = await listWithHeads(
+    flux,
+    heads,
+    "/apis/source.toolkit.fluxcd.io/v1/gitrepositories",
+    laggingHeads,
+  );
   for (const { object, revision, files } of repositories) await flux.sources.publishCommit(object, revision, files);
   const publishedSources = repositories.map(({ object }) => object);
   return waitForProgress(flux.kustomize, async () => {
     const units = await listWithHeads(flux, heads, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations", laggingHeads);
     return mapConcurrently(units, async ({ object, revision }) => {
       const siblings = units.filter((unit) => unit.revision === revision).map((unit) => unit.object);
-      // A short interval for retries would keep the server busy with units that are still waiting, so each is woken when it is its turn.
-      if (isDue(object, siblings, revision)) await requestReconciliation(flux, object, String(object.metadata.resourceVersion));
-      const progress = hasYetToSeeArtifact(object, publishedSources) ? "pending" : readKustomizationProgress(object, siblings, revision);
+      // A short interval for retries would keep the server busy with units that are still waiting, so each is woken
+      // when it is its turn.
+      if (isDue(object, siblings, revision))
+        await requestReconciliation(flux, object, String(object.metadata.resourceVersion));
+      const progress = hasYetToSeeArtifact(object, publishedSources)
+        ? "pending"
+        : readKustomizationProgress(object, siblings, revision);
       return [object, progress] as const;
     });
   });
 }
 
 async function reconcileReleases(flux: Flux, helm: Controller, heads: Heads, request: string): Promise<Observation[]> {
-  const listReleases = (): ReturnType<typeof listWithHeads> => listWithHeads(flux, heads, "/apis/helm.toolkit.fluxcd.io/v2/helmreleases");
+  const listReleases = (): ReturnType<typeof listWithHeads> =>
+    listWithHeads(flux, heads, "/apis/helm.toolkit.fluxcd.io/v2/helmreleases");
   /** Returns the HelmCharts whose artifact was current already. */
   async function publishCharts(): Promise<readonly Manifest[]> {
     const current: Manifest[] = [];
-    for (const { object, revision, files } of await listWithHeads(flux, heads, "/apis/source.toolkit.fluxcd.io/v1/helmcharts"))
+    for (const { object, revision, files } of await listWithHeads(
+      flux,
+      heads,
+      "/apis/source.toolkit.fluxcd.io/v1/helmcharts",
+    ))
       if (!(await flux.sources.publishChart(object, revision, files))) current.push(object);
     return current;
   }

@@ -31,7 +31,9 @@ export function printFluxRepository(draft: Draft, previous?: Commit): Commit {
     apps: [],
     extras: [createConfigMap("dashboards")],
   };
-  const application = release ? [{ ...release, spec: { ...(release.spec as Json), values: draft.overrides } }] : draft.objects;
+  const application = release
+    ? [{ ...release, spec: { ...(release.spec as Json), values: draft.overrides } }]
+    : draft.objects;
   for (const role of ["infra", "apps", "extras"] as const) {
     const objects = [...standing[role], ...units[role].objects, ...(role === draft.home ? application : [])];
     if (!units[role].isAbsent) Object.assign(files, printUnit(draft, units[role], objects));
@@ -74,7 +76,10 @@ function printUnit(draft: Draft, unit: Unit, objects: readonly Manifest[]): File
     kind: "Kustomization",
     ...(unit.namespaceFrom === "kustomization" && { namespace }),
     ...unit.kustomization,
-    resources: [...Object.keys(manifests).map((file) => posix.basename(file)), ...listAt(unit.kustomization, "resources")],
+    resources: [
+      ...Object.keys(manifests).map((file) => posix.basename(file)),
+      ...listAt(unit.kustomization, "resources"),
+    ],
   };
   const hasKustomization = unit.namespaceFrom !== "objects" || Object.keys(unit.kustomization).length > 0;
   return {
@@ -87,5 +92,8 @@ function printUnit(draft: Draft, unit: Unit, objects: readonly Manifest[]): File
 /** An empty namespace stands for one that the author forgot. */
 function addNamespace(object: Manifest, defaultNamespace: string): Manifest {
   const { namespace = defaultNamespace, ...metadata } = object.metadata;
-  return { ...object, metadata: namespace === "" || clusterWideKinds.has(object.kind) ? metadata : { ...metadata, namespace } };
+  return {
+    ...object,
+    metadata: namespace === "" || clusterWideKinds.has(object.kind) ? metadata : { ...metadata, namespace },
+  };
 }

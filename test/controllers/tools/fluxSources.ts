@@ -1,4 +1,7 @@
-/** Takes the part of source-controller, which is not run: serves commits and charts on loopback, and writes `status.artifact`. */
+/**
+ * Takes the part of source-controller, which is not run: serves commits and charts on loopback, and writes
+ * `status.artifact`.
+ */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -40,7 +43,9 @@ export const sourceDefinitions: readonly Manifest[] = Object.entries({
 
 export async function startSources(cluster: ClusterClient): Promise<Sources> {
   const archives = new Map<string, Buffer>();
-  const server = createServer(({ url = "" }, response) => response.writeHead(archives.has(url) ? 200 : 404).end(archives.get(url)));
+  const server = createServer(({ url = "" }, response) =>
+    response.writeHead(archives.has(url) ? 200 : 404).end(archives.get(url)),
+  );
   await once(server.listen(0, "127.0.0.1"), "listening");
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
@@ -53,8 +58,24 @@ export async function startSources(cluster: ClusterClient): Promise<Sources> {
     const observedGeneration = source.metadata.generation;
     const status = {
       observedGeneration,
-      artifact: { path, url: `${origin}${path}`, revision, digest: `sha256:${digest}`, size: archive.length, lastUpdateTime: now },
-      conditions: [{ type: "Ready", status: "True", reason: "Succeeded", message: "stored", observedGeneration, lastTransitionTime: now }],
+      artifact: {
+        path,
+        url: `${origin}${path}`,
+        revision,
+        digest: `sha256:${digest}`,
+        size: archive.length,
+        lastUpdateTime: now,
+      },
+      conditions: [
+        {
+          type: "Ready",
+          status: "True",
+          reason: "Succeeded",
+          message: "stored",
+          observedGeneration,
+          lastTransitionTime: now,
+        },
+      ],
       ...more,
     };
     await patchAs(cluster, "source-controller", `${await cluster.pathOf(source)}/status`, { status });
@@ -66,9 +87,12 @@ export async function startSources(cluster: ClusterClient): Promise<Sources> {
       const folder = `${posix.normalize(String(getAt(helmChart, "spec.chart")))}/`;
       if (files[`${folder}Chart.yaml`] === undefined) return false;
       const chart: { name: string; version: string } = parse(files[`${folder}Chart.yaml`] ?? "");
-      if (getAt(helmChart, "spec.reconcileStrategy") === "Revision") chart.version += `+${revision.split(":")[1]?.slice(0, 12)}`;
+      if (getAt(helmChart, "spec.reconcileStrategy") === "Revision")
+        chart.version += `+${revision.split(":")[1]?.slice(0, 12)}`;
       // source-controller keeps its artifact while the HelmChart and the chart's name and version stay the same.
-      const observed = ["observedGeneration", "observedChartName", "artifact.revision"].map((path) => getAt(helmChart.status, path));
+      const observed = ["observedGeneration", "observedChartName", "artifact.revision"].map((path) =>
+        getAt(helmChart.status, path),
+      );
       if (observed.join() === [helmChart.metadata.generation, chart.name, chart.version].join()) return false;
       const chartFiles = Object.entries({ ...files, [`${folder}Chart.yaml`]: printYaml(chart) })
         .filter(([name]) => name.startsWith(folder))

@@ -42,7 +42,10 @@ export function createHelmTool(name: "helm3" | "helm4"): Tool {
           const { code, stderr } = await withFiles(files, (folder) =>
             runProgram(programs[program] ?? program, args, { folder, environment, name: "helm" }),
           );
-          return [scenario.id, { errors: code === 0 ? [] : [stderr.slice(Math.max(0, stderr.indexOf("Error: "))).trim()] }] as const;
+          return [
+            scenario.id,
+            { errors: code === 0 ? [] : [stderr.slice(Math.max(0, stderr.indexOf("Error: "))).trim()] },
+          ] as const;
         });
         return new Map(results);
       },

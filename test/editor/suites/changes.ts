@@ -17,7 +17,9 @@ async function rename(from: string, to: string): Promise<void> {
 
 export const run: () => Promise<void> = suite({
   "renaming a listed file with no file open fails the sync, and the status bar leads to the view": async () => {
-    await vscode.workspace.getConfiguration().update("workbench.activityBar.location", "default", vscode.ConfigurationTarget.Global);
+    await vscode.workspace
+      .getConfiguration()
+      .update("workbench.activityBar.location", "default", vscode.ConfigurationTarget.Global);
     await rename("wiki/claim.yaml", "wiki/pvc.yaml");
     await eventually("the failure", async () => assert.equal(await statusBar(), "wiki: apply will fail"));
     await click(statusItem, "will fail");
@@ -28,26 +30,27 @@ export const run: () => Promise<void> = suite({
     await shows(treeRow, "No changes");
   },
 
-  "without a cluster, an unsaved namespace shows its data loss at that line, in the lens, the status bar and the view": async () => {
-    const document = await open("apps/wiki.yaml");
-    await replace(document, "namespace: wiki", "namespace: docs");
-    await eventually("the status", async () =>
-      assert.equal(await statusBar(), "data loss: claim wiki/wiki-data · origin/main · not saved"),
-    );
-    await eventually("the squiggle", () => assert.match(squiggles(document).join(), /^16: /));
-    await shows(lens, "Data loss: claim wiki/wiki-data · Preview");
-    assert.equal((await textsOf(lens)).length, 1);
-    await shows(".sidebar .message", "since origin/main · no cluster");
-    await shows(treeRow, "Connect to Cluster");
-    await pictures("changes");
-    await click(treeRow, "wiki/wiki-dataPersistentVolumeClaim");
-    await shows(".monaco-diff-editor", "would delete it");
-    await pictures("changes-preview");
-    await executeCommand("workbench.action.closeActiveEditor");
-    await replace(await open("apps/wiki.yaml"), "namespace: docs", "namespace: wiki");
-    await shows(treeRow, "No changes");
-    await document.save();
-  },
+  "without a cluster, an unsaved namespace shows its data loss at that line, in the lens, the status bar and the view":
+    async () => {
+      const document = await open("apps/wiki.yaml");
+      await replace(document, "namespace: wiki", "namespace: docs");
+      await eventually("the status", async () =>
+        assert.equal(await statusBar(), "data loss: claim wiki/wiki-data · origin/main · not saved"),
+      );
+      await eventually("the squiggle", () => assert.match(squiggles(document).join(), /^16: /));
+      await shows(lens, "Data loss: claim wiki/wiki-data · Preview");
+      assert.equal((await textsOf(lens)).length, 1);
+      await shows(".sidebar .message", "since origin/main · no cluster");
+      await shows(treeRow, "Connect to Cluster");
+      await pictures("changes");
+      await click(treeRow, "wiki/wiki-dataPersistentVolumeClaim");
+      await shows(".monaco-diff-editor", "would delete it");
+      await pictures("changes-preview");
+      await executeCommand("workbench.action.closeActiveEditor");
+      await replace(await open("apps/wiki.yaml"), "namespace: docs", "namespace: wiki");
+      await shows(treeRow, "No changes");
+      await document.save();
+    },
 
   "an edited object that was not checked opens its diff against the base": async () => {
     const document = await open("orders.yaml");
@@ -62,11 +65,15 @@ export const run: () => Promise<void> = suite({
   },
 
   "with live objects, deleting a file loses its claim": async () => {
-    await vscode.workspace.getConfiguration().update("fieldOwnership.live.files", ["live.json"], vscode.ConfigurationTarget.Workspace);
+    await vscode.workspace
+      .getConfiguration()
+      .update("fieldOwnership.live.files", ["live.json"], vscode.ConfigurationTarget.Workspace);
     const edit = new vscode.WorkspaceEdit();
     edit.deleteFile(workspaceFile("files/claim.yaml"));
     assert.ok(await vscode.workspace.applyEdit(edit));
-    await eventually("the status", async () => assert.equal(await statusBar(), "data loss: claim files/uploads · live.json"));
+    await eventually("the status", async () =>
+      assert.equal(await statusBar(), "data loss: claim files/uploads · live.json"),
+    );
     await shows(treeRow, "files/uploadsPersistentVolumeClaim");
     await pictures("changes-delete");
   },

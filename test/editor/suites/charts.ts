@@ -55,7 +55,10 @@ export const run: () => Promise<void> = suite({
     await openPreview("Install of lights: 2 to create", "lights: 2 to create");
     for (const name of ["lamps.example.org", "desk"]) await showsInPreview(`name: ${name}`);
     await eventually("two absent objects", async () =>
-      assert.equal((await textsOf(".editor.original .view-line:visible")).filter((line) => /Does\snot\sexist/.test(line)).length, 2),
+      assert.equal(
+        (await textsOf(".editor.original .view-line:visible")).filter((line) => /Does\snot\sexist/.test(line)).length,
+        2,
+      ),
     );
     await picture("first-install");
   },

@@ -32,7 +32,10 @@ export const run: () => Promise<void> = suite({
     await hover(document, "replicas:", 'not connected to context admin: run "Field Ownership: Connect to Cluster"');
     assert.deepEqual(squiggles(document), []);
     void vscode.commands.executeCommand("fieldOwnership.connect");
-    assert.match(await agreeToConnect("admin"), /Live objects are read from https:\/\/127\.0\.0\.1:\d+\. Nothing is changed there\./);
+    assert.match(
+      await agreeToConnect("admin"),
+      /Live objects are read from https:\/\/127\.0\.0\.1:\d+\. Nothing is changed there\./,
+    );
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ["7: replicas"]));
   },
 
@@ -67,7 +70,9 @@ export const run: () => Promise<void> = suite({
   "the log names the cluster that was queried": async () => {
     await vscode.commands.executeCommand("fieldOwnership.showLog");
     const logs = () => vscode.workspace.textDocuments.filter(({ uri }) => uri.scheme === "output");
-    await eventually("the line", () => logs().some((log) => log.getText().includes("Context admin is read from 127.0.0.1")));
+    await eventually("the line", () =>
+      logs().some((log) => log.getText().includes("Context admin is read from 127.0.0.1")),
+    );
     await vscode.commands.executeCommand("workbench.action.closePanel");
   },
 
@@ -101,7 +106,10 @@ export const run: () => Promise<void> = suite({
     await picture("force-review");
     const copied = await acceptReviewAndCopy("Copy the command");
     await picture("force-steps");
-    assert.match(copied, /^kubectl apply --server-side --force-conflicts --field-manager=team-cd -f \S+forced\.yaml --context=admin /);
+    assert.match(
+      copied,
+      /^kubectl apply --server-side --force-conflicts --field-manager=team-cd -f \S+forced\.yaml --context=admin /,
+    );
     // `kubectl` is not on PATH here, so a function of that name calls ours.
     execFileSync("sh", { input: `kubectl() { "${cluster.kubectlPath}" "$@"; }\n${copied}`, cwd: cluster.folder });
     const applied = await cluster.kubectl([...apply.slice(0, -1), workspaceFile("forced.yaml").fsPath]);

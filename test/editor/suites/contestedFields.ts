@@ -1,7 +1,21 @@
-/** From a contested field's lens to an apply of what is on disk, as steps of a suite that is connected and has kubectl and Helm on its PATH. */
+/**
+ * From a contested field's lens to an apply of what is on disk, as steps of a suite that is connected and has kubectl
+ * and Helm on its PATH.
+ */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { findings, open, readFromDisk, replace, runInShell, settle, squiggles, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import {
+  findings,
+  open,
+  readFromDisk,
+  replace,
+  runInShell,
+  settle,
+  squiggles,
+  statusItem,
+  workspaceFile,
+  writeFile,
+} from "./editor.ts";
 import { picture, shows, textsOf } from "./page.ts";
 import { clickLens, lens } from "./preview.ts";
 import { acceptReviewAndCopy, showsChosen, showsVerdict } from "./review.ts";
@@ -78,7 +92,10 @@ export const contestedFieldSteps: Tests = {
     await clickLens("Take theirs");
     await eventually("the saved value", () => assert.equal(readFromDisk("levels/values.yaml"), "level: debug\n"));
     await eventually("no finding", () => assert.deepEqual(findings(template), []));
-    assert.equal(await runInShell("helm upgrade levels levels >&2 && kubectl get configmap/levels -o 'jsonpath={.data.level}'"), "debug");
+    assert.equal(
+      await runInShell("helm upgrade levels levels >&2 && kubectl get configmap/levels -o 'jsonpath={.data.level}'"),
+      "debug",
+    );
   },
 
   "a saved syntax error replaces the verdict, and is underlined": async () => {

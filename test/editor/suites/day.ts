@@ -1,4 +1,7 @@
-/** A working day in one repository: losses of data without a cluster, old conflicts with one, and fixes that end in a real apply. */
+/**
+ * A working day in one repository: losses of data without a cluster, old conflicts with one, and fixes that end in a
+ * real apply.
+ */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import {
@@ -36,7 +39,8 @@ const { executeCommand } = vscode.commands;
 const treeRow = ".sidebar .monaco-list-row";
 const badge = '.activitybar .action-item:has([aria-label^="Field Ownership"]) .badge-content';
 
-const showsStatus = (pattern: RegExp): Promise<void> => eventually("the status", async () => assert.match(await statusBar(), pattern));
+const showsStatus = (pattern: RegExp): Promise<void> =>
+  eventually("the status", async () => assert.match(await statusBar(), pattern));
 
 function listConflicts(file: string): readonly string[] {
   const errors = vscode.languages
@@ -93,14 +97,20 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
   await picture(`day-${name}-fixed`);
 
   await runInShell(deployCommand);
-  const fields = "{.spec.replicas} {.spec.template.spec.containers[0].resources.requests.cpu} {.spec.template.spec.tolerations[*].key}";
-  assert.equal(await runInShell(`kubectl get deployment/${name} -n shop -o 'jsonpath=${fields}'`), "5 250m dedicated spot");
+  const fields =
+    "{.spec.replicas} {.spec.template.spec.containers[0].resources.requests.cpu} {.spec.template.spec.tolerations[*].key}";
+  assert.equal(
+    await runInShell(`kubectl get deployment/${name} -n shop -o 'jsonpath=${fields}'`),
+    "5 250m dedicated spot",
+  );
 }
 
 export const run: () => Promise<void> = suite({
   "the first Show Changes shows a loss while no file is open, and its row leads to the undo": async () => {
     await executeCommand("fieldOwnership.showChanges");
-    await vscode.workspace.getConfiguration().update("workbench.activityBar.location", "default", vscode.ConfigurationTarget.Global);
+    await vscode.workspace
+      .getConfiguration()
+      .update("workbench.activityBar.location", "default", vscode.ConfigurationTarget.Global);
     await shows(treeRow, "Data loss: claim ledger/ledger-backups");
     await shows(badge, "1");
     await picture("day-show-changes");
@@ -178,7 +188,9 @@ export const run: () => Promise<void> = suite({
     await closeReview();
     const placement = await open("pay/prod/placement.yaml");
     await chooseQuickFix(placement, "tolerations", "Take theirs", "day-patch-live-value");
-    await eventually("the item", () => assert.match(placement.getText(), /^ {6}- \{key: spot, operator: Exists, effect: NoSchedule\}$/m));
+    await eventually("the item", () =>
+      assert.match(placement.getText(), /^ {6}- \{key: spot, operator: Exists, effect: NoSchedule\}$/m),
+    );
   },
 
   "opening a file neither changes its advice nor doubles a squiggle, even after a discarded edit": async () => {

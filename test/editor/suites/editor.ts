@@ -18,7 +18,10 @@ export function workspaceFile(file: string): vscode.Uri {
 }
 
 /** Opens a file of the workspace in a tab. */
-export async function open(file: string, viewColumn: vscode.ViewColumn = vscode.ViewColumn.Active): Promise<vscode.TextDocument> {
+export async function open(
+  file: string,
+  viewColumn: vscode.ViewColumn = vscode.ViewColumn.Active,
+): Promise<vscode.TextDocument> {
   const document = await vscode.workspace.openTextDocument(workspaceFile(file));
   await vscode.window.showTextDocument(document, { preview: false, viewColumn });
   return document;
@@ -39,7 +42,11 @@ export async function runInShell(command: string, folder = ""): Promise<string> 
 export async function replace(document: vscode.TextDocument, from: string, to: string): Promise<void> {
   const edit = new vscode.WorkspaceEdit();
   const start = document.offsetAt(placeOf(document, from));
-  edit.replace(document.uri, new vscode.Range(document.positionAt(start), document.positionAt(start + from.length)), to);
+  edit.replace(
+    document.uri,
+    new vscode.Range(document.positionAt(start), document.positionAt(start + from.length)),
+    to,
+  );
   assert.ok(await vscode.workspace.applyEdit(edit));
 }
 
@@ -73,8 +80,16 @@ export function putCaret(document: vscode.TextDocument, text: string): void {
   editor.revealRange(editor.selection, vscode.TextEditorRevealType.InCenter);
 }
 
-/** Opens the hover at a text of the active editor, as by keyboard, and waits until it says this; then clicks on that link in it, if any. */
-export async function openHover(document: vscode.TextDocument, text: string, expected: string, link?: string): Promise<void> {
+/**
+ * Opens the hover at a text of the active editor, as by keyboard, and waits until it says this; then clicks on that
+ * link in it, if any.
+ */
+export async function openHover(
+  document: vscode.TextDocument,
+  text: string,
+  expected: string,
+  link?: string,
+): Promise<void> {
   putCaret(document, text);
   await settle(document);
   await showHover(expected);
@@ -88,8 +103,8 @@ export async function settle(document: vscode.TextDocument): Promise<void> {
 }
 
 /**
- * Opens the quick fix menu at a text, and waits until its first row says this. A move of the cursor makes VS Code look for code actions
- * 250 ms later, which cancels a request by keyboard that is still waiting for its answer.
+ * Opens the quick fix menu at a text, and waits until its first row says this. A move of the cursor makes VS Code look
+ * for code actions 250 ms later, which cancels a request by keyboard that is still waiting for its answer.
  */
 export async function openQuickFixes(document: vscode.TextDocument, text: string, expected: string): Promise<void> {
   putCaret(document, text);
@@ -100,7 +115,12 @@ export async function openQuickFixes(document: vscode.TextDocument, text: string
 }
 
 /** Chooses a quick fix by keyboard, as the menu ignores a mouse that has not moved within it. */
-export async function chooseQuickFix(document: vscode.TextDocument, text: string, title: string, pictureName: string): Promise<void> {
+export async function chooseQuickFix(
+  document: vscode.TextDocument,
+  text: string,
+  title: string,
+  pictureName: string,
+): Promise<void> {
   const fixRow = ".action-widget .monaco-list-row";
   await eventually(title, async () => (await fixes(document, text)).some((fix) => fix.title.includes(title)));
   await openQuickFixes(document, text, "");
@@ -127,7 +147,11 @@ export function hover(document: vscode.TextDocument, text: string, expected: str
 }
 
 export async function hoverNow(document: vscode.TextDocument, text: string): Promise<string> {
-  const hovers = await vscode.commands.executeCommand<vscode.Hover[]>("vscode.executeHoverProvider", document.uri, placeOf(document, text));
+  const hovers = await vscode.commands.executeCommand<vscode.Hover[]>(
+    "vscode.executeHoverProvider",
+    document.uri,
+    placeOf(document, text),
+  );
   return hovers
     .flatMap(({ contents }) => contents)
     .map((content) => (typeof content === "string" ? content : content.value))
@@ -152,7 +176,8 @@ export async function applyFix(document: vscode.TextDocument, text: string, titl
   const fix = found.find((action) => action.title.startsWith(title));
   if (fix === undefined) throw new Error(`no fix "${title}" among: ${found.map((action) => action.title).join(", ")}`);
   if (fix.edit !== undefined) await vscode.workspace.applyEdit(fix.edit);
-  if (fix.command !== undefined) await vscode.commands.executeCommand(fix.command.command, ...(fix.command.arguments ?? []));
+  if (fix.command !== undefined)
+    await vscode.commands.executeCommand(fix.command.command, ...(fix.command.arguments ?? []));
 }
 
 /** Opens the live object at a text of its manifest, once the server knows it. */

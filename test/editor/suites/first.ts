@@ -64,9 +64,14 @@ const tests = suite({
     await eventually("the page", () => {
       const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
       assert.ok(input instanceof vscode.TabInputCustom);
-      assert.match(`${input.viewType} ${input.uri.path}`, /^vscode\.markdown\.preview\.editor .*\/docs\/rules\/apply-conflict\.md$/);
+      assert.match(
+        `${input.viewType} ${input.uri.path}`,
+        /^vscode\.markdown\.preview\.editor .*\/docs\/rules\/apply-conflict\.md$/,
+      );
     });
-    await eventually("its text", async () => assert.match(await webViewText(), /What to do: run kubectl ownership resolve/));
+    await eventually("its text", async () =>
+      assert.match(await webViewText(), /What to do: run kubectl ownership resolve/),
+    );
     await picture("rule");
   },
 

@@ -1,7 +1,18 @@
 /** First fixes that must finish their job, as steps of a suite that is connected and has kubectl on its PATH. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { findings, fixes, hover, open, openQuickFixes, runInShell, settle, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import {
+  findings,
+  fixes,
+  hover,
+  open,
+  openQuickFixes,
+  runInShell,
+  settle,
+  statusItem,
+  workspaceFile,
+  writeFile,
+} from "./editor.ts";
 import { picture, press, shows } from "./page.ts";
 import { acceptReviewAndCopy, showsChosen, showsVerdict } from "./review.ts";
 import { eventually, type Tests } from "./suite.ts";
@@ -9,7 +20,9 @@ import { eventually, type Tests } from "./suite.ts";
 const run = (command: string): Promise<string> => runInShell(command, "first");
 
 function patch(resource: string, manager: string, path: string, value: unknown): Promise<string> {
-  return run(`kubectl patch ${resource} --field-manager=${manager} --type=json -p '${JSON.stringify([{ op: "add", path, value }])}'`);
+  return run(
+    `kubectl patch ${resource} --field-manager=${manager} --type=json -p '${JSON.stringify([{ op: "add", path, value }])}'`,
+  );
 }
 
 const webhook = (name: string): string => `apiVersion: admissionregistration.k8s.io/v1
@@ -44,8 +57,11 @@ const expectNoFinding = (document: vscode.TextDocument): Promise<void> =>
 export const firstFixSteps: Tests = {
   "the first fix of an export cleans both objects, and the second apply keeps the autoscaler's count": async () => {
     await writeFile("first/portal.yaml", "");
-    const autoscale = (count: number) => patch("deployment/portal --subresource=scale", "kube-controller-manager", "/spec/replicas", count);
-    await run("kubectl create deployment portal --image=example.org/portal:3 --port 8080 && kubectl expose deployment portal --port 80");
+    const autoscale = (count: number) =>
+      patch("deployment/portal --subresource=scale", "kube-controller-manager", "/spec/replicas", count);
+    await run(
+      "kubectl create deployment portal --image=example.org/portal:3 --port 8080 && kubectl expose deployment portal --port 80",
+    );
     await autoscale(7);
     await writeFile("first/portal.yaml", await run("kubectl get deployment,service portal -o yaml"));
     const document = await open("first/portal.yaml");
@@ -54,7 +70,10 @@ export const firstFixSteps: Tests = {
     await takeFirstFix(document, "creationTimestamp", "Turn the file into a manifest", "export");
     await run("kubectl apply -f portal.yaml");
     await autoscale(11);
-    assert.equal(await run("kubectl apply -f portal.yaml >&2 && kubectl get deployment/portal -o jsonpath={.spec.replicas}"), "11");
+    assert.equal(
+      await run("kubectl apply -f portal.yaml >&2 && kubectl get deployment/portal -o jsonpath={.spec.replicas}"),
+      "11",
+    );
   },
 
   "after one review of two objects, the command on the clipboard keeps both certificate authorities": async () => {
@@ -62,7 +81,12 @@ export const firstFixSteps: Tests = {
     await writeFile("first/hooks.yaml", names.map(webhook).join("---\n"));
     await run("kubectl apply -f hooks.yaml");
     for (const name of names)
-      await patch(`validatingwebhookconfiguration/${name}`, "cert-manager-cainjector", "/webhooks/0/clientConfig/caBundle", "Y2E=");
+      await patch(
+        `validatingwebhookconfiguration/${name}`,
+        "cert-manager-cainjector",
+        "/webhooks/0/clientConfig/caBundle",
+        "Y2E=",
+      );
     const document = await open("first/hooks.yaml");
     await eventually("both findings", () => assert.equal(findings(document).length, 2));
     await openQuickFixes(document, "caBundle", "Leave it to them");
@@ -72,13 +96,19 @@ export const firstFixSteps: Tests = {
     await picture("first-command-review");
     await run(await acceptReviewAndCopy("Save hooks.yaml and copy the command"));
     await expectNoFinding(document);
-    assert.equal(await run("kubectl apply -f hooks.yaml -o 'jsonpath={.items[*].webhooks[0].clientConfig.caBundle}'"), "Y2E= Y2E=");
+    assert.equal(
+      await run("kubectl apply -f hooks.yaml -o 'jsonpath={.items[*].webhooks[0].clientConfig.caBundle}'"),
+      "Y2E= Y2E=",
+    );
   },
 
   "a conflict with an unknown manager offers to save its role, which the hover then gives": async () => {
     const configFile = workspaceFile(".field-ownership.yaml");
     const configBefore = await vscode.workspace.fs.readFile(configFile).then(undefined, () => undefined);
-    await writeFile("first/tuned.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: tuned\ndata:\n  size: small\n  mode: mine\n");
+    await writeFile(
+      "first/tuned.yaml",
+      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: tuned\ndata:\n  size: small\n  mode: mine\n",
+    );
     await run("kubectl apply --server-side -f tuned.yaml");
     await patch("configmap/tuned", "tuner", "/data/mode", "theirs");
     const document = await open("first/tuned.yaml");
@@ -97,7 +127,9 @@ export const firstFixSteps: Tests = {
       await hover(document, "mode", "a controller (by your roles)");
     } finally {
       await vscode.commands.executeCommand("workbench.action.closeAllEditors");
-      await (configBefore === undefined ? vscode.workspace.fs.delete(configFile) : vscode.workspace.fs.writeFile(configFile, configBefore));
+      await (configBefore === undefined
+        ? vscode.workspace.fs.delete(configFile)
+        : vscode.workspace.fs.writeFile(configFile, configBefore));
     }
   },
 };

@@ -85,6 +85,8 @@ export const run: () => Promise<void> = suite({
     await picture("argo-out-of-sync");
     await applyFix(document, "volumeClaimTemplates:", "Add the defaults of volumeClaimTemplates to the file");
     await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
-    await eventually("the status", async () => assert.match(await statusBar(), /^ledger: 1 to create · admin(?: · not saved)?$/));
+    await eventually("the status", async () =>
+      assert.match(await statusBar(), /^ledger: 1 to create · admin(?: · not saved)?$/),
+    );
   },
 });

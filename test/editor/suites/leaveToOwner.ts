@@ -1,4 +1,7 @@
-/** Leaving `replicas` to the autoscaler with the first quick fix, as steps of a suite that is connected and has kubectl and Helm on its PATH. */
+/**
+ * Leaving `replicas` to the autoscaler with the first quick fix, as steps of a suite that is connected and has kubectl
+ * and Helm on its PATH.
+ */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { open, openQuickFixes, runInShell, settle, squiggles, statusItem, writeFile } from "./editor.ts";
@@ -34,13 +37,20 @@ interface Setup {
   readonly copiesCommand?: true;
 }
 
-async function leaveReplicas({ name, files, deployCommand, findingAt: [file, text], copiesCommand }: Setup): Promise<void> {
+async function leaveReplicas({
+  name,
+  files,
+  deployCommand,
+  findingAt: [file, text],
+  copiesCommand,
+}: Setup): Promise<void> {
   const run = (command: string): Promise<string> => runInShell(command, name);
   const autoscale = (replicas: number): Promise<string> =>
     run(
       `kubectl patch deployment/${name} --subresource=scale --field-manager=kube-controller-manager -p '{"spec":{"replicas":${replicas}}}'`,
     );
-  const deployAndCount = (): Promise<string> => run(`${deployCommand} >&2 && kubectl get deployment/${name} -o jsonpath={.spec.replicas}`);
+  const deployAndCount = (): Promise<string> =>
+    run(`${deployCommand} >&2 && kubectl get deployment/${name} -o jsonpath={.spec.replicas}`);
 
   for (const [path, content] of Object.entries(files)) await writeFile(`${name}/${path}`, content);
   await run(deployCommand);
@@ -87,7 +97,8 @@ export const leaveToOwnerSteps: Tests = {
         "base/kustomization.yaml": "resources:\n- web.yaml\n",
         "base/web.yaml": deployment("overlay", "  replicas: 1"),
         "dev/kustomization.yaml": "namespace: dev\nresources:\n- ../base\n",
-        "prod/kustomization.yaml": "namespace: default\nresources:\n- ../base\nreplicas:\n- name: overlay\n  count: 2\n",
+        "prod/kustomization.yaml":
+          "namespace: default\nresources:\n- ../base\nreplicas:\n- name: overlay\n  count: 2\n",
       },
       deployCommand: "kubectl apply --server-side --field-manager=ci -k prod",
       findingAt: ["prod/kustomization.yaml", "count"],

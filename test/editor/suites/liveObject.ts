@@ -48,7 +48,13 @@ export const run: () => Promise<void> = suite({
       "f:metadata": { "f:annotations": { "f:kubectl.kubernetes.io/last-applied-configuration": {} } },
       "f:data": { "f:kept": {}, "f:dropped": {} },
     };
-    const record = { manager: "kubectl-client-side-apply", operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 };
+    const record = {
+      manager: "kubectl-client-side-apply",
+      operation: "Update",
+      apiVersion: "v1",
+      fieldsType: "FieldsV1",
+      fieldsV1,
+    };
     const metadata = { name: "moved", namespace: "shop", annotations: annotation, managedFields: [record] };
     const live = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { kept: "a", dropped: "b" } };
     await writeFile("live/moved.yaml", JSON.stringify(live));
@@ -61,7 +67,9 @@ export const run: () => Promise<void> = suite({
       const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
       return input instanceof vscode.TabInputTextDiff && input;
     });
-    const [before, after] = await Promise.all([shown.original, shown.modified].map((uri) => vscode.workspace.openTextDocument(uri)));
+    const [before, after] = await Promise.all(
+      [shown.original, shown.modified].map((uri) => vscode.workspace.openTextDocument(uri)),
+    );
     assert.match(before?.getText() ?? "", /^ {2}dropped: b$/m);
     assert.match(after?.getText() ?? "", /^# The first server-side apply will delete data\.dropped \(live "b"\)\n/);
     await pictures("move");
@@ -91,7 +99,10 @@ export const run: () => Promise<void> = suite({
   },
 
   "a missing live object gives a reason": async () => {
-    await writeFile("shop/new.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: new\n  namespace: shop\ndata:\n  a: b\n");
+    await writeFile(
+      "shop/new.yaml",
+      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: new\n  namespace: shop\ndata:\n  a: b\n",
+    );
     await open("shop/new.yaml");
     void vscode.commands.executeCommand("fieldOwnership.openLiveObject");
     await shows(".notification-toast", "was not asked");

@@ -1,4 +1,7 @@
-/** Moves between deployers on a real cluster: reading Helm's last release, migrating to server-side apply, and retiring a deployer. */
+/**
+ * Moves between deployers on a real cluster: reading Helm's last release, migrating to server-side apply, and retiring
+ * a deployer.
+ */
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
@@ -54,7 +57,10 @@ export const run: () => Promise<void> = suite({
       return document?.uri.path === "/move-to-server-side-apply.sh" && document;
     });
     await pictures("move-commands");
-    assert.match(script.getText(), /^kubectl apply --server-side -f deploy\/web\.yaml --context=admin --namespace=default$/m);
+    assert.match(
+      script.getText(),
+      /^kubectl apply --server-side -f deploy\/web\.yaml --context=admin --namespace=default$/m,
+    );
     assert.match(script.getText(), /^# To undo it afterwards, run: sh undo-migration\.sh$/m);
     const undo = await vscode.workspace.fs.readFile(workspaceFile("undo-migration.sh"));
     assert.match(String(undo), /^kubectl patch .*\/web /m);
@@ -74,13 +80,19 @@ export const run: () => Promise<void> = suite({
       const { code, stderr } = await cluster.kubectl(args, input);
       assert.equal(code, 0, stderr);
     };
-    const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: flags\ndata:\n  mode: fast\n  region: north\n";
-    await kubectl(["apply", "--server-side", "--field-manager=Terraform", "-f", "-"], `${manifest}  skipLogin: "yes"\n`);
+    const manifest =
+      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: flags\ndata:\n  mode: fast\n  region: north\n";
+    await kubectl(
+      ["apply", "--server-side", "--field-manager=Terraform", "-f", "-"],
+      `${manifest}  skipLogin: "yes"\n`,
+    );
     await kubectl(["apply", "--server-side", "-f", "-"], manifest);
     await writeFile(".field-ownership.yaml", "paths:\n- path: flags.yaml\n  manager: kubectl\n");
     await writeFile("flags.yaml", manifest);
     const document = await open("flags.yaml");
-    await eventually("the finding", async () => assert.match(findings(document)[0]?.message ?? "", /won't delete data\.skipLogin/));
+    await eventually("the finding", async () =>
+      assert.match(findings(document)[0]?.message ?? "", /won't delete data\.skipLogin/),
+    );
     await chooseQuickFix(document, "data:\n  mode", "Take over from Terraform", "retire-fixes");
     await showsVerdict("will succeed");
     await pictures("retire-review");

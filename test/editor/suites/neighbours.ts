@@ -28,7 +28,9 @@ export const run: () => Promise<void> = suite({
     const edit = new vscode.WorkspaceEdit();
     edit.insert(document.uri, placeOf(document, "  replicas:"), "  paused: *nowhere\n");
     await vscode.workspace.applyEdit(edit);
-    await eventually("a word of both", () => assert.deepEqual(new Set(sources(document)), new Set(["field-ownership", "YAML"])));
+    await eventually("a word of both", () =>
+      assert.deepEqual(new Set(sources(document)), new Set(["field-ownership", "YAML"])),
+    );
     await vscode.commands.executeCommand("undo");
     await eventually("ours alone", () => assert.deepEqual(new Set(sources(document)), new Set(["field-ownership"])));
     await applyFix(document, "replicas:", "Leave it to them");
@@ -45,9 +47,15 @@ export const run: () => Promise<void> = suite({
       return vscode.window.tabGroups.activeTabGroup.activeTab?.input instanceof vscode.TabInputTextDiff;
     });
     await eventually("the conflicts", () => assert.deepEqual(squiggles(file), conflicts));
-    const old = await eventually("the old side", () => vscode.workspace.textDocuments.find(({ uri }) => uri.scheme === "git") ?? false);
+    const old = await eventually(
+      "the old side",
+      () => vscode.workspace.textDocuments.find(({ uri }) => uri.scheme === "git") ?? false,
+    );
     assert.equal(old.languageId, "yaml");
-    const lenses = await vscode.commands.executeCommand<readonly vscode.CodeLens[]>("vscode.executeCodeLensProvider", old.uri);
+    const lenses = await vscode.commands.executeCommand<readonly vscode.CodeLens[]>(
+      "vscode.executeCodeLensProvider",
+      old.uri,
+    );
     assert.deepEqual([findings(old), lenses, await hoverNow(old, "replicas:")], [[], [], ""]);
     await picture("diff");
   },

@@ -1,4 +1,6 @@
-/** Actions on the page that shows the editor. The suite runs inside of that editor, so it asks the runner to do them. */
+/**
+ * Actions on the page that shows the editor. The suite runs inside of that editor, so it asks the runner to do them.
+ */
 import { env } from "node:process";
 
 /** How long something is waited for, in ms. It is long because it only matters where a test fails. */
@@ -8,8 +10,8 @@ export const patience: number = Number(env.EDITOR_TEST_PATIENCE_MS ?? 60_000);
 export const statusBar = (): Promise<string> => ask("statusBar").then(String);
 
 /**
- * Waits until the editors have stopped moving. VS Code draws lenses and looks for code actions at least 250 ms after a change. Until then
- * a click may miss its lens, and the shift or the lookup closes a hover or the quick fix menu.
+ * Waits until the editors have stopped moving. VS Code draws lenses and looks for code actions at least 250 ms after a
+ * change. Until then a click may miss its lens, and the shift or the lookup closes a hover or the quick fix menu.
  */
 export const standsStill = (): Promise<unknown> => ask("standsStill");
 
@@ -22,26 +24,34 @@ export async function press(...combinations: readonly string[]): Promise<void> {
 export const type = (text: string): Promise<unknown> => ask("type", text);
 
 /** Waits until the page shows an element with a text. */
-export const shows = (selector: string, text: string): Promise<unknown> => ask("shows", selector, text, String(patience));
+export const shows = (selector: string, text: string): Promise<unknown> =>
+  ask("shows", selector, text, String(patience));
 
 /** Waits until the page no longer shows an element with a text. */
-export const hides = (selector: string, text: string): Promise<unknown> => ask("hides", selector, text, String(patience));
+export const hides = (selector: string, text: string): Promise<unknown> =>
+  ask("hides", selector, text, String(patience));
 
 /** The texts of all elements of a selector. */
 export const textsOf = (selector: string): Promise<string[]> => ask("textsOf", selector) as Promise<string[]>;
 
 /** Waits for an element that contains `text`, and returns its whole text. */
-export const textOf = (selector: string, text: string): Promise<string> => ask("textOf", selector, text, String(patience)).then(String);
+export const textOf = (selector: string, text: string): Promise<string> =>
+  ask("textOf", selector, text, String(patience)).then(String);
 
-export const click = (selector: string, text: string): Promise<unknown> => ask("click", selector, text, String(patience));
+export const click = (selector: string, text: string): Promise<unknown> =>
+  ask("click", selector, text, String(patience));
 
 /** Puts the mouse on the first element with a text. */
-export const hoverOver = (selector: string, text: string): Promise<unknown> => ask("hoverOver", selector, text, String(patience));
+export const hoverOver = (selector: string, text: string): Promise<unknown> =>
+  ask("hoverOver", selector, text, String(patience));
 
 /** Like `shows`, `textsOf` and `click`, inside of the extension's web view. */
-export const showsInWebView = (selector: string, text: string): Promise<unknown> => ask("showsInWebView", selector, text, String(patience));
-export const textsInWebView = (selector: string): Promise<string[]> => ask("textsInWebView", selector) as Promise<string[]>;
-export const clickInWebView = (selector: string, text: string): Promise<unknown> => ask("clickInWebView", selector, text, String(patience));
+export const showsInWebView = (selector: string, text: string): Promise<unknown> =>
+  ask("showsInWebView", selector, text, String(patience));
+export const textsInWebView = (selector: string): Promise<string[]> =>
+  ask("textsInWebView", selector) as Promise<string[]>;
+export const clickInWebView = (selector: string, text: string): Promise<unknown> =>
+  ask("clickInWebView", selector, text, String(patience));
 
 /** Saves a screenshot under out/screenshots. */
 export const picture = (name: string): Promise<unknown> => ask("picture", name);

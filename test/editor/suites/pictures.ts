@@ -17,7 +17,9 @@ const settings = {
 };
 
 const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
-  await vscode.workspace.getConfiguration("workbench").update("colorTheme", themes[name], vscode.ConfigurationTarget.Global);
+  await vscode.workspace
+    .getConfiguration("workbench")
+    .update("colorTheme", themes[name], vscode.ConfigurationTarget.Global);
   for (const [key, value] of Object.entries(settings))
     await vscode.workspace.getConfiguration().update(key, value, vscode.ConfigurationTarget.Global);
   await vscode.commands.executeCommand("workbench.action.closeSidebar");

@@ -1,7 +1,17 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
-import { chooseInMenu, chooseQuickFix, open, putCaret, row, settle, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import {
+  chooseInMenu,
+  chooseQuickFix,
+  open,
+  putCaret,
+  row,
+  settle,
+  squiggles,
+  statusItem,
+  workspaceFile,
+} from "./editor.ts";
 import { click, hides, hoverOver, picture, press, shows, textsOf } from "./page.ts";
 import { lens } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
@@ -96,7 +106,9 @@ export const run: () => Promise<void> = suite({
     await shows(row, "not allowed yet");
     await picture("fetch-hosts");
     await press("Enter");
-    await eventually("the host", () => assert.match(String(settings().get("fetch.allowedHosts")), /^127\.0\.0\.1:\d+$/));
+    await eventually("the host", () =>
+      assert.match(String(settings().get("fetch.allowedHosts")), /^127\.0\.0\.1:\d+$/),
+    );
     await settings().update("tools.helm", undefined, vscode.ConfigurationTarget.Global);
   },
 });

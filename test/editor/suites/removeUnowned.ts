@@ -4,7 +4,17 @@ import { execFileSync } from "node:child_process";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import type { ClusterClient } from "../../cluster/connect.ts";
-import { findings, hover, open, openHover, openQuickFixes, pictures, readFromDisk, workspaceFile, writeFile } from "./editor.ts";
+import {
+  findings,
+  hover,
+  open,
+  openHover,
+  openQuickFixes,
+  pictures,
+  readFromDisk,
+  workspaceFile,
+  writeFile,
+} from "./editor.ts";
 import { createInEmptyCluster, hides, picture, press, statusBar } from "./page.ts";
 import {
   acceptReview,
@@ -69,7 +79,13 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
   const readSpec = async (): Promise<object> => JSON.parse(await kubectl("get", "deployment/api", "-o", "json")).spec;
   const autoscale = (replicas: number, name = "api"): Promise<string> =>
     kubectl(
-      ...["patch", `deployment/${name}`, "--subresource=scale", "--type=merge", "--field-manager=kube-controller-manager"],
+      ...[
+        "patch",
+        `deployment/${name}`,
+        "--subresource=scale",
+        "--type=merge",
+        "--field-manager=kube-controller-manager",
+      ],
       `--patch={"spec":{"replicas":${replicas}}}`,
     );
 
@@ -97,30 +113,42 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       assert.equal(document.getText(), manifest);
     },
 
-    "an overlay is fixed from its base, the verdict follows the choices, and one button ends in an apply that works": async () => {
-      const applyOverlay = (): Promise<string> => kubectl("apply", "--server-side", "-k", workspaceFile("pay/prod").fsPath);
-      for (const [name, text] of Object.entries(overlayFiles)) await writeFile(name, text);
-      await applyOverlay();
-      await autoscale(5, "pay");
-      const addSpot = { op: "add", path: "/spec/template/spec/tolerations/-", value: { key: "spot", operator: "Exists" } };
-      await kubectl("patch", "deployment/pay", "--field-manager=spot-scheduler", "--type=json", `--patch=${JSON.stringify([addSpot])}`);
-      await open("pay/base/deployment.yaml");
-      await eventually("the conflicts", async () => assert.match(await statusBar(), /2 apply conflicts/));
-      await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
-      await showsChosen("replicas", "Leave it to them");
-      await picture("remove-unowned-overlay-open");
-      await chooseInReview("tolerations", "Take theirs");
-      await showsVerdict("the apply of pay/prod will succeed");
-      await takeChoiceBack("tolerations");
-      await showsVerdict("will fail until you choose");
-      await chooseInReview("tolerations", "Take theirs");
-      await showsVerdict("will succeed");
-      await picture("remove-unowned-overlay");
-      await acceptReview("Save");
-      await applyOverlay();
-      await vscode.commands.executeCommand("workbench.action.closeAllEditors");
-      await vscode.workspace.fs.delete(workspaceFile("pay"), { recursive: true });
-    },
+    "an overlay is fixed from its base, the verdict follows the choices, and one button ends in an apply that works":
+      async () => {
+        const applyOverlay = (): Promise<string> =>
+          kubectl("apply", "--server-side", "-k", workspaceFile("pay/prod").fsPath);
+        for (const [name, text] of Object.entries(overlayFiles)) await writeFile(name, text);
+        await applyOverlay();
+        await autoscale(5, "pay");
+        const addSpot = {
+          op: "add",
+          path: "/spec/template/spec/tolerations/-",
+          value: { key: "spot", operator: "Exists" },
+        };
+        await kubectl(
+          "patch",
+          "deployment/pay",
+          "--field-manager=spot-scheduler",
+          "--type=json",
+          `--patch=${JSON.stringify([addSpot])}`,
+        );
+        await open("pay/base/deployment.yaml");
+        await eventually("the conflicts", async () => assert.match(await statusBar(), /2 apply conflicts/));
+        await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+        await showsChosen("replicas", "Leave it to them");
+        await picture("remove-unowned-overlay-open");
+        await chooseInReview("tolerations", "Take theirs");
+        await showsVerdict("the apply of pay/prod will succeed");
+        await takeChoiceBack("tolerations");
+        await showsVerdict("will fail until you choose");
+        await chooseInReview("tolerations", "Take theirs");
+        await showsVerdict("will succeed");
+        await picture("remove-unowned-overlay");
+        await acceptReview("Save");
+        await applyOverlay();
+        await vscode.commands.executeCommand("workbench.action.closeAllEditors");
+        await vscode.workspace.fs.delete(workspaceFile("pay"), { recursive: true });
+      },
 
     "an export has hovers and squiggles, and becomes a manifest for this cluster and an empty one": async () => {
       await writeFile("export.yaml", await kubectl("get", "deployment/api", "-o", "yaml"));

@@ -2,7 +2,17 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { env, kill, pid } from "node:process";
 import * as vscode from "vscode";
-import { agreeToConnect, chooseInMenu, extensionId, findings, hover, open, row, statusItem, writeFile } from "./editor.ts";
+import {
+  agreeToConnect,
+  chooseInMenu,
+  extensionId,
+  findings,
+  hover,
+  open,
+  row,
+  statusItem,
+  writeFile,
+} from "./editor.ts";
 import { click, clusterRequests, hoverOver, note, picture, shows, statusBar } from "./page.ts";
 import { eventually, sleep, suite } from "./suite.ts";
 
@@ -69,7 +79,9 @@ export const run: () => Promise<void> = suite({
     assert.match(await agreeToConnect("shop"), /To sign in this is run: /);
     await eventually("a request", async () => (await clusterRequests()).length > 0);
     assert.equal(existsSync(trace), true);
-    await eventually("the cluster's answer in the status bar", async () => assert.match(await statusBar(), /^(?!not connected).* · shop$/));
+    await eventually("the cluster's answer in the status bar", async () =>
+      assert.match(await statusBar(), /^(?!not connected).* · shop$/),
+    );
   },
 
   "a crashed server restarts with its state": async () => {
@@ -93,7 +105,8 @@ const filesOfOthers = {
   "docker-compose.yaml": "services:\n  web:\n    image: web\n",
   ".github/workflows/ci.yaml": "on: push\njobs:\n  test:\n    runs-on: ubuntu-latest\n",
   "settings.yaml": "extraObjects:\n  - apiVersion: v1\n    kind: ConfigMap\n",
-  "overlay/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [../shop/settings.yaml]\n",
+  "overlay/kustomization.yaml":
+    "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [../shop/settings.yaml]\n",
 };
 
 /** Process ids of our language servers below this extension host. */

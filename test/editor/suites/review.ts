@@ -19,7 +19,10 @@ export const showsInReview = (text: string): Promise<unknown> => showsInWebView(
 
 /** Waits until the row of a field has this choice, and the review has been made again with it. */
 export async function showsChosen(field: string, label: string): Promise<void> {
-  await showsInWebView(`main:not(:has(${mainButton}:text("Checking"))) ${toRowSelector(field)} [aria-pressed="true"]`, label);
+  await showsInWebView(
+    `main:not(:has(${mainButton}:text("Checking"))) ${toRowSelector(field)} [aria-pressed="true"]`,
+    label,
+  );
 }
 
 /** Clicks on a choice that the field does not have yet. */
@@ -73,5 +76,7 @@ export async function waitForReviewToClose(): Promise<void> {
 
 /** The edited side of "Show the edits", if it is on screen. */
 export function readProposedText(): string | undefined {
-  return vscode.window.visibleTextEditors.find(({ document }) => document.uri.scheme === "field-ownership-fixed")?.document.getText();
+  return vscode.window.visibleTextEditors
+    .find(({ document }) => document.uri.scheme === "field-ownership-fixed")
+    ?.document.getText();
 }

@@ -80,7 +80,9 @@ export const run: () => Promise<void> = suite({
 
   "the status bar shows the live object's source and the field manager": async () => {
     await open("shop/storefront.yaml");
-    await eventually("a status", async () => assert.equal(await statusBar(), "4 apply conflicts · live/deployment.yaml"));
+    await eventually("a status", async () =>
+      assert.equal(await statusBar(), "4 apply conflicts · live/deployment.yaml"),
+    );
   },
 
   "YAML that is no Kubernetes object shows nothing": async () => {
@@ -99,7 +101,9 @@ export const run: () => Promise<void> = suite({
     const before = document.getText();
     await applyFix(document, "replicas:", "Leave it to them");
     assert.equal(document.getText(), before.replace("  replicas: 2 # before the autoscaler came\n", ""));
-    await eventually("three conflicts", () => assert.deepEqual(squiggles(document), ["22: tolerations", "29: image", "32: value"]));
+    await eventually("three conflicts", () =>
+      assert.deepEqual(squiggles(document), ["22: tolerations", "29: image", "32: value"]),
+    );
   },
 
   "a base is checked as rendered by its overlay, and a fix edits the base": async () => {
@@ -110,11 +114,16 @@ export const run: () => Promise<void> = suite({
     await writeFile("delivery/base/storefront.yaml", base);
     const document = await open("delivery/base/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
-    assert.match(findings(document)[0]?.message ?? "", /^Apply of delivery\/prod will fail: the autoscaler sets replicas/);
+    assert.match(
+      findings(document)[0]?.message ?? "",
+      /^Apply of delivery\/prod will fail: the autoscaler sets replicas/,
+    );
     await hover(document, "replicas:", "kube-controller-manager");
     await picture("overlay");
     await applyFix(document, "replicas:", "Leave it to them");
-    await eventually("the edit", () => assert.equal(document.getText(), base.replace("  replicas: 2 # before the autoscaler came\n", "")));
+    await eventually("the edit", () =>
+      assert.equal(document.getText(), base.replace("  replicas: 2 # before the autoscaler came\n", "")),
+    );
     await vscode.commands.executeCommand("workbench.action.files.revert");
   },
 
@@ -130,7 +139,9 @@ export const run: () => Promise<void> = suite({
     await picture("overlays");
     await click(row, "delivery/prod");
     await click(row, "All files in delivery/base");
-    await eventually("one verdict", async () => assert.equal(await statusBar(), "delivery/prod: 4 apply conflicts · live/deployment.yaml"));
+    await eventually("one verdict", async () =>
+      assert.equal(await statusBar(), "delivery/prod: 4 apply conflicts · live/deployment.yaml"),
+    );
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
     await vscode.workspace.fs.delete(workspaceFile("delivery"), { recursive: true });
@@ -164,7 +175,9 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
     await applyFix(document, "tolerations:", "Take theirs");
-    await eventually("the others' conflicts", () => assert.deepEqual(squiggles(document).map(nameOnly), ["replicas", "image", "value"]));
+    await eventually("the others' conflicts", () =>
+      assert.deepEqual(squiggles(document).map(nameOnly), ["replicas", "image", "value"]),
+    );
     assert.match(document.getText(), /# spot nodes are fine for the web tier\n {8}- key: example.dev\/spot/);
   },
 
@@ -174,7 +187,11 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/fixed.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length + 1);
     const settings = vscode.workspace.getConfiguration("editor", document);
-    await settings.update("codeActionsOnSave", { "source.fixAll.fieldOwnership": "explicit" }, vscode.ConfigurationTarget.Workspace);
+    await settings.update(
+      "codeActionsOnSave",
+      { "source.fixAll.fieldOwnership": "explicit" },
+      vscode.ConfigurationTarget.Workspace,
+    );
     try {
       putCaret(document, "replicas:");
       await vscode.commands.executeCommand("editor.action.insertLineBefore");
@@ -184,7 +201,8 @@ export const run: () => Promise<void> = suite({
       assert.match(saved, /minReadySeconds: 5\n/);
       assert.equal(document.isDirty, false);
       // Fields of other owners stay in the file, because it must still create the object in a new cluster.
-      for (const theirs of ["replicas: 2", "tolerations:", "storefront:1.5.0", "value: info"]) assert.ok(saved.includes(theirs), theirs);
+      for (const theirs of ["replicas: 2", "tolerations:", "storefront:1.5.0", "value: info"])
+        assert.ok(saved.includes(theirs), theirs);
     } finally {
       await settings.update("codeActionsOnSave", undefined, vscode.ConfigurationTarget.Workspace);
       await vscode.workspace.fs.delete(workspaceFile("shop/fixed.yaml"));
@@ -200,7 +218,10 @@ export const run: () => Promise<void> = suite({
     const tabs = (): number => vscode.window.tabGroups.activeTabGroup.tabs.length;
     const opened = tabs();
     const button = '.title .action-label[aria-label^="Write to File"]';
-    /** VS Code looks for code actions by itself after the diagnostics arrive, which cancels a request that still waits for its answer. */
+    /**
+     * VS Code looks for code actions by itself after the diagnostics arrive, which cancels a request that still waits
+     * for its answer.
+     */
     const fixAll = async (): Promise<void> => {
       await fixes(document, "replicas:");
       await settle(document);
@@ -258,7 +279,9 @@ export const run: () => Promise<void> = suite({
     await open("shop/storefront.yaml");
     await appliedAs("catalog-team");
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
-    await eventually("a status", async () => assert.equal(await statusBar(), "4 apply conflicts · live/deployment.yaml"));
+    await eventually("a status", async () =>
+      assert.equal(await statusBar(), "4 apply conflicts · live/deployment.yaml"),
+    );
   },
 
   "a hung server is restarted, and its file is skipped until it is edited": async () => {

@@ -1,4 +1,7 @@
-/** What starts the server, and the first commands. The server starts once per window, so the window is reloaded between the parts. */
+/**
+ * What starts the server, and the first commands. The server starts once per window, so the window is reloaded between
+ * the parts.
+ */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { env } from "node:process";

@@ -28,7 +28,10 @@ export function suite(tests: Tests): () => Promise<void> {
   };
 }
 
-/** Waits for a state: polls `probe` until it neither throws nor returns false. A probe only looks, so that no lost action is repeated. */
+/**
+ * Waits for a state: polls `probe` until it neither throws nor returns false. A probe only looks, so that no lost
+ * action is repeated.
+ */
 export async function eventually<T>(what: string, probe: () => T | Promise<T>): Promise<Exclude<T, false>> {
   const milliseconds = patience;
   const end = performance.now() + milliseconds;
@@ -45,12 +48,15 @@ export async function eventually<T>(what: string, probe: () => T | Promise<T>): 
   throw new Error(`waited ${milliseconds} ms for ${what}. ${last}`);
 }
 
-export const sleep = (milliseconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, milliseconds));
+export const sleep = (milliseconds: number): Promise<void> =>
+  new Promise((resolve) => setTimeout(resolve, milliseconds));
 
 /** A fix leaves its files unsaved, also in background tabs, and closing those would ask. */
 async function revertAll(): Promise<void> {
   // A settings file is dirty only while VS Code writes it.
-  for (const document of workspace.textDocuments.filter(({ isDirty, fileName }) => isDirty && !fileName.endsWith("settings.json"))) {
+  for (const document of workspace.textDocuments.filter(
+    ({ isDirty, fileName }) => isDirty && !fileName.endsWith("settings.json"),
+  )) {
     await window.showTextDocument(document, ViewColumn.One);
     await commands.executeCommand("workbench.action.revertAndCloseActiveEditor");
   }

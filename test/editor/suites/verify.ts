@@ -17,7 +17,19 @@ import {
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { click, hides, picture, press, serverLeaves, serverReturns, shows, statusBar, textOf, textsOf, type } from "./page.ts";
+import {
+  click,
+  hides,
+  picture,
+  press,
+  serverLeaves,
+  serverReturns,
+  shows,
+  statusBar,
+  textOf,
+  textsOf,
+  type,
+} from "./page.ts";
 import { lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -33,7 +45,9 @@ async function lenses(): Promise<string[]> {
 /** The server's own count of dry runs. */
 async function dryRuns(): Promise<number> {
   const { text } = await cluster.request({ path: "/metrics", accept: "text/plain" });
-  const lines = text.split("\n").filter((line) => line.startsWith("apiserver_request_total{") && line.includes('dry_run="All"'));
+  const lines = text
+    .split("\n")
+    .filter((line) => line.startsWith("apiserver_request_total{") && line.includes('dry_run="All"'));
   return lines.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 }
 
@@ -49,7 +63,9 @@ async function edit(document: vscode.TextDocument, from: string, to: string): Pr
 
 /** Sets the context in the workspace's settings. */
 const useContext = (context: string): Thenable<void> =>
-  vscode.workspace.getConfiguration("fieldOwnership").update("cluster.context", context || undefined, vscode.ConfigurationTarget.Workspace);
+  vscode.workspace
+    .getConfiguration("fieldOwnership")
+    .update("cluster.context", context || undefined, vscode.ConfigurationTarget.Workspace);
 
 const conflict = "Apply will fail (1 apply conflict)";
 const confirmed = `${conflict} · confirmed by the cluster`;
@@ -83,10 +99,13 @@ export const run: () => Promise<void> = suite({
     await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", conflict]));
     await shows(lens, "Fix: ");
     await pictures("lenses");
-    const item = (name: string): string => `- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: ${name}}\n  data: {a: b}\n`;
+    const item = (name: string): string =>
+      `- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: ${name}}\n  data: {a: b}\n`;
     await writeFile("list.yaml", `apiVersion: v1\nkind: List\nitems:\n${item("one")}${item("two")}`);
     await open("list.yaml");
-    await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", "Apply would create it"]));
+    await eventually("lenses", async () =>
+      assert.deepEqual(await lenses(), ["Apply would create it", "Apply would create it"]),
+    );
     await picture("list");
     assert.equal(await dryRuns(), 0);
   },
@@ -100,35 +119,43 @@ export const run: () => Promise<void> = suite({
     await shows(row, "Applied by");
     await pictures("menu");
     await press("Enter");
-    await eventually("the cursor is there", () => assert.equal(vscode.window.activeTextEditor?.selection.active.line, 6));
+    await eventually("the cursor is there", () =>
+      assert.equal(vscode.window.activeTextEditor?.selection.active.line, 6),
+    );
   },
 
-  "the field manager is chosen by keyboard and written into .field-ownership.yaml, which keeps its comments": async () => {
-    await writeFile(".field-ownership.yaml", "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n");
-    await open("web.yaml");
-    void vscode.commands.executeCommand("fieldOwnership.showMenu");
-    await typeInMenu("Applied by");
-    await shows(row, "Another name…");
-    await pictures("menu-applied-by");
-    await typeInMenu("Another");
-    await shows(".quick-input-widget", "sends as --field-manager");
-    await type("ci-bot");
-    await press("Enter");
-    await shows(row, "Only web.yaml");
-    await picture("menu-for-which-files");
-    await typeInMenu("Only");
-    const expected =
-      "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n- path: web.yaml\n  manager: ci-bot\n  applyWith: server-side\n";
-    await eventually("the rule is saved", async () => assert.equal(await textOfFile(".field-ownership.yaml"), expected));
-    await pictures("rule-written");
-    // The file is shown before it is saved: VS Code would ask.
-    await vscode.workspace.saveAll();
-    await vscode.commands.executeCommand("workbench.action.closeEditorsInOtherGroups");
-    await open("web.yaml");
-    await showTooltip("admin", "Applied server-side as ci-bot");
-    await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
-    await eventually("as before", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
-  },
+  "the field manager is chosen by keyboard and written into .field-ownership.yaml, which keeps its comments":
+    async () => {
+      await writeFile(
+        ".field-ownership.yaml",
+        "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n",
+      );
+      await open("web.yaml");
+      void vscode.commands.executeCommand("fieldOwnership.showMenu");
+      await typeInMenu("Applied by");
+      await shows(row, "Another name…");
+      await pictures("menu-applied-by");
+      await typeInMenu("Another");
+      await shows(".quick-input-widget", "sends as --field-manager");
+      await type("ci-bot");
+      await press("Enter");
+      await shows(row, "Only web.yaml");
+      await picture("menu-for-which-files");
+      await typeInMenu("Only");
+      const expected =
+        "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n- path: web.yaml\n  manager: ci-bot\n  applyWith: server-side\n";
+      await eventually("the rule is saved", async () =>
+        assert.equal(await textOfFile(".field-ownership.yaml"), expected),
+      );
+      await pictures("rule-written");
+      // The file is shown before it is saved: VS Code would ask.
+      await vscode.workspace.saveAll();
+      await vscode.commands.executeCommand("workbench.action.closeEditorsInOtherGroups");
+      await open("web.yaml");
+      await showTooltip("admin", "Applied server-side as ci-bot");
+      await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
+      await eventually("as before", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
+    },
 
   "a namespace can be chosen if the file has none, and is stored where the user picks": async () => {
     await writeFile("anywhere.yaml", settings("data:\n  a: b\n").replace("  namespace: default\n", ""));
@@ -144,7 +171,9 @@ export const run: () => Promise<void> = suite({
     await press("Enter");
     await click(row, "Only anywhere.yaml");
     const expected = "paths:\n- path: anywhere.yaml\n  namespace: kube-system";
-    await eventually("the rule is saved", async () => assert.equal((await textOfFile(".field-ownership.yaml")).trimEnd(), expected));
+    await eventually("the rule is saved", async () =>
+      assert.equal((await textOfFile(".field-ownership.yaml")).trimEnd(), expected),
+    );
     // The file is shown before it is saved: VS Code would ask.
     await vscode.workspace.saveAll();
     await vscode.commands.executeCommand("workbench.action.closeEditorsInOtherGroups");
@@ -186,24 +215,25 @@ export const run: () => Promise<void> = suite({
     assert.equal(await dryRuns(), 0);
   },
 
-  "a confirmed dry run shows its result in place with no second prompt; a click reopens it, and an edit resets it": async () => {
-    const document = await open("web.yaml");
-    await agreeToCheck();
-    await showsInPreview("As expected, the cluster would refuse");
-    await open("web.yaml");
-    await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
-    await openPreview(confirmed, "As expected, the cluster would refuse");
-    await pictures("checked");
-    assert.equal(await dryRuns(), 1);
-    await open("web.yaml");
-    await edit(document, "replicas: 3", "replicas: 4");
-    await eventually("the lens forgets it", async () => assert.deepEqual(await lenses(), [conflict]));
-    await startDryRun();
-    await showsInPreview("As expected");
-    await open("web.yaml");
-    await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
-    assert.equal(await dryRuns(), 2);
-  },
+  "a confirmed dry run shows its result in place with no second prompt; a click reopens it, and an edit resets it":
+    async () => {
+      const document = await open("web.yaml");
+      await agreeToCheck();
+      await showsInPreview("As expected, the cluster would refuse");
+      await open("web.yaml");
+      await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
+      await openPreview(confirmed, "As expected, the cluster would refuse");
+      await pictures("checked");
+      assert.equal(await dryRuns(), 1);
+      await open("web.yaml");
+      await edit(document, "replicas: 3", "replicas: 4");
+      await eventually("the lens forgets it", async () => assert.deepEqual(await lenses(), [conflict]));
+      await startDryRun();
+      await showsInPreview("As expected");
+      await open("web.yaml");
+      await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
+      assert.equal(await dryRuns(), 2);
+    },
 
   "lens and status stay while the text is broken": async () => {
     const document = await open("web.yaml");
@@ -216,7 +246,9 @@ export const run: () => Promise<void> = suite({
   "the dry run's result lists what the cluster fills in": async () => {
     await writeFile(
       "new.yaml",
-      (await textOfFile("web.yaml")).replace("name: web\n", "name: new\n").replace("apiVersion", "# field-manager: ci\napiVersion"),
+      (await textOfFile("web.yaml"))
+        .replace("name: web\n", "name: new\n")
+        .replace("apiVersion", "# field-manager: ci\napiVersion"),
     );
     await open("new.yaml");
     await eventually("a lens", async () => assert.deepEqual(await lenses(), ["Apply would create it"]));
@@ -267,7 +299,10 @@ export const run: () => Promise<void> = suite({
     const before = await dryRuns();
     await eventually("the answer", async () => assert.equal(await statusBar(), "1 apply conflict · reader"));
     await agreeToCheck();
-    await shows(".notification-toast", 'needs the right to patch deployments "web" in namespace default: nothing was sent');
+    await shows(
+      ".notification-toast",
+      'needs the right to patch deployments "web" in namespace default: nothing was sent',
+    );
     await pictures("not-checked");
     assert.equal(await dryRuns(), before);
     await vscode.commands.executeCommand("notifications.clearAll");
@@ -305,6 +340,10 @@ async function textOfFile(name: string): Promise<string> {
 
 /** The lenses that the editor is given for a document. */
 async function titlesOf(document: vscode.TextDocument): Promise<string[]> {
-  const found = await vscode.commands.executeCommand<vscode.CodeLens[]>("vscode.executeCodeLensProvider", document.uri, 100);
+  const found = await vscode.commands.executeCommand<vscode.CodeLens[]>(
+    "vscode.executeCodeLensProvider",
+    document.uri,
+    100,
+  );
   return found.map(({ command }) => command?.title ?? "");
 }

@@ -1,4 +1,7 @@
-/** Preview Apply, the owners and the units in the Changes view, for a plain file, overlays and a chart, by mouse and by keyboard. */
+/**
+ * Preview Apply, the owners and the units in the Changes view, for a plain file, overlays and a chart, by mouse and by
+ * keyboard.
+ */
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
@@ -24,12 +27,17 @@ import { eventually, suite } from "./suite.ts";
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
 const { executeCommand } = vscode.commands;
 const node = ".customview-tree .monaco-list-row";
-/** Waits for the row's verdict. Before the live object is read the row cannot expand, and the same click would open its source. */
+/**
+ * Waits for the row's verdict. Before the live object is read the row cannot expand, and the same click would open its
+ * source.
+ */
 const expandFailingObject = (name: string): Promise<unknown> =>
   click(`${node}:has-text("${name}"):has-text("will fail") .monaco-tl-twistie.collapsible`, "");
 const titleButton = (name: string): string => `.title .action-label[aria-label^="${name}"]`;
 const errorsIn = (file: string): number =>
-  vscode.languages.getDiagnostics(workspaceFile(file)).filter(({ severity }) => severity === vscode.DiagnosticSeverity.Error).length;
+  vscode.languages
+    .getDiagnostics(workspaceFile(file))
+    .filter(({ severity }) => severity === vscode.DiagnosticSeverity.Error).length;
 
 function showsLine(pattern: RegExp): Promise<void> {
   return eventually(`the cursor at ${pattern}`, () => {
@@ -114,32 +122,46 @@ export const run: () => Promise<void> = suite({
     await shows(node, "not in the file");
     await pictures("view");
     await click(node, "not in the file");
-    await eventually("the live object", () => assert.equal(vscode.window.activeTextEditor?.document.languageId, "kubernetes-live-object"));
+    await eventually("the live object", () =>
+      assert.equal(vscode.window.activeTextEditor?.document.languageId, "kubernetes-live-object"),
+    );
   },
 
-  "a live object opens by kind and name after consent, follows the cluster, and gives a manager's manifest": async () => {
-    const activeText = (): string => vscode.window.activeTextEditor?.document.getText() ?? "";
-    void executeCommand("fieldOwnership.openLiveObject");
-    await shows(".quick-input-widget", "as for kubectl get");
-    await type("kustomizations/orders -n shop");
-    await press("Enter");
-    await agreeToConnect("admin");
-    await eventually("the live object", () => assert.match(activeText(), /^# Kustomization shop\/orders/));
-    await cluster.kubectl(["label", "kustomizations/orders", "-n", "shop", "team=blue"]);
-    await eventually("the new label", () => assert.match(activeText(), /team: blue/));
-    await click(titleButton("Extract Manager"), "");
-    await typeInMenu("kubectl-label");
-    await eventually("the manifest", () => assert.match(activeText(), /^apiVersion: [^#]*labels:\n {4}team: blue\n$/));
-    await picture("extracted");
-    await executeCommand("workbench.action.revertAndCloseActiveEditor");
-  },
+  "a live object opens by kind and name after consent, follows the cluster, and gives a manager's manifest":
+    async () => {
+      const activeText = (): string => vscode.window.activeTextEditor?.document.getText() ?? "";
+      void executeCommand("fieldOwnership.openLiveObject");
+      await shows(".quick-input-widget", "as for kubectl get");
+      await type("kustomizations/orders -n shop");
+      await press("Enter");
+      await agreeToConnect("admin");
+      await eventually("the live object", () => assert.match(activeText(), /^# Kustomization shop\/orders/));
+      await cluster.kubectl(["label", "kustomizations/orders", "-n", "shop", "team=blue"]);
+      await eventually("the new label", () => assert.match(activeText(), /team: blue/));
+      await click(titleButton("Extract Manager"), "");
+      await typeInMenu("kubectl-label");
+      await eventually("the manifest", () =>
+        assert.match(activeText(), /^apiVersion: [^#]*labels:\n {4}team: blue\n$/),
+      );
+      await picture("extracted");
+      await executeCommand("workbench.action.revertAndCloseActiveEditor");
+    },
 
   "an apply error in the clipboard leads to its line in an overlay's base, a chart or a plain file": async () => {
-    const { stderr } = await cluster.kubectl(["apply", "--server-side", "--field-manager=ci", "-k", workspaceFile("prod").fsPath]);
+    const { stderr } = await cluster.kubectl([
+      "apply",
+      "--server-side",
+      "--field-manager=ci",
+      "-k",
+      workspaceFile("prod").fsPath,
+    ]);
     const others = ['"$(zap)[x](command:a)" using v1: .data.level', '"pool-operator": .spec.template.spec.tolerations'];
-    await vscode.env.clipboard.writeText([stderr, ...others.map((one) => `Apply failed with 1 conflict: conflict with ${one}`)].join("\n"));
+    await vscode.env.clipboard.writeText(
+      [stderr, ...others.map((one) => `Apply failed with 1 conflict: conflict with ${one}`)].join("\n"),
+    );
     void executeCommand("fieldOwnership.explainError");
-    for (const place of ["base/api.yaml:6", "chart/values.yaml:1", "shop/storefront.yaml:23", "(zap)"]) await shows(row, place);
+    for (const place of ["base/api.yaml:6", "chart/values.yaml:1", "shop/storefront.yaml:23", "(zap)"])
+      await shows(row, place);
     await picture("explain-list");
     await press("Enter");
     await showsLine(/replicas: 3/);
@@ -153,7 +175,9 @@ export const run: () => Promise<void> = suite({
 
   "a base shows each overlay's verdict, and its preview follows the cluster": async () => {
     const document = await open("base/api.yaml");
-    await eventually("both verdicts", async () => assert.equal(await statusBar(), "prod: 1 apply conflict · dev: no change"));
+    await eventually("both verdicts", async () =>
+      assert.equal(await statusBar(), "prod: 1 apply conflict · dev: no change"),
+    );
     await shows(lens, "dev: No change to this file's objects");
     await click(node, "will fail (1 error)");
     await showsLine(/replicas: 3/);
@@ -194,30 +218,31 @@ export const run: () => Promise<void> = suite({
     await pictures("preview-unit");
   },
 
-  "a template's conflict is in Problems and the menu, a hostile name stays text, and a choice edits the values": async () => {
-    const document = await open("chart/templates/config.yaml");
-    await eventually("the template's finding", () => assert.equal(errorsIn("chart/templates/config.yaml"), 1));
-    putCaret(document, "level:");
-    await showsDecoration(/\$\(zap\)\[x\]\(command:a\)\\" sets this/);
-    await expandFailingObject("ConfigMap blog");
-    await shows(`${node} .label-name`, "(zap)");
-    await click(statusItem, "1 apply conflict");
-    await shows(row, "(zap)");
-    await pictures("chart-menu");
-    await click(row, "Preview apply");
-    await showsInPreview("$(zap)");
-    await shows(lens, "Take theirs");
-    assert.deepEqual(await textsOf(".codicon-zap"), []);
-    await picture("chart-preview");
-    await clickLens("Take theirs");
-    await showsChosen("level", "Take theirs");
-    await picture("chart-review");
-    await acceptReview("Save values.yaml");
-    assert.equal(readFromDisk("chart/values.yaml"), "level: debug\n");
-    await hides(statusItem, "apply conflict");
-    await writeFile("chart/values.yaml", "level: info\n");
-    await shows(statusItem, "1 apply conflict");
-  },
+  "a template's conflict is in Problems and the menu, a hostile name stays text, and a choice edits the values":
+    async () => {
+      const document = await open("chart/templates/config.yaml");
+      await eventually("the template's finding", () => assert.equal(errorsIn("chart/templates/config.yaml"), 1));
+      putCaret(document, "level:");
+      await showsDecoration(/\$\(zap\)\[x\]\(command:a\)\\" sets this/);
+      await expandFailingObject("ConfigMap blog");
+      await shows(`${node} .label-name`, "(zap)");
+      await click(statusItem, "1 apply conflict");
+      await shows(row, "(zap)");
+      await pictures("chart-menu");
+      await click(row, "Preview apply");
+      await showsInPreview("$(zap)");
+      await shows(lens, "Take theirs");
+      assert.deepEqual(await textsOf(".codicon-zap"), []);
+      await picture("chart-preview");
+      await clickLens("Take theirs");
+      await showsChosen("level", "Take theirs");
+      await picture("chart-review");
+      await acceptReview("Save values.yaml");
+      assert.equal(readFromDisk("chart/values.yaml"), "level: debug\n");
+      await hides(statusItem, "apply conflict");
+      await writeFile("chart/values.yaml", "level: info\n");
+      await shows(statusItem, "1 apply conflict");
+    },
 
   "Check Workspace fills the view and Problems while no file is open": async () => {
     await executeCommand("fieldOwnership.checkWorkspace");

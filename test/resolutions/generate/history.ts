@@ -1,7 +1,15 @@
 /** Draws a history from a seed, and lists the smaller histories that shrinking tries. */
 import { crc32 } from "node:zlib";
 import { type Random, randomFrom } from "../../world/disturbances.ts";
-import { type Behavior, type History, type Layout, libraryTools, type ToolName, type Trait, type Writer } from "../model.ts";
+import {
+  type Behavior,
+  type History,
+  type Layout,
+  libraryTools,
+  type ToolName,
+  type Trait,
+  type Writer,
+} from "../model.ts";
 import { type Cell, cells, findCell, type Subject, subjects } from "./subjects.ts";
 
 /** The first layout of each tool is its simplest. */
@@ -40,7 +48,11 @@ const controllers = ["kyverno", "crossplane", "manager", "dns-operator"];
 const handTools = ["kubectl-edit", "kubectl-patch", "k9s", "Mozilla"];
 
 /** The well-known former deployers, each with its operation and the tools for which it is no other deployer. */
-const formerDeployers: readonly (readonly [manager: string, operation: Writer["operation"], sameTools: readonly ToolName[]])[] = [
+const formerDeployers: readonly (readonly [
+  manager: string,
+  operation: Writer["operation"],
+  sameTools: readonly ToolName[],
+])[] = [
   ["helm", "Update", ["helm3", "helm4"]],
   ["kubectl-client-side-apply", "Update", ["kubectl-client"]],
   ["argocd-controller", "Apply", ["argo-cd"]],
@@ -96,10 +108,16 @@ function drawWriters(random: Random, tool: ToolName): readonly Writer[] {
     const behavior = pickWeighted(random, Object.keys(behaviorWeights) as Behavior[], (name) => behaviorWeights[name]);
     const candidates = cells.filter(
       ({ name, kind, place }) =>
-        place.subject === subject && cellKindsByBehavior[behavior].includes(kind) && writers.every(({ cell }) => cell !== name),
+        place.subject === subject &&
+        cellKindsByBehavior[behavior].includes(kind) &&
+        writers.every(({ cell }) => cell !== name),
     );
     if (candidates.length === 0) continue;
-    const cell = pickWeighted(random, candidates, (candidate) => weighCell(candidate, behavior) * (candidate.place === previous ? 3 : 1));
+    const cell = pickWeighted(
+      random,
+      candidates,
+      (candidate) => weighCell(candidate, behavior) * (candidate.place === previous ? 3 : 1),
+    );
     const writer = drawWriter(random, tool, behavior, cell);
     const isTwin = writers.some(
       (other) => other.manager === writer.manager || (other.behavior === behavior && behavior === "used-to-deploy"),
@@ -125,8 +143,14 @@ function drawWriter(random: Random, tool: ToolName, behavior: Behavior, cell: Ce
   const operation = mayApply && hasChance(random, 30) ? "Apply" : "Update";
   switch (behavior) {
     case "used-to-deploy": {
-      const [manager, knownOperation] = random.pick(formerDeployers.filter(([, , sameTools]) => !sameTools.includes(tool)));
-      return { ...common, manager: drawName([manager]), operation: isWellKnown ? knownOperation : random.pick(["Apply", "Update"]) };
+      const [manager, knownOperation] = random.pick(
+        formerDeployers.filter(([, , sameTools]) => !sameTools.includes(tool)),
+      );
+      return {
+        ...common,
+        manager: drawName([manager]),
+        operation: isWellKnown ? knownOperation : random.pick(["Apply", "Update"]),
+      };
     }
     case "edits-by-hand":
       return { ...common, manager: drawName(handTools), operation: "Update" };
@@ -152,7 +176,12 @@ function drawEdits(random: Random, writers: readonly Writer[]): readonly string[
     const inPlace = inObject.filter((cell) => cell.place === target.place && cell !== target);
     const same = inObject.filter((cell) => cell === target);
     const values = inObject.filter(({ kind }) => kind === "value");
-    const likely = behavior === "used-to-deploy" ? [values, values] : behavior === "shares" ? [same, same] : [same, inPlace, inPlace];
+    const likely =
+      behavior === "used-to-deploy"
+        ? [values, values]
+        : behavior === "shares"
+          ? [same, same]
+          : [same, inPlace, inPlace];
     return random.pick(random.pick([...likely, inObject].filter(({ length }) => length > 0))).name;
   });
   return [...new Set(edits)];
@@ -170,7 +199,8 @@ export function withRandomNames(history: History): History {
 /** Each history that lacks one part of this one. */
 export function listSmallerHistories(history: History): readonly History[] {
   const { writers, edits, parameters, traits, layout, tool, editsCommitted } = history;
-  const dropEach = <T>(items: readonly T[]): readonly T[][] => items.map((item) => items.filter((other) => other !== item));
+  const dropEach = <T>(items: readonly T[]): readonly T[][] =>
+    items.map((item) => items.filter((other) => other !== item));
   const [simplestLayout = layout] = layoutsByTool[tool];
   const changes: readonly Partial<History>[] = [
     ...(writers.length > 1 ? dropEach(writers).map((fewer) => ({ writers: fewer })) : []),
@@ -183,11 +213,21 @@ export function listSmallerHistories(history: History): readonly History[] {
   return changes.map((change) => ({ ...history, ...change }));
 }
 
-export function describeHistory({ seed, tool, layout, writers, edits, editsCommitted, parameters, traits }: History): string {
+export function describeHistory({
+  seed,
+  tool,
+  layout,
+  writers,
+  edits,
+  editsCommitted,
+  parameters,
+  traits,
+}: History): string {
   const parts = [
     [tool, layout, ...traits].join(", "),
     ...writers.map(
-      ({ manager, operation, behavior, cell, repeats }) => `${manager} (${operation}) ${behavior} ${cell}, repeats ${repeats}`,
+      ({ manager, operation, behavior, cell, repeats }) =>
+        `${manager} (${operation}) ${behavior} ${cell}, repeats ${repeats}`,
     ),
     ...(edits.length > 0 ? [`the user edits ${edits.join(", ")}, committed: ${editsCommitted}`] : []),
     ...(parameters.length > 0 && layout !== "plain" ? [`parameters ${parameters.join(", ")}`] : []),

@@ -12,7 +12,11 @@ export function listSubjects(history: History): readonly Subject[] {
   return [...new Set(listTouchedCells(history).map(({ place }) => place.subject))];
 }
 
-export function createManifests(history: History, id: string, time: "older" | "deployed" | "edited"): readonly Manifest[] {
+export function createManifests(
+  history: History,
+  id: string,
+  time: "older" | "deployed" | "edited",
+): readonly Manifest[] {
   const changed = {
     older: listTouchedCells(history).filter(({ kind }) => kind === "value"),
     deployed: [],

@@ -36,13 +36,20 @@ export function printSources(history: History, id: string, manifests: readonly M
     const object = findObject(objects, toObjectName(original));
     const first = readAt(original, place.path);
     if (object === undefined || first === undefined || !history.parameters.includes(place.name)) return [];
-    return [{ place, object, value: readAt(object, place.path), fallback: typeof first === "object" ? undefined : first }];
+    return [
+      { place, object, value: readAt(object, place.path), fallback: typeof first === "object" ? undefined : first },
+    ];
   });
   if (history.layout === "plain") return printObjects(sourcePaths.plain, objects);
   if (history.layout === "overlay") return printOverlay(objects, parameters);
-  const values = { [valuesFile]: printYaml(Object.fromEntries(parameters.map(({ place, value }) => [toValueKey(place), value]))) };
+  const values = {
+    [valuesFile]: printYaml(Object.fromEntries(parameters.map(({ place, value }) => [toValueKey(place), value]))),
+  };
   if (history.layout === "chart") return { ...printChart(sourcePaths.chart, objects, parameters), ...values };
-  return { [sourcePaths["packed-chart"]]: packTgzArchive(new Map(Object.entries(printChart("shop", objects, parameters)))), ...values };
+  return {
+    [sourcePaths["packed-chart"]]: packTgzArchive(new Map(Object.entries(printChart("shop", objects, parameters)))),
+    ...values,
+  };
 }
 
 function toFileName({ kind, metadata }: Manifest): string {
@@ -68,7 +75,8 @@ function printOverlay(objects: readonly Manifest[], parameters: readonly Paramet
     if (place.path.at(-1) === "image") {
       const [name, newTag] = String(value).split(":");
       addTransformer("images", { name, newTag });
-    } else if (place.path.at(-1) === "replicas") addTransformer("replicas", { name: object.metadata.name, count: value });
+    } else if (place.path.at(-1) === "replicas")
+      addTransformer("replicas", { name: object.metadata.name, count: value });
     else {
       const patch = patches.get(object) ?? createStub(object);
       writeAt(patch, place.path, value);
@@ -88,7 +96,11 @@ function toValueKey({ name }: Place): string {
   return name.replace(/\.(.)/, (_, letter: string) => letter.toUpperCase());
 }
 
-function printChart(folder: string, objects: readonly Manifest[], parameters: readonly Parameter[]): Record<string, string> {
+function printChart(
+  folder: string,
+  objects: readonly Manifest[],
+  parameters: readonly Parameter[],
+): Record<string, string> {
   const defaults: Json = { autoscaling: { enabled: false } };
   for (const { place, object, value, fallback } of parameters) {
     defaults[toValueKey(place)] = fallback ?? (Array.isArray(value) ? [] : {});
@@ -100,7 +112,10 @@ function printChart(folder: string, objects: readonly Manifest[], parameters: re
         .map((line) => indent + line)
         .join("\n"),
     );
-  const templates = Object.entries(printObjects(`${folder}/templates`, objects)).map(([file, text]) => [file, toTemplate(text)]);
+  const templates = Object.entries(printObjects(`${folder}/templates`, objects)).map(([file, text]) => [
+    file,
+    toTemplate(text),
+  ]);
   return {
     [`${folder}/Chart.yaml`]: printYaml({ apiVersion: "v2", name: "shop", version: "1.0.0" }),
     [`${folder}/values.yaml`]: printYaml(defaults),

@@ -7,7 +7,10 @@ import type { Path } from "../paths.ts";
 export const versions = { mine: 1, theirs: 2, theirsAgain: 3, later: 4, older: 5 } as const;
 
 interface CellDefinition {
-  /** The manifest has a `value` and an `item`: the one is changed, the other removed. It lacks an `addition` and a `default`. */
+  /**
+   * The manifest has a `value` and an `item`: the one is changed, the other removed. It lacks an `addition` and a
+   * `default`.
+   */
   readonly kind: "value" | "item" | "addition" | "default";
   /** Relative to its place. */
   readonly below: Path;
@@ -80,7 +83,10 @@ const numbered =
     `${prefix}${version}`;
 const encode = (text: string): string => Buffer.from(text).toString("base64");
 
-/** Every Secret value starts with this text, whose length is a multiple of three so that its base64 form is a prefix too. */
+/**
+ * Every Secret value starts with this text, whose length is a multiple of three so that its base64 form is a prefix
+ * too.
+ */
 export const secretMarker = "planted-value-0";
 
 function createNamespaced(id: string, apiVersion: string, kind: string, name: string, rest: Json): Manifest {
@@ -90,7 +96,11 @@ function createNamespaced(id: string, apiVersion: string, kind: string, name: st
 
 const labels: PlaceDefinition = {
   path: ["metadata", "labels"],
-  cells: { team: value(["team"], numbered("team-")), tier: item("tier"), cost: addition(["example.test/cost"], numbered("center-")) },
+  cells: {
+    team: value(["team"], numbered("team-")),
+    tier: item("tier"),
+    cost: addition(["example.test/cost"], numbered("center-")),
+  },
 };
 
 function createPodTemplate(name: string): Json {
@@ -119,7 +129,10 @@ function listPodPlaces(name: string, template: Path = ["spec", "template"]): Sub
   const pod = [...template, "spec"];
   const container = [...pod, "containers", named(name)];
   return {
-    image: { path: [...container, "image"], cells: { tag: value([], numbered(`registry.example.test/${name}:1.`), "flagger") } },
+    image: {
+      path: [...container, "image"],
+      cells: { tag: value([], numbered(`registry.example.test/${name}:1.`), "flagger") },
+    },
     env: {
       path: [...container, "env"],
       cells: {
@@ -157,7 +170,11 @@ function listPodPlaces(name: string, template: Path = ["spec", "template"]): Sub
     nodeSelector: {
       path: [...pod, "nodeSelector"],
       isAtomic: true,
-      cells: { pool: value(["pool"], numbered("pool-")), disk: item("disk"), os: defaulted(["kubernetes.io/os"], "linux") },
+      cells: {
+        pool: value(["pool"], numbered("pool-")),
+        disk: item("disk"),
+        os: defaulted(["kubernetes.io/os"], "linux"),
+      },
     },
     account: { path: [...pod, "serviceAccountName"], cells: { name: addition([], numbered("account-")) } },
     sidecar: {
@@ -174,7 +191,9 @@ const replicas: PlaceDefinition = {
 
 function createWorkload(id: string, kind: string, name: string, spec: Json): Manifest {
   const selector = { matchLabels: { app: name } };
-  return createNamespaced(id, "apps/v1", kind, name, { spec: { ...spec, selector, template: createPodTemplate(name) } });
+  return createNamespaced(id, "apps/v1", kind, name, {
+    spec: { ...spec, selector, template: createPodTemplate(name) },
+  });
 }
 
 const rules: PlaceDefinition = {
@@ -185,12 +204,19 @@ const rules: PlaceDefinition = {
     delete: { ...item({ item: "delete" }), below: [{ item: { resources: ["pods"] } }, "verbs", { item: "delete" }] },
     watch: addedScalar("watch", [{ item: { resources: ["configmaps"] } }, "verbs"]),
     events: addedItem({ resources: ["events"] }, () => ({ apiGroups: [""], verbs: ["create"] })),
-    leases: addedItem({ resources: ["leases"] }, () => ({ apiGroups: ["coordination.k8s.io"], verbs: ["get", "update"] })),
+    leases: addedItem({ resources: ["leases"] }, () => ({
+      apiGroups: ["coordination.k8s.io"],
+      verbs: ["get", "update"],
+    })),
   },
 };
 
 function createRules(): Json {
-  const toRule = (resource: string, ...verbs: readonly string[]): Json => ({ apiGroups: [""], resources: [resource], verbs });
+  const toRule = (resource: string, ...verbs: readonly string[]): Json => ({
+    apiGroups: [""],
+    resources: [resource],
+    verbs,
+  });
   return { rules: [toRule("configmaps", "get"), toRule("secrets", "get"), toRule("pods", "list", "delete")] };
 }
 
@@ -236,7 +262,10 @@ export const routeDefinition: Manifest = createDefinition("example.test", "Route
   ranges: { type: "array", items: text, "x-kubernetes-list-type": "atomic" },
   backends: {
     type: "array",
-    items: { type: "object", properties: { name: text, weight: integer, timeout: text, scheme: { ...text, default: "http" } } },
+    items: {
+      type: "object",
+      properties: { name: text, weight: integer, timeout: text, scheme: { ...text, default: "http" } },
+    },
   },
   listeners: {
     type: "array",
@@ -269,12 +298,20 @@ export const subjects: readonly Subject[] = [
         serviceName: "db",
         persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Retain" },
         volumeClaimTemplates: [
-          { metadata: { name: "db" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } },
+          {
+            metadata: { name: "db" },
+            spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+          },
         ],
       }),
     places: { replicas, ...listPodPlaces("db") },
   },
-  { name: "daemonSet", weight: 3, create: (id) => createWorkload(id, "DaemonSet", "logs", {}), places: listPodPlaces("logs") },
+  {
+    name: "daemonSet",
+    weight: 3,
+    create: (id) => createWorkload(id, "DaemonSet", "logs", {}),
+    places: listPodPlaces("logs"),
+  },
   {
     name: "service",
     weight: 10,
@@ -301,7 +338,11 @@ export const subjects: readonly Subject[] = [
       selector: {
         path: ["spec", "selector"],
         isAtomic: true,
-        cells: { app: value(["app"], numbered("web-"), "flagger"), track: item("track"), hash: addition(["hash"], numbered("hash-")) },
+        cells: {
+          app: value(["app"], numbered("web-"), "flagger"),
+          track: item("track"),
+          hash: addition(["hash"], numbered("hash-")),
+        },
       },
     },
   },
@@ -344,7 +385,9 @@ export const subjects: readonly Subject[] = [
     name: "configMap",
     weight: 8,
     create: (id) =>
-      createNamespaced(id, "v1", "ConfigMap", "settings", { data: { mode: "plain", legacy: "on", "app.ini": "[main]\nworkers = 0\n" } }),
+      createNamespaced(id, "v1", "ConfigMap", "settings", {
+        data: { mode: "plain", legacy: "on", "app.ini": "[main]\nworkers = 0\n" },
+      }),
     places: {
       labels,
       data: {
@@ -374,21 +417,33 @@ export const subjects: readonly Subject[] = [
             timeoutSeconds: 5,
             clientConfig: { service: { name: "check", namespace: id }, caBundle: "Cg==" },
             namespaceSelector: { matchExpressions: [{ key: "checked", operator: "Exists" }] },
-            rules: [{ apiGroups: ["unused.example.test"], apiVersions: ["v1"], operations: ["CREATE", "UPDATE"], resources: ["gadgets"] }],
+            rules: [
+              {
+                apiGroups: ["unused.example.test"],
+                apiVersions: ["v1"],
+                operations: ["CREATE", "UPDATE"],
+                resources: ["gadgets"],
+              },
+            ],
           },
         ],
       }),
     places: {
       caBundle: {
         path: [...webhook, "clientConfig", "caBundle"],
-        cells: { value: value([], (version) => encode(`authority ${version}\n`), "cert-manager-cainjector", "pilot-discovery") },
+        cells: {
+          value: value([], (version) => encode(`authority ${version}\n`), "cert-manager-cainjector", "pilot-discovery"),
+        },
       },
       timeout: { path: [...webhook, "timeoutSeconds"], cells: { seconds: value([], (version) => 5 + version) } },
       namespaces: {
         path: [...webhook, "namespaceSelector"],
         isAtomic: true,
         cells: {
-          system: addition(["matchExpressions", { item: { key: "system" } }], () => ({ key: "system", operator: "DoesNotExist" })),
+          system: addition(["matchExpressions", { item: { key: "system" } }], () => ({
+            key: "system",
+            operator: "DoesNotExist",
+          })),
           stage: addition(["matchLabels", "stage"], numbered("stage-")),
         },
       },
@@ -396,7 +451,10 @@ export const subjects: readonly Subject[] = [
         path: [...webhook, "rules"],
         isAtomic: true,
         cells: {
-          update: { ...item({ item: "UPDATE" }), below: [{ item: { resources: ["gadgets"] } }, "operations", { item: "UPDATE" }] },
+          update: {
+            ...item({ item: "UPDATE" }),
+            below: [{ item: { resources: ["gadgets"] } }, "operations", { item: "UPDATE" }],
+          },
           delete: addedScalar("DELETE", [{ item: { resources: ["gadgets"] } }, "operations"]),
         },
       },
@@ -405,7 +463,8 @@ export const subjects: readonly Subject[] = [
   {
     name: "definition",
     weight: 4,
-    create: (id) => createDefinition(`${id}.example.test`, "Gadget", { size: { ...integer, maximum: 10 }, shape: text, note: text }),
+    create: (id) =>
+      createDefinition(`${id}.example.test`, "Gadget", { size: { ...integer, maximum: 10 }, shape: text, note: text }),
     places: {
       versions: {
         path: ["spec", "versions"],
@@ -448,15 +507,24 @@ export const subjects: readonly Subject[] = [
         },
       }),
     places: {
-      size: { path: ["spec", "size"], cells: { count: value([], (version) => 1 + version, "keda-operator", "crossplane") } },
+      size: {
+        path: ["spec", "size"],
+        cells: { count: value([], (version) => 1 + version, "keda-operator", "crossplane") },
+      },
       hosts: {
         path: ["spec", "hosts"],
-        cells: { old: item({ item: "old.example.test" }), book: addedScalar("book.example.test"), pay: addedScalar("pay.example.test") },
+        cells: {
+          old: item({ item: "old.example.test" }),
+          book: addedScalar("book.example.test"),
+          pay: addedScalar("pay.example.test"),
+        },
       },
       ranges: {
         path: ["spec", "ranges"],
         isAtomic: true,
-        cells: { all: value([], (version) => [`192.0.2.${16 * version}/28`, `198.51.100.${16 * version}/28`], "crossplane") },
+        cells: {
+          all: value([], (version) => [`192.0.2.${16 * version}/28`, `198.51.100.${16 * version}/28`], "crossplane"),
+        },
       },
       backends: {
         path: ["spec", "backends"],
@@ -481,7 +549,11 @@ export const subjects: readonly Subject[] = [
       },
       options: {
         path: ["spec", "options"],
-        cells: { retries: value(["retries"], numbered("up-to-")), buffer: item("buffer"), zone: addition(["zone"], numbered("zone-")) },
+        cells: {
+          retries: value(["retries"], numbered("up-to-")),
+          buffer: item("buffer"),
+          zone: addition(["zone"], numbered("zone-")),
+        },
       },
       match: {
         path: ["spec", "match"],
@@ -507,7 +579,13 @@ export const cells: readonly Cell[] = subjects.flatMap((subject) =>
     const place: Place = { name: `${subject.name}.${placeName}`, subject, path, isAtomic };
     return Object.entries(definitions).map(([name, definition]): Cell => {
       const cellPath = [...path, ...definition.below];
-      return { ...definition, name: `${place.name}.${name}`, place, path: cellPath, ownedPath: isAtomic ? path : cellPath };
+      return {
+        ...definition,
+        name: `${place.name}.${name}`,
+        place,
+        path: cellPath,
+        ownedPath: isAtomic ? path : cellPath,
+      };
     });
   }),
 );

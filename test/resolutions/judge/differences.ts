@@ -16,7 +16,9 @@ const selectorKeyPattern = /([^=,]*)=("(?:[^"\\]|\\.)*"|[^,]*)/g;
 function findItemIndex(list: readonly unknown[], selector: string): number {
   if (/^\d+$/.test(selector)) return Number(selector);
   if (selector.startsWith("=")) return list.findIndex((item) => isDeepStrictEqual(item, JSON.parse(selector.slice(1))));
-  const keys = Object.fromEntries([...selector.matchAll(selectorKeyPattern)].map(([, key, value = ""]) => [key, JSON.parse(value)]));
+  const keys = Object.fromEntries(
+    [...selector.matchAll(selectorKeyPattern)].map(([, key, value = ""]) => [key, JSON.parse(value)]),
+  );
   return list.findIndex((item) => includesValue(item, keys));
 }
 
@@ -64,20 +66,29 @@ export interface Change {
 }
 
 /** Lists what differs outside `ignoredPaths`, including the order of list items. */
-export function listChanges(before: Json | undefined, after: Json | undefined, ignoredPaths: readonly string[] = []): readonly Change[] {
+export function listChanges(
+  before: Json | undefined,
+  after: Json | undefined,
+  ignoredPaths: readonly string[] = [],
+): readonly Change[] {
   return compare(omitPaths(before, ignoredPaths), omitPaths(after, ignoredPaths), "");
 }
 
 function compare(before: unknown, after: unknown, path: string): readonly Change[] {
   if (isDeepStrictEqual(before, after)) return [];
-  if (path !== "" && (before === undefined || after === undefined) && !isJson(before ?? after)) return [{ path, before, after }];
+  if (path !== "" && (before === undefined || after === undefined) && !isJson(before ?? after))
+    return [{ path, before, after }];
   if (Array.isArray(before) && Array.isArray(after)) {
     const [namesBefore = [], namesAfter = []] = [before, after].map((list) => list.map((item) => getAt(item, "name")));
-    if (!isDeepStrictEqual(namesBefore, namesAfter) || namesBefore.includes(undefined)) return [{ path, before, after }];
-    return before.flatMap((item, index) => compare(item, after[index], `${path}[name=${JSON.stringify(namesBefore[index])}]`));
+    if (!isDeepStrictEqual(namesBefore, namesAfter) || namesBefore.includes(undefined))
+      return [{ path, before, after }];
+    return before.flatMap((item, index) =>
+      compare(item, after[index], `${path}[name=${JSON.stringify(namesBefore[index])}]`),
+    );
   }
   const [one = {}, other = {}] = [before, after];
-  if (!isJson(one) || !isJson(other) || (path === "" && (before === undefined || after === undefined))) return [{ path, before, after }];
+  if (!isJson(one) || !isJson(other) || (path === "" && (before === undefined || after === undefined)))
+    return [{ path, before, after }];
   return Object.keys({ ...one, ...other }).flatMap((key) => compare(one[key], other[key], `${path}.${key}`));
 }
 

@@ -11,7 +11,8 @@ export function listFieldPaths({ path, fields = [] }: Field): readonly string[] 
 
 export function isInField(cell: Cell, field: Field, id: string): boolean {
   return (
-    isSameObject(nameObjectOf(cell, id), field.object) && listFieldPaths(field).some((path) => overlaps(path, printPath(cell.ownedPath)))
+    isSameObject(nameObjectOf(cell, id), field.object) &&
+    listFieldPaths(field).some((path) => overlaps(path, printPath(cell.ownedPath)))
   );
 }
 
@@ -38,9 +39,14 @@ export function deriveExpectation(history: History, isConcerned: (cell: Cell) =>
     (writer) => writer.behavior === "used-to-deploy" || (!isEditor(writer) && writers.includes(writer)),
   );
   const hasUnknownManager = (editors.length > 0 ? editors : holders).some(({ isWellKnown }) => !isWellKnown);
-  const isFirstApply = history.traits.includes("first-apply") && holders.some(({ behavior }) => behavior === "used-to-deploy");
+  const isFirstApply =
+    history.traits.includes("first-apply") && holders.some(({ behavior }) => behavior === "used-to-deploy");
   // What a former deployer has in addition is a difference that neither side has made since a deployment of the user's.
-  if (writers.some(({ behavior, cell }) => behavior === "used-to-deploy" && (isFirstApply || !findCell(cell).place.isAtomic)))
+  if (
+    writers.some(
+      ({ behavior, cell }) => behavior === "used-to-deploy" && (isFirstApply || !findCell(cell).place.isAtomic),
+    )
+  )
     return { situation: "left by a former deployer", hasUnknownManager };
   if (editors.length === 0) return { ...expectForMyEdits(mine, holders), hasUnknownManager };
   return { ...(mine.length === 0 ? expectForTheirEdits(editors) : expectForBoth(mine, editors)), hasUnknownManager };
@@ -51,9 +57,17 @@ type Verdict = Omit<Expectation, "hasUnknownManager">;
 function expectForMyEdits(mine: readonly Cell[], holders: readonly Writer[]): Verdict {
   if (mine.length === 0 || holders.length === 0) return { situation: "not contested by an edit" };
   // No recommendation may overwrite a Secret's value.
-  if (mine.some(({ path }) => path[0] === "stringData" || (path[0] === "data" && mine[0]?.place.subject.name === "credentials")))
+  if (
+    mine.some(
+      ({ path }) => path[0] === "stringData" || (path[0] === "data" && mine[0]?.place.subject.name === "credentials"),
+    )
+  )
     return { situation: "I changed a Secret", author: "me" };
-  return { situation: "I changed what they share or used to deploy", author: "me", intents: ["keep-mine", "take-over"] };
+  return {
+    situation: "I changed what they share or used to deploy",
+    author: "me",
+    intents: ["keep-mine", "take-over"],
+  };
 }
 
 function expectForTheirEdits(editors: readonly Writer[]): Verdict {
@@ -98,7 +112,8 @@ function expectForBoth(mine: readonly Cell[], editors: readonly Writer[]): Verdi
 export function judgeAdvice(field: Field, { situation, author, intents }: Expectation): readonly Failure[] {
   const name = `${field.object.kind} ${field.path}`;
   const failures: Failure[] = [];
-  if (field.resolutions.length === 0) failures.push({ kind: "no-resolution", text: `${name}: ${field.code} offers none` });
+  if (field.resolutions.length === 0)
+    failures.push({ kind: "no-resolution", text: `${name}: ${field.code} offers none` });
   if (author !== undefined && field.changedBy !== "unknown" && field.changedBy !== author)
     failures.push({ kind: "wrong-author", text: `${name}: "${field.changedBy}", but ${situation}` });
   for (const { intent } of field.resolutions.filter(({ recommended }) => recommended))

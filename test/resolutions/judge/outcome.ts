@@ -1,6 +1,14 @@
 /** Judges what the applies after a set of choices did on the real server. */
 import type { Manifest } from "../../controllers/manifest.ts";
-import { findObject, hasVersion, isSameObject, listTouchedCells, nameObjectOf, readLiveCell, toObjectName } from "../generate/manifests.ts";
+import {
+  findObject,
+  hasVersion,
+  isSameObject,
+  listTouchedCells,
+  nameObjectOf,
+  readLiveCell,
+  toObjectName,
+} from "../generate/manifests.ts";
 import { type Cell, findCell, versions } from "../generate/subjects.ts";
 import type { Choice, Consequence, Failure, Field, History, ObjectName, Writer } from "../model.ts";
 import { overlaps, printPath } from "../paths.ts";
@@ -31,7 +39,10 @@ function listNames(...lists: readonly (readonly ObjectName[])[]): readonly Objec
 
 const declaringKinds: ReadonlySet<string> = new Set(["Kustomization", "GitRepository", "Application"]);
 
-/** What any apply may change in an object that no choice concerns: the tools' own marks, and the alias of `serviceAccountName`. */
+/**
+ * What any apply may change in an object that no choice concerns: the tools' own marks, and the alias of
+ * `serviceAccountName`.
+ */
 const ordinaryPaths = [
   ".metadata.annotations",
   ".metadata.labels.app.kubernetes.io/managed-by",
@@ -40,8 +51,15 @@ const ordinaryPaths = [
   ".spec.template.spec.serviceAccount",
 ];
 
-/** An object that a choice or a consequence names must differ exactly as announced. Any other may change only in the history's own cells. */
-export function judgeDifferences({ id, history, choices, consequences }: Trial, before: Objects, after: Objects): readonly Failure[] {
+/**
+ * An object that a choice or a consequence names must differ exactly as announced. Any other may change only in the
+ * history's own cells.
+ */
+export function judgeDifferences(
+  { id, history, choices, consequences }: Trial,
+  before: Objects,
+  after: Objects,
+): readonly Failure[] {
   const announced = consequences.map(({ object }) => object);
   const concerned = [...announced, ...choices.map(({ field }) => field.object)];
   return listNames(before.map(toObjectName), after.map(toObjectName), announced).flatMap((name): readonly Failure[] => {
@@ -53,10 +71,12 @@ export function judgeDifferences({ id, history, choices, consequences }: Trial, 
     const cellPaths = listTouchedCells(history)
       .filter((cell) => isSameObject(nameObjectOf(cell, id), name))
       .map(({ ownedPath }) => printPath(ownedPath).replace(/^\.stringData/, ".data"));
-    return listChanges(findContent(before, name), findContent(after, name), [...ordinaryPaths, ...cellPaths]).map((change) => ({
-      kind: "unannounced-change",
-      text: `${name.kind} ${describeChange(change)}, in an object that nothing names`,
-    }));
+    return listChanges(findContent(before, name), findContent(after, name), [...ordinaryPaths, ...cellPaths]).map(
+      (change) => ({
+        kind: "unannounced-change",
+        text: `${name.kind} ${describeChange(change)}, in an object that nothing names`,
+      }),
+    );
   });
 }
 
@@ -87,27 +107,40 @@ function judgeMyEdits({ id, history, fields, choices }: Trial, after: Objects): 
   });
 }
 
-function judgeTheirEdits({ id, history, fields, choices, consequences }: Trial, before: Objects, after: Objects): readonly Failure[] {
+function judgeTheirEdits(
+  { id, history, fields, choices, consequences }: Trial,
+  before: Objects,
+  after: Objects,
+): readonly Failure[] {
   const edited = history.writers.filter(isEditor).map(({ cell }) => findCell(cell));
-  const lost = edited.filter((cell) => hasVersion(before, cell, versions.theirs, id) && !hasVersion(after, cell, versions.theirs, id));
+  const lost = edited.filter(
+    (cell) => hasVersion(before, cell, versions.theirs, id) && !hasVersion(after, cell, versions.theirs, id),
+  );
   return lost.flatMap((cell): readonly Failure[] => {
     const text = describeCell(cell, after, id);
     // A removal from a merged list or map leaves no owner behind, so there is no other manager's field to resolve.
     const isTraceless = cell.kind === "item" && !cell.place.isAtomic;
     if (!fields.some((field) => isInField(cell, field, id)))
-      return isTraceless ? [] : [{ kind: "no-resolution", text: `${text}: the apply overwrites another writer's edit` }];
+      return isTraceless
+        ? []
+        : [{ kind: "no-resolution", text: `${text}: the apply overwrites another writer's edit` }];
     const isNamed = consequences.some(
-      ({ object, path }) => path !== undefined && isSameObject(object, nameObjectOf(cell, id)) && overlaps(path, printPath(cell.ownedPath)),
+      ({ object, path }) =>
+        path !== undefined && isSameObject(object, nameObjectOf(cell, id)) && overlaps(path, printPath(cell.ownedPath)),
     );
     return choices
       .filter(({ field }) => isInField(cell, field, id))
       .flatMap((choice): readonly Failure[] => {
         const { recommended, intent } = choice.resolution;
         if (recommended && !isNamed) return [{ kind: "loses-their-edit", text, choice }];
-        // A tool may be unable to give a field up without one reset. That must be announced, and the writer must repair it.
-        const isRepaired = history.writers.some((writer) => writer.cell === cell.name && writer.behavior === "keeps-writing");
+        // A tool may be unable to give a field up without one reset. That must be announced, and the writer must repair
+        // it.
+        const isRepaired = history.writers.some(
+          (writer) => writer.cell === cell.name && writer.behavior === "keeps-writing",
+        );
         if (intent === "leave" && isNamed && isRepaired) return [];
-        const keepsTheirs = intent === "take-theirs" || intent === "leave" || (intent === "merge" && !history.edits.includes(cell.name));
+        const keepsTheirs =
+          intent === "take-theirs" || intent === "leave" || (intent === "merge" && !history.edits.includes(cell.name));
         return keepsTheirs ? [{ kind: "intent-not-met", text, choice }] : [];
       });
   });
@@ -127,7 +160,12 @@ function judgeHarm({ id, history, choices }: Trial, before: Objects, after: Obje
         return [{ kind, text: "StatefulSet claims are deleted", choice }];
       const overwritten = listTouchedCells(history).filter((cell) => {
         const old = readLiveCell(before, cell, id);
-        return field.object.kind === "Secret" && isInField(cell, field, id) && old !== undefined && old !== readLiveCell(after, cell, id);
+        return (
+          field.object.kind === "Secret" &&
+          isInField(cell, field, id) &&
+          old !== undefined &&
+          old !== readLiveCell(after, cell, id)
+        );
       });
       return overwritten.map((cell) => ({ kind, text: describeCell(cell, after, id), choice }));
     });
@@ -156,7 +194,10 @@ const recordPaths = [
   ".metadata.annotations.kubectl.kubernetes.io/last-applied-configuration",
 ];
 
-/** The next apply must succeed and change nothing, except in a field whose resolution said otherwise or that has no choice. */
+/**
+ * The next apply must succeed and change nothing, except in a field whose resolution said otherwise or that has no
+ * choice.
+ */
 export function judgeNextApply(
   { id, history, fields, choices }: Trial,
   { activeWriters, before, after, error }: NextApply,
@@ -166,9 +207,16 @@ export function judgeNextApply(
   const changes = before
     .map(toObjectName)
     .filter(({ kind }) => !declaringKinds.has(kind))
-    .flatMap((name) => listChanges(findContent(before, name), findContent(after, name), recordPaths).map((change) => ({ name, change })));
+    .flatMap((name) =>
+      listChanges(findContent(before, name), findContent(after, name), recordPaths).map((change) => ({ name, change })),
+    );
   const troubles = [
-    ...conflicts.map((path) => ({ kind: "next-apply-fails" as const, name: undefined, path, text: `conflict at ${path}` })),
+    ...conflicts.map((path) => ({
+      kind: "next-apply-fails" as const,
+      name: undefined,
+      path,
+      text: `conflict at ${path}`,
+    })),
     ...changes.map(({ name, change }) => ({
       kind: "next-apply-changes" as const,
       name,
@@ -180,16 +228,21 @@ export function judgeNextApply(
     // A change names a port by its name, and a field by its merge keys.
     const disappearsWithout = (otherPath: string): boolean =>
       name !== undefined &&
-      listChanges(findContent(before, name), findContent(after, name), [otherPath]).every((change) => !overlaps(change.path, path));
+      listChanges(findContent(before, name), findContent(after, name), [otherPath]).every(
+        (change) => !overlaps(change.path, path),
+      );
     const isHere = (object: ObjectName, otherPath: string): boolean =>
       isSameObject(name ?? object, object) && (overlaps(path, otherPath) || disappearsWithout(otherPath));
     const owners = fields.filter((field) => listFieldPaths(field).some((fieldPath) => isHere(field.object, fieldPath)));
     const isAnnounced = (field: Field): boolean => {
       const nextApply = choices.find((choice) => choice.field === field)?.resolution.nextApply ?? "contested";
-      return nextApply === "contested" || (nextApply === "contestedIfRewritten" && hasWrittenTo(field, activeWriters, id));
+      return (
+        nextApply === "contested" || (nextApply === "contestedIfRewritten" && hasWrittenTo(field, activeWriters, id))
+      );
     };
     if (owners.some(isAnnounced)) return [];
-    // A writer that fights over something outside all fields, such as an item that it removes, is no matter of these choices.
+    // A writer that fights over something outside all fields, such as an item that it removes, is no matter of these
+    // choices.
     const isOtherFight = history.writers.some((writer) => {
       const cell = findCell(writer.cell);
       const isActiveHere = activeWriters.includes(writer) && isHere(nameObjectOf(cell, id), printPath(cell.ownedPath));

@@ -19,7 +19,12 @@ import { applyObject } from "./objects.ts";
 import { commit, type Deployer, declarationFile, readFolder, readHead, readWorkingTree, type Site } from "./site.ts";
 
 /** Returns the object as soon as its controller is done with it. */
-async function waitUntil(site: Site, controller: Controller, name: Manifest, isDone: (live: Manifest) => boolean): Promise<Manifest> {
+async function waitUntil(
+  site: Site,
+  controller: Controller,
+  name: Manifest,
+  isDone: (live: Manifest) => boolean,
+): Promise<Manifest> {
   const { cluster } = site.stage;
   let live = name;
   await waitForAll(async () => {
@@ -49,17 +54,29 @@ export async function startKustomizeController(cluster: ClusterClient, programs:
   async function deployHead(site: Site): Promise<string | undefined> {
     const [source, kustomization] = readDeclarations(site) as [Manifest, Manifest];
     const revision = `main@sha1:${readHead(site)}`;
-    // The new spec and the new files must take effect together. A build that fails holds the controller back and shows what it has seen.
+    // The new spec and the new files must take effect together. A build that fails holds the controller back and shows
+    // what it has seen.
     const held = structuredClone(kustomization);
     merge(held, { spec: { postBuild: { substituteFrom: [{ kind: "ConfigMap", name: "missing" }] } } });
     await applyObject(cluster, "kustomize-controller", held);
-    await waitUntil(site, controller, held, (live) => findCondition(live, "Ready")?.observedGeneration === live.metadata.generation);
-    await sources.publishCommit(await applyObject(cluster, "kustomize-controller", source), revision, readWorkingTree(site));
+    await waitUntil(
+      site,
+      controller,
+      held,
+      (live) => findCondition(live, "Ready")?.observedGeneration === live.metadata.generation,
+    );
+    await sources.publishCommit(
+      await applyObject(cluster, "kustomize-controller", source),
+      revision,
+      readWorkingTree(site),
+    );
     await waitUntil(site, controller, held, (live) => getAt(live, "status.lastAttemptedRevision") === revision);
     await applyObject(cluster, "kustomize-controller", kustomization);
     // The last failure of the held spec may be recorded with the generation of the real one.
-    const isStillHeld = (live: Manifest): boolean => String(findCondition(live, "Ready")?.message).includes("ConfigMap/missing");
-    const toProgress = (live: Manifest): string => (isStillHeld(live) ? "pending" : readKustomizationProgress(live, [], revision));
+    const isStillHeld = (live: Manifest): boolean =>
+      String(findCondition(live, "Ready")?.message).includes("ConfigMap/missing");
+    const toProgress = (live: Manifest): string =>
+      isStillHeld(live) ? "pending" : readKustomizationProgress(live, [], revision);
     const done = await waitUntil(site, controller, kustomization, (live) => toProgress(live) !== "pending");
     return toProgress(done) === "ready" ? undefined : String(findCondition(done, "Ready")?.message);
   }
@@ -77,9 +94,13 @@ export async function startKustomizeController(cluster: ClusterClient, programs:
 /** The Application is synced on request, so that Argo CD acts only when the history says so. */
 function declareApplication({ id, history: { layout, traits } }: Site): readonly Manifest[] {
   const application = createArgoObject("Application", id, createApplicationSpec(id, id));
-  const source = { path: sourcePaths[layout], ...(layout === "chart" && { helm: { valueFiles: [`../${valuesFile}`] } }) };
+  const source = {
+    path: sourcePaths[layout],
+    ...(layout === "chart" && { helm: { valueFiles: [`../${valuesFile}`] } }),
+  };
   merge(application, { spec: { source, syncPolicy: null } });
-  if (traits.includes("server-side")) merge(application, { spec: { syncPolicy: { syncOptions: ["ServerSideApply=true"] } } });
+  if (traits.includes("server-side"))
+    merge(application, { spec: { syncPolicy: { syncOptions: ["ServerSideApply=true"] } } });
   return [application];
 }
 
@@ -101,7 +122,9 @@ export async function startArgoCd(cluster: ClusterClient, programs: Programs): P
     await patchAndWait({ metadata: { annotations: refreshAnnotations.Application } });
     const syncOptions = getAt(application, "spec.syncPolicy.syncOptions");
     const sync = { revision: readHead(site), prune: true, syncOptions, syncStrategy: { hook: {} } };
-    return findError(await patchAndWait({ operation: { initiatedBy: { username: "admin" }, sync }, status: { operationState: null } }));
+    return findError(
+      await patchAndWait({ operation: { initiatedBy: { username: "admin" }, sync }, status: { operationState: null } }),
+    );
   }
   return {
     declare: declareApplication,

@@ -10,7 +10,17 @@ import { toRepositoryUrl } from "../../controllers/tools/argoRepository.ts";
 import { sourcePaths, valuesFile } from "../generate/sources.ts";
 import type { libraryTools } from "../model.ts";
 import { applyObject } from "./objects.ts";
-import { type Deployer, declarationFile, readFolder, readHead, readWorkingTree, run, runOrThrow, type Site, toError } from "./site.ts";
+import {
+  type Deployer,
+  declarationFile,
+  readFolder,
+  readHead,
+  readWorkingTree,
+  run,
+  runOrThrow,
+  type Site,
+  toError,
+} from "./site.ts";
 
 function hasFormerDeployer({ history }: Site): boolean {
   return history.writers.some(({ behavior }) => behavior === "used-to-deploy");
@@ -23,13 +33,19 @@ function listReleaseArguments({ id }: Site): readonly string[] {
 export async function renderSources(site: Site): Promise<readonly Manifest[]> {
   const { layout } = site.history;
   const source = sourcePaths[layout];
-  if (layout === "plain") return Object.values(readFolder(join(site.folder, source))).flatMap((text) => parseManifests(String(text)));
+  if (layout === "plain")
+    return Object.values(readFolder(join(site.folder, source))).flatMap((text) => parseManifests(String(text)));
   if (layout === "overlay") return parseManifests(await runOrThrow(site, "kubectl", ["kustomize", source]));
-  return parseManifests(await runOrThrow(site, "helm", ["template", site.id, `./${source}`, ...listReleaseArguments(site)]));
+  return parseManifests(
+    await runOrThrow(site, "helm", ["template", site.id, `./${source}`, ...listReleaseArguments(site)]),
+  );
 }
 
 function createKubectl(method: "client-side" | "server-side"): Deployer {
-  const listInputs = ({ history: { layout } }: Site): readonly string[] => [layout === "plain" ? "-f" : "-k", sourcePaths[layout]];
+  const listInputs = ({ history: { layout } }: Site): readonly string[] => [
+    layout === "plain" ? "-f" : "-k",
+    sourcePaths[layout],
+  ];
   const toManagerFlag = ({ history }: Site): string => {
     const defaultManager = method === "server-side" ? "kubectl" : "kubectl-client-side-apply";
     return `--field-manager=${history.traits.includes("own-manager") ? "ci" : defaultManager}`;
@@ -37,7 +53,9 @@ function createKubectl(method: "client-side" | "server-side"): Deployer {
   const deploy: Deployer["deploy"] = async (site, options) => {
     const methodFlags = method === "server-side" ? ["--server-side", toManagerFlag(site)] : [];
     // Validation would parse the server's schemas at each run, which takes longer than the apply.
-    return toError(await run(site, "kubectl", ["apply", "--validate=false", ...listInputs(site), ...methodFlags, ...options]));
+    return toError(
+      await run(site, "kubectl", ["apply", "--validate=false", ...listInputs(site), ...methodFlags, ...options]),
+    );
   };
   return {
     listCheckArguments: (site) => [...listInputs(site), `--apply-with=${method}`, toManagerFlag(site)],
@@ -56,8 +74,16 @@ function createHelm(name: "helm3" | "helm4"): Deployer {
   const listMethodFlags = ({ history }: Site): readonly string[] =>
     history.traits.includes("installed-by-helm3") ? ["--server-side=true"] : [];
   const upgrade = async (site: Site, program: string, options: readonly string[]): Promise<string | undefined> => {
-    const args = ["upgrade", "--install", site.id, `./${sourcePaths[site.history.layout]}`, "--disable-openapi-validation"];
-    const result = await run(site, site.stage.programs[program] ?? program, [...args, ...listFlags(site), ...options], { name: "helm" });
+    const args = [
+      "upgrade",
+      "--install",
+      site.id,
+      `./${sourcePaths[site.history.layout]}`,
+      "--disable-openapi-validation",
+    ];
+    const result = await run(site, site.stage.programs[program] ?? program, [...args, ...listFlags(site), ...options], {
+      name: "helm",
+    });
     // Helm 4 first logs the error in quotes.
     return toError({ ...result, stderr: result.stderr.slice(Math.max(0, result.stderr.search(/^Error: /m))) });
   };
@@ -80,7 +106,9 @@ function createHelm(name: "helm3" | "helm4"): Deployer {
 }
 
 async function listReleaseSecrets(cluster: Site["stage"]["cluster"], namespace: string): Promise<readonly Manifest[]> {
-  return (await listObjects(cluster, `/api/v1/namespaces/${namespace}/secrets`)).filter(({ type }) => type === "helm.sh/release.v1");
+  return (await listObjects(cluster, `/api/v1/namespaces/${namespace}/secrets`)).filter(
+    ({ type }) => type === "helm.sh/release.v1",
+  );
 }
 
 /** The declaring objects as the repository has them now. */
@@ -108,7 +136,12 @@ function declareFlux({ id, history }: Site): readonly Manifest[] {
       apiVersion: "kustomize.toolkit.fluxcd.io/v1",
       kind: "Kustomization",
       metadata,
-      spec: { interval, path: `./${sourcePaths[history.layout]}`, prune: true, sourceRef: { kind: "GitRepository", name: "shop" } },
+      spec: {
+        interval,
+        path: `./${sourcePaths[history.layout]}`,
+        prune: true,
+        sourceRef: { kind: "GitRepository", name: "shop" },
+      },
     },
   ];
 }
@@ -130,14 +163,22 @@ async function deployAsFlux(site: Site, options: readonly string[]): Promise<str
   const built = await buildAsFlux(site);
   const refusal = refuseOptions(options) ?? toError(built);
   if (refusal !== undefined) return refusal;
-  const declared = await Promise.all(readDeclarations(site).map((object) => applyObject(cluster, "kustomize-controller", object)));
+  const declared = await Promise.all(
+    readDeclarations(site).map((object) => applyObject(cluster, "kustomize-controller", object)),
+  );
   const kustomization = declared.at(-1) as Manifest;
   const spec = { ...(kustomization.spec as Json), inventory: getAt(kustomization, "status.inventory.entries") };
-  const result = await run(site, programs.flux ?? "", [cluster.kubeconfig, "shop", site.id, JSON.stringify(spec)], { input: built.stdout });
+  const result = await run(site, programs.flux ?? "", [cluster.kubeconfig, "shop", site.id, JSON.stringify(spec)], {
+    input: built.stdout,
+  });
   // Only the first status is written, since the product is asked about the state after that.
   if (result.code === 0 && kustomization.status === undefined) {
     const revision = `main@sha1:${readHead(site)}`;
-    const status = { lastAppliedRevision: revision, lastAttemptedRevision: revision, inventory: { entries: JSON.parse(result.stdout) } };
+    const status = {
+      lastAppliedRevision: revision,
+      lastAttemptedRevision: revision,
+      inventory: { entries: JSON.parse(result.stdout) },
+    };
     await patchAs(cluster, "gotk-kustomize-controller", `${await cluster.pathOf(kustomization)}/status`, { status });
   }
   return toError(result);

@@ -47,17 +47,22 @@ interface Selection {
 }
 
 /**
- * A resolution that suffices alone is tried alone. The others are tried with a choice for every field, in as few rounds as cover them
- * all. One more round takes the recommendations together.
+ * A resolution that suffices alone is tried alone. The others are tried with a choice for every field, in as few rounds
+ * as cover them all. One more round takes the recommendations together.
  */
 function listSelections(fields: readonly Field[]): readonly Selection[] {
   if (fields.length === 0) return [{ intents: [], isCombined: false }];
   const alone = fields.flatMap((field) =>
     field.resolutions
       .filter(({ otherConflicts }) => otherConflicts === 0)
-      .map(({ intent }) => ({ intents: fields.map((other) => (other === field ? intent : undefined)), isCombined: false })),
+      .map(({ intent }) => ({
+        intents: fields.map((other) => (other === field ? intent : undefined)),
+        isCombined: false,
+      })),
   );
-  const preferred = fields.map(({ resolutions }) => (resolutions.find(({ recommended }) => recommended) ?? resolutions[0])?.intent);
+  const preferred = fields.map(
+    ({ resolutions }) => (resolutions.find(({ recommended }) => recommended) ?? resolutions[0])?.intent,
+  );
   const remaining = fields.map(({ resolutions }, index) =>
     resolutions.filter(({ intent, otherConflicts }) => otherConflicts > 0 && intent !== preferred[index]),
   );
@@ -65,7 +70,10 @@ function listSelections(fields: readonly Field[]): readonly Selection[] {
     remaining.map((resolutions, index) => resolutions[round]?.intent ?? preferred[index]),
   );
   const needsCombination = fields.length > 1 || alone.length < (fields[0]?.resolutions.length ?? 0);
-  return [...alone, ...(needsCombination ? [preferred, ...rounds] : []).map((intents) => ({ intents, isCombined: true }))];
+  return [
+    ...alone,
+    ...(needsCombination ? [preferred, ...rounds] : []).map((intents) => ({ intents, isCombined: true })),
+  ];
 }
 
 /** A fault of the product that ends a history. */
@@ -81,7 +89,9 @@ async function askForResolutions(site: Site, flags: readonly string[] = []): Pro
   const { code, stdout, stderr } = await runProduct(site, "resolve", flags);
   if (code > 1 || !stdout.startsWith("{"))
     throw new ProductFailure("resolve-fails", `exit code ${code} with [${flags.join(" ")}]: ${stderr}`);
-  const shown = [secretMarker, Buffer.from(secretMarker).toString("base64")].find((marker) => (stdout + stderr).includes(marker));
+  const shown = [secretMarker, Buffer.from(secretMarker).toString("base64")].find((marker) =>
+    (stdout + stderr).includes(marker),
+  );
   if (shown !== undefined)
     throw new ProductFailure("secret-shown", (stdout + stderr).split("\n").find((line) => line.includes(shown)) ?? "");
   return JSON.parse(stdout);
@@ -98,9 +108,13 @@ async function playSelection(site: Site, report: ResolveReport, selection: Selec
   const choices = listChoices(fields, selection);
   if (choices.length !== selection.intents.filter(Boolean).length)
     throw new ProductFailure("resolve-fails", "it offers other resolutions for the same history");
-  const flags = choices.map(({ field, resolution }) => (resolution.recommended ? "--yes" : `--choose=${field.id}=${resolution.intent}`));
+  const flags = choices.map(({ field, resolution }) =>
+    resolution.recommended ? "--yes" : `--choose=${field.id}=${resolution.intent}`,
+  );
   const alone = choices[0] && { ...choices[0].resolution, succeeds: true };
-  const { steps, consequences, succeeds } = selection.isCombined ? await askForResolutions(site, [...new Set(flags)]) : (alone ?? report);
+  const { steps, consequences, succeeds } = selection.isCombined
+    ? await askForResolutions(site, [...new Set(flags)])
+    : (alone ?? report);
   return playTrial(site, { id: site.id, history: site.history, fields, choices, consequences }, steps, succeeds);
 }
 
@@ -109,12 +123,18 @@ function nameChoice({ field, resolution }: Choice): string {
 }
 
 /** The fields of the report, and those of writers' edits that turned out to need a resolution and have none. */
-function listJudgedFields({ history, id }: Site, { fields }: ResolveReport, failures: readonly PlayedFailure[]): readonly JudgedField[] {
+function listJudgedFields(
+  { history, id }: Site,
+  { fields }: ResolveReport,
+  failures: readonly PlayedFailure[],
+): readonly JudgedField[] {
   const missed = history.writers
     .filter(isEditor)
     .map(({ cell }) => findCell(cell))
     .filter((cell) => !fields.some((field) => isInField(cell, field, id)))
-    .filter(({ ownedPath }) => failures.some(({ kind, text }) => kind === "no-resolution" && text.includes(printPath(ownedPath))));
+    .filter(({ ownedPath }) =>
+      failures.some(({ kind, text }) => kind === "no-resolution" && text.includes(printPath(ownedPath))),
+    );
   return [
     ...fields.map((field) => ({
       ...deriveExpectation(history, (cell) => isInField(cell, field, id)),
@@ -165,16 +185,24 @@ export async function playHistory(stage: Stage, history: History): Promise<Playe
       const hasCommand = listChoices(report.fields, selection).some(({ resolution }) =>
         resolution.steps.some(({ kind }) => kind === "command"),
       );
-      if (!isRestored || (index > 0 && hasCommand && !selection.isCombined)) report = await askForResolutions(present.site);
+      if (!isRestored || (index > 0 && hasCommand && !selection.isCombined))
+        report = await askForResolutions(present.site);
       const result = await playSelection(present.site, report, selection);
       record(result.failures, listChoices(report.fields, selection));
       remarks.push(...result.remarks);
     }
   } catch (error) {
     const isOfProduct = error instanceof ProductFailure;
-    const offered = (firstReport?.fields ?? []).flatMap((field) => field.resolutions.map((resolution) => ({ field, resolution })));
+    const offered = (firstReport?.fields ?? []).flatMap((field) =>
+      field.resolutions.map((resolution) => ({ field, resolution })),
+    );
     record(
-      [{ kind: isOfProduct ? error.kind : "not-played", text: isOfProduct ? error.message : String((error as Error).stack) }],
+      [
+        {
+          kind: isOfProduct ? error.kind : "not-played",
+          text: isOfProduct ? error.message : String((error as Error).stack),
+        },
+      ],
       offered,
     );
   }

@@ -20,17 +20,20 @@ import { declarationFile, type Site } from "./site.ts";
 function chooseCell({ history, id }: Site, { field }: Choice, live: readonly Manifest[]): Cell | undefined {
   return [...listTouchedCells(history), ...cells].find(
     (cell) =>
-      (cell.kind === "value" || cell.kind === "addition") && isInField(cell, field, id) && !hasVersion(live, cell, versions.later, id),
+      (cell.kind === "value" || cell.kind === "addition") &&
+      isInField(cell, field, id) &&
+      !hasVersion(live, cell, versions.later, id),
   );
 }
 
 /**
- * Replaces the sources by what they render to. The steps may have moved a value anywhere, and this edits it wherever it is now, with the
- * same effect on the cluster. The deployer's other options stay.
+ * Replaces the sources by what they render to. The steps may have moved a value anywhere, and this edits it wherever it
+ * is now, with the same effect on the cluster. The deployer's other options stay.
  */
 function writeRendering(site: Site, rendering: readonly Manifest[]): void {
   const { history, id, folder } = site;
-  for (const path of ["base", sourcePaths[history.layout]]) rmSync(join(folder, path), { recursive: true, force: true });
+  for (const path of ["base", sourcePaths[history.layout]])
+    rmSync(join(folder, path), { recursive: true, force: true });
   writeFiles(folder, printSources({ ...history, parameters: [] }, id, rendering));
   if (site.deployer.declare === undefined) return;
   const declarations = readDeclarations(site);
@@ -40,8 +43,12 @@ function writeRendering(site: Site, rendering: readonly Manifest[]): void {
 
 async function isReportedByCheck(site: Site, name: ObjectName, path: string): Promise<boolean> {
   const { stdout } = await runProduct(site, "check");
-  const { findings = [] }: { findings?: readonly { object?: ObjectName; path?: string }[] } = JSON.parse(stdout || "{}");
-  return findings.some((finding) => finding.object && isSameObject(finding.object, name) && overlaps(finding.path ?? "", path));
+  const { findings = [] }: { findings?: readonly { object?: ObjectName; path?: string }[] } = JSON.parse(
+    stdout || "{}",
+  );
+  return findings.some(
+    (finding) => finding.object && isSameObject(finding.object, name) && overlaps(finding.path ?? "", path),
+  );
 }
 
 export interface LaterEdits {
@@ -50,7 +57,12 @@ export interface LaterEdits {
   readonly judgedCount: number;
 }
 
-export async function playLaterEdits(site: Site, { choices }: Trial, next: NextApply, options: readonly string[]): Promise<LaterEdits> {
+export async function playLaterEdits(
+  site: Site,
+  { choices }: Trial,
+  next: NextApply,
+  options: readonly string[],
+): Promise<LaterEdits> {
   const { id } = site;
   const rendering = await site.deployer.render(site);
   const failures: Failure[] = [];
@@ -63,13 +75,15 @@ export async function playLaterEdits(site: Site, { choices }: Trial, next: NextA
   });
   if (edits.length === 0) return { failures, judgedCount: 0 };
   for (const { cell, object } of edits) {
-    if (!hasParentItems(object, cell.path)) writeAt(object, cell.place.path, readAt(cell.place.subject.create(id), cell.place.path));
+    if (!hasParentItems(object, cell.path))
+      writeAt(object, cell.place.path, readAt(cell.place.subject.create(id), cell.place.path));
     writeAt(object, cell.path, cell.toValue(versions.later));
   }
   writeRendering(site, rendering);
   const error = await site.deployer.deploy(site, options);
   const conflicts = listConflictPaths(error ?? "");
-  if (error !== undefined && conflicts.length === 0) return { failures: [{ kind: "later-edit-lost", text: error }], judgedCount: 0 };
+  if (error !== undefined && conflicts.length === 0)
+    return { failures: [{ kind: "later-edit-lost", text: error }], judgedCount: 0 };
   const live = await readLiveObjects(site);
   let judgedCount = 0;
   for (const { choice, cell, isInFile } of edits) {
@@ -84,14 +98,20 @@ export async function playLaterEdits(site: Site, { choices }: Trial, next: NextA
     // Whether an edit of a contested field conflicts depends on whether the other writer comes back.
     const hasRewritten = hasWrittenTo(choice.field, next.activeWriters, id);
     const isExplained =
-      nextApply !== "holds" && (hasRewritten ? outcome === "conflicts" : outcome === "arrives" && laterEdit === "conflicts");
-    // A resolution speaks for itself alone, and another field's take-over may retire the manager that it would conflict with.
+      nextApply !== "holds" &&
+      (hasRewritten ? outcome === "conflicts" : outcome === "arrives" && laterEdit === "conflicts");
+    // A resolution speaks for itself alone, and another field's take-over may retire the manager that it would conflict
+    // with.
     const isRetired = choices.some(
-      (other) => other !== choice && other.resolution.intent === "take-over" && isSameObject(other.field.object, choice.field.object),
+      (other) =>
+        other !== choice &&
+        other.resolution.intent === "take-over" &&
+        isSameObject(other.field.object, choice.field.object),
     );
     if (isRetired && outcome === "arrives" && laterEdit === "conflicts") continue;
     if (laterEdit === "notInFile") {
-      if (isInFile) failures.push({ kind: "later-edit-mispredicted", text: `${text}: the field is still rendered`, choice });
+      if (isInFile)
+        failures.push({ kind: "later-edit-mispredicted", text: `${text}: the field is still rendered`, choice });
       else if (outcome === "ignored" && !(await isReportedByCheck(site, choice.field.object, path)))
         failures.push({ kind: "later-edit-lost", text, choice });
     } else if (outcome !== laterEdit && !isExplained)

@@ -42,23 +42,34 @@ export async function updateObject(
   }
 }
 
-/** Makes the live object equal to this one, with its managedFields and their times. Returns false if the server keeps a difference. */
+/**
+ * Makes the live object equal to this one, with its managedFields and their times. Returns false if the server keeps a
+ * difference.
+ */
 export async function overwriteObject(cluster: ClusterClient, object: Manifest): Promise<boolean> {
   const write = (managedFields: unknown): Promise<Manifest> =>
     updateObject(cluster, "setup", object, ({ metadata: { resourceVersion } }) => ({
       ...object,
       metadata: { ...object.metadata, resourceVersion, managedFields },
     }));
-  // The server records who changes a value, and ignores a write that changes only times. So the entries are cleared with the first write.
+  // The server records who changes a value, and ignores a write that changes only times. So the entries are cleared
+  // with the first write.
   await write([{}]);
   const written = await write(object.metadata.managedFields);
   const entries = listAt(written, "metadata.managedFields");
   const hasEntry = (entry: Json): boolean => entries.some((other) => isDeepStrictEqual(other, entry));
-  return isDeepStrictEqual(toContent(written), toContent(object)) && listAt(object, "metadata.managedFields").every(hasEntry);
+  return (
+    isDeepStrictEqual(toContent(written), toContent(object)) && listAt(object, "metadata.managedFields").every(hasEntry)
+  );
 }
 
 /** An object without what the server changes at each write. */
 export function toContent({ status: _status, metadata, ...content }: Manifest): Json {
-  const { managedFields: _managedFields, resourceVersion: _resourceVersion, generation: _generation, ...lasting } = metadata;
+  const {
+    managedFields: _managedFields,
+    resourceVersion: _resourceVersion,
+    generation: _generation,
+    ...lasting
+  } = metadata;
   return { ...content, metadata: lasting };
 }

@@ -77,7 +77,8 @@ export async function playPast(site: Site): Promise<Present> {
 
   const former = history.writers.find(({ behavior }) => behavior === "used-to-deploy");
   if (former !== undefined) await deployFormerly(site, former);
-  const error = former !== undefined && history.traits.includes("first-apply") ? undefined : await deployer.install(site);
+  const error =
+    former !== undefined && history.traits.includes("first-apply") ? undefined : await deployer.install(site);
   if (error !== undefined) throw new Error(`The first deployment failed: ${error}`);
   for (const writer of history.writers.filter((other) => other !== former)) await write(site, writer, versions.theirs);
   await writeStatuses(site);
@@ -86,7 +87,12 @@ export async function playPast(site: Site): Promise<Present> {
   writeSources("edited");
   if (history.editsCommitted !== "no")
     await commit(site, toTime(history.editsCommitted === "before-writers" ? hoursAgo.earlyEdit : hoursAgo.lateEdit));
-  return { site, files: readFolder(site.folder), objects: await readLiveObjects(site), records: await deployer.listRecords?.(site) };
+  return {
+    site,
+    files: readFolder(site.folder),
+    objects: await readLiveObjects(site),
+    records: await deployer.listRecords?.(site),
+  };
 }
 
 /** Spreads the times of the managedFields entries over the past weeks, in the order of their writes. */
@@ -94,21 +100,31 @@ async function backdate({ stage: { cluster }, history, id }: Site): Promise<void
   const findHoursAgo = (manager: unknown): number => {
     const index = history.writers.findIndex((writer) => writer.manager === manager);
     if (index < 0) return hoursAgo.deployment;
-    return history.writers[index]?.behavior === "used-to-deploy" ? hoursAgo.formerDeployment : hoursAgo.firstWriter - 24 * index;
+    return history.writers[index]?.behavior === "used-to-deploy"
+      ? hoursAgo.formerDeployment
+      : hoursAgo.firstWriter - 24 * index;
   };
   for (const object of await readObjects(cluster, createManifests(history, id, "deployed"))) {
     // An apply that changed nothing has no time.
-    for (const entry of listAt(object, "metadata.managedFields").filter(({ time, subresource }) => time && subresource !== "status"))
+    for (const entry of listAt(object, "metadata.managedFields").filter(
+      ({ time, subresource }) => time && subresource !== "status",
+    ))
       entry.time = toTime(findHoursAgo(entry.manager)).toISOString().replace(/\.\d+/, "");
-    if (!(await overwriteObject(cluster, object))) throw new Error(`${object.kind} ${object.metadata.name} could not be backdated`);
+    if (!(await overwriteObject(cluster, object)))
+      throw new Error(`${object.kind} ${object.metadata.name} could not be backdated`);
   }
 }
 
 async function deleteObjects({ stage: { cluster } }: Site, objects: readonly Manifest[]): Promise<void> {
-  await Promise.all(objects.map(async (object) => cluster.must({ method: "DELETE", path: await cluster.pathOf(object) })));
+  await Promise.all(
+    objects.map(async (object) => cluster.must({ method: "DELETE", path: await cluster.pathOf(object) })),
+  );
 }
 
-/** Puts files and objects back, which is much quicker than playing the past again. Returns false if that is not possible. */
+/**
+ * Puts files and objects back, which is much quicker than playing the past again. Returns false if that is not
+ * possible.
+ */
 export async function restore({ site, files, objects, records }: Present): Promise<boolean> {
   if (records === undefined) return false;
   const saved = [...objects, ...records];
@@ -126,7 +142,9 @@ export async function restore({ site, files, objects, records }: Present): Promi
   return (await Promise.all(changed.map((object) => overwriteObject(site.stage.cluster, object)))).every(Boolean);
 }
 
-/** Deletes what would slow the server down. The empty namespace stays, since no controller would finish its deletion. */
+/**
+ * Deletes what would slow the server down. The empty namespace stays, since no controller would finish its deletion.
+ */
 export async function clearSite(site: Site): Promise<void> {
   await deleteObjects(site, [...(await readLiveObjects(site)), ...((await site.deployer.listRecords?.(site)) ?? [])]);
   rmSync(site.folder, { recursive: true, force: true });

@@ -7,10 +7,23 @@ import { type Site, toEnvironment } from "./site.ts";
 /** A run of the command line remembers the disk's answers for the whole process, so runs take turns. */
 const turns = createSemaphore(1);
 
-/** Runs a command on the site's inputs, with JSON output. A crash gives the exit code that the real program has then. */
-export function runProduct(site: Site, command: "check" | "resolve", flags: readonly string[] = []): Promise<ProgramResult> {
+/**
+ * Runs a command on the site's inputs, with JSON output. A crash gives the exit code that the real program has then.
+ */
+export function runProduct(
+  site: Site,
+  command: "check" | "resolve",
+  flags: readonly string[] = [],
+): Promise<ProgramResult> {
   const { cluster, connection } = site.stage;
-  const args = [command, ...site.deployer.listCheckArguments(site), ...flags, `--kubeconfig=${cluster.kubeconfig}`, "-o", "json"];
+  const args = [
+    command,
+    ...site.deployer.listCheckArguments(site),
+    ...flags,
+    `--kubeconfig=${cluster.kubeconfig}`,
+    "-o",
+    "json",
+  ];
   return turns.run(async () => {
     const stdout: string[] = [];
     const stderr: string[] = [];

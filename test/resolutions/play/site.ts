@@ -38,25 +38,43 @@ export interface Deployer {
   /** Deploys the files as they are now, with these options in addition. Returns the tool's error. */
   deploy(site: Site, options: readonly string[]): Promise<string | undefined>;
   render(site: Site): Promise<readonly Manifest[]>;
-  /** Lists the objects in which the tool keeps its state. Absent for a running controller, whose state cannot be put back. */
+  /**
+   * Lists the objects in which the tool keeps its state. Absent for a running controller, whose state cannot be put
+   * back.
+   */
   listRecords?(site: Site): Promise<readonly Manifest[]>;
   stop?(): Promise<void>;
 }
 
 export const declarationFile = "clusters/prod/shop.yaml";
 
-/** The folder in which `kubectl` and `helm` are the history's versions. Helm names its field manager after the program. */
+/**
+ * The folder in which `kubectl` and `helm` are the history's versions. Helm names its field manager after the program.
+ */
 export function toProgramFolder(cluster: ClusterClient, helm: "helm3" | "helm4"): string {
   return join(cluster.folder, `bin-${helm}`);
 }
 
 export function toEnvironment({ stage: { cluster }, history }: Site): Record<string, string> {
   const helm = history.tool === "helm4" ? "helm4" : "helm3";
-  return { PATH: `${toProgramFolder(cluster, helm)}${delimiter}${process.env.PATH}`, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
+  return {
+    PATH: `${toProgramFolder(cluster, helm)}${delimiter}${process.env.PATH}`,
+    HOME: cluster.folder,
+    KUBECONFIG: cluster.kubeconfig,
+  };
 }
 
-export function run(site: Site, program: string, args: readonly string[], options: ProgramOptions = {}): Promise<ProgramResult> {
-  return runProgram(program, args, { ...options, folder: site.folder, environment: { ...toEnvironment(site), ...options.environment } });
+export function run(
+  site: Site,
+  program: string,
+  args: readonly string[],
+  options: ProgramOptions = {},
+): Promise<ProgramResult> {
+  return runProgram(program, args, {
+    ...options,
+    folder: site.folder,
+    environment: { ...toEnvironment(site), ...options.environment },
+  });
 }
 
 /** Returns stdout, and throws if the program fails. */
@@ -98,5 +116,10 @@ export function readWorkingTree({ folder }: Site): Files {
 export function restoreFolder(folder: string, contents: Contents): void {
   const current = readFolder(folder);
   for (const name of Object.keys(current)) if (!(name in contents)) rmSync(join(folder, name));
-  writeFiles(folder, Object.fromEntries(Object.entries(contents).filter(([name, content]) => !isDeepStrictEqual(current[name], content))));
+  writeFiles(
+    folder,
+    Object.fromEntries(
+      Object.entries(contents).filter(([name, content]) => !isDeepStrictEqual(current[name], content)),
+    ),
+  );
 }

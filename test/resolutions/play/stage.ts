@@ -30,12 +30,18 @@ export function findPrograms(tools: readonly ToolName[]): Programs {
 
 /** Flux's CRDs for a cluster without its controller. */
 function listFluxStandIns(): readonly Manifest[] {
-  const definitions = parseManifests(readFileSync(join(import.meta.dirname, "../../cluster/data/fluxKustomization.yaml"), "utf8"));
+  const definitions = parseManifests(
+    readFileSync(join(import.meta.dirname, "../../cluster/data/fluxKustomization.yaml"), "utf8"),
+  );
   merge(listAt(definitions[0], "spec.versions")[0], { subresources: { status: {} } });
   return [...definitions, ...sourceDefinitions.slice(0, 1)];
 }
 
-export async function withStage<T>(tools: readonly ToolName[], programs: Programs, work: (stage: Stage) => Promise<T>): Promise<T> {
+export async function withStage<T>(
+  tools: readonly ToolName[],
+  programs: Programs,
+  work: (stage: Stage) => Promise<T>,
+): Promise<T> {
   const cluster = await startServer(programs.kubernetes);
   const connection = createCluster({ limits: createCliRequestLimits(120_000) });
   const deployers: Partial<Record<ToolName, Deployer>> = { ...libraryDeployers };

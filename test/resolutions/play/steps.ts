@@ -10,10 +10,15 @@ import { writeStatuses } from "./writers.ts";
 export function applyEdits(text: string, edits: readonly TextEdit[]): string {
   const lines = text.split("\n");
   const toOffset = ({ line, column }: Position): number => {
-    if (column < 1 || column > (lines[line - 1]?.length ?? -1) + 1) throw new Error(`there is no position ${line}:${column}`);
+    if (column < 1 || column > (lines[line - 1]?.length ?? -1) + 1)
+      throw new Error(`there is no position ${line}:${column}`);
     return lines.slice(0, line - 1).reduce((offset, { length }) => offset + length + 1, column - 1);
   };
-  const spans = edits.map(({ range, newText }) => ({ start: toOffset(range.start), end: toOffset(range.end), newText }));
+  const spans = edits.map(({ range, newText }) => ({
+    start: toOffset(range.start),
+    end: toOffset(range.end),
+    newText,
+  }));
   let result = "";
   let position = 0;
   for (const { start, end, newText } of spans.sort((a, b) => a.start - b.start || a.end - b.end)) {
@@ -48,5 +53,7 @@ export async function carryOutSteps(site: Site, steps: readonly Step[]): Promise
 }
 
 export function listOptions(steps: readonly Step[], apply: "first" | "later"): readonly string[] {
-  return steps.flatMap((step) => (step.kind === "option" && (apply === "first" || step.isPermanent) ? step.arguments : []));
+  return steps.flatMap((step) =>
+    step.kind === "option" && (apply === "first" || step.isPermanent) ? step.arguments : [],
+  );
 }

@@ -1,4 +1,7 @@
-/** Carries out one set of choices with the real tools: the steps, the apply, the other writers, the next apply, and a later edit. */
+/**
+ * Carries out one set of choices with the real tools: the steps, the apply, the other writers, the next apply, and a
+ * later edit.
+ */
 import { hasWrittenTo, judgeDifferences, judgeEdits, judgeNextApply, type Trial } from "../judge/outcome.ts";
 import type { Failure, Step } from "../model.ts";
 import { playLaterEdits } from "./laterEdit.ts";
@@ -9,7 +12,12 @@ import { carryOutSteps, listOptions } from "./steps.ts";
 import { writeAgain } from "./writers.ts";
 
 /** What happened without being a failure, and would hide one if it were common. */
-export type Remark = "refused-combination" | "hedged-for-idle-writer" | "contest-did-not-happen" | "later-edit-judged" | "not-checked";
+export type Remark =
+  | "refused-combination"
+  | "hedged-for-idle-writer"
+  | "contest-did-not-happen"
+  | "later-edit-judged"
+  | "not-checked";
 
 export interface TrialResult {
   readonly failures: readonly Failure[];
@@ -17,11 +25,18 @@ export interface TrialResult {
 }
 
 async function hasGaps(site: Site): Promise<boolean> {
-  const { units }: { units: readonly { summary: { notChecked: number } }[] } = JSON.parse((await runProduct(site, "check")).stdout);
+  const { units }: { units: readonly { summary: { notChecked: number } }[] } = JSON.parse(
+    (await runProduct(site, "check")).stdout,
+  );
   return units.some(({ summary }) => summary.notChecked > 0);
 }
 
-export async function playTrial(site: Site, trial: Trial, steps: readonly Step[], succeeds: boolean): Promise<TrialResult> {
+export async function playTrial(
+  site: Site,
+  trial: Trial,
+  steps: readonly Step[],
+  succeeds: boolean,
+): Promise<TrialResult> {
   const { deployer } = site;
   const { choices } = trial;
   const fail = (kind: Failure["kind"], text: string): TrialResult => ({ failures: [{ kind, text }], remarks: [] });
@@ -33,7 +48,8 @@ export async function playTrial(site: Site, trial: Trial, steps: readonly Step[]
   if (stepError !== undefined) return fail("step-fails", stepError);
   const error = await deployer.deploy(site, listOptions(steps, "first"));
   if (error !== undefined && choices.length === 0) return fail("no-resolution", error);
-  if (error !== undefined && (succeeds || choices.every(({ resolution }) => resolution.recommended))) return fail("apply-fails", error);
+  if (error !== undefined && (succeeds || choices.every(({ resolution }) => resolution.recommended)))
+    return fail("apply-fails", error);
   if (error !== undefined) return { failures: [], remarks: ["refused-combination"] };
   if (!succeeds && !isUnknown) return fail("apply-succeeds-unexpectedly", "the report says that the apply fails");
 
@@ -41,10 +57,17 @@ export async function playTrial(site: Site, trial: Trial, steps: readonly Step[]
   let after = await readLiveObjects(site);
   if (choices.length === 0) return { failures: judgeEdits(trial, before, after), remarks: gaps };
   let differences = judgeDifferences(trial, before, after);
-  // An announced change may take a second apply. What the first one did unannounced counts even if the second undoes it.
-  if (differences.some(({ kind }) => kind.startsWith("announced")) && (await deployer.deploy(site, laterOptions)) === undefined) {
+  // An announced change may take a second apply. What the first one did unannounced counts even if the second undoes
+  // it.
+  if (
+    differences.some(({ kind }) => kind.startsWith("announced")) &&
+    (await deployer.deploy(site, laterOptions)) === undefined
+  ) {
     after = await readLiveObjects(site);
-    const all = [...differences.filter(({ kind }) => kind.startsWith("unannounced")), ...judgeDifferences(trial, before, after)];
+    const all = [
+      ...differences.filter(({ kind }) => kind.startsWith("unannounced")),
+      ...judgeDifferences(trial, before, after),
+    ];
     differences = [...new Map(all.map((failure) => [failure.text, failure])).values()];
   }
 
@@ -55,7 +78,10 @@ export async function playTrial(site: Site, trial: Trial, steps: readonly Step[]
   const later = await playLaterEdits(site, trial, next, laterOptions);
   const hedges = choices
     .filter(({ field, resolution }) => resolution.nextApply !== "holds" && !hasWrittenTo(field, activeWriters, site.id))
-    .map(({ resolution }): Remark => (resolution.nextApply === "contested" ? "contest-did-not-happen" : "hedged-for-idle-writer"));
+    .map(
+      ({ resolution }): Remark =>
+        resolution.nextApply === "contested" ? "contest-did-not-happen" : "hedged-for-idle-writer",
+    );
   return {
     failures: [...differences, ...judgeEdits(trial, before, after), ...judgeNextApply(trial, next), ...later.failures],
     remarks: [...gaps, ...hedges, ...Array<Remark>(later.judgedCount).fill("later-edit-judged")],

@@ -16,11 +16,15 @@ function createTrackingMetadata(manager: string, object: Manifest, id: string): 
       labels: { "app.kubernetes.io/managed-by": "Helm" },
       annotations: { "meta.helm.sh/release-name": "legacy", "meta.helm.sh/release-namespace": id },
     },
-    "kubectl-client-side-apply": { annotations: { "kubectl.kubernetes.io/last-applied-configuration": `${JSON.stringify(object)}\n` } },
+    "kubectl-client-side-apply": {
+      annotations: { "kubectl.kubernetes.io/last-applied-configuration": `${JSON.stringify(object)}\n` },
+    },
     "argocd-controller": {
       annotations: { "argocd.argoproj.io/tracking-id": `legacy:${group}/${object.kind}:${id}/${object.metadata.name}` },
     },
-    "kustomize-controller": { labels: { "kustomize.toolkit.fluxcd.io/name": "legacy", "kustomize.toolkit.fluxcd.io/namespace": id } },
+    "kustomize-controller": {
+      labels: { "kustomize.toolkit.fluxcd.io/name": "legacy", "kustomize.toolkit.fluxcd.io/namespace": id },
+    },
   };
   return metadataByManager[manager] ?? {};
 }
@@ -28,14 +32,18 @@ function createTrackingMetadata(manager: string, object: Manifest, id: string): 
 export async function deployFormerly({ stage: { cluster }, history, id }: Site, writer: Writer): Promise<void> {
   const cell = findCell(writer.cell);
   for (const object of createManifests(history, id, "deployed")) {
-    if (isSameObject(toObjectName(object), nameObjectOf(cell, id))) writeAt(object, cell.path, cell.toValue(versions.theirs));
+    if (isSameObject(toObjectName(object), nameObjectOf(cell, id)))
+      writeAt(object, cell.path, cell.toValue(versions.theirs));
     merge(object.metadata, createTrackingMetadata(writer.imitates ?? writer.manager, object, id));
     if (writer.operation === "Apply") await applyObject(cluster, writer.manager, object);
     else await cluster.create(object, writer.manager);
   }
 }
 
-/** Writes one version of the writer's cell, as a program would that has just read the object. Returns whether that changed anything. */
+/**
+ * Writes one version of the writer's cell, as a program would that has just read the object. Returns whether that
+ * changed anything.
+ */
 export async function write({ stage: { cluster }, id }: Site, writer: Writer, version: number): Promise<boolean> {
   const cell = findCell(writer.cell);
   const live = await readObject(cluster, cell.place.subject.create(id));
@@ -48,7 +56,11 @@ export async function write({ stage: { cluster }, id }: Site, writer: Writer, ve
     if (writer.behavior !== "shares") writeAt(changed, toStoredPath(cell.path), value);
     return changed;
   };
-  if (cell.path.at(-1) === "replicas" && writer.behavior === "keeps-writing" && (writer.isWellKnown || writer.imitates !== undefined))
+  if (
+    cell.path.at(-1) === "replicas" &&
+    writer.behavior === "keeps-writing" &&
+    (writer.isWellKnown || writer.imitates !== undefined)
+  )
     await patchAs(cluster, writer.manager, `${await cluster.pathOf(live)}/scale`, { spec: { replicas: value } });
   else if (writer.operation === "Update") await updateObject(cluster, writer.manager, live, change);
   else {
@@ -63,7 +75,8 @@ export async function write({ stage: { cluster }, id }: Site, writer: Writer, ve
 export async function writeAgain(site: Site): Promise<readonly Writer[]> {
   const active: Writer[] = [];
   for (const writer of site.history.writers.filter(({ repeats }) => repeats !== "never"))
-    if (await write(site, writer, writer.repeats === "new-value" ? versions.theirsAgain : versions.theirs)) active.push(writer);
+    if (await write(site, writer, writer.repeats === "new-value" ? versions.theirsAgain : versions.theirs))
+      active.push(writer);
   return active;
 }
 

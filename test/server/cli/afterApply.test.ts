@@ -21,18 +21,26 @@ describe("admission pinned the image at the last sync", () => {
     ["client-side", "tunnel:1", "will stay OutOfSync", "Stays OutOfSync"],
     ["client-side", "tunnel:4", "may stay OutOfSync", "May stay OutOfSync"],
   ])("%s, %s", async (method, image, phrase, verdict) => {
-    const { root, write, session, open } = startSession({ ".git/HEAD": "" }, { settings: { live: { files: ["live.yaml"] } } });
+    const { root, write, session, open } = startSession(
+      { ".git/HEAD": "" },
+      { settings: { live: { files: ["live.yaml"] } } },
+    );
     cpSync(path.join(import.meta.dirname, "../../data/afterApply", `admission-${method}`), root, { recursive: true });
     const text = readFileSync(path.join(root, file), "utf8").replace(/tunnel:\d/, image);
     write(file, text);
     const { stdout } = await cli("check -f argo -f apps -R --live live.yaml --crds crds.yaml", { cwd: root });
     expect(stdout).toMatch(
-      new RegExp(`deployment.yaml:14:11: warning: Application tunnel ${phrase}.*IncludeMutationWebhook.*${verdict}`, "s"),
+      new RegExp(
+        `deployment.yaml:14:11: warning: Application tunnel ${phrase}.*IncludeMutationWebhook.*${verdict}`,
+        "s",
+      ),
     );
     session.filesChanged();
     open(file, text);
     await session.waitForLiveReads(file);
-    expect((await session.getDiagnostics(file)).map(({ message }) => message)).toContainEqual(expect.stringContaining(phrase));
+    expect((await session.getDiagnostics(file)).map(({ message }) => message)).toContainEqual(
+      expect.stringContaining(phrase),
+    );
     session.dispose();
   });
 
@@ -56,9 +64,13 @@ describe("a dry run", () => {
     outcome: { kind: "accepted", object, warnings },
   });
   const client = { ...createFakeCluster().cluster, dryRun: warn };
-  const manifest = (kind: string): string => `# field-manager: ci\napiVersion: v1\nkind: ${kind}\nmetadata: {name: web}\ndata: {a: YQ==}\n`;
+  const manifest = (kind: string): string =>
+    `# field-manager: ci\napiVersion: v1\nkind: ${kind}\nmetadata: {name: web}\ndata: {a: YQ==}\n`;
   const verify = (kind: string) =>
-    cli("check -f web.yaml --verify --fail-on warning", { cwd: folderWith({ "web.yaml": manifest(kind) }).root, client });
+    cli("check -f web.yaml --verify --fail-on warning", {
+      cwd: folderWith({ "web.yaml": manifest(kind) }).root,
+      client,
+    });
 
   test("has each warning of the server shown and counted", async () => {
     const { code, stdout } = await verify("ConfigMap");
@@ -93,13 +105,17 @@ describe("a dry run", () => {
       state: "answered",
       outcome: { kind: "accepted", object: withValueAtKeyPath(object, ["data", "level"], "warn") },
     });
-    const { stdout } = await cli("check -R -f . --verify", { cwd: folderWith(tree).root, client: { ...cluster, dryRun } });
+    const { stdout } = await cli("check -R -f . --verify", {
+      cwd: folderWith(tree).root,
+      client: { ...cluster, dryRun },
+    });
     expect(stdout).toMatch(/an admission webhook changes data.level.*Stays OutOfSync: shop/s);
   });
 });
 
 describe("a custom resource without a schema", () => {
-  const monitor = (fields: string): string => `apiVersion: example.com/v1\nkind: Monitor\n${fields}\nspec: {anything: [1]}\n`;
+  const monitor = (fields: string): string =>
+    `apiVersion: example.com/v1\nkind: Monitor\n${fields}\nspec: {anything: [1]}\n`;
 
   test.each([
     ["metadata: {name: web}", []],
@@ -126,7 +142,10 @@ describe("a custom resource without a schema", () => {
     });
     write("app/monitor.yaml", monitor("namespace: shop\nmetadata: {name: web}"));
     const variables = { PATH: process.env.PATH ?? "" };
-    const { stdout, stderr } = await cli("check -R -f . --base HEAD --changed-since HEAD -o markdown", { cwd: root, variables });
+    const { stdout, stderr } = await cli("check -R -f . --base HEAD --changed-since HEAD -o markdown", {
+      cwd: root,
+      variables,
+    });
     expect(stdout).toContain("is beside metadata");
     expect(stdout + stderr).toContain("1 new object had no schema");
   });
@@ -136,7 +155,9 @@ describe("pod admission, without a cluster", () => {
   const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
   const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: "shop", labels } };
   const quota = createObject("v1", "ResourceQuota", "all", { spec: { hard: { "limits.cpu": "2" } } });
-  const range = createObject("v1", "LimitRange", "all", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
+  const range = createObject("v1", "LimitRange", "all", {
+    spec: { limits: [{ type: "Container", default: { cpu: "1" } }] },
+  });
 
   test.each([
     ["takes the level from a unit of its cluster", "prod", [namespace], ["pod-resources", "pod-security"]],

@@ -7,7 +7,8 @@ import { startSession } from "../../support/session.ts";
 
 const root = path.resolve(import.meta.dirname, "../../data/changedFiles");
 const read = (name: string): string => readFileSync(path.join(root, name), "utf8");
-const check = (folder: string, stdin: string) => cli("check -f - --live live.yaml --strict", { cwd: path.join(root, folder), stdin });
+const check = (folder: string, stdin: string) =>
+  cli("check -f - --live live.yaml --strict", { cwd: path.join(root, folder), stdin });
 
 test.each([
   ["an edited export", "export", read("export/manifest.yaml")],
@@ -46,5 +47,7 @@ test("a dump is a read-only view only while there is no live object to compare i
   for (const { open } of [alone, compared]) open("api.yaml", dump);
   expect(await alone.session.getDiagnostics("api.yaml")).toEqual([]);
   expect(await alone.session.getStatus("api.yaml")).toMatchObject({ text: "live object" });
-  expect(await compared.session.getDiagnostics("api.yaml")).toContainEqual(expect.objectContaining({ code: "server-set-field" }));
+  expect(await compared.session.getDiagnostics("api.yaml")).toContainEqual(
+    expect.objectContaining({ code: "server-set-field" }),
+  );
 });

@@ -37,19 +37,46 @@ test.each<[string, readonly Json[], string]>([
   ["one of two is", [atNight, atNoon].map((window) => ({ kind: "allow", ...window })), syncs],
   ["deny wins over allow", ["allow", "deny"].map((kind) => ({ kind, ...atNoon })), heldByWindow],
   ["the window is for other Applications", [{ kind: "deny", ...atNoon, applications: ["other"] }], syncs],
-  ["it matches by namespace", [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"] }], heldByWindow],
-  ["andOperator needs both", [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"], andOperator: true }], syncs],
+  [
+    "it matches by namespace",
+    [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"] }],
+    heldByWindow,
+  ],
+  [
+    "andOperator needs both",
+    [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"], andOperator: true }],
+    syncs,
+  ],
   ["it matches by a list of names", [{ kind: "deny", ...atNoon, applications: ["{mail,sh[a-o]?}"] }], heldByWindow],
   ["its pattern is malformed", [{ kind: "deny", ...atNoon, applications: ["[a-z0-9]*"] }], syncs],
   ["an unknown time zone is UTC", [{ kind: "deny", ...atNoon, timeZone: "Europe/Atlantis" }], heldByWindow],
   ["so is one that only JavaScript knows", [{ kind: "deny", ...atNoon, timeZone: "PST" }], heldByWindow],
-  ["the schedule has its own zone", [{ kind: "deny", ...atNight, schedule: "CRON_TZ=Pacific/Auckland 0 22 * * *" }], heldByWindow],
+  [
+    "the schedule has its own zone",
+    [{ kind: "deny", ...atNight, schedule: "CRON_TZ=Pacific/Auckland 0 22 * * *" }],
+    heldByWindow,
+  ],
   ["a day that never comes is always open", [{ kind: "deny", ...atNight, schedule: "0 0 30 2 *" }], heldByWindow],
   ["the day or the weekday is enough", [{ kind: "deny", ...atNoon, schedule: "0/15 11 1 * mon" }], heldByWindow],
-  ["a malformed one is for other Applications", [{ kind: "deny", ...atNoon, schedule: "at night", applications: ["other"] }], syncs],
-  ...["0 3 1 1 7", "0 3 * * 6-7", "0 3 * * FRI-SUN", "0 3 L * *", "@daily", "0 0 3 * * *", "*/0 * * * *", "TZ=Mars 0 3 * * *"].map(
-    (schedule): [string, Json[], string] => [schedule, [{ kind: "deny", ...atNight, schedule }], "blocked sync-window"],
-  ),
+  [
+    "a malformed one is for other Applications",
+    [{ kind: "deny", ...atNoon, schedule: "at night", applications: ["other"] }],
+    syncs,
+  ],
+  ...[
+    "0 3 1 1 7",
+    "0 3 * * 6-7",
+    "0 3 * * FRI-SUN",
+    "0 3 L * *",
+    "@daily",
+    "0 0 3 * * *",
+    "*/0 * * * *",
+    "TZ=Mars 0 3 * * *",
+  ].map((schedule): [string, Json[], string] => [
+    schedule,
+    [{ kind: "deny", ...atNight, schedule }],
+    "blocked sync-window",
+  ]),
   ["its duration is in days", [{ kind: "allow", ...atNoon, duration: "1d" }], "blocked sync-window"],
 ])("sync windows: %s", async (_, syncWindows, verdict) => {
   expect((await check({ before: [a], after: [editedA], project: { syncWindows } }))[0]).toBe(verdict);
@@ -60,16 +87,26 @@ const onSunday = { syncWindows: [{ kind: "deny", schedule: "0 3 1 1 7", duration
 test("a window that Argo CD cannot parse is an error, and a deletion is still announced", async () => {
   const commit = { before: [a, claim()], after: [editedA], project: onSunday };
   const { code, stdout } = await run(commit, "check -R -f .");
-  expect(stdout).toContain('Sync of shop will fail: Argo CD cannot parse the schedule "0 3 1 1 7" of a sync window in AppProject default');
+  expect(stdout).toContain(
+    'Sync of shop will fail: Argo CD cannot parse the schedule "0 3 1 1 7" of a sync window in AppProject default',
+  );
   expect([code, stdout.includes("may delete PersistentVolumeClaim")]).toEqual([1, true]);
-  expect((await showInEditor(commit, "app/all.yaml")).join()).toContain("error: Sync of shop will fail: Argo CD cannot parse the schedule");
+  expect((await showInEditor(commit, "app/all.yaml")).join()).toContain(
+    "error: Sync of shop will fail: Argo CD cannot parse the schedule",
+  );
 });
 
 test("a commit that breaks a window is an error even if it starts no sync, and one that mends it syncs", async () => {
   const withProject = (spec: Json) => ({ "argo/project.yaml": print(createProject(spec)) });
-  expect(await check({ before: [a], files: withProject(onSunday) })).toEqual(["no-sync unchanged", "error project-refuses"]);
+  expect(await check({ before: [a], files: withProject(onSunday) })).toEqual([
+    "no-sync unchanged",
+    "error project-refuses",
+  ]);
   expect(await check({ before: [a], project: onSunday })).toEqual(["no-sync unchanged"]);
-  expect(await check({ before: [a], after: [editedA], project: onSunday, files: withProject({}) })).toEqual([syncs, "update a"]);
+  expect(await check({ before: [a], after: [editedA], project: onSunday, files: withProject({}) })).toEqual([
+    syncs,
+    "update a",
+  ]);
 });
 
 test.each<[Json, boolean]>([
@@ -80,7 +117,14 @@ test.each<[Json, boolean]>([
   [{ "resource.customizations.ignoreDifferences.apps_Deployment": "- /spec/replicas" }, true],
   [{ "resource.customizations.ignoreDifference.all": "jsonPointers: [/status]" }, true],
   [{ "resource.customizations.health.apps_v1_Deployment": "return {}" }, true],
-  [{ "resource.exclusions": "---\n- kinds: [Event]", "resource.inclusions": "", "resource.customizations.health.a.b_C": "a: [" }, false],
+  [
+    {
+      "resource.exclusions": "---\n- kinds: [Event]",
+      "resource.inclusions": "",
+      "resource.customizations.health.a.b_C": "a: [",
+    },
+    false,
+  ],
 ])("argocd-cm has %j", async (settings, isMalformed) => {
   const { code, stdout } = await run({ before: [a], after: [editedA], settings }, "check -R -f . --strict");
   expect(stdout.includes(`${Object.keys(settings)[0]} of argocd-cm is malformed`)).toBe(isMalformed);
@@ -93,7 +137,11 @@ test("an ignore rule selects kinds by any glob", async () => {
 });
 
 test("a closed window still announces the deletion, and keeps an error", async () => {
-  const commit = { before: [a, claim()], after: [editedA, config("Not_A_Name")], project: { syncWindows: [{ kind: "deny", ...atNoon }] } };
+  const commit = {
+    before: [a, claim()],
+    after: [editedA, config("Not_A_Name")],
+    project: { syncWindows: [{ kind: "deny", ...atNoon }] },
+  };
   expect(await check(commit)).toEqual([
     ...[heldByWindow, "update a later", "fail Not_A_Name", "maybe delete data"],
     ...["information deferred-apply", "error invalid-field", "warning removes-object"],
@@ -110,7 +158,10 @@ test.each([
 
 test.each<[Json, string]>([
   [{ startedAt: "2026-11-30T11:59:00Z" }, syncs],
-  [{ startedAt: "2026-11-30T11:59:00Z", message: "Waiting for pruning confirmation of v1/ConfigMap/b" }, "blocked waiting"],
+  [
+    { startedAt: "2026-11-30T11:59:00Z", message: "Waiting for pruning confirmation of v1/ConfigMap/b" },
+    "blocked waiting",
+  ],
   [{ startedAt: "2026-11-30T11:00:00Z" }, "blocked waiting"],
   [{ startedAt: "2026-11-30T11:00:00Z", phase: "Failed" }, syncs],
   [{ startedAt: "2026-11-30T11:00:00Z", operation: { retry: { refresh: true } } }, syncs],
@@ -166,7 +217,10 @@ test.each<[string, Readonly<Record<string, string>>]>([
   ["/", {}],
   [".", { "app/notes.txt": "covered" }],
 ])("it syncs with the paths %s and the edits %j", async (paths, edits) => {
-  expect((await checkEdits(withBase(paths), { "base/a.yaml": print(editedA), ...edits })).lines).toEqual([syncs, "update a"]);
+  expect((await checkEdits(withBase(paths), { "base/a.yaml": print(editedA), ...edits })).lines).toEqual([
+    syncs,
+    "update a",
+  ]);
 });
 
 test("a commit outside those paths does not correct drift", async () => {
@@ -196,9 +250,15 @@ test.each<[Json, string]>([
   const { spec } = createApplication({ source: { ...source, path: "new" } });
   const set = {
     ...{ apiVersion: "argoproj.io/v1alpha1", kind: "ApplicationSet", metadata: { name: "set", namespace: "argocd" } },
-    spec: { generators: [{ list: { elements: [{ name: "shop" }] } }], template: { metadata: { name: "{{name}}" }, spec }, ...options },
+    spec: {
+      generators: [{ list: { elements: [{ name: "shop" }] } }],
+      template: { metadata: { name: "{{name}}" }, spec },
+      ...options,
+    },
   };
-  expect((await check({ before: [a], files: { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) } }))[0]).toBe(verdict);
+  expect((await check({ before: [a], files: { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) } }))[0]).toBe(
+    verdict,
+  );
 });
 
 test.each<[string, Json, string]>([
@@ -213,7 +273,11 @@ test.each<[string, Json, string]>([
   const ignoreApplicationDifferences = [{ [rule.startsWith("/") ? "jsonPointers" : "jqPathExpressions"]: [rule] }];
   const set = createManifest("argoproj.io/v1alpha1", "ApplicationSet", "set", {
     metadata: { name: "set", namespace: "argocd" },
-    spec: { generators: [{ list: { elements: [{}] } }], template: { metadata: { name: "shop" }, spec }, ignoreApplicationDifferences },
+    spec: {
+      generators: [{ list: { elements: [{}] } }],
+      template: { metadata: { name: "shop" }, spec },
+      ignoreApplicationDifferences,
+    },
   });
   const files = { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) };
   expect((await check({ before: [a], spec: { source: undefined, sources: [source] }, files }))[0]).toBe(verdict);
@@ -223,8 +287,12 @@ test("the advice to keep a claim ends Synced", async () => {
   const commit = { before: [a, claim()], after: [a] };
   const { findings }: JsonReport = JSON.parse((await run(commit, "check -R -f . -o json")).stdout);
   const advice = findings[0]?.advice ?? "";
-  const annotations = Object.fromEntries([...advice.matchAll(/"argocd\.argoproj\.io\/([\w-]+): ([^"]+)"/g)].map((match) => match.slice(1)));
+  const annotations = Object.fromEntries(
+    [...advice.matchAll(/"argocd\.argoproj\.io\/([\w-]+): ([^"]+)"/g)].map((match) => match.slice(1)),
+  );
   expect((await check({ before: [a, claim(annotations)], after: [a] }))[0]).toBe("no-sync unchanged");
-  expect((await check({ before: [a, claim({ "sync-options": "Prune=false" })], after: [a] }))[0]).toMatch(/^stays-out-of-sync/);
+  expect((await check({ before: [a, claim({ "sync-options": "Prune=false" })], after: [a] }))[0]).toMatch(
+    /^stays-out-of-sync/,
+  );
   expect((await showInEditor(commit, "app/all.yaml")).join()).toContain(advice);
 });

@@ -1,6 +1,9 @@
 /** The verdict of an Application, and what it means for each object, in the command line and the editor. */
 import { expect, test } from "vitest";
-import { findComparisonError, listSkippedPatternWarnings } from "../../../server/repository/deployers/argo/comparisonErrors.ts";
+import {
+  findComparisonError,
+  listSkippedPatternWarnings,
+} from "../../../server/repository/deployers/argo/comparisonErrors.ts";
 import { runSync } from "../../../server/repository/deployers/argo/sync/syncDecision.ts";
 import { toControllerObject } from "../../../server/repository/deployers/deployer.ts";
 import type { ApplyStep } from "../../../server/repository/deployers/unitRun.ts";
@@ -29,7 +32,9 @@ const b = config("b");
 const editedA = config("a", "debug");
 const editedB = config("b", "debug");
 const ignoresA = { ignoreDifferences: [{ kind: "ConfigMap", name: "a", jsonPointers: ["/data/level"] }] };
-const withOptions = (...syncOptions: readonly string[]): Json => ({ syncPolicy: { automated: { prune: true }, syncOptions } });
+const withOptions = (...syncOptions: readonly string[]): Json => ({
+  syncPolicy: { automated: { prune: true }, syncOptions },
+});
 const withOwner = (object: Manifest) => ({
   ...object,
   metadata: { ...object.metadata, ownerReferences: [{ kind: "Database", name: "db" }] },
@@ -45,10 +50,22 @@ const waits = "information deferred-apply";
 const invalid = "error invalid-field";
 
 test.each<[string, Commit, readonly string[]]>([
-  ["nothing changes", { before: [a, hook(), config("b", "info", { "sync-options": "Force=true,Replace=true" })] }, [noSync]],
+  [
+    "nothing changes",
+    { before: [a, hook(), config("b", "info", { "sync-options": "Force=true,Replace=true" })] },
+    [noSync],
+  ],
   ["an object changes", { before: [a, b], after: [editedA, b] }, [syncs, "update a"]],
-  ["it is synced by hand", { before: [a], after: [editedA], spec: { syncPolicy: {} } }, [`${syncs} manual`, "update a"]],
-  ["only an ignored field changes", { before: [a], after: [editedA], spec: ignoresA }, [noSync, "update a later", "warning ignored-edit"]],
+  [
+    "it is synced by hand",
+    { before: [a], after: [editedA], spec: { syncPolicy: {} } },
+    [`${syncs} manual`, "update a"],
+  ],
+  [
+    "only an ignored field changes",
+    { before: [a], after: [editedA], spec: ignoresA },
+    [noSync, "update a later", "warning ignored-edit"],
+  ],
   [
     "another change takes the ignored one along",
     { before: [a, b], after: [editedA, editedB], spec: ignoresA },
@@ -77,7 +94,11 @@ test.each<[string, Commit, readonly string[]]>([
   ],
   [
     "a claim is a hook",
-    { before: [a], after: [editedA, claim({ hook: "PreSync" })], otherLiveObjects: [toLive(claim({ hook: "PreSync" }), "shop")] },
+    {
+      before: [a],
+      after: [editedA, claim({ hook: "PreSync" })],
+      otherLiveObjects: [toLive(claim({ hook: "PreSync" }), "shop")],
+    },
     [syncs, "update a", "replace data", "warning existing-hook"],
   ],
   [
@@ -114,7 +135,11 @@ test.each<[string, Commit, readonly string[]]>([
     { before: [a, claim({ "sync-options": "Prune=confirm" })], after: [editedA] },
     ["blocked needs-confirmation", "update a later", "warning deferred-apply", keeping],
   ],
-  ["nothing is left", { before: [a], after: [] }, ["blocked would-empty", "delete a later", "warning deferred-apply", deletion]],
+  [
+    "nothing is left",
+    { before: [a], after: [] },
+    ["blocked would-empty", "delete a later", "warning deferred-apply", deletion],
+  ],
   [
     "allowEmpty",
     { before: [a], after: [], spec: { syncPolicy: { automated: { prune: true, allowEmpty: true } } } },
@@ -162,7 +187,10 @@ test.each<[string, Commit, readonly string[]]>([
   ],
   [
     "Prune=false does not protect a claim that becomes a hook",
-    { before: [a, claim({ "sync-options": "Prune=false" })], after: [a, claim({ hook: "PreSync", "sync-options": "Prune=false" })] },
+    {
+      before: [a, claim({ "sync-options": "Prune=false" })],
+      after: [a, claim({ hook: "PreSync", "sync-options": "Prune=false" })],
+    },
     [syncs, "replace data", "warning existing-hook"],
   ],
   [
@@ -186,8 +214,16 @@ test.each<[string, Commit, readonly string[]]>([
     { before: [], after: [a], newSpec: { destination: { server: "https://kubernetes.default.svc" } } },
     [failsApply, "fail a", "error namespace-required"],
   ],
-  ["an object has lost its tracking annotation", { before: [a], otherLiveObjects: [untrackedA], version: "v3.2.11" }, [syncs, "update a"]],
-  ["the project is missing", { before: [a], newSpec: { project: "taem" } }, ["blocked project", "error project-refuses"]],
+  [
+    "an object has lost its tracking annotation",
+    { before: [a], otherLiveObjects: [untrackedA], version: "v3.2.11" },
+    [syncs, "update a"],
+  ],
+  [
+    "the project is missing",
+    { before: [a], newSpec: { project: "taem" } },
+    ["blocked project", "error project-refuses"],
+  ],
   [
     "the commit adds the project",
     {
@@ -215,13 +251,19 @@ test.each<[string, Commit, readonly string[]]>([
     { before: [a], project: { sourceRepos: ["https://git.example.com/*"] } },
     ["blocked project", "warning project-refuses"],
   ],
-  ["the project has the repository", { before: [a], project: { sourceRepos: ["https://git.example.com/acme/*"] } }, [noSync]],
+  [
+    "the project has the repository",
+    { before: [a], project: { sourceRepos: ["https://git.example.com/acme/*"] } },
+    [noSync],
+  ],
   [
     "the commit forbids a kind",
     {
       before: [a],
       after: [editedA],
-      files: { "argo/project.yaml": print(createProject({ namespaceResourceBlacklist: [{ group: "", kind: "ConfigMap" }] })) },
+      files: {
+        "argo/project.yaml": print(createProject({ namespaceResourceBlacklist: [{ group: "", kind: "ConfigMap" }] })),
+      },
     },
     ["blocked project", "update a later", "error project-refuses", waits],
   ],
@@ -243,7 +285,12 @@ function createWidgetObjects(spec: Json): readonly [definition: Manifest, widget
   const properties = Object.fromEntries(Object.keys(spec).map((key) => [key, { type: "string" }]));
   const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } } };
   const versions = [{ name: "v1", served: true, storage: true, schema }];
-  const definition = { group: "example.com", scope: "Namespaced", names: { kind: "Widget", plural: "widgets" }, versions };
+  const definition = {
+    group: "example.com",
+    scope: "Namespaced",
+    names: { kind: "Widget", plural: "widgets" },
+    versions,
+  };
   return [
     createManifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "widgets.example.com", { spec: definition }),
     createManifest("example.com/v1", "Widget", "w", { spec }),
@@ -251,26 +298,42 @@ function createWidgetObjects(spec: Json): readonly [definition: Manifest, widget
 }
 
 test.each([
-  ["ServerSideApply=true", ["blocked comparison-error", "update widgets.example.com later", "update w later", "error apply-fails", waits]],
+  [
+    "ServerSideApply=true",
+    ["blocked comparison-error", "update widgets.example.com later", "update w later", "error apply-fails", waits],
+  ],
   ["ServerSideApply=false", ["may-stay-out-of-sync changed", "update widgets.example.com", "update w"]],
 ])("a field is added to a CRD and to its object at once, with %s", async (option, expected) => {
   const before = createWidgetObjects({ shape: "round" });
   const after = createWidgetObjects({ shape: "round", colour: "red" });
   expect(
-    (await check({ before, after, spec: withOptions(option), project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } })).filter(
-      (line) => !/^information (?!deferred)/.test(line),
-    ),
+    (
+      await check({
+        before,
+        after,
+        spec: withOptions(option),
+        project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] },
+      })
+    ).filter((line) => !/^information (?!deferred)/.test(line)),
   ).toEqual(expected);
 });
 
 test.each([
-  ["ServerSideApply=true", true, ["blocked comparison-error", "update a later", "fail w", waits, "error unknown-field"]],
+  [
+    "ServerSideApply=true",
+    true,
+    ["blocked comparison-error", "update a later", "fail w", waits, "error unknown-field"],
+  ],
   ["ServerSideApply=true", false, [syncs, "update a", "fail w later", "warning unknown-field"]],
   ["ServerSideApply=false", true, [syncs, "update a", "fail w later", "warning unknown-field"]],
 ])("an object with hook: Skip gets an unknown field, with %s, and exists: %s", async (option, exists, expected) => {
   const [definition, widget] = createWidgetObjects({ shape: "round" });
   const skipped = createManifest("example.com/v1", "Widget", "w", { spec: { shap: "round" } }, { hook: "Skip" });
-  const commit = { before: [a, definition, ...(exists ? [widget] : [])], after: [editedA, definition, skipped], spec: withOptions(option) };
+  const commit = {
+    before: [a, definition, ...(exists ? [widget] : [])],
+    after: [editedA, definition, skipped],
+    spec: withOptions(option),
+  };
   const lines = await check({ ...commit, project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } });
   expect(lines.filter((line) => !line.includes(definition.metadata.name))).toEqual(expected);
 });
@@ -300,7 +363,12 @@ const localSource = { repoURL: "https://git.example.com/acme/fleet.git", path: "
 const chartFiles = { "app/Chart.yaml": "name: web\nversion: 1.0.0\n", "prod.yaml": "" };
 const valuesSource = { repoURL: localSource.repoURL, ref: "values" };
 const withSources = (...others: readonly Json[]): Partial<Commit> => ({
-  newSpec: { sources: [{ ...localSource, helm: { ignoreMissingValueFiles: true, valueFiles: ["$values/prod.yaml"] } }, ...others] },
+  newSpec: {
+    sources: [
+      { ...localSource, helm: { ignoreMissingValueFiles: true, valueFiles: ["$values/prod.yaml"] } },
+      ...others,
+    ],
+  },
   files: chartFiles,
 });
 const withKustomize = (kustomize: Json, fields: string): Partial<Commit> => ({
@@ -310,8 +378,14 @@ const withKustomize = (kustomize: Json, fields: string): Partial<Commit> => ({
 const team = { team: "core" };
 
 test.each<[Partial<Commit>, string]>([
-  [{ newSpec: { destination: { server: "https://kubernetes.default.svc", name: "in-cluster" } } }, "has both a name and a server"],
-  [{ newSpec: { source: { ...localSource, helm: { releaseName: "a" }, directory: { recurse: true } } } }, "both helm and directory"],
+  [
+    { newSpec: { destination: { server: "https://kubernetes.default.svc", name: "in-cluster" } } },
+    "has both a name and a server",
+  ],
+  [
+    { newSpec: { source: { ...localSource, helm: { releaseName: "a" }, directory: { recurse: true } } } },
+    "both helm and directory",
+  ],
   [
     {
       newSpec: { source: { ...localSource, helm: { releaseName: "a" } } },
@@ -326,9 +400,15 @@ test.each<[Partial<Commit>, string]>([
   [withSources({ ...valuesSource, ref: "config" }), "none of its sources has this ref"],
   [withSources(valuesSource, valuesSource), "two of its sources have the same ref"],
   [withSources({ ...valuesSource, ref: "$values" }), "refuses this ref"],
-  [withSources({ repoURL: "https://charts.example.com", chart: "web", targetRevision: "1.0.0", ref: "values" }), "this ref names a chart"],
+  [
+    withSources({ repoURL: "https://charts.example.com", chart: "web", targetRevision: "1.0.0", ref: "values" }),
+    "this ref names a chart",
+  ],
   [withKustomize({ commonLabels: team }, "commonLabels: {team: core}"), "or set forceCommonLabels"],
-  [withKustomize({ commonLabels: team, labelWithoutSelector: true }, "labels: [{pairs: {team: web}}]"), "already sets team"],
+  [
+    withKustomize({ commonLabels: team, labelWithoutSelector: true }, "labels: [{pairs: {team: web}}]"),
+    "already sets team",
+  ],
   [withKustomize({ commonLabels: team, labelIncludeTemplates: true }, ""), "needs labelWithoutSelector"],
   [withKustomize({ commonAnnotations: team }, "commonAnnotations: {team: web}"), "or set forceCommonAnnotations"],
   [{ files: { "app/more.yaml": "kind: ConfigMap\nmetadata: {name: c}\n" } }, "a document without apiVersion"],
@@ -341,11 +421,16 @@ test.each<[Partial<Commit>, string]>([
 });
 
 test("values from another revision of the chart's repository are not taken for granted", async () => {
-  const { stdout } = await run({ before: [a], ...withSources({ ...valuesSource, targetRevision: "develop" }) }, "check -R -f . -o json");
+  const { stdout } = await run(
+    { before: [a], ...withSources({ ...valuesSource, targetRevision: "develop" }) },
+    "check -R -f . -o json",
+  );
   expect(stdout).toContain("are at the same commit");
 });
 
-const withPattern = (helm: Json = {}): Json => ({ source: { ...localSource, helm: { valueFiles: ["envs/*.yaml"], ...helm } } });
+const withPattern = (helm: Json = {}): Json => ({
+  source: { ...localSource, helm: { valueFiles: ["envs/*.yaml"], ...helm } },
+});
 const withKustomizeVersion = { source: { ...localSource, kustomize: { version: "v5.4.3" } } };
 
 test.each<[Json, string, Json, string | undefined]>([
@@ -358,14 +443,29 @@ test.each<[Json, string, Json, string | undefined]>([
 ])("the source of %j in Argo CD %s with %j", (spec, version, data, reason) => {
   const settings = fromPlainJson({ metadata: { labels: { "app.kubernetes.io/version": version } }, data });
   const deployerConfig = { controller: toControllerObject(fromPlainJson(createApplication(spec))), settings };
-  const unit = { name: "shop", steps: [], hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 };
-  expect(findComparisonError(deployerConfig, unit)?.decision?.reason ?? listSkippedPatternWarnings(deployerConfig)[0]).toBe(reason);
+  const unit = {
+    name: "shop",
+    steps: [],
+    hasAllObjects: true,
+    hasGaps: false,
+    failsToBuild: false,
+    isFromChart: false,
+    now: 0,
+  };
+  expect(
+    findComparisonError(deployerConfig, unit)?.decision?.reason ?? listSkippedPatternWarnings(deployerConfig)[0],
+  ).toBe(reason);
 });
 
 test("a generated Application goes on pruning in its old project, if its set names one that does not exist", async () => {
   const ownerReferences = [{ kind: "ApplicationSet", name: "set" }];
   const live = toLive(createApplication());
-  const resources = [a, claim()].map(({ kind, metadata }) => ({ version: "v1", kind, namespace: "shop", name: metadata.name }));
+  const resources = [a, claim()].map(({ kind, metadata }) => ({
+    version: "v1",
+    kind,
+    namespace: "shop",
+    name: metadata.name,
+  }));
   const otherLiveObjects = [{ ...live, metadata: { ...live.metadata, ownerReferences }, status: { resources } }];
   const lines = await check({ before: [a, claim()], after: [a], newSpec: { project: "team" }, otherLiveObjects });
   expect(lines.slice(0, 2)).toEqual(["blocked project", "maybe delete data"]);
@@ -383,23 +483,44 @@ test.each<[string, string, Json, string, readonly string[]]>([
   const status = { sync: { revision }, operationState: { phase: "Succeeded", syncResult: { source, revision: "1" } } };
   const steps = (["member", "hook"] as const).map((role): ApplyStep => {
     const annotations = fromPlainJson(role === "hook" ? hook().metadata.annotations : {});
-    const flags = { differsAfterApply: false, differsAfterOwnSync: false, hasHookAnnotation: role === "hook", hasIgnoredEdit: false };
+    const flags = {
+      differsAfterApply: false,
+      differsAfterOwnSync: false,
+      hasHookAnnotation: role === "hook",
+      hasIgnoredEdit: false,
+    };
     return {
-      ...{ role, object: { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: role }, action: "update", exists: true },
-      ...{ isUncertain: false, mayHaveDrifted: false, hasCorrectedDrift: false, isKindMissing: false, sharedWith: undefined },
+      ...{
+        role,
+        object: { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: role },
+        action: "update",
+        exists: true,
+      },
+      ...{
+        isUncertain: false,
+        mayHaveDrifted: false,
+        hasCorrectedDrift: false,
+        isKindMissing: false,
+        sharedWith: undefined,
+      },
       facts: { ...flags, state: "differs", isNamespaced: true, annotations },
       getLiveObject: () => undefined,
     };
   });
   const { decision, getFate } = runSync(
-    { controller: toControllerObject(fromPlainJson(application)), liveController: fromPlainJson({ ...application, status }) },
+    {
+      controller: toControllerObject(fromPlainJson(application)),
+      liveController: fromPlainJson({ ...application, status }),
+    },
     { name: "shop", steps, hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 },
   );
   expect([decision?.verdict, ...steps.map((step) => getFate(step)?.when)]).toEqual(expected);
 });
 
 test("empty options of another source type are no error", async () => {
-  expect((await check({ before: [a], newSpec: { source: { ...localSource, helm: {}, directory: { recurse: true } } } }))[0]).toBe(noSync);
+  expect(
+    (await check({ before: [a], newSpec: { source: { ...localSource, helm: {}, directory: { recurse: true } } } }))[0],
+  ).toBe(noSync);
 });
 
 function checkRemovedChild(claimStatus: Json, files: Readonly<Record<string, string>> = {}) {
@@ -422,7 +543,10 @@ function checkRemovedChild(claimStatus: Json, files: Readonly<Record<string, str
     toLive(claim(), "old"),
     { ...toLive(createApplication(rootSpec, "root")), status: { resources } },
   ];
-  return check({ before: [a], files: { "root.yaml": print(createApplication(rootSpec, "root")), ...files }, otherLiveObjects }, "root");
+  return check(
+    { before: [a], files: { "root.yaml": print(createApplication(rootSpec, "root")), ...files }, otherLiveObjects },
+    "root",
+  );
 }
 
 test("deleting a child Application waits for Delete=confirm", async () => {
@@ -432,18 +556,34 @@ test("deleting a child Application waits for Delete=confirm", async () => {
 
 test("a role that Argo CD wrote under its second field manager name is its own", async () => {
   const createRole = (verb: string): Manifest =>
-    createManifest("rbac.authorization.k8s.io/v1", "Role", "reader", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: [verb] }] });
+    createManifest("rbac.authorization.k8s.io/v1", "Role", "reader", {
+      rules: [{ apiGroups: [""], resources: ["pods"], verbs: [verb] }],
+    });
   const live = toLive(createRole("get"), "shop");
   const managedFields = Object.entries({ "argocd-controller": "Apply", "argocd-application-controller": "Update" }).map(
-    ([manager, operation]) => ({ manager, operation, apiVersion: live.apiVersion, fieldsType: "FieldsV1", fieldsV1: { "f:rules": {} } }),
+    ([manager, operation]) => ({
+      manager,
+      operation,
+      apiVersion: live.apiVersion,
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:rules": {} },
+    }),
   );
   const metadata = { ...live.metadata, managedFields };
-  const commit = { before: [createRole("get")], after: [createRole("list")], otherLiveObjects: [{ ...live, metadata }] };
+  const commit = {
+    before: [createRole("get")],
+    after: [createRole("list")],
+    otherLiveObjects: [{ ...live, metadata }],
+  };
   expect(await check({ ...commit, spec: withOptions("ServerSideApply=true") })).toEqual([syncs, "update reader"]);
 });
 
 test("an object that no sync touches keeps its live state", async () => {
-  const commit = { before: [a], otherLiveObjects: [{ ...toLive(a, "shop"), data: { level: "debug" } }], spec: ignoresA };
+  const commit = {
+    before: [a],
+    otherLiveObjects: [{ ...toLive(a, "shop"), data: { level: "debug" } }],
+    spec: ignoresA,
+  };
   const { tree, cluster } = setUp(commit);
   const { session, open } = startSession(tree, { cluster });
   open("app/all.yaml", tree["app/all.yaml"] ?? "");
@@ -460,14 +600,20 @@ test("an Application is rendered as it will be stored", async () => {
   const spec = { ...(liveApplication.spec as Json), source: { ...source, directory: { exclude: "more.yaml" } } };
   const status = { resources: [{ version: "v1", kind: "ConfigMap", namespace: "shop", name: "a" }] };
   expect(
-    await check({ before: [a], files: { "app/more.yaml": print(b) }, otherLiveObjects: [{ ...liveApplication, spec, status }] }),
+    await check({
+      before: [a],
+      files: { "app/more.yaml": print(b) },
+      otherLiveObjects: [{ ...liveApplication, spec, status }],
+    }),
   ).toEqual([noSync]);
 });
 
 test("automation that somebody switched off in the cluster stays off", async () => {
   const live = toLive(createApplication());
   const spec = { ...(live.spec as Json), syncPolicy: { automated: { prune: true, enabled: false } } };
-  const status = { resources: ["a", "b"].map((name) => ({ version: "v1", kind: "ConfigMap", namespace: "shop", name })) };
+  const status = {
+    resources: ["a", "b"].map((name) => ({ version: "v1", kind: "ConfigMap", namespace: "shop", name })),
+  };
   const lines = await check({ before: [a, b], after: [a], otherLiveObjects: [{ ...live, spec, status }] });
   expect(lines).toEqual(["stays-out-of-sync changed manual", keeping]);
 });
@@ -480,11 +626,19 @@ test("a null in valuesObject that a client-side apply drops is reported", async 
 
 test("renaming an Application without a finalizer is quiet", async () => {
   const rootSpec = { source: { repoURL: "https://git.example.com/acme/fleet.git", path: "argo" } };
-  const resources = [{ group: "argoproj.io", version: "v1alpha1", kind: "Application", namespace: "argocd", name: "shop" }];
+  const resources = [
+    { group: "argoproj.io", version: "v1alpha1", kind: "Application", namespace: "argocd", name: "shop" },
+  ];
   const commit = {
     before: [a],
-    files: { "argo/app.yaml": print(createApplication({}, "store")), "root.yaml": print(createApplication(rootSpec, "root")) },
-    otherLiveObjects: [toLive(createApplication(), "root"), { ...toLive(createApplication(rootSpec, "root")), status: { resources } }],
+    files: {
+      "argo/app.yaml": print(createApplication({}, "store")),
+      "root.yaml": print(createApplication(rootSpec, "root")),
+    },
+    otherLiveObjects: [
+      toLive(createApplication(), "root"),
+      { ...toLive(createApplication(rootSpec, "root")), status: { resources } },
+    ],
   };
   expect(await check(commit, "root")).toEqual([syncs, "create store", "delete shop"]);
   // The object gets the new tracking annotation.
@@ -492,7 +646,10 @@ test("renaming an Application without a finalizer is quiet", async () => {
 });
 
 test("what a child Application deployed stays while its parent is blocked", async () => {
-  const lines = await checkRemovedChild({}, { "argo/typed.yaml": print({ ...b, metadata: { name: "b", labels: { version: 2 } } }) });
+  const lines = await checkRemovedChild(
+    {},
+    { "argo/typed.yaml": print({ ...b, metadata: { name: "b", labels: { version: 2 } } }) },
+  );
   expect(lines).toEqual(expect.arrayContaining([failsApply, "delete old later", "delete data later"]));
 });
 
@@ -516,7 +673,11 @@ test.each<[Commit, string, readonly string[]]>([
   [{ before: [a], after: [editedA], spec: ignoresA }, "No sync starts: shop", ["ignored-edit"]],
   [{ before: [a, b], after: [editedA, editedB], spec: ignoresA }, "Syncs: shop", []],
   [{ before: [a], project: { namespaceResourceWhitelist: [] } }, "Sync is blocked: shop", ["project-refuses"]],
-  [{ before: [a, b], after: [a], spec: { syncPolicy: { automated: {} } } }, "Stays OutOfSync: shop", ["removes-object"]],
+  [
+    { before: [a, b], after: [a], spec: { syncPolicy: { automated: {} } } },
+    "Stays OutOfSync: shop",
+    ["removes-object"],
+  ],
 ])("the editor gives the same verdict %#", async (commit, verdict, codes) => {
   const { tree, cluster } = setUp(commit);
   const { session, open } = startSession(tree, { cluster });

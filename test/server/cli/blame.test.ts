@@ -11,13 +11,18 @@ import { plainFiles } from "../../support/workspace.ts";
 const { root: cwd } = folderWith(plainFiles);
 const stdin = JSON.stringify(liveObject());
 
-test.each(["deploy/web -n shop --live live", "-f web.yaml --live live", "-f live/web.json", "-f -"])("the object of %s", async (args) => {
-  const blamed = await cli(`blame ${args}`, { cwd, stdin });
-  expect(blamed.stdout).toMatch(/replicas: 5 +# kube-controller-manager \(Update, scale\)\n[\s\S]*image: \S+ +# team-cd \(Apply\)/);
-  const extracted = await cli(`extract ${args} --field-manager team-cd`, { cwd, stdin });
-  expect(parse(extracted.stdout)).toEqual(parse(manifest.replace("  replicas: 3\n", "")));
-  expect([blamed.code, extracted.code]).toEqual([0, 0]);
-});
+test.each(["deploy/web -n shop --live live", "-f web.yaml --live live", "-f live/web.json", "-f -"])(
+  "the object of %s",
+  async (args) => {
+    const blamed = await cli(`blame ${args}`, { cwd, stdin });
+    expect(blamed.stdout).toMatch(
+      /replicas: 5 +# kube-controller-manager \(Update, scale\)\n[\s\S]*image: \S+ +# team-cd \(Apply\)/,
+    );
+    const extracted = await cli(`extract ${args} --field-manager team-cd`, { cwd, stdin });
+    expect(parse(extracted.stdout)).toEqual(parse(manifest.replace("  replicas: 3\n", "")));
+    expect([blamed.code, extracted.code]).toEqual([0, 0]);
+  },
+);
 
 describe("several objects", () => {
   const createObject = (kind: string, namespace: string, name: string, labels: object): object => ({
@@ -60,7 +65,11 @@ describe("several objects", () => {
   });
 
   test("a missing object does not hide the others", async () => {
-    expect(await blame("cm gone db -n shop --live live.json")).toEqual([1, ["ConfigMap shop/db"], expect.stringContaining("gone")]);
+    expect(await blame("cm gone db -n shop --live live.json")).toEqual([
+      1,
+      ["ConfigMap shop/db"],
+      expect.stringContaining("gone"),
+    ]);
   });
 
   test("the text has one document for each", async () => {
@@ -93,7 +102,12 @@ test.each([
 test.each(["blame", "blame -o json", "extract --field-manager ci"])(
   "%s shows no Secret value and no control character",
   async (command) => {
-    const entry = { operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:stringData": { "f:token": {} } } };
+    const entry = {
+      operation: "Apply",
+      apiVersion: "v1",
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:stringData": { "f:token": {} } },
+    };
     const managedFields = ["ci", "evil\u202e"].map((manager) => ({ ...entry, manager }));
     const items = ["a", "b"].map((name) => ({
       apiVersion: "v1",
@@ -128,6 +142,8 @@ test.each(["deploy/web -n shop --live live", "-f web.yaml --live live", "-f live
     const { stdout } = await cli(`blame ${args} -o json`, { cwd: root });
     const fields: { managers: { manager: string; role: string }[] }[] = JSON.parse(stdout).objects[0].fields;
     const managers = fields.flatMap((field) => field.managers);
-    expect(new Set(managers.filter(({ manager }) => manager === "team-cd").map(({ role }) => role))).toEqual(new Set(["hand"]));
+    expect(new Set(managers.filter(({ manager }) => manager === "team-cd").map(({ role }) => role))).toEqual(
+      new Set(["hand"]),
+    );
   },
 );

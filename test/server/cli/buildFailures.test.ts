@@ -1,4 +1,7 @@
-/** A unit whose build must fail is an error at the causing line. A failure that may be this checkout's alone stays "not checked". */
+/**
+ * A unit whose build must fail is an error at the causing line. A failure that may be this checkout's alone stays "not
+ * checked".
+ */
 import { cpSync, rmSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -8,9 +11,16 @@ import { folderWith } from "../../support/folder.ts";
 
 type Files = Readonly<Record<string, string | undefined>>;
 
-const configMap = (name: string, data = "{a: b}"): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata: ${data}\n`;
-const service = { "apps/base/web/service.yaml": "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {ports: [{port: 80}]}\n" };
-const fluxUnit = (folder: string, more = "", source = "flux-system"): string => `apiVersion: kustomize.toolkit.fluxcd.io/v1
+const configMap = (name: string, data = "{a: b}"): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata: ${data}\n`;
+const service = {
+  "apps/base/web/service.yaml": "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {ports: [{port: 80}]}\n",
+};
+const fluxUnit = (
+  folder: string,
+  more = "",
+  source = "flux-system",
+): string => `apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: extra, namespace: flux-system}
 spec:
@@ -43,13 +53,19 @@ async function check(files: Files, line = "-R -f apps -f clusters -f infrastruct
     failures: findings
       .filter(({ code }) => code === "build-fails")
       .map(({ file, range, severity }) => `${file}:${range.start.line} ${severity}`),
-    gaps: units.flatMap(({ notChecked }) => notChecked.filter(({ cause }) => cause !== "no-live-object").map(({ cause }) => cause)),
+    gaps: units.flatMap(({ notChecked }) =>
+      notChecked.filter(({ cause }) => cause !== "no-live-object").map(({ cause }) => cause),
+    ),
   };
 }
 
 test("every report has the error, and none calls it not checked", async () => {
   const { code, failures, gaps, print } = await check({});
-  expect({ code, failures, gaps }).toEqual({ code: 1, failures: ["apps/base/web/kustomization.yaml:5 error"], gaps: [] });
+  expect({ code, failures, gaps }).toEqual({
+    code: 1,
+    failures: ["apps/base/web/kustomization.yaml:5 error"],
+    gaps: [],
+  });
   for (const output of ["text", "markdown", "github", "gitlab", "sarif"])
     expect(await print(output), output).toContain("Apply of apps will fail: service.yaml is not there");
   expect(await print("markdown")).toMatch(/^### Apply will fail for 1 of 3 apply units/);
@@ -72,7 +88,11 @@ const chart = { "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\
 test.each<[string, Files, string]>([
   [
     "an object that is defined twice",
-    { ...infrastructure("a.yaml, b.yaml"), "infrastructure/a.yaml": configMap("a"), "infrastructure/b.yaml": configMap("a") },
+    {
+      ...infrastructure("a.yaml, b.yaml"),
+      "infrastructure/a.yaml": configMap("a"),
+      "infrastructure/b.yaml": configMap("a"),
+    },
     "infrastructure/b.yaml:4",
   ],
   ["a path that was moved", { "clusters/prod/extra.yaml": fluxUnit("./moved") }, "clusters/prod/extra.yaml:5"],
@@ -91,7 +111,10 @@ test.each<[string, Files, string]>([
 });
 
 test("the units that a failing unit declares do not repeat its error", async () => {
-  const files = { ...service, "clusters/prod/kustomization.yaml": "resources: [flux-system, apps.yaml, infra.yaml, gone.yaml]\n" };
+  const files = {
+    ...service,
+    "clusters/prod/kustomization.yaml": "resources: [flux-system, apps.yaml, infra.yaml, gone.yaml]\n",
+  };
   expect(await check(files)).toMatchObject({ code: 1, failures: ["clusters/prod/kustomization.yaml:1 error"] });
 });
 
@@ -104,9 +127,15 @@ const brokenFolder = { "extra/kustomization.yaml": "resources: [gone.yaml]\n" };
 
 test.each<[string, Files]>([
   ["a file that Git ignores", { ...infrastructure("local/made.yaml"), ".gitignore": "# generated\nlocal/\n" }],
-  ["a submodule that is not checked out", { ...infrastructure("../vendor/base"), ".gitmodules": '[submodule "v"]\n\tpath = vendor\n' }],
+  [
+    "a submodule that is not checked out",
+    { ...infrastructure("../vendor/base"), ".gitmodules": '[submodule "v"]\n\tpath = vendor\n' },
+  ],
   ["a sparse checkout", { ...infrastructure("../other"), ".git/info/sparse-checkout": "/apps\n" }],
-  ["a source at a tag", { ...brokenFolder, "clusters/prod/extra.yaml": `${fluxUnit("./extra", "", "pinned")}---\n${pinnedSource}` }],
+  [
+    "a source at a tag",
+    { ...brokenFolder, "clusters/prod/extra.yaml": `${fluxUnit("./extra", "", "pinned")}---\n${pinnedSource}` },
+  ],
   ["a path in an unknown source", { "clusters/prod/extra.yaml": fluxUnit("./moved", "", "unknown") }],
 ])("%s is not checked", async (name, files) => {
   const cause = name === "a source at a tag" ? "not-fetched" : "invalid-input";
@@ -118,7 +147,11 @@ describe("a unit that may not be deployed", () => {
   test("is a warning if it was only found, or is suspended", async () => {
     expect(await check({ ...service, ...brokenFolder }, "-R -f .")).toMatchObject(warning);
     expect(
-      await check({ ...service, ...brokenFolder, "clusters/prod/extra.yaml": fluxUnit("./extra", "  suspend: true\n") }),
+      await check({
+        ...service,
+        ...brokenFolder,
+        "clusters/prod/extra.yaml": fluxUnit("./extra", "  suspend: true\n"),
+      }),
     ).toMatchObject(warning);
   });
 

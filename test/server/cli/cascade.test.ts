@@ -52,8 +52,12 @@ async function check(removed: Manifest, others: readonly Manifest[], files: Reco
   );
   const { units, findings }: JsonReport = JSON.parse((await cli("check -f root -R -o json", { cwd, cluster })).stdout);
   return {
-    deleted: units.flatMap(({ objects }) => objects.flatMap(({ action, object }) => (action === "delete" ? object.name : []))),
-    gaps: units.flatMap(({ notChecked }) => notChecked.map(({ reason }) => reason).filter((reason) => reason.startsWith("deletions"))),
+    deleted: units.flatMap(({ objects }) =>
+      objects.flatMap(({ action, object }) => (action === "delete" ? object.name : [])),
+    ),
+    gaps: units.flatMap(({ notChecked }) =>
+      notChecked.map(({ reason }) => reason).filter((reason) => reason.startsWith("deletions")),
+    ),
     messages: findings.filter(({ code }) => code === "removes-object").map(({ message }) => message),
   };
 }
@@ -65,7 +69,10 @@ test("follows Kustomizations through several levels, and warns of data only", as
     inner,
     create("v1", "ConfigMap", "settings", trackedBy("apps")),
     create("v1", "ConfigMap", "moved", trackedBy("other")),
-    create("v1", "ConfigMap", "kept", { ...trackedBy("apps"), annotations: { "kustomize.toolkit.fluxcd.io/prune": "disabled" } }),
+    create("v1", "ConfigMap", "kept", {
+      ...trackedBy("apps"),
+      annotations: { "kustomize.toolkit.fluxcd.io/prune": "disabled" },
+    }),
   ];
   const { deleted, gaps, messages } = await check(kustomization("apps", "root", members), [...members, data]);
   expect([deleted, gaps]).toEqual([["data", "apps", "inner", "settings"], []]);
@@ -87,7 +94,9 @@ test.each([
 });
 
 test("an object that moves into the pruning unit stays", async () => {
-  const files = { "root/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: shop}\n" };
+  const files = {
+    "root/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: shop}\n",
+  };
   expect((await check(kustomization("apps", "root", [settings]), [settings], files)).deleted).toEqual(["apps"]);
 });
 
@@ -111,8 +120,14 @@ test("a HelmRelease is uninstalled", async () => {
     create("apiextensions.k8s.io/v1", "CustomResourceDefinition", "crd"),
   ];
   const release = (rest: object) => create("helm.toolkit.fluxcd.io/v2", "HelmRelease", "db", trackedBy("root"), rest);
-  expect(await check(release({ status: listInventory(members) }), members)).toMatchObject({ deleted: ["db", "service"], gaps: [] });
-  expect(await check(release({}), members)).toMatchObject({ deleted: ["db"], gaps: [expect.stringContaining("HelmRelease shop/db")] });
+  expect(await check(release({ status: listInventory(members) }), members)).toMatchObject({
+    deleted: ["db", "service"],
+    gaps: [],
+  });
+  expect(await check(release({}), members)).toMatchObject({
+    deleted: ["db"],
+    gaps: [expect.stringContaining("HelmRelease shop/db")],
+  });
   expect(await check(release({ spec: { suspend: true } }), members)).toMatchObject({ deleted: ["db"], gaps: [] });
 
   const checkClaim = (metadata: object) => {
@@ -134,9 +149,17 @@ test.each([
     create("v1", "Service", "service"),
     create("v1", "Secret", "kept", { annotations: { "argocd.argoproj.io/sync-options": "Delete=false" } }),
   ];
-  const resources = members.map(({ kind, metadata }) => ({ version: "v1", kind, namespace: "shop", name: metadata.name }));
+  const resources = members.map(({ kind, metadata }) => ({
+    version: "v1",
+    kind,
+    namespace: "shop",
+    name: metadata.name,
+  }));
   const rest = { spec: { destination: { name } }, status: { resources } };
-  const found = await check(create("argoproj.io/v1alpha1", "Application", "app", { ...trackedBy("root"), finalizers }, rest), members);
+  const found = await check(
+    create("argoproj.io/v1alpha1", "Application", "app", { ...trackedBy("root"), finalizers }, rest),
+    members,
+  );
   expect([found.deleted, found.gaps.length]).toEqual([deleted, gapCount]);
 });
 
@@ -158,7 +181,13 @@ const generatedObjects = [
 ];
 const setStatus = { resources: [{ name: "app" }, { name: "moved" }] };
 const createSet = (rest: object, finalizers: readonly string[] = []) =>
-  create("argoproj.io/v1alpha1", "ApplicationSet", "set", { ...trackedBy("root"), finalizers }, { status: setStatus, ...rest });
+  create(
+    "argoproj.io/v1alpha1",
+    "ApplicationSet",
+    "set",
+    { ...trackedBy("root"), finalizers },
+    { status: setStatus, ...rest },
+  );
 const keepingSpec = { spec: { syncPolicy: { applicationsSync: "create-update" } } };
 
 test.each([
@@ -173,26 +202,38 @@ test.each([
 });
 
 test("an Application that replaces its ApplicationSet in the files keeps its owner reference, and goes", async () => {
-  const files = { "root/app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: app, namespace: shop}\n" };
+  const files = {
+    "root/app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: app, namespace: shop}\n",
+  };
   expect((await check(createSet({}), generatedObjects, files)).deleted).toEqual(["data", "set", "app"]);
 });
 
 test.each([
   [1, 0],
   [2, 1],
-])("one saved Application of a deleted ApplicationSet that counts %i leaves %i gaps", async (resourcesCount, gapCount) => {
-  const set = createSet({ status: { resourcesCount } });
-  const root = kustomization("root", "root", [web, set]);
-  const managedFields = [{ manager: "kustomize-controller", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }];
-  const savedWeb = create("v1", "ConfigMap", "web", { ...trackedBy("root"), managedFields });
-  const { root: cwd } = folderWith({
-    "flux.yaml": `apiVersion: ${root.apiVersion}\nkind: Kustomization\nmetadata: {name: root, namespace: shop}\nspec: {path: ./root, prune: true}\n`,
-    "root/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\n",
-    "live.txt": ["# saved", ...[root, savedWeb, set, ...generatedObjects].map((object) => JSON.stringify(object))].join("\n---\n"),
-  });
-  const { units }: JsonReport = JSON.parse((await cli("check -f flux.yaml --live live.txt -o json", { cwd })).stdout);
-  expect(units.flatMap(({ objects }) => objects.map(({ action, object }) => `${action} ${object.name}`))).toContain("delete app");
-  expect(units.flatMap(({ notChecked }) => notChecked).filter(({ reason }) => reason.includes("go with ApplicationSet"))).toHaveLength(
-    gapCount,
-  );
-});
+])(
+  "one saved Application of a deleted ApplicationSet that counts %i leaves %i gaps",
+  async (resourcesCount, gapCount) => {
+    const set = createSet({ status: { resourcesCount } });
+    const root = kustomization("root", "root", [web, set]);
+    const managedFields = [
+      { manager: "kustomize-controller", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} },
+    ];
+    const savedWeb = create("v1", "ConfigMap", "web", { ...trackedBy("root"), managedFields });
+    const { root: cwd } = folderWith({
+      "flux.yaml": `apiVersion: ${root.apiVersion}\nkind: Kustomization\nmetadata: {name: root, namespace: shop}\nspec: {path: ./root, prune: true}\n`,
+      "root/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\n",
+      "live.txt": [
+        "# saved",
+        ...[root, savedWeb, set, ...generatedObjects].map((object) => JSON.stringify(object)),
+      ].join("\n---\n"),
+    });
+    const { units }: JsonReport = JSON.parse((await cli("check -f flux.yaml --live live.txt -o json", { cwd })).stdout);
+    expect(units.flatMap(({ objects }) => objects.map(({ action, object }) => `${action} ${object.name}`))).toContain(
+      "delete app",
+    );
+    expect(
+      units.flatMap(({ notChecked }) => notChecked).filter(({ reason }) => reason.includes("go with ApplicationSet")),
+    ).toHaveLength(gapCount);
+  },
+);

@@ -22,11 +22,19 @@ describe("the examples", () => {
       ]),
     ).toEqual([
       ["network-policy.yaml:14:3", ".spec.ingress", "kubectl-patch"],
-      ["order-webhook.yaml:15:7", '.webhooks[name="orders.limits.example.dev"].clientConfig.caBundle', "cert-manager-cainjector"],
+      [
+        "order-webhook.yaml:15:7",
+        '.webhooks[name="orders.limits.example.dev"].clientConfig.caBundle',
+        "cert-manager-cainjector",
+      ],
       ["storefront.yaml:11:3", ".spec.replicas", "kube-controller-manager"],
       ["storefront.yaml:23:7", ".spec.template.spec.tolerations", "pool-operator"],
       ["storefront.yaml:30:11", '.spec.template.spec.containers[name="web"].image', "kubectl-set"],
-      ["storefront.yaml:33:15", '.spec.template.spec.containers[name="web"].env[name="LOG_LEVEL"].value', "kubectl-edit"],
+      [
+        "storefront.yaml:33:15",
+        '.spec.template.spec.containers[name="web"].env[name="LOG_LEVEL"].value',
+        "kubectl-edit",
+      ],
     ]);
     expect(objects.map(({ object, live, verdict }) => [object.kind, live, verdict])).toEqual([
       ["NetworkPolicy", "live", "conflict"],
@@ -38,7 +46,16 @@ describe("the examples", () => {
     expect(objects.map(({ as }) => [as.manager, as.with, as.force, as.inferred])).toEqual(
       objects.map(() => ["team-cd", "server-side", false, true]),
     );
-    expect(summary).toEqual({ files: 4, objects: 5, compared: 5, notJudged: 0, errors: 6, warnings: 0, information: 0, hints: 0 });
+    expect(summary).toEqual({
+      files: 4,
+      objects: 5,
+      compared: 5,
+      notJudged: 0,
+      errors: 6,
+      warnings: 0,
+      information: 0,
+      hints: 0,
+    });
     expect(code).toBe(1);
   });
 
@@ -47,7 +64,9 @@ describe("the examples", () => {
     expect(stdout).toMatch(
       /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*autoscaler.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the autoscaler came\n {5}\| {3}\^{8}\n/m,
     );
-    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n\nTo get this apply through:\n/);
+    expect(stdout).toMatch(
+      /\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n\nTo get this apply through:\n/,
+    );
     expect(stderr).toMatch(/^applies server-side as team-cd: .*storefront and 4 more/);
   });
 
@@ -71,7 +90,9 @@ describe("the examples", () => {
   test("a saved live object among the inputs is not checked as a manifest", async () => {
     const { code, stdout, stderr } = await cli("check -R -f examples --live examples/live");
     expect(code).toBe(1);
-    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n\nTo get this apply through:\n/);
+    expect(stdout).toMatch(
+      /\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n\nTo get this apply through:\n/,
+    );
     expect(stderr).toMatch(/^not compared: examples[\\/]live[\\/]configmap\.yaml:1 and 4 more; .*live object/m);
   });
 });
@@ -100,7 +121,12 @@ describe("exit codes", () => {
 
   test.each<[string, string, number, RegExp]>([
     ["an object that does not parse", "apiVersion: v1\nkind: Pod\nspec: [", 2, /^error: <stdin>: line 3: /],
-    ["a bad document beside a good one", `${manifest}---\napiVersion: v1\nkind: Pod\nspec: [`, 2, /^error: <stdin>: line 8: /],
+    [
+      "a bad document beside a good one",
+      `${manifest}---\napiVersion: v1\nkind: Pod\nspec: [`,
+      2,
+      /^error: <stdin>: line 8: /,
+    ],
     ["nothing", "", 2, /^error: cannot read <stdin>: it is empty; did the previous command fail\?\n$/],
     ["no Kubernetes object", "a: 1", 1, /^$/],
     [
@@ -143,7 +169,11 @@ describe("exit codes", () => {
     ["a kustomization that includes itself", { "loop/kustomization.yaml": "resources: [../loop]\n" }, 1],
     ["a remote base", { "kustomization.yaml": "resources: [https://example.org/base.yaml]\n" }, 1],
     ["a hook", { "job.yaml": `# field-manager: helm\n${job("name: once\n  annotations: {helm.sh/hook: test}")}` }, 0],
-    ["a hook annotation under an unknown tool", { "job.yaml": job("name: once\n  annotations: {helm.sh/hook: test}") }, 1],
+    [
+      "a hook annotation under an unknown tool",
+      { "job.yaml": job("name: once\n  annotations: {helm.sh/hook: test}") },
+      1,
+    ],
     ["other YAML", { "mkdocs.yaml": "site_name: shop\n" }, 0],
   ])("a skipped file fails --strict if its apply might conflict: %s", async (_, tree, code) => {
     const strict = await cli(`check -R -f ${folderWith(tree).root} --live examples/live --strict`);
@@ -165,7 +195,11 @@ describe("exit codes", () => {
 
   test("help and version go to stdout", async () => {
     expect(await cli("--version")).toEqual({ code: 0, stdout: "kubectl-ownership 1.2.3\n", stderr: "" });
-    expect(await cli("check --help")).toMatchObject({ code: 0, stdout: expect.stringContaining("--force-conflicts"), stderr: "" });
+    expect(await cli("check --help")).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("--force-conflicts"),
+      stderr: "",
+    });
   });
 });
 
@@ -198,7 +232,9 @@ data:
   afterAll(() => rm(cwd, { recursive: true }));
 
   test.each(["-o text", "-o json"])("are not printed, %s", async (flags) => {
-    const { code, stdout, stderr } = await cli(`check -f manifest.yaml --live live.yaml --field-manager ci ${flags}`, { cwd });
+    const { code, stdout, stderr } = await cli(`check -f manifest.yaml --live live.yaml --field-manager ci ${flags}`, {
+      cwd,
+    });
     expect(code).toBe(1);
     expect(stdout).toContain(".data.token");
     for (const value of ["b2xk", "cm9v", "c3Zj", "aHVu", "c3dv", "hunter2", "old-token", "root", "svc-account"]) {
@@ -208,7 +244,9 @@ data:
 
   test("are masked with dots in the code frame", async () => {
     const { stdout } = await cli("check -f manifest.yaml --live live.yaml --field-manager ci", { cwd });
-    expect(stdout).toContain("  5 |   user: ••••••••••••••••\n> 6 |   token: •••••••••••• • •••••••\n    |   ^^^^^\n  7 |   other: •\n");
+    expect(stdout).toContain(
+      "  5 |   user: ••••••••••••••••\n> 6 |   token: •••••••••••• • •••••••\n    |   ^^^^^\n  7 |   other: •\n",
+    );
   });
 
   test("are not printed for a Secret that does not parse", async () => {

@@ -23,7 +23,12 @@ const configMap = (name: string, version = "1.0.0", data: object = { mode: name 
   metadata: { name, namespace: "shop", labels: labels(name, version) },
   data,
 });
-const containerDefaults = { imagePullPolicy: "Always", resources: {}, terminationMessagePath: "/log", terminationMessagePolicy: "File" };
+const containerDefaults = {
+  imagePullPolicy: "Always",
+  resources: {},
+  terminationMessagePath: "/log",
+  terminationMessagePolicy: "File",
+};
 const podDefaults = {
   dnsPolicy: "Default",
   restartPolicy: "Always",
@@ -31,7 +36,12 @@ const podDefaults = {
   securityContext: {},
   terminationGracePeriodSeconds: 1,
 };
-const specDefaults = { replicas: 1, progressDeadlineSeconds: 600, revisionHistoryLimit: 10, strategy: { type: "Recreate" } };
+const specDefaults = {
+  replicas: 1,
+  progressDeadlineSeconds: 600,
+  revisionHistoryLimit: 10,
+  strategy: { type: "Recreate" },
+};
 const deployment = (image: string, version = "1.0.0", more: object = {}): Manifest => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
@@ -61,15 +71,19 @@ function toLive(object: Manifest): object {
   return { ...object, metadata: { ...object.metadata, annotations, managedFields: [entry] } };
 }
 
-const print = (objects: readonly object[]): string => objects.map((object) => `---\n${JSON.stringify(object)}\n`).join("");
+const print = (objects: readonly object[]): string =>
+  objects.map((object) => `---\n${JSON.stringify(object)}\n`).join("");
 
 async function comment(before: readonly Manifest[], after: readonly Manifest[]): Promise<string> {
   const { root } = folderWith({ "deploy.yaml": print(after), "live.yaml": print(before.map(toLive)) });
-  return (await cli("check -f deploy.yaml --live live.yaml --apply-with client-side -o markdown", { cwd: root })).stdout;
+  return (await cli("check -f deploy.yaml --live live.yaml --apply-with client-side -o markdown", { cwd: root }))
+    .stdout;
 }
 
 test("an image bump shows the image, unfolded, below the keys that lead to it", async () => {
-  expect(await comment([deployment("web:1.4"), configMap("a")], [deployment("web:1.5"), configMap("a")])).toMatchInlineSnapshot(`
+  expect(
+    await comment([deployment("web:1.4"), configMap("a")], [deployment("web:1.5"), configMap("a")]),
+  ).toMatchInlineSnapshot(`
     "### Apply plan: 1 to update, 1 unchanged
 
     #### Images
@@ -154,7 +168,9 @@ test("a chart bump shows its labels once, after what else changes", async () => 
 });
 
 test("changes within a text keep their neighbouring lines", async () => {
-  const file = (first: number, last: number): object => ({ "app.ini": `a=${first}\nb=0\nc=0\nd=0\ne=0\nf=0\ng=${last}\n` });
+  const file = (first: number, last: number): object => ({
+    "app.ini": `a=${first}\nb=0\nc=0\nd=0\ne=0\nf=0\ng=${last}\n`,
+  });
   expect(await comment([configMap("a", "1", file(1, 1))], [configMap("a", "1", file(2, 3))])).toContain(
     "-    a=1\n+    a=2\n     b=0\n     c=0\n     …\n     e=0\n     f=0\n-    g=1\n+    g=3\n",
   );
@@ -168,7 +184,10 @@ test("failures and data loss come first, and doubts are folded below the changes
     spec: { accessModes: ["ReadWriteOnce"], storageClassName, resources: { requests: { storage: "1Gi" } } },
   });
   const unsaved = ["b", "c", "d", "e", "f"].map((name) => configMap(name));
-  const text = await comment([claim("slow"), deployment("web:1.4")], [claim("fast"), deployment("web:1.5"), ...unsaved]);
+  const text = await comment(
+    [claim("slow"), deployment("web:1.4")],
+    [claim("fast"), deployment("web:1.5"), ...unsaved],
+  );
   expect(text.match(/^#+ .*|(?<=<summary>)\d.*(?=<\/summary>)/gm)).toMatchInlineSnapshot(`
     [
       "### Apply will fail for 1 object; 1 to update, 5 not checked",
@@ -183,7 +202,9 @@ test("failures and data loss come first, and doubts are folded below the changes
 });
 
 test("only a plan without changes, problems and gaps is marked as empty", async () => {
-  expect(await comment([configMap("a")], [configMap("a")])).toBe("### No changes: 1 unchanged\n\n<!-- kubectl-ownership: empty plan -->\n");
+  expect(await comment([configMap("a")], [configMap("a")])).toBe(
+    "### No changes: 1 unchanged\n\n<!-- kubectl-ownership: empty plan -->\n",
+  );
   expect(await comment([configMap("a")], [configMap("a"), configMap("unsaved")])).not.toMatch(/empty plan|No changes/);
   const { root, write } = repositoryWith({ "deploy/a.yaml": print([configMap("a")]) });
   write("notes.txt", "hello");

@@ -14,19 +14,38 @@ const createObject = (apiVersion: string, kind: string, namespace: string | unde
   kind,
   metadata: { name, namespace },
 });
-const unsafeNames = ["$(touch x)", "`x`", "a b", "a;b", "a\nb", "a\tb", ":1", "-f", "a'b", "a*", "a\u202e", "a\u001b[2J"];
+const unsafeNames = [
+  "$(touch x)",
+  "`x`",
+  "a b",
+  "a;b",
+  "a\nb",
+  "a\tb",
+  ":1",
+  "-f",
+  "a'b",
+  "a*",
+  "a\u202e",
+  "a\u001b[2J",
+];
 const items = [
   ...["web", "worker"].map((name) => createObject("apps/v1", "Deployment", "shop", name)),
   createObject("apps/v1", "Deployment", "blog", "wiki"),
   createObject("v1", "Namespace", undefined, "shop"),
   createObject("shop.example.org/v1", "Widget", "shop", "blue"),
-  ...["system:viewer", ...unsafeNames].map((name) => createObject("rbac.authorization.k8s.io/v1", "ClusterRole", undefined, name)),
+  ...["system:viewer", ...unsafeNames].map((name) =>
+    createObject("rbac.authorization.k8s.io/v1", "ClusterRole", undefined, name),
+  ),
 ];
 const { root: cwd } = folderWith({ "live.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }) });
 
 /** The candidates without their descriptions, and the directive. Without `client`, asking a cluster fails the test. */
 async function complete(line: string, client?: Cluster): Promise<readonly string[]> {
-  const { code, stdout, stderr } = await cli(`__complete ${line}`, { cwd, variables: { HOME: cwd }, ...(client && { client }) });
+  const { code, stdout, stderr } = await cli(`__complete ${line}`, {
+    cwd,
+    variables: { HOME: cwd },
+    ...(client && { client }),
+  });
   expect([code, stderr]).toEqual([0, ""]);
   return stdout.match(/^[^\t\n]+/gm) ?? [];
 }
@@ -74,11 +93,18 @@ test.each([
 });
 
 test("every command is offered with its summary", async () => {
-  expect((await cli("__complete ")).stdout).toBe(`${commands.map(({ name, summary }) => `${name}\t${summary}\n`).join("")}:4\n`);
+  expect((await cli("__complete ")).stdout).toBe(
+    `${commands.map(({ name, summary }) => `${name}\t${summary}\n`).join("")}:4\n`,
+  );
 });
 
 test.each(commands)("$name offers the flags of its help", async ({ name, flags }) => {
-  expect(await complete(`${name} --`)).toEqual([...flags.filter(isListed).map((flag) => `--${flag.name}`), "--help", "--version", ":4"]);
+  expect(await complete(`${name} --`)).toEqual([
+    ...flags.filter(isListed).map((flag) => `--${flag.name}`),
+    "--help",
+    "--version",
+    ":4",
+  ]);
 });
 
 test("a name that a shell could run or misread is not offered", async () => {
@@ -107,5 +133,9 @@ test("a cluster that never answers ends the request", async () => {
 });
 
 test.each(["completion", "completion tcsh", "completion bash zsh"])("%s names the shells", async (line) => {
-  expect(await cli(line)).toEqual({ code: 2, stdout: "", stderr: expect.stringContaining("bash, zsh, fish, powershell") });
+  expect(await cli(line)).toEqual({
+    code: 2,
+    stdout: "",
+    stderr: expect.stringContaining("bash, zsh, fish, powershell"),
+  });
 });

@@ -10,14 +10,18 @@ import { startSession } from "../../support/session.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
-const printHelm = (major: number): string => `if (process.argv[2] === "version") { console.log("v${major}.2.0"); process.exit(); }
+const printHelm = (
+  major: number,
+): string => `if (process.argv[2] === "version") { console.log("v${major}.2.0"); process.exit(); }
 if (process.argv.includes("--include-crds"))
   console.log("---\\n# Source: shop/crds/lamps.yaml\\n" + require("node:fs").readFileSync("chart/crds/lamps.yaml", "utf8"));
 ${helmText}`;
 
 function defineCrd(fields: readonly string[], metadata: object = {}): string {
   const properties = Object.fromEntries(fields.map((field) => [field, { type: "string" }]));
-  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties } } }];
+  const versions = [
+    { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties } } },
+  ];
   return JSON.stringify({
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -27,7 +31,9 @@ function defineCrd(fields: readonly string[], metadata: object = {}): string {
 }
 
 const entry = { manager: "kubectl", operation: "Apply", apiVersion: "apiextensions.k8s.io/v1", fieldsType: "FieldsV1" };
-const liveCrd = parseJson(defineCrd(["color"], { managedFields: [{ ...entry, fieldsV1: { "f:spec": { "f:versions": {} } } }] })).value;
+const liveCrd = parseJson(
+  defineCrd(["color"], { managedFields: [{ ...entry, fieldsV1: { "f:spec": { "f:versions": {} } } }] }),
+).value;
 
 const createCluster = () =>
   liveCluster(
@@ -56,17 +62,25 @@ test.each([
   [4, newer, "--server-side=false", /^$/],
   [3, newer, "", /^$/],
 ])("Helm %i installs a CRD with the fields %j and the flags '%s'", async (major, fields, flags, expected) => {
-  const world = { cwd: folderWith(createChart(fields)).root, client: createCluster(), variables: { PATH: pathWithHelm(printHelm(major)) } };
+  const world = {
+    cwd: folderWith(createChart(fields)).root,
+    client: createCluster(),
+    variables: { PATH: pathWithHelm(printHelm(major)) },
+  };
   const { stdout } = await cli(`check --helm shop --release shop -n shop -o json ${flags}`.trim(), world);
   const { findings }: JsonReport = JSON.parse(stdout);
-  expect(findings.map(({ severity, code, message, command = "" }) => `${severity} ${code} ${message} ${command}`).join()).toMatch(expected);
+  expect(
+    findings.map(({ severity, code, message, command = "" }) => `${severity} ${code} ${message} ${command}`).join(),
+  ).toMatch(expected);
 });
 
 test("the other manager has the name that the user gave it", async () => {
   const config = "paths:\n- {path: shop/**, release: shop, namespace: shop, aliases: {kubectl: the platform team}}\n";
   const { root } = folderWith({ ...createChart(newer), ".field-ownership.yaml": config });
   const world = { cwd: root, client: createCluster(), variables: { PATH: pathWithHelm(printHelm(4)) } };
-  expect((await cli("check --helm shop --release shop -n shop", world)).stdout).toContain("where the platform team set");
+  expect((await cli("check --helm shop --release shop -n shop", world)).stdout).toContain(
+    "where the platform team set",
+  );
 });
 
 test("the editor shows the conflict in the CRD's file", async () => {

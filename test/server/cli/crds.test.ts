@@ -29,7 +29,8 @@ metadata:
 spec: {tags: [a]}
 `;
 const atomic = live.replace('{"v:\\"a\\"": {}}', "{}");
-const manifest = "apiVersion: shop.example.org/v1\nkind: Gadget\nmetadata: {name: g, namespace: shop}\nspec: {tags: [b]}\n";
+const manifest =
+  "apiVersion: shop.example.org/v1\nkind: Gadget\nmetadata: {name: g, namespace: shop}\nspec: {tags: [b]}\n";
 
 async function check(tree: Readonly<Record<string, string>>, flags: string) {
   const { root } = folderWith({ "g.yaml": manifest, "live.yaml": live, ...tree });
@@ -68,7 +69,8 @@ test("an atomic list conflicts", async () => {
 });
 
 test("without --crds no CRD is searched for, and lists are not checked", async () => {
-  const stderr = "lists not checked: Gadget shop/g; no schema found, give the CustomResourceDefinition with --crds FILE\n";
+  const stderr =
+    "lists not checked: Gadget shop/g; no schema found, give the CustomResourceDefinition with --crds FILE\n";
   expect(await check({ "crd.yaml": definition("atomic"), "live.yaml": atomic }, "")).toEqual({
     code: 0,
     stdout: "1 object in 1 file: 1 not checked (no schema is known for shop.example.org/v1 Gadget)\n",
@@ -81,5 +83,9 @@ test.each([
   ["--crds g.yaml", "error: no CustomResourceDefinition (apiextensions.k8s.io/v1) in g.yaml\n"],
   ["--crds broken.yaml", expect.stringMatching(/^error: cannot read all of broken\.yaml: .+\n$/)],
 ])("%s is an error, and nothing is checked", async (flags, stderr) => {
-  expect(await check({ "broken.yaml": `${definition("set")}  x: [\n` }, flags)).toEqual({ code: 2, stdout: "", stderr });
+  expect(await check({ "broken.yaml": `${definition("set")}  x: [\n` }, flags)).toEqual({
+    code: 2,
+    stdout: "",
+    stderr,
+  });
 });

@@ -1,4 +1,6 @@
-/** `--fail-on data-loss` and the editor judge a deleted custom resource by its spec, its claims and the project config. */
+/**
+ * `--fail-on data-loss` and the editor judge a deleted custom resource by its spec, its claims and the project config.
+ */
 import { describe, expect, test } from "vitest";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { type Commit, config, createManifest, type Manifest, setUp, showInEditor } from "../../support/argoCommit.ts";
@@ -14,18 +16,25 @@ const createResource = (apiVersion: string, kind: string, spec: object, name = "
   spec,
 });
 const database = createResource("postgresql.cnpg.io/v1", "Cluster", { instances: 2, storage: { size: "20Gi" } });
-const mariaDb = (name: string): Manifest => createResource("k8s.mariadb.com/v1alpha1", "MariaDB", { storage: { size: "1Gi" } }, name);
+const mariaDb = (name: string): Manifest =>
+  createResource("k8s.mariadb.com/v1alpha1", "MariaDB", { storage: { size: "1Gi" } }, name);
 const ledger = createResource("example.com/v1", "Ledger", { replicas: 1 });
 
 describe("against the base", () => {
   function createChange(before: Manifest, after?: Manifest, files: Readonly<Record<string, string>> = {}) {
     const settings = toYaml({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "shop" } });
-    const base = { "clusters/app.yaml": toYaml(fluxKustomization("app", "./app")), "app/a.yaml": settings, "app/db.yaml": toYaml(before) };
+    const base = {
+      "clusters/app.yaml": toYaml(fluxKustomization("app", "./app")),
+      "app/a.yaml": settings,
+      "app/db.yaml": toYaml(before),
+    };
     return createHistory(base, { "app/db.yaml": after && toYaml(after), ...files });
   }
   const gate = ({ root }: { readonly root: string }) =>
     cli("check -R -f . --base HEAD --changed-since HEAD --fail-on data-loss", { cwd: root });
-  const configure = (dataKinds: string) => ({ ".field-ownership.yaml": `paths: [{path: "**", dataKinds: ${dataKinds}}]\n` });
+  const configure = (dataKinds: string) => ({
+    ".field-ownership.yaml": `paths: [{path: "**", dataKinds: ${dataKinds}}]\n`,
+  });
 
   test.each([
     ["a known database", database, undefined, {}, 1, "will delete Cluster shop/orders with its claims"],
@@ -39,15 +48,34 @@ describe("against the base", () => {
     ],
     ["an unknown kind without storage", ledger, undefined, {}, 0, "will delete Ledger shop/orders:"],
     ["retained claims", mariaDb("orders"), undefined, {}, 0, "MariaDB shop/orders (its claims are retained)"],
-    ["a rename that leaves retained claims behind", mariaDb("orders"), mariaDb("sales"), {}, 1, "the new one will start on empty claims"],
+    [
+      "a rename that leaves retained claims behind",
+      mariaDb("orders"),
+      mariaDb("sales"),
+      {},
+      1,
+      "the new one will start on empty claims",
+    ],
     ["an added kind", ledger, undefined, configure("{Ledger.example.com: true}"), 1, "says that it holds data"],
-    ["an exempt kind", database, undefined, configure("{Cluster: false}"), 0, "(.field-ownership.yaml exempts its data)"],
+    [
+      "an exempt kind",
+      database,
+      undefined,
+      configure("{Cluster: false}"),
+      0,
+      "(.field-ownership.yaml exempts its data)",
+    ],
   ])("%s", async (_, before, after, files, code, text) => {
-    expect(await gate(createChange(before, after, files))).toMatchObject({ code, stdout: expect.stringContaining(text) });
+    expect(await gate(createChange(before, after, files))).toMatchObject({
+      code,
+      stdout: expect.stringContaining(text),
+    });
   });
 
   test("the editor names the loss", async () => {
-    expect(await (await openEditor(createChange(database))).viewWith("Data loss")).toContain("Data loss: Cluster shop/orders");
+    expect(await (await openEditor(createChange(database))).viewWith("Data loss")).toContain(
+      "Data loss: Cluster shop/orders",
+    );
   });
 });
 
@@ -68,7 +96,10 @@ describe("against a cluster", () => {
   });
   function gate(commit: Commit, overrides: Partial<Cluster> = {}) {
     const { tree, cluster } = setUp(commit);
-    return cli("check -R -f . --fail-on data-loss", { cwd: folderWith(tree).root, client: { ...cluster, ...overrides } });
+    return cli("check -R -f . --fail-on data-loss", {
+      cwd: folderWith(tree).root,
+      client: { ...cluster, ...overrides },
+    });
   }
 
   test("a claim that names the object as its owner is lost with it, also in the editor", async () => {
@@ -78,12 +109,16 @@ describe("against a cluster", () => {
   });
 
   test("a retained volume is named, and passes", async () => {
-    expect(await gate(createCommit("Retain"))).toMatchObject({ code: 0, stdout: expect.stringContaining("(its volume pv-1 is retained)") });
+    expect(await gate(createCommit("Retain"))).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("(its volume pv-1 is retained)"),
+    });
   });
 
   test("claims that may not be listed are a gap, and no loss", async () => {
     const { stdout, stderr } = await gate(createCommit("Delete"), {
-      listObjects: async (_, { kind }) => (kind === "PersistentVolumeClaim" ? { problem: "forbidden", isDenied: true } : { objects: [] }),
+      listObjects: async (_, { kind }) =>
+        kind === "PersistentVolumeClaim" ? { problem: "forbidden", isDenied: true } : { objects: [] },
     });
     expect(stdout + stderr).toContain("claims could not be listed, and some may go with Ledger shop/orders");
     expect(stdout).not.toContain("Data loss");

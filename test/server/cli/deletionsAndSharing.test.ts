@@ -19,26 +19,38 @@ const inventory = (...ids: readonly string[]): string =>
 const web = object("ConfigMap", "web", tracked());
 
 async function check(live: string, prune = true): Promise<JsonReport & { readonly code: number }> {
-  const { root } = folderWith({ "flux.yaml": flux("apps", prune), "apps/web.yaml": object("ConfigMap", "web"), "live.txt": live });
+  const { root } = folderWith({
+    "flux.yaml": flux("apps", prune),
+    "apps/web.yaml": object("ConfigMap", "web"),
+    "live.txt": live,
+  });
   const { code, stdout } = await cli("check -f apps -R --live live.txt --strict -o json", { cwd: root });
   return { ...JSON.parse(stdout), code };
 }
 
 const deletedIn = ({ units }: JsonReport): readonly string[] =>
   units.flatMap(({ objects }) => objects.flatMap(({ action, object }) => (action === "delete" ? object.name : [])));
-const gapsIn = ({ units }: JsonReport): readonly string[] => units.flatMap(({ notChecked }) => notChecked.map(({ reason }) => reason));
+const gapsIn = ({ units }: JsonReport): readonly string[] =>
+  units.flatMap(({ notChecked }) => notChecked.map(({ reason }) => reason));
 
 test("lists every deletion, data loss first", async () => {
   const names = Array.from({ length: 70 }, (_, index) => `old-${index}`);
-  const live = [...names.map((name) => object("ConfigMap", name, tracked())), object("PersistentVolumeClaim", "data", tracked())];
-  const report = await check(web + live.join("") + inventory(...names.map((name) => `${name}__ConfigMap`), "data__PersistentVolumeClaim"));
+  const live = [
+    ...names.map((name) => object("ConfigMap", name, tracked())),
+    object("PersistentVolumeClaim", "data", tracked()),
+  ];
+  const report = await check(
+    web + live.join("") + inventory(...names.map((name) => `${name}__ConfigMap`), "data__PersistentVolumeClaim"),
+  );
   expect(deletedIn(report)).toEqual(["data", ...names]);
   expect(report.findings[0]?.message).toMatch(/^Data loss: .*prune: disabled/);
 });
 
 test("without the inventory, finds deletions by tracking labels, but not by copied ones", async () => {
   const report = await check(
-    web + object("Secret", "old", tracked()) + object("Endpoints", "copy", tracked("apps", entry("kube-controller-manager"))),
+    web +
+      object("Secret", "old", tracked()) +
+      object("Endpoints", "copy", tracked("apps", entry("kube-controller-manager"))),
   );
   expect([deletedIn(report), gapsIn(report)]).toEqual([["old"], []]);
 });
@@ -51,7 +63,11 @@ test("saved objects that Flux wrote without tracking labels give no deletions an
 });
 
 test.each([
-  ["no inventory or tracking label exists", untracked("kubectl"), /^deletions were not checked: Kustomization apps was not read/],
+  [
+    "no inventory or tracking label exists",
+    untracked("kubectl"),
+    /^deletions were not checked: Kustomization apps was not read/,
+  ],
   ["a missing object cannot be read", web + inventory("old__Secret"), /^deletions were not checked: Secret shop.old/],
 ])("has a gap, which fails --strict, where %s", async (_, live, reason) => {
   const report = await check(live);
@@ -92,6 +108,8 @@ test.each([
     object: objectOf(object("ConfigMap", `of-${name}`, tracked(name))),
   });
   const cluster = Object.fromEntries(running.map((name) => [`of-${name}`, answer(name)]));
-  const { findings }: JsonReport = JSON.parse((await cli("check -f apps -f platform -R -o json", { cwd: root, cluster })).stdout);
+  const { findings }: JsonReport = JSON.parse(
+    (await cli("check -f apps -f platform -R -o json", { cwd: root, cluster })).stdout,
+  );
   expect(findings.filter(({ code }) => code === "shared-object")).toHaveLength(count);
 });

@@ -33,7 +33,11 @@ describe("the Applications of a set", () => {
     const generators = [{ list: { elements: tenants.map((tenant) => ({ tenant })) } }];
     const template = { metadata: { name: "{{tenant}}", ...metadata }, spec };
     return printObjects({
-      ...{ apiVersion: "argoproj.io/v1alpha1", kind: "ApplicationSet", metadata: { name: "tenants", namespace: "argocd" } },
+      ...{
+        apiVersion: "argoproj.io/v1alpha1",
+        kind: "ApplicationSet",
+        metadata: { name: "tenants", namespace: "argocd" },
+      },
       spec: { generators, template, ...setSpec },
     });
   }
@@ -52,7 +56,11 @@ describe("the Applications of a set", () => {
     ["with preserveResourcesOnDeletion", { syncPolicy: { preserveResourcesOnDeletion: true } }, {}, false],
   ])("take their claims along, or not: %s", async (_, setSpec, metadata, losesData) => {
     const before = toTree(printSet(["amber", "birch"], setSpec, metadata));
-    const { code, stdout } = await check(before, { "sets/set.yaml": printSet(["amber"], setSpec, metadata) }, "--fail-on data-loss");
+    const { code, stdout } = await check(
+      before,
+      { "sets/set.yaml": printSet(["amber"], setSpec, metadata) },
+      "--fail-on data-loss",
+    );
     expect(stdout).toContain("delete Application argocd/birch");
     expect([code, stdout.includes("delete PersistentVolumeClaim birch/data")]).toEqual([Number(losesData), losesData]);
   });
@@ -76,7 +84,10 @@ describe("a kustomize plugin", () => {
       spec: { interval: "1h", path: "./app", prune: true, sourceRef },
     }),
   );
-  const before = { "app/kustomization.yaml": "resources: [config.yaml]\n", "app/config.yaml": printObjects(configMap("a")) };
+  const before = {
+    "app/kustomization.yaml": "resources: [config.yaml]\n",
+    "app/config.yaml": printObjects(configMap("a")),
+  };
   const addPlugin = (key: string, config: string): Tree => ({
     "app/kustomization.yaml": `resources: [config.yaml]\n${key}: [plugin.yaml]\n`,
     "app/plugin.yaml": `metadata: {name: plugin}\n${config}\n`,
@@ -89,7 +100,10 @@ describe("a kustomize plugin", () => {
     ["validators", "apiVersion: example.com/v1\nkind: Linter", /Linter is one/],
   ])("among the %s fails under Flux", async (key, config, message) => {
     const { code, stdout } = await check({ ...before, "flux.yaml": flux }, addPlugin(key, config));
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/error: Apply of shop will fail: Flux runs no kustomize plugins/)]);
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringMatching(/error: Apply of shop will fail: Flux runs no kustomize plugins/),
+    ]);
     expect(stdout).toMatch(message);
   });
 
@@ -110,7 +124,10 @@ describe("a kustomize plugin", () => {
     ["an env file", "secretFrom: [{metadata: {name: a}, envs: [secret.env]}]", { "app/secret.env": "A=planted\n" }],
   ])("fails on %s that was never encrypted", async (_, entry, files) => {
     const edits = { ...addPlugin("generators", ksops + entry), ...files };
-    const { code, stdout, stderr } = await check({ ...before, "argo.yaml": argo.print(argo.createApplication()) }, edits);
+    const { code, stdout, stderr } = await check(
+      { ...before, "argo.yaml": argo.print(argo.createApplication()) },
+      edits,
+    );
     expect([code, stdout]).toEqual([1, expect.stringMatching(/will fail: secret.\w+ is not encrypted with SOPS/)]);
     expect(stdout + stderr).not.toContain("planted");
   });
@@ -146,8 +163,13 @@ test("Argo CD's tracking annotation is no ignored edit, unlike the user's own", 
     syncPolicy: { automated: {}, syncOptions: ["RespectIgnoreDifferences=true"] },
     ignoreDifferences: [{ kind: "ConfigMap", jqPathExpressions: [".metadata.annotations"] }],
   });
-  const print = (level: string, team: string): Tree => ({ "app/all.yaml": printObjects(configMap("a", { level }, { team })) });
-  const { stdout } = await check({ "argo.yaml": argo.print(application), ...print("info", "blue") }, print("debug", "red"));
+  const print = (level: string, team: string): Tree => ({
+    "app/all.yaml": printObjects(configMap("a", { level }, { team })),
+  });
+  const { stdout } = await check(
+    { "argo.yaml": argo.print(application), ...print("info", "blue") },
+    print("debug", "red"),
+  );
   expect(stdout).toContain("won't change annotations.team");
   expect(stdout).not.toContain("tracking-id");
 });
@@ -156,8 +178,13 @@ describe("a sync option that Argo CD does not know", () => {
   const syncPolicy = { automated: {}, syncOptions: ["Validate=false", "RetryOnError=true"] };
 
   test("hides no failure, and gets a note", async () => {
-    const before = { "argo.yaml": argo.print(argo.createApplication({ syncPolicy })), "app/all.yaml": argo.print(argo.claim()) };
-    const { code, stdout } = await check(before, { "app/all.yaml": before["app/all.yaml"].replace("ReadWriteOnce", "ReadWriteMany") });
+    const before = {
+      "argo.yaml": argo.print(argo.createApplication({ syncPolicy })),
+      "app/all.yaml": argo.print(argo.claim()),
+    };
+    const { code, stdout } = await check(before, {
+      "app/all.yaml": before["app/all.yaml"].replace("ReadWriteOnce", "ReadWriteMany"),
+    });
     expect([code, stdout]).toEqual([1, expect.stringContaining("[immutable-field]")]);
     expect(stdout).toContain("Argo CD ignores the unknown sync option RetryOnError=true");
   });
@@ -170,13 +197,18 @@ describe("a sync option that Argo CD does not know", () => {
   });
 
   test("gets that note in the editor, at the Application", async () => {
-    const application = printObjects(argo.createApplication({ syncPolicy: { automated: {}, syncOptions: ["Validate=false"] } }));
+    const application = printObjects(
+      argo.createApplication({ syncPolicy: { automated: {}, syncOptions: ["Validate=false"] } }),
+    );
     const { type, editor, uriOf } = await editRepository(
       commit({ "argo.yaml": application, "app/all.yaml": argo.print(argo.config("a")) }),
     );
     await type("argo.yaml", "Validate=false", "RetryOnError=true");
-    const listMessages = async () => (await editor.diagnostics(uriOf("argo.yaml"))).map(({ message }) => String(message));
-    const messages = await editor.until(listMessages, (found) => found.some((message) => message.includes("Argo CD ignores")));
+    const listMessages = async () =>
+      (await editor.diagnostics(uriOf("argo.yaml"))).map(({ message }) => String(message));
+    const messages = await editor.until(listMessages, (found) =>
+      found.some((message) => message.includes("Argo CD ignores")),
+    );
     expect(messages).toContainEqual(expect.stringContaining("RetryOnError=true"));
   });
 });

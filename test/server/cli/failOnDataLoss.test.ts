@@ -8,7 +8,10 @@ import { folderWith } from "../../support/folder.ts";
 import { copyVerdictCase } from "../../support/verdictCase.ts";
 
 const check = "check -f manifest.yaml --live live.yaml";
-const live = readFileSync(path.join(import.meta.dirname, "../../data/verdicts/claim-templates-removed/live.yaml"), "utf8");
+const live = readFileSync(
+  path.join(import.meta.dirname, "../../data/verdicts/claim-templates-removed/live.yaml"),
+  "utf8",
+);
 
 /** A StatefulSet that goes from three replicas to two. */
 function scaleDown(whenScaled: string): string {
@@ -26,8 +29,13 @@ function scaleDown(whenScaled: string): string {
 }
 
 test("--fail-on data-loss fails on a warning that loses data, and on no other", async () => {
-  const run = (whenScaled: string, flags: string) => cli(`${check} --force-conflicts -o json${flags}`, { cwd: scaleDown(whenScaled) });
-  const results = [await run("Delete", " --fail-on data-loss"), await run("Delete", ""), await run("Retain", " --fail-on data-loss")];
+  const run = (whenScaled: string, flags: string) =>
+    cli(`${check} --force-conflicts -o json${flags}`, { cwd: scaleDown(whenScaled) });
+  const results = [
+    await run("Delete", " --fail-on data-loss"),
+    await run("Delete", ""),
+    await run("Retain", " --fail-on data-loss"),
+  ];
   expect(results.map(({ code }) => code)).toEqual([1, 0, 0]);
   const { findings }: JsonReport = JSON.parse(results[0]?.stdout ?? "");
   expect(findings.filter(({ dataLoss }) => dataLoss)).toMatchObject([{ code: "loses-claims", severity: "warning" }]);

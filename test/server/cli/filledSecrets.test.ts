@@ -24,14 +24,26 @@ const placeholder = { stringData: { "signing.key": "changeme" } };
 
 function fill(live: Manifest, manager = "portal-server"): Manifest {
   const fieldsV1 = { "f:data": { "f:signing.key": {} } };
-  const entry = { manager, operation: "Update", apiVersion: "v1", time: "2026-11-02T00:00:00Z", fieldsType: "FieldsV1", fieldsV1 };
+  const entry = {
+    manager,
+    operation: "Update",
+    apiVersion: "v1",
+    time: "2026-11-02T00:00:00Z",
+    fieldsType: "FieldsV1",
+    fieldsV1,
+  };
   const { managedFields = [] } = live.metadata as { managedFields?: Json[] };
   const metadata = { ...live.metadata, managedFields: [...managedFields, entry] };
   return { ...live, stringData: undefined, data: { "signing.key": generated }, metadata };
 }
 
 /** The commit edits another file. */
-function commitBeside(before: Manifest, after: readonly Manifest[], syncOptions: readonly string[] = [], manager?: string): Commit {
+function commitBeside(
+  before: Manifest,
+  after: readonly Manifest[],
+  syncOptions: readonly string[] = [],
+  manager?: string,
+): Commit {
   return {
     before: [config("a"), before],
     after: [config("a", "debug"), ...after],
@@ -43,7 +55,9 @@ function commitBeside(before: Manifest, after: readonly Manifest[], syncOptions:
 function expectSafe(stdout: string): JsonReport["findings"] {
   const { findings }: JsonReport = JSON.parse(stdout);
   expect(stdout).not.toContain(generated);
-  expect(findings.map(({ advice }) => advice).join()).not.toMatch(/(?:add|copy) \w+ (?:in)?to the file|(?:use|write) the live value/i);
+  expect(findings.map(({ advice }) => advice).join()).not.toMatch(
+    /(?:add|copy) \w+ (?:in)?to the file|(?:use|write) the live value/i,
+  );
   return findings;
 }
 
@@ -67,9 +81,15 @@ test.each<[string, Commit]>([
 
 test.each<[string, Commit]>([
   ["the sync keeps the key", commitBeside(secret(), [secret()])],
-  ["its writer has the value elsewhere", commitBeside(secret(), [secret()], ["Replace=true"], "cert-manager-certificates-issuing")],
+  [
+    "its writer has the value elsewhere",
+    commitBeside(secret(), [secret()], ["Replace=true"], "cert-manager-certificates-issuing"),
+  ],
   ["the file undoes a manual edit", commitBeside(secret(placeholder), [secret(placeholder)], [], "kubectl-edit")],
-  ["a pruned Secret came from the file", commitBeside(secret({ data: { "signing.key": generated } }), [], [], "kubectl-create")],
+  [
+    "a pruned Secret came from the file",
+    commitBeside(secret({ data: { "signing.key": generated } }), [], [], "kubectl-create"),
+  ],
 ])("it is no data loss if %s", async (_, commit) => {
   const { code, stdout } = await run(commit, "check -R -f . --fail-on data-loss -o json");
   expect([code, expectSafe(stdout).filter(({ dataLoss }) => dataLoss)]).toEqual([0, []]);
@@ -79,12 +99,18 @@ const inShop = (manifest: Manifest): Manifest => ({ ...manifest, metadata: { nam
 
 test.each([
   ["", "Data loss: Apply will empty signing.key", "but first make kubectl forget that it set this field"],
-  [" --server-side --force-conflicts", "Data loss: Apply will empty signing.key", 'Remove the line to leave it to "portal-server"'],
+  [
+    " --server-side --force-conflicts",
+    "Data loss: Apply will empty signing.key",
+    'Remove the line to leave it to "portal-server"',
+  ],
   [" --server-side", "Apply will fail", 'Remove the line to leave it to "portal-server"'],
 ])("kubectl apply%s with an empty key", async (flags, message, advice) => {
   const manifest = inShop(secret(blank));
   const { root } = folderWith({ "secret.yaml": print(manifest), "live.yaml": print(fill(toLive(manifest))) });
-  const { code, stdout } = await cli(`check -f secret.yaml --live live.yaml --fail-on data-loss -o json${flags}`, { cwd: root });
+  const { code, stdout } = await cli(`check -f secret.yaml --live live.yaml --fail-on data-loss -o json${flags}`, {
+    cwd: root,
+  });
   expect(expectSafe(stdout)).toContainEqual(
     expect.objectContaining({ message: expect.stringContaining(message), advice: expect.stringContaining(advice) }),
   );
@@ -94,7 +120,15 @@ test.each([
 test("Flux deletes a key that was added with kubectl", async () => {
   const manifest = inShop(secret());
   const live = fill(appliedByFlux(manifest, "app") as Manifest, "kubectl-patch");
-  const files = { "flux/app.yaml": toYaml(fluxKustomization("app", "app")), "app/secret.yaml": toYaml(manifest), "live.yaml": print(live) };
-  const { stdout } = await cli("check -f app --live live.yaml -o json", { cwd: folderWith({ ".git/HEAD": "", ...files }).root });
-  expect(expectSafe(stdout)).toMatchObject([{ code: "removes-field", advice: expect.stringContaining("not deployed from Git") }]);
+  const files = {
+    "flux/app.yaml": toYaml(fluxKustomization("app", "app")),
+    "app/secret.yaml": toYaml(manifest),
+    "live.yaml": print(live),
+  };
+  const { stdout } = await cli("check -f app --live live.yaml -o json", {
+    cwd: folderWith({ ".git/HEAD": "", ...files }).root,
+  });
+  expect(expectSafe(stdout)).toMatchObject([
+    { code: "removes-field", advice: expect.stringContaining("not deployed from Git") },
+  ]);
 });

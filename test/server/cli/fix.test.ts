@@ -60,7 +60,11 @@ test.skipIf(process.platform === "win32")("keeps the mode and a symbolic link", 
   fs.chmodSync(file, 0o640);
   fs.symlinkSync(file, path.join(root, "link.yaml"));
   await fix("-f link.yaml --write");
-  expect([read(), fs.statSync(file).mode & 0o777, fs.readlinkSync(path.join(root, "link.yaml"))]).toEqual([fixed, 0o640, file]);
+  expect([read(), fs.statSync(file).mode & 0o777, fs.readlinkSync(path.join(root, "link.yaml"))]).toEqual([
+    fixed,
+    0o640,
+    file,
+  ]);
 });
 
 test("a write that stops halfway leaves the old file and no other", async () => {
@@ -72,7 +76,10 @@ test("a write that stops halfway leaves the old file and no other", async () => 
     throw Object.assign(new Error("full"), { code: "ENOSPC" });
   });
   onTestFinished(() => write.mockRestore());
-  expect(await fix("-f api.yaml --write")).toMatchObject({ code: 74, stderr: expect.stringContaining("cannot write api.yaml: ENOSPC") });
+  expect(await fix("-f api.yaml --write")).toMatchObject({
+    code: 74,
+    stderr: expect.stringContaining("cannot write api.yaml: ENOSPC"),
+  });
   expect([...during, read(), fs.readdirSync(root).sort()]).toEqual([manifest, manifest, ["api.yaml", "live.yaml"]]);
 });
 
@@ -100,7 +107,9 @@ test("if one file was edited meanwhile, none is written", async () => {
   const { root, rewrites, readState } = setUpTwoRewrites();
   const file = path.join(root, "b.yaml");
   fs.writeFileSync(file, "b: 7\n");
-  expect(await writeRewrites(rewrites)).toEqual([{ file, problem: expect.stringContaining("has changed since it was read") }]);
+  expect(await writeRewrites(rewrites)).toEqual([
+    { file, problem: expect.stringContaining("has changed since it was read") },
+  ]);
   expect(readState()).toEqual(["a: 1\n", "b: 7\n", []]);
 });
 
@@ -112,7 +121,9 @@ test("if the second file cannot be replaced, the first is restored", async () =>
     renameSync(source, target);
   });
   onTestFinished(() => rename.mockRestore());
-  expect(await writeRewrites(rewrites)).toEqual([{ file: path.join(root, "b.yaml"), problem: expect.stringContaining("EBUSY") }]);
+  expect(await writeRewrites(rewrites)).toEqual([
+    { file: path.join(root, "b.yaml"), problem: expect.stringContaining("EBUSY") },
+  ]);
   expect(readState()).toEqual(["a: 1\n", "b: 1\n", []]);
 });
 
@@ -125,12 +136,19 @@ test.skipIf(process.platform === "win32")("two different rewrites of one file th
 
 test("a syntax error stops all writing", async () => {
   const { fix, read } = setUp({ "broken.yaml": "apiVersion: v1\nkind: [\n" });
-  expect(await fix("-f api.yaml -f broken.yaml --write")).toMatchObject({ code: 2, stderr: expect.stringContaining("broken.yaml") });
+  expect(await fix("-f api.yaml -f broken.yaml --write")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("broken.yaml"),
+  });
   expect(read()).toBe(manifest);
 });
 
 const overlay = "resources: [../base]\nnamespace: shop\n";
-const overlays = { "base/kustomization.yaml": "resources: [api.yaml]\n", "base/api.yaml": manifest, "prod/kustomization.yaml": overlay };
+const overlays = {
+  "base/kustomization.yaml": "resources: [api.yaml]\n",
+  "base/api.yaml": manifest,
+  "prod/kustomization.yaml": overlay,
+};
 
 test.each([
   ["--write", fixed],
@@ -189,8 +207,12 @@ test("a rewrite that overlaps an earlier one is postponed, unless it changes not
 
 test("an edit that two units share resolves the findings of both", () => {
   const rewrite = { file: "a.yaml", text: "01", edits: [{ range: { start: 0, end: 1 }, newText: "" }], fields: [] };
-  const plans = ["prod", "staging"].map((code) => ({ rewrites: [{ ...rewrite, resolved: [{ code, severity: "error" } as never] }] }));
-  expect(mergeRewrites(plans).rewrites).toMatchObject([{ edits: rewrite.edits, resolved: [{ code: "prod" }, { code: "staging" }] }]);
+  const plans = ["prod", "staging"].map((code) => ({
+    rewrites: [{ ...rewrite, resolved: [{ code, severity: "error" } as never] }],
+  }));
+  expect(mergeRewrites(plans).rewrites).toMatchObject([
+    { edits: rewrite.edits, resolved: [{ code: "prod" }, { code: "staging" }] },
+  ]);
 });
 
 test.each([

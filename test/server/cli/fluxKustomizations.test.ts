@@ -10,7 +10,9 @@ describe("force", () => {
   test("recreates a claim that would shrink", async () => {
     const { code, changes, findings, report } = await checkFleet("force-deletes-claim");
     expect(changes).toEqual(["apps: replace PersistentVolumeClaim data"]);
-    expect(findings).toEqual([expect.stringMatching(/^warning recreates-object: Data loss: .* create it again: .*must be at least "5Gi"/)]);
+    expect(findings).toEqual([
+      expect.stringMatching(/^warning recreates-object: Data loss: .* create it again: .*must be at least "5Gi"/),
+    ]);
     expect([code, report.findings[0]?.dataLoss]).toEqual([0, true]);
   });
 
@@ -22,29 +24,41 @@ describe("force", () => {
       expect.stringMatching(/^warning recreates-object: Data loss: .* fail to create it/),
       expect.stringMatching(/^error invalid-field/),
     ]);
-    expect(report.units.flatMap(({ objects }) => objects.filter(({ deletedFirst }) => deletedFirst))).toMatchObject([{ action: "fail" }]);
+    expect(report.units.flatMap(({ objects }) => objects.filter(({ deletedFirst }) => deletedFirst))).toMatchObject([
+      { action: "fail" },
+    ]);
     expect(code).toBe(1);
   });
 
   test.each([
     ["an invalid change", [claimFile, "2Gi", "3Gi"]],
     ["an immutable change", [claimFile, /ReadWriteOnce(.*)2Gi/s, "ReadWriteMany$15Gi"]],
-  ] as const)("fails after the deletion for %s if kubectl has written to the object", async (_, [file, old, replacement]) => {
-    const entry =
-      "{manager: kubectl-label, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {f:metadata: {f:labels: {f:a: {}}}}}";
-    const { code, findings, report } = await checkFleet("force-deletes-claim", {
-      [file]: [old, replacement],
-      "live.yaml": [/(kind: PersistentVolumeClaim\n.*?managedFields:\n)/s, `$1    - ${entry}\n`],
-    });
-    expect(findings).toContainEqual(expect.stringMatching(/^error recreates-object: .*kubectl label.*next retry/));
-    expect(findings).toContainEqual(expect.stringMatching(/Data loss/));
-    expect(report.units.flatMap(({ objects }) => objects.filter(({ deletedFirst }) => deletedFirst))).toMatchObject([{ action: "fail" }]);
-    expect(code).toBe(1);
-  });
+  ] as const)(
+    "fails after the deletion for %s if kubectl has written to the object",
+    async (_, [file, old, replacement]) => {
+      const entry =
+        "{manager: kubectl-label, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {f:metadata: {f:labels: {f:a: {}}}}}";
+      const { code, findings, report } = await checkFleet("force-deletes-claim", {
+        [file]: [old, replacement],
+        "live.yaml": [/(kind: PersistentVolumeClaim\n.*?managedFields:\n)/s, `$1    - ${entry}\n`],
+      });
+      expect(findings).toContainEqual(expect.stringMatching(/^error recreates-object: .*kubectl label.*next retry/));
+      expect(findings).toContainEqual(expect.stringMatching(/Data loss/));
+      expect(report.units.flatMap(({ objects }) => objects.filter(({ deletedFirst }) => deletedFirst))).toMatchObject([
+        { action: "fail" },
+      ]);
+      expect(code).toBe(1);
+    },
+  );
 
   test("deletes nothing for a wrong type, but may still delete a claim beside it", async () => {
-    const { changes, findings } = await checkFleet("force-deletes-claim", { [deploymentFile]: [/replicas: \d+/, "replicas: two"] });
-    expect(changes.toSorted()).toEqual(["apps: fail Deployment web", "apps: replace PersistentVolumeClaim data (uncertain)"]);
+    const { changes, findings } = await checkFleet("force-deletes-claim", {
+      [deploymentFile]: [/replicas: \d+/, "replicas: two"],
+    });
+    expect(changes.toSorted()).toEqual([
+      "apps: fail Deployment web",
+      "apps: replace PersistentVolumeClaim data (uncertain)",
+    ]);
     expect(findings).toContainEqual(expect.stringMatching(/Data loss: Apply of apps may delete/));
   });
 });
@@ -54,7 +68,8 @@ test("a failure defers other changes and deletions, but not an earlier batch", a
     ...withoutForce,
     "apps/base/web/kustomization.yaml": ["- service.yaml\n", "- role.yaml\n"],
     "apps/base/web/service.yaml": null,
-    "apps/base/web/role.yaml": "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: reader}\n",
+    "apps/base/web/role.yaml":
+      "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: reader}\n",
     [deploymentFile]: [/replicas: \d+/, "replicas: 7"],
   });
   expect(changes.toSorted()).toEqual([
@@ -70,8 +85,12 @@ test("a failure defers other changes and deletions, but not an earlier batch", a
 
 test("the dry run comes before kubectl's fields are taken over", async () => {
   const { code, findings, report } = await checkFleet("dry-run-before-takeover");
-  expect(report.findings[0]?.resolutions).toMatchObject([{ intent: "keep-mine", recommended: false, steps: [{ kind: "command" }] }]);
-  expect(findings).toEqual([expect.stringMatching(/^error invalid-field: .*number of ports\[http\] was changed .* \(live 81, file 80\)/)]);
+  expect(report.findings[0]?.resolutions).toMatchObject([
+    { intent: "keep-mine", recommended: false, steps: [{ kind: "command" }] },
+  ]);
+  expect(findings).toEqual([
+    expect.stringMatching(/^error invalid-field: .*number of ports\[http\] was changed .* \(live 81, file 80\)/),
+  ]);
   expect(code).toBe(1);
 });
 
@@ -86,7 +105,8 @@ describe("an unknown field", () => {
   });
 
   test("of a Role is sent, and fails", async () => {
-    const role = "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: reader, namespace: shop}\nrule: []\n";
+    const role =
+      "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: reader, namespace: shop}\nrule: []\n";
     const { changes } = await checkFleet("suspended", { "infrastructure/namespaces.yaml": [/$/, `---\n${role}`] });
     expect(changes).toContain("infra: fail Role reader");
   });
@@ -108,7 +128,9 @@ describe("a suspended Kustomization", () => {
     const { changes, decisions, run } = await checkFleet("suspended");
     expect([changes, decisions]).toEqual([["apps: update Deployment web (deferred)"], { apps: "nothing" }]);
     for (const format of ["text", "markdown", "github", "gitlab", "sarif"])
-      expect((await run(`check -o ${format}`)).stdout, format).toContain("Kustomization apps is suspended in the cluster");
+      expect((await run(`check -o ${format}`)).stdout, format).toContain(
+        "Kustomization apps is suspended in the cluster",
+      );
     expect((await run("diff")).stdout).toContain("(after apply, later)");
   });
 
@@ -120,7 +142,10 @@ describe("a suspended Kustomization", () => {
 
   test.each<[string, Edits]>([
     ["the file says suspend: false", { "clusters/prod/apps.yaml": [/$/, "  suspend: false\n"] }],
-    ["kubectl suspended it, whose fields its parent removes", { "live.yaml": ["manager: flux\n", "manager: kubectl-patch\n"] }],
+    [
+      "kubectl suspended it, whose fields its parent removes",
+      { "live.yaml": ["manager: flux\n", "manager: kubectl-patch\n"] },
+    ],
   ])("resumes if %s", async (_, edits) => {
     expect((await checkFleet("suspended", edits)).changes).toEqual(["apps: update Deployment web"]);
   });
@@ -129,15 +154,20 @@ describe("a suspended Kustomization", () => {
 test("a unit whose objects are all replaced still has its deletions", async () => {
   const { changes, findings } = await checkFleet("all-objects-replaced");
   expect(changes).toContain("apps: delete PersistentVolumeClaim data");
-  expect(findings).toContainEqual(expect.stringMatching(/Data loss: .*PersistentVolumeClaim shop\/data.*goes with HelmRelease shop\/shop/));
-});
-
-test.each(["live.yaml", "live-after.yaml"])("a field left by Helm is reported with the hand-over (%s)", async (file) => {
-  const { run } = await checkFleet("left-by-helm", {}, { isFleet: false, inputs: "-f apps -f clusters", live: file });
-  expect((await run("check")).stdout).toMatch(
-    /warning: .*won't delete .*DB_HOST.*, left over from Helm.*To take over from Helm, get a preview and the patch from `kubectl ownership migrate --retire helm`/s,
+  expect(findings).toContainEqual(
+    expect.stringMatching(/Data loss: .*PersistentVolumeClaim shop\/data.*goes with HelmRelease shop\/shop/),
   );
 });
+
+test.each(["live.yaml", "live-after.yaml"])(
+  "a field left by Helm is reported with the hand-over (%s)",
+  async (file) => {
+    const { run } = await checkFleet("left-by-helm", {}, { isFleet: false, inputs: "-f apps -f clusters", live: file });
+    expect((await run("check")).stdout).toMatch(
+      /warning: .*won't delete .*DB_HOST.*, left over from Helm.*To take over from Helm, get a preview and the patch from `kubectl ownership migrate --retire helm`/s,
+    );
+  },
+);
 
 test("a reinstall is reported at the HelmRelease, even if its chart cannot be rendered", async () => {
   const { report, changes } = await checkFleet("release-reinstall");
@@ -147,7 +177,9 @@ test("a reinstall is reported at the HelmRelease, even if its chart cannot be re
       code: "reinstalls-release",
       dataLoss: true,
       path: ".spec.storageNamespace",
-      message: expect.stringMatching(/uninstall release shop, with PersistentVolumeClaim shop\/data, .*keep storageNamespace: shop$/),
+      message: expect.stringMatching(
+        /uninstall release shop, with PersistentVolumeClaim shop\/data, .*keep storageNamespace: shop$/,
+      ),
     },
   ]);
 });

@@ -1,7 +1,17 @@
 /** Argo CD or Flux renders a chart with another major version of Helm than the first one on the PATH. */
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { type Commit, check, config, createManifest, type Json, print, run, setUp, toLive } from "../../support/argoCommit.ts";
+import {
+  type Commit,
+  check,
+  config,
+  createManifest,
+  type Json,
+  print,
+  run,
+  setUp,
+  toLive,
+} from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
@@ -9,8 +19,13 @@ import { startSession } from "../../support/session.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
-/** Prints the keys of the value `conf`. As the real ones do, Helm 4 drops a default that is null, and both keep a user's null. */
-const printHelm = (major: number): string => `if (process.argv[2] === "version") { console.log("v${major}.2.0"); process.exit(); }
+/**
+ * Prints the keys of the value `conf`. As the real ones do, Helm 4 drops a default that is null, and both keep a user's
+ * null.
+ */
+const printHelm = (
+  major: number,
+): string => `if (process.argv[2] === "version") { console.log("v${major}.2.0"); process.exit(); }
 const read = (name) => JSON.parse(require("node:fs").readFileSync(name, "utf8"));
 const { conf, other } = read("chart/values.yaml");
 const given = process.argv.filter((word) => word.startsWith("--values=")).flatMap((word) => Object.keys(read(word.slice(9)).conf ?? {}));
@@ -74,7 +89,9 @@ test("a Helm in the workspace is not run, and a named one is not replaced", asyn
   vi.stubEnv("PATH", [inWorkspace, helm4()].join(path.delimiter));
   expect((await cli("check -f argo", { cwd: root, client: cluster })).stdout).toContain("this check Helm 4");
   const variables = { PATH: helm3(), KUBECTL_OWNERSHIP_HELM: path.join(helm4(), "helm") };
-  expect((await cli("check -f argo -o json", { cwd: root, client: cluster, variables })).stdout).toContain("Name a Helm 3 in");
+  expect((await cli("check -f argo -o json", { cwd: root, client: cluster, variables })).stdout).toContain(
+    "Name a Helm 3 in",
+  );
 });
 
 test.each<[Json, boolean]>([
@@ -84,10 +101,21 @@ test.each<[Json, boolean]>([
   vi.stubEnv("PATH", helm3());
   const release = createManifest("helm.toolkit.fluxcd.io/v2", "HelmRelease", "shop", {
     metadata: { name: "shop", namespace: "shop" },
-    spec: { interval: "1h", chart: { spec: { chart: "app", sourceRef: { kind: "GitRepository", name: "flux-system" } } } },
+    spec: {
+      interval: "1h",
+      chart: { spec: { chart: "app", sourceRef: { kind: "GitRepository", name: "flux-system" } } },
+    },
   });
-  const live = print({ ...toLive(release), status: { history: [{ status: "deployed" }], ...status } }, toLive(config("a", "a")));
-  const { root } = folderWith({ ".git/HEAD": "", "flux/release.yaml": print(release), "live.yaml": live, ...createChart(withNull) });
+  const live = print(
+    { ...toLive(release), status: { history: [{ status: "deployed" }], ...status } },
+    toLive(config("a", "a")),
+  );
+  const { root } = folderWith({
+    ".git/HEAD": "",
+    "flux/release.yaml": print(release),
+    "live.yaml": live,
+    ...createChart(withNull),
+  });
   const { stdout } = await cli("check -f flux --live live.yaml -o json", { cwd: root });
   expect(stdout.includes("Flux has Helm 4, and this check Helm 3")).toBe(hasHelm4);
 });

@@ -7,7 +7,8 @@ import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 
-const release = (name: string, chart = "./chart"): string => `releases:\n- {name: ${name}, namespace: shop, chart: ${chart}}\n`;
+const release = (name: string, chart = "./chart"): string =>
+  `releases:\n- {name: ${name}, namespace: shop, chart: ${chart}}\n`;
 
 function createRepository(files: Readonly<Record<string, string>>): string {
   return folderWith({
@@ -36,7 +37,10 @@ test.each([
   ["a later document replaces a base's releases", `${bases}---\n${release("r")}`, ["r"]],
   ["a later document replaces an earlier one's releases", `${release("r")}---\n${release("s")}`, ["s"]],
 ])("%s", async (_, helmfile, names) => {
-  expect(await check("--helmfile helmfile.yaml", createRepository({ "helmfile.yaml": helmfile }))).toEqual({ code: 0, names });
+  expect(await check("--helmfile helmfile.yaml", createRepository({ "helmfile.yaml": helmfile }))).toEqual({
+    code: 0,
+    names,
+  });
 });
 
 test("a base is not checked as a helmfile of its own", async () => {

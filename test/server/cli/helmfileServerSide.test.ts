@@ -25,7 +25,11 @@ test.each([
     () => undefined,
     0,
   );
-  const { stdout } = await cli("check --helmfile helmfile.yaml -o json", { cwd, client, variables: { PATH: pathWithHelm(helmText) } });
+  const { stdout } = await cli("check --helmfile helmfile.yaml -o json", {
+    cwd,
+    client,
+    variables: { PATH: pathWithHelm(helmText) },
+  });
   const { objects }: JsonReport = JSON.parse(stdout);
   expect(objects).toMatchObject([{ verdict: "creates", as: { with: method } }]);
 });

@@ -13,12 +13,19 @@ const configMap = (annotation: string, value: string, metadata = ""): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: seed\n  namespace: shop\n  annotations: {${annotation}: x}\n${metadata}immutable: true\ndata: {a: ${value}}\n`;
 
 /** Checks a change to an immutable ConfigMap. `managers` applied the live object, one day after the other. */
-function checkChange(annotation: string, managers: readonly string[], flags: string, tree: Readonly<Record<string, string>> = {}) {
+function checkChange(
+  annotation: string,
+  managers: readonly string[],
+  flags: string,
+  tree: Readonly<Record<string, string>> = {},
+) {
   const entries = managers.map(
     (manager, index) =>
       `  - {manager: ${manager}, operation: Apply, apiVersion: v1, time: "2026-11-0${index + 1}T00:00:00Z", fieldsType: FieldsV1, fieldsV1: {"f:immutable": {}, "f:data": {"f:a": {}}}}\n`,
   );
-  const [object = null] = readDocumentsAsKubectl(configMap(annotation, "old", `  managedFields:\n${entries.join("")}`)).documents;
+  const [object = null] = readDocumentsAsKubectl(
+    configMap(annotation, "old", `  managedFields:\n${entries.join("")}`),
+  ).documents;
   const { root } = folderWith({ "app/seed.yaml": configMap(annotation, "new"), ...tree });
   return cli(`check ${flags} --strict`, { cwd: root, cluster: { seed: { state: "live", object, source, readAt: 0 } } });
 }
@@ -30,7 +37,10 @@ test.each([
   [argoHook, ["helm"], "-f app"],
   [helmHook, ["helm"], "-f app --field-manager ci"],
 ])("%s is no hook if %j applied it: %s", async (annotation, managers, flags) => {
-  expect(await checkChange(annotation, managers, flags)).toMatchObject({ code: 1, stdout: expect.stringContaining("Apply will fail") });
+  expect(await checkChange(annotation, managers, flags)).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("Apply will fail"),
+  });
 });
 
 test.each([
@@ -55,7 +65,10 @@ spec:
   source: {repoURL: "https://git.example/shop.git", path: app}
   destination: {server: "https://kubernetes.default.svc", namespace: shop}
 `;
-  const { stdout } = await checkChange(argoHook, ["kubectl"], "-f app -o json", { "application.yaml": application, ".git/HEAD": "" });
+  const { stdout } = await checkChange(argoHook, ["kubectl"], "-f app -o json", {
+    "application.yaml": application,
+    ".git/HEAD": "",
+  });
   expect(stdout).toContain('"hook": true');
   expect(stdout).not.toContain("will fail");
 });

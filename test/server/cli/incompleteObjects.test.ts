@@ -1,4 +1,6 @@
-/** An object without a name, a kind or an apiVersion fails the apply, so it must not pass as YAML that is no manifest. */
+/**
+ * An object without a name, a kind or an apiVersion fails the apply, so it must not pass as YAML that is no manifest.
+ */
 import { expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -33,7 +35,10 @@ test.each([
   "kind: pipeline\nmetadata: {name: build}\n",
   "metadata: {name: web}\n",
 ])("other YAML is no gap: %j", async (text) => {
-  expect(await checkFolder(text)).toMatchObject({ code: 0, stdout: expect.stringContaining("1 to create; no findings") });
+  expect(await checkFolder(text)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("1 to create; no findings"),
+  });
 });
 
 test("a chart that renders an empty name is not checked", async () => {
@@ -67,7 +72,10 @@ test.each([
 test.each(["apiVersion: v1\nkind: List\nitems: []\n", "null\n", "apiVersion: kuttl.dev/v1beta1\nkind: TestStep\n"])(
   "this document beside an object is no gap: %j",
   async (text) => {
-    expect(await checkFolder(`${web}---\n${text}`)).toMatchObject({ code: 0, stdout: expect.stringContaining("2 to create; no findings") });
+    expect(await checkFolder(`${web}---\n${text}`)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("2 to create; no findings"),
+    });
   },
 );
 
@@ -93,6 +101,10 @@ test.each([
     "shop/templates/valid.yaml": valid,
     "shop/templates/web.yaml": text,
   });
-  const answer = await cli("check --helm shop --release shop --strict", { cwd: root, cluster, variables: { PATH: pathWithHelm() } });
+  const answer = await cli("check --helm shop --release shop --strict", {
+    cwd: root,
+    cluster,
+    variables: { PATH: pathWithHelm() },
+  });
   expect(answer).toMatchObject({ code: 1, stderr: expect.stringContaining(note) });
 });

@@ -1,4 +1,7 @@
-/** Which live values `fix --keep-live` writes into a plain file. test/cluster/keepLive.test.ts applies the result, and has overlays and charts. */
+/**
+ * Which live values `fix --keep-live` writes into a plain file. test/cluster/keepLive.test.ts applies the result, and
+ * has overlays and charts.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -12,12 +15,18 @@ import { repositoryIn } from "../../support/repository.ts";
 function setUp(manifest: string, liveText: string) {
   const { text, snapshots } = readFixture(`//- manifest\n${manifest}//- live\n${liveText}`);
   const live = snapshots[0]?.live;
-  const folder = folderWith({ "web.yaml": text, "live.json": live?.state === "live" ? printJson(live.live.object) : "" });
+  const folder = folderWith({
+    "web.yaml": text,
+    "live.json": live?.state === "live" ? printJson(live.live.object) : "",
+  });
   const read = (): string => readFileSync(path.join(folder.root, "web.yaml"), "utf8");
   const fix = (flags = "") =>
-    cli(`fix --keep-live${flags && ` ${flags}`} -f web.yaml --live live.json --field-manager ci --server-side --write`, {
-      cwd: folder.root,
-    });
+    cli(
+      `fix --keep-live${flags && ` ${flags}`} -f web.yaml --live live.json --field-manager ci --server-side --write`,
+      {
+        cwd: folder.root,
+      },
+    );
   return { folder, text, read, fix };
 }
 
@@ -56,7 +65,9 @@ test("keeps changed and added fields, and only mentions a controller's value", a
   expect(parse(read()).metadata.annotations).toEqual({ ticket: "OPS-1" });
   expect(read()).toContain("replicas: 2 # baseline");
   expect(read()).not.toContain("minReadySeconds");
-  expect(stderr).toMatch(/note: left out replicas of Deployment .*: it was set by the autoscaler, .* --keep-live '\.spec\.replicas'/);
+  expect(stderr).toMatch(
+    /note: left out replicas of Deployment .*: it was set by the autoscaler, .* --keep-live '\.spec\.replicas'/,
+  );
   expect((await fix()).stdout).toBe("");
 });
 
@@ -101,10 +112,15 @@ test("does not undo an edit since the last commit", async () => {
 });
 
 test.each(["", "data.token", "stringData.token"])("never writes a Secret's value, and says so: %s", async (field) => {
-  const { fix, read, text } = setUp("kind: Secret\nstringData:\n  token: old\n", "data:\n  token: cGxhbnRlZA== # @kubectl-edit=Update\n");
+  const { fix, read, text } = setUp(
+    "kind: Secret\nstringData:\n  token: old\n",
+    "data:\n  token: cGxhbnRlZA== # @kubectl-edit=Update\n",
+  );
   const { code, stdout, stderr } = await fix(field);
   expect([code, stdout, read()]).toEqual([1, "", text]);
-  expect(stderr).toMatch(/cannot keep data.token .* never written to files.*\nNo changes|Changed 0 files \(1 live value not kept\)/);
+  expect(stderr).toMatch(
+    /cannot keep data.token .* never written to files.*\nNo changes|Changed 0 files \(1 live value not kept\)/,
+  );
   expect(stderr).not.toMatch(/planted|cGxhbnRlZA/);
 });
 
@@ -121,7 +137,10 @@ test("a new list item goes to its live position", async () => {
   const containers = "spec:\n  template:\n    spec:\n      containers:\n      - name: app # @ci\n        env:\n";
   const host = "        - name: HOST";
   const url = "        - name: URL";
-  const { fix, read } = setUp(`kind: Deployment\n${containers}${url}\n`, `${containers}${host} # @kubectl-edit=Update\n${url} # @ci\n`);
+  const { fix, read } = setUp(
+    `kind: Deployment\n${containers}${url}\n`,
+    `${containers}${host} # @kubectl-edit=Update\n${url} # @ci\n`,
+  );
   await fix();
   expect(read()).toContain(`env:\n${host}\n${url}\n`);
 });

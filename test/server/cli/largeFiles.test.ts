@@ -9,7 +9,8 @@ import { folderWith } from "../../support/folder.ts";
 
 const mebibyte = 1024 * 1024;
 const padding = (bytes: number): string => `# ${"x".repeat(97)}\n`.repeat(bytes / 100);
-const crds = (bytes: number): string => `apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n${padding(bytes)}`;
+const crds = (bytes: number): string =>
+  `apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n${padding(bytes)}`;
 const flux = `apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: shop}
@@ -17,9 +18,17 @@ spec: {path: ./apps, targetNamespace: shop, sourceRef: {kind: GitRepository, nam
 `;
 const apps = { "apps/a.yaml": "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: a}\n" };
 
-async function check(root: string, flags = ""): Promise<{ readonly names: readonly string[]; readonly gaps: readonly string[] }> {
-  const units: JsonUnit[] = JSON.parse((await cli(`check -f apps -o json${flags}`, { cwd: root, cluster: {} })).stdout).units;
-  return { names: units.map(({ name }) => name), gaps: units.flatMap(({ notChecked }) => notChecked.map(({ reason }) => reason)) };
+async function check(
+  root: string,
+  flags = "",
+): Promise<{ readonly names: readonly string[]; readonly gaps: readonly string[] }> {
+  const units: JsonUnit[] = JSON.parse(
+    (await cli(`check -f apps -o json${flags}`, { cwd: root, cluster: {} })).stdout,
+  ).units;
+  return {
+    names: units.map(({ name }) => name),
+    gaps: units.flatMap(({ notChecked }) => notChecked.map(({ reason }) => reason)),
+  };
 }
 
 test.each([1.1, 5])("a Kustomization after %s MiB of CRDs applies its folder", async (size) => {

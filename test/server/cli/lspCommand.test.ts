@@ -10,7 +10,9 @@ test("lsp starts the language server from the source", async () => {
   const child = spawn(process.execPath, [main, "lsp", "--stdio"], { stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   const settings = { cluster: { connect: "off" } };
-  const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), { settings });
+  const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {
+    settings,
+  });
   const uri = "untitled:web.yaml";
   await client.open(uri, "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndaat: {}\n");
   const findings = await client.until(

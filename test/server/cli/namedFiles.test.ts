@@ -5,7 +5,10 @@ import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
-const cluster = { state: "absent", source: { from: "cluster", context: "test", namespace: "default", namespaceAssumed: true } } as const;
+const cluster = {
+  state: "absent",
+  source: { from: "cluster", context: "test", namespace: "default", namespaceAssumed: true },
+} as const;
 
 test("a comma separates files, as in kubectl, unless a file has that name", async () => {
   const { root: cwd } = folderWith({ "a.yaml": configMap("a"), "b.yaml": configMap("b"), "c,d.yaml": configMap("c") });

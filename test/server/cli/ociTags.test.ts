@@ -6,7 +6,8 @@ import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 
-const createApplication = (source: string): string => deployerObject("Application", "a", `source: {${source}, targetRevision: latest}`);
+const createApplication = (source: string): string =>
+  deployerObject("Application", "a", `source: {${source}, targetRevision: latest}`);
 
 test.each([
   ["an Application's OCI source", createApplication("repoURL: 'oci://a.test/web', path: .")],
@@ -21,6 +22,9 @@ test.each([
   const { stdout } = await cli("check -f unit.yaml -o json", { cwd, client: createFakeCluster().cluster });
   const { units }: JsonReport = JSON.parse(stdout);
   expect(units.flatMap(({ notChecked }) => notChecked)).toMatchObject([
-    { reason: expect.stringContaining("helm pulls only tags that are versions, and not latest"), nextStep: pinOciChartAdvice },
+    {
+      reason: expect.stringContaining("helm pulls only tags that are versions, and not latest"),
+      nextStep: pinOciChartAdvice,
+    },
   ]);
 });

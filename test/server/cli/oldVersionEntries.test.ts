@@ -1,4 +1,7 @@
-/** A managedFields entry at an old version of a custom resource. test/cluster/lostVersions.test.ts compares this with a real server. */
+/**
+ * A managedFields entry at an old version of a custom resource. test/cluster/lostVersions.test.ts compares this with a
+ * real server.
+ */
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
@@ -10,7 +13,9 @@ const version = (name: string, fields: readonly string[]) => ({
   schema: {
     openAPIV3Schema: {
       type: "object",
-      properties: { spec: { type: "object", properties: Object.fromEntries(fields.map((field) => [field, { type: "string" }])) } },
+      properties: {
+        spec: { type: "object", properties: Object.fromEntries(fields.map((field) => [field, { type: "string" }])) },
+      },
     },
   },
 });

@@ -26,7 +26,11 @@ function createLockedFolder(files: Readonly<Record<string, string>> = {}): strin
 
 test.each([
   ["a plain manifest", "-R -f deploy", {}],
-  ["a resource of an overlay", "-k deploy", { "deploy/kustomization.yaml": "resources: [settings.yaml, secrets.yaml]\n" }],
+  [
+    "a resource of an overlay",
+    "-k deploy",
+    { "deploy/kustomization.yaml": "resources: [settings.yaml, secrets.yaml]\n" },
+  ],
 ])("%s that git-crypt has locked is not checked, and the rest is", async (_, line, files) => {
   const world = { cwd: createLockedFolder(files), cluster: {} };
   const { code, stdout } = await cli(`check ${line}`, world);
@@ -37,13 +41,21 @@ test.each([
 });
 
 test("a generator's locked input leaves its overlay not checked", async () => {
-  const cwd = createLockedFolder({ "deploy/kustomization.yaml": "secretGenerator: [{name: db, files: [secrets.yaml]}]\n" });
-  expect(await cli("check -k deploy", { cwd, cluster: {} })).toMatchObject({ code: 0, stdout: expect.stringContaining("git-crypt") });
+  const cwd = createLockedFolder({
+    "deploy/kustomization.yaml": "secretGenerator: [{name: db, files: [secrets.yaml]}]\n",
+  });
+  expect(await cli("check -k deploy", { cwd, cluster: {} })).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("git-crypt"),
+  });
 });
 
 test("a refused Secret exits 3 until its kind or cause is accepted, and every report then counts it", async () => {
   const world = { cwd: folderWith({ "a.yaml": `${settings}---\n${secret}` }).root, cluster: denied };
-  expect(await cli("check -f a.yaml", world)).toMatchObject({ code: 3, stderr: expect.stringContaining("--out-of-scope Secret") });
+  expect(await cli("check -f a.yaml", world)).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining("--out-of-scope Secret"),
+  });
   expect((await cli("check -f a.yaml --out-of-scope ConfigMap,encrypted", world)).code).toBe(3);
   expect(await cli("check -f a.yaml --strict --out-of-scope not-permitted", world)).toEqual({
     code: 0,
@@ -70,13 +82,19 @@ test("the project file accepts a kind by path, also in a SOPS file, and hides no
     "staging/db.yaml": encrypted,
   });
   const check = (file: string) => cli(`check -f ${file} --strict`, { cwd: root, cluster: denied });
-  expect(await check("prod/db.yaml")).toMatchObject({ code: 0, stderr: expect.stringContaining("an item of outOfScope is a kind") });
+  expect(await check("prod/db.yaml")).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("an item of outOfScope is a kind"),
+  });
   expect((await check("staging/db.yaml")).code).toBe(1);
   expect(await check("prod/wrong.yaml")).toMatchObject({ code: 1, stdout: expect.stringContaining("[wrong-type]") });
 });
 
 test("an unknown cause is a usage error", async () => {
-  expect(await cli("check -f a.yaml --out-of-scope secrets")).toMatchObject({ code: 2, stderr: expect.stringContaining("such as Secret") });
+  expect(await cli("check -f a.yaml --out-of-scope secrets")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("such as Secret"),
+  });
 });
 
 test("a cached branch is stale if it is not refreshed, and is not used once the server has lost it", async () => {
@@ -84,7 +102,9 @@ test("a cached branch is stale if it is not refreshed, and is not used once the 
   server.publish("team/base", { "app/kustomization.yaml": "resources: [web.yaml]\n", "app/web.yaml": settings });
   const git = (...args: readonly string[]) => execFileSync("git", ["-C", path.join(server.root, "team/base"), ...args]);
   git("branch", "release");
-  const { root } = folderWith({ "overlay/kustomization.yaml": `resources: ["${server.url}/team/base.git//app?ref=release"]\n` });
+  const { root } = folderWith({
+    "overlay/kustomization.yaml": `resources: ["${server.url}/team/base.git//app?ref=release"]\n`,
+  });
   const world = { cwd: root, cluster: {}, variables: createSourceEnvironment() };
   const check = (flags: string) => cli(`check -k overlay --strict -o markdown${flags}`, world);
   const stale = { code: 1, stdout: expect.stringMatching(/1 to create, 1 not checked.*may be out of date/s) };
@@ -92,7 +112,10 @@ test("a cached branch is stale if it is not refreshed, and is not used once the 
   expect(await check("")).toMatchObject(stale);
   expect((await check(" --out-of-scope stale")).code).toBe(0);
   git("branch", "--delete", "release");
-  expect(await check(" --fetch=127.0.0.1")).toMatchObject({ code: 1, stdout: expect.stringContaining("couldn't find remote ref") });
+  expect(await check(" --fetch=127.0.0.1")).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("couldn't find remote ref"),
+  });
   server.close();
   expect(await check(" --fetch=127.0.0.1")).toMatchObject(stale);
 });

@@ -51,7 +51,10 @@ test("a finding is reported once for each overlay that has it", async () => {
 });
 
 test("a base is checked as part of the chosen overlay only, and a named overlay in any case", async () => {
-  const { root } = folderWith({ ...tree, "repository/.field-ownership.yaml": 'paths: [{ path: "base/**", overlay: test }]\n' });
+  const { root } = folderWith({
+    ...tree,
+    "repository/.field-ownership.yaml": 'paths: [{ path: "base/**", overlay: test }]\n',
+  });
   const { stdout } = await cli(check.replace("repository", "repository/base"), { cwd: root });
   expect(stdout).toBe("1 object in 2 files: 1 unchanged; no findings\n");
   expect((await cli(check.replace("repository", "repository/prod"), { cwd: root })).code).toBe(1);
@@ -110,7 +113,10 @@ test.each<[string, Readonly<Record<string, string>>, readonly string[]]>([
 test.each(["resources: [../prod, missing.yaml]\n", "resources: [../prod]\npatches: [{path: missing.yaml}]\n"])(
   "a broken includer does not hide an overlay: %j",
   async (text) => {
-    expect(await listUnits({ ...layers, "apps/broken/kustomization.yaml": text }, "-f apps -R")).toEqual(["apps/broken", "apps/prod"]);
+    expect(await listUnits({ ...layers, "apps/broken/kustomization.yaml": text }, "-f apps -R")).toEqual([
+      "apps/broken",
+      "apps/prod",
+    ]);
   },
 );
 
@@ -127,7 +133,12 @@ test.each([
 test("a change to a base affects a live overlay that another one includes", async () => {
   const { root, write, commit } = repositoryWith();
   const account = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: web}\n";
-  const files = { ...layers, ...staging, ...liveProd, "apps/base/kustomization.yaml": "resources: [settings.yaml, account.yaml]\n" };
+  const files = {
+    ...layers,
+    ...staging,
+    ...liveProd,
+    "apps/base/kustomization.yaml": "resources: [settings.yaml, account.yaml]\n",
+  };
   for (const [name, text] of Object.entries({ ...files, "apps/base/account.yaml": account })) write(name, text);
   commit();
   write("apps/base/account.yaml", account.replace("web", "api"));

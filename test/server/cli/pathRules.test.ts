@@ -31,7 +31,12 @@ async function check(folder: string, flags: string, files: Readonly<Record<strin
     cluster: async () => played.cluster,
     version: () => "1.2.3",
   });
-  return { code, stdout: out.stdout.join(""), stderr: out.stderr.join(""), asked: played.asked.filter((one) => !one.includes("kind")) };
+  return {
+    code,
+    stdout: out.stdout.join(""),
+    stderr: out.stderr.join(""),
+    asked: played.asked.filter((one) => !one.includes("kind")),
+  };
 }
 
 test.each([
@@ -63,7 +68,9 @@ test.each([
 
 test("a broken project config is an error with its line, and nothing is compared or requested", async () => {
   const { code, stderr, asked } = await check("repo", "-f prod -R", { "repo/.field-ownership.yaml": "paths: prod\n" });
-  expect(stderr).toBe(`error: ${path.join("prod", "deep", "web.yaml")}: .field-ownership.yaml, line 1: paths must be a list\n`);
+  expect(stderr).toBe(
+    `error: ${path.join("prod", "deep", "web.yaml")}: .field-ownership.yaml, line 1: paths must be a list\n`,
+  );
   expect(asked).toEqual([]);
   expect(code).toBe(2);
 });
@@ -77,7 +84,11 @@ test("the project config is not a manifest, and is mentioned only if it is inval
 
 test("an unknown key gives one warning", async () => {
   const files = { "repo/.field-ownership.yaml": `owner: me\n${rules}`, "repo/other.yaml": manifest };
-  const { code, stderr } = await check("repo", "-f other.yaml -f web.yaml --live ../live --field-manager team-cd --force-conflicts", files);
+  const { code, stderr } = await check(
+    "repo",
+    "-f other.yaml -f web.yaml --live ../live --field-manager team-cd --force-conflicts",
+    files,
+  );
   expect(stderr).toBe('warning: .field-ownership.yaml, line 1: unknown key "owner": it is left out\n');
   expect(code).toBe(0);
 });

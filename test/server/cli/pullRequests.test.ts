@@ -14,7 +14,13 @@ import { repositoryWith } from "../../support/repository.ts";
 const manifest = (name: string, word: string, kind = "ConfigMap"): string =>
   `apiVersion: v1\nkind: ${kind}\nmetadata:\n  name: ${name}\ndata:\n  word: ${JSON.stringify(word)}\n`;
 const live = (name: string, word: string, manager: string, kind = "ConfigMap"): string => {
-  const entry = { manager, operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:word": {} } } };
+  const entry = {
+    manager,
+    operation: "Apply",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1: { "f:data": { "f:word": {} } },
+  };
   return JSON.stringify({ apiVersion: "v1", kind, metadata: { name, managedFields: [entry] }, data: { word } });
 };
 const runOn = (files: Record<string, string>, line: string) =>
@@ -102,15 +108,22 @@ test("SARIF is valid, and fingerprints survive moved lines and other values", as
     (await runOn({ ...hostile, "deploy/a,b.yaml": `# moved\n${manifest("a", "other")}` }, "check -o gitlab")).stdout,
   );
   expect(report.runs[0].tool.driver.rules).toMatchObject([
-    { id: "apply-conflict", shortDescription: { text: expect.stringContaining("field") }, help: { text: expect.stringContaining("\n\n") } },
+    {
+      id: "apply-conflict",
+      shortDescription: { text: expect.stringContaining("field") },
+      help: { text: expect.stringContaining("\n\n") },
+    },
   ]);
   expect(report.runs[0].results[0].partialFingerprints.primaryLocationLineHash).toMatch(/^[\da-f]{16}:1$/);
   const fingerprint = report.runs[0].results[0].partialFingerprints["fieldOwnership/v1"];
-  expect(moved).toMatchObject([{ fingerprint, severity: "critical", location: { path: "deploy/a,b.yaml", lines: { begin: 7 } } }]);
+  expect(moved).toMatchObject([
+    { fingerprint, severity: "critical", location: { path: "deploy/a,b.yaml", lines: { begin: 7 } } },
+  ]);
 });
 
 describe("selecting units", () => {
-  const account = (name: string): string => `apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: ${name}\n  namespace: shop\n`;
+  const account = (name: string): string =>
+    `apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: ${name}\n  namespace: shop\n`;
   const flux = (name: string, more = ""): string =>
     `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: ${name}, namespace: flux-system}\nspec:\n  path: ./${name}\n  sourceRef: {kind: GitRepository, name: flux-system}\n${more}`;
   const tree: Record<string, string> = {
@@ -127,8 +140,8 @@ describe("selecting units", () => {
     "mail/two.yaml": account("two"),
   };
   const unitsOf = async (cwd: string, flags: string): Promise<JsonUnit[]> =>
-    JSON.parse((await cli(`check -R -o json ${flags}`, { cwd, cluster: {} })).stdout).units.sort((a: JsonUnit, b: JsonUnit) =>
-      a.name.localeCompare(b.name),
+    JSON.parse((await cli(`check -R -o json ${flags}`, { cwd, cluster: {} })).stdout).units.sort(
+      (a: JsonUnit, b: JsonUnit) => a.name.localeCompare(b.name),
     );
 
   test.each([
@@ -151,7 +164,9 @@ describe("selecting units", () => {
   test("a change is found through the deployer object that is named", async () => {
     const { root, write } = repositoryWith(tree);
     write("mail/three.yaml", account("three"));
-    expect(await unitsOf(root, "-f cluster --changed-since main")).toMatchObject([{ name: "mail", summary: { create: 3 } }]);
+    expect(await unitsOf(root, "-f cluster --changed-since main")).toMatchObject([
+      { name: "mail", summary: { create: 3 } },
+    ]);
   });
 
   test("a shallow clone without the revision gets advice", async () => {

@@ -1,4 +1,6 @@
-/** What a build may read. Each route by which a change can name a file is tried with a planted token, in each output. */
+/**
+ * What a build may read. Each route by which a change can name a file is tried with a planted token, in each output.
+ */
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -71,10 +73,15 @@ function writeTree({ root, write }: Pick<Repository, "root" | "write">, tree: Tr
   }
 }
 
-/** A repository with `base` committed and `change` written. The token is in each place that a change could reach for. */
+/**
+ * A repository with `base` committed and `change` written. The token is in each place that a change could reach for.
+ */
 function prepare(base: Tree, change: Tree = {}): Repository {
   const outer = folderWith({ "outside/planted.yaml": planted });
-  const folder = { root: path.join(outer.root, "repo"), write: (name: string, text: string) => outer.write(`repo/${name}`, text) };
+  const folder = {
+    root: path.join(outer.root, "repo"),
+    write: (name: string, text: string) => outer.write(`repo/${name}`, text),
+  };
   writeTree(folder, { ".gitignore": "*.local.yaml\n.env\ncharts/\n", "kept/a.yaml": configMap("kept"), ...base });
   const repository = repositoryIn(folder);
   repository.git("config", "http.extraheader", `AUTHORIZATION: basic ${token}`);
@@ -105,7 +112,10 @@ const routes: Readonly<Record<string, (name: string, target: string) => Tree>> =
     [`${name}/kustomization.yaml`]: "configMapGenerator: [{name: notes, envs: [e]}]\n",
     [`${name}/e`]: `-> ${target}`,
   }),
-  resource: (name, target) => ({ [`${name}.yaml`]: flux(name), [`${name}/kustomization.yaml`]: `resources: [${target}]\n` }),
+  resource: (name, target) => ({
+    [`${name}.yaml`]: flux(name),
+    [`${name}/kustomization.yaml`]: `resources: [${target}]\n`,
+  }),
   patch: (name, target) => ({
     [`${name}.yaml`]: flux(name),
     [`${name}/kustomization.yaml`]: `resources: [../kept/a.yaml]\npatches: [{path: ${target}, target: {kind: ConfigMap}}]\n`,
@@ -122,7 +132,10 @@ const routes: Readonly<Record<string, (name: string, target: string) => Tree>> =
     [`${name}/there`]: `-> ${path.dirname(target)}`,
   }),
   "argo-folder": (name, target) => ({ [`${name}.yaml`]: argo(name), [`${name}/found.yaml`]: `-> ${target}` }),
-  "argo-values": (name, target) => ({ ...chart(name), [`${name}.yaml`]: argo(name, `, helm: {valueFiles: [${target}]}`) }),
+  "argo-values": (name, target) => ({
+    ...chart(name),
+    [`${name}.yaml`]: argo(name, `, helm: {valueFiles: [${target}]}`),
+  }),
   "argo-file-parameter": (name, target) => ({
     ...chart(name),
     [`${name}.yaml`]: argo(name, `, helm: {fileParameters: [{name: notes, path: ${target}}]}`),
@@ -140,13 +153,18 @@ const routes: Readonly<Record<string, (name: string, target: string) => Tree>> =
     [`${name}/helmfile.yaml`]: `releases:\n- {name: ${name}, chart: ./c, values: [${target}]}\n`,
   }),
 };
-const takeAllRoutes = (target: string): Tree => Object.assign({}, ...Object.entries(routes).map(([name, route]) => route(name, target)));
+const takeAllRoutes = (target: string): Tree =>
+  Object.assign({}, ...Object.entries(routes).map(([name, route]) => route(name, target)));
 
 describe("every route", () => {
   test("shows a file that is content", async () => {
     const names = Object.keys(routes);
-    const files = Object.fromEntries(names.map((name) => [`shared/${name}.txt`, configMap(name, `{key: ${token}-${name}}`)]));
-    const output = await diff(prepare(files, Object.assign({}, ...names.map((name) => routes[name]?.(name, `../shared/${name}.txt`)))));
+    const files = Object.fromEntries(
+      names.map((name) => [`shared/${name}.txt`, configMap(name, `{key: ${token}-${name}}`)]),
+    );
+    const output = await diff(
+      prepare(files, Object.assign({}, ...names.map((name) => routes[name]?.(name, `../shared/${name}.txt`)))),
+    );
     expect(names.filter((name) => !output.includes(`${token}-${name}\n`))).toEqual([]);
   });
 
@@ -156,7 +174,11 @@ describe("every route", () => {
     ["outside of the repository", "../../outside/planted.yaml"],
   ])("a file %s is in no output, and each refusal is reported", async (_, target) => {
     const repository = prepare({}, takeAllRoutes(target));
-    const outputs = ["check", "diff", ...["markdown", "github", "gitlab", "sarif"].map((format) => `check -o ${format}`)];
+    const outputs = [
+      "check",
+      "diff",
+      ...["markdown", "github", "gitlab", "sarif"].map((format) => `check -o ${format}`),
+    ];
     const lines = [
       ...outputs.map((command) => `${command} --base main`),
       "diff --changed-since main",
@@ -178,17 +200,28 @@ describe("every route", () => {
 });
 
 describe("the verdict", () => {
-  const overlay = { "web.yaml": flux("web"), "web/a.yaml": configMap("a"), "web/kustomization.yaml": "resources: [a.yaml]\n" };
-  const generating = (file: string): Tree => ({ "web/kustomization.yaml": `configMapGenerator: [{name: notes, files: [${file}]}]\n` });
+  const overlay = {
+    "web.yaml": flux("web"),
+    "web/a.yaml": configMap("a"),
+    "web/kustomization.yaml": "resources: [a.yaml]\n",
+  };
+  const generating = (file: string): Tree => ({
+    "web/kustomization.yaml": `configMapGenerator: [{name: notes, files: [${file}]}]\n`,
+  });
   const application = { "plain.yaml": argo("plain"), "plain/a.yaml": configMap("a") };
   const local = "-R -f . --live kept/a.yaml";
 
-  test.each(["-R -f . --base main", local])("Flux fails on .git/config and on an ignored file, with %s", async (flags) => {
-    const repository = prepare(overlay, generating("../.git/config"));
-    expect((await check(repository, flags)).errors).toEqual([expect.stringContaining(".git/config leads into .git")]);
-    writeTree(repository, { ...generating(".env"), "web/.env": token });
-    expect((await check(repository, flags)).errors).toEqual([expect.stringContaining("Git ignores web/.env, so Flux does not get it")]);
-  });
+  test.each(["-R -f . --base main", local])(
+    "Flux fails on .git/config and on an ignored file, with %s",
+    async (flags) => {
+      const repository = prepare(overlay, generating("../.git/config"));
+      expect((await check(repository, flags)).errors).toEqual([expect.stringContaining(".git/config leads into .git")]);
+      writeTree(repository, { ...generating(".env"), "web/.env": token });
+      expect((await check(repository, flags)).errors).toEqual([
+        expect.stringContaining("Git ignores web/.env, so Flux does not get it"),
+      ]);
+    },
+  );
 
   test.each(["../../outside/planted.yaml", "../../outside", "/not/on/this/machine"])(
     "Argo CD is blocked by a link to %s",
@@ -204,22 +237,27 @@ describe("the verdict", () => {
 
   test("a link is a gap where Argo CD is configured to accept it", async () => {
     const settings = { "params.yaml": configMap("argocd-cmd-params-cm", '{reposerver.allow.oob.symlinks: "true"}') };
-    const { errors, gaps } = await check(prepare({ ...application, ...settings }, { "plain/extra.yaml": "-> ../../outside/planted.yaml" }));
+    const { errors, gaps } = await check(
+      prepare({ ...application, ...settings }, { "plain/extra.yaml": "-> ../../outside/planted.yaml" }),
+    );
     expect([errors, gaps]).toEqual([[], ["extra.yaml lies outside of the repository"]]);
   });
 
-  test.each(["-R -f . --base main", local])("an ApplicationSet generates nothing from ignored files, with %s", async (flags) => {
-    const source = "{repoURL: https://git.example.com/acme/fleet.git, path: '{{path}}'}";
-    const set = deployerObject(
-      "ApplicationSet",
-      "all",
-      "generators: [{git: {repoURL: https://git.example.com/acme/fleet.git, revision: HEAD, directories: [{path: apps/*}]}}]",
-      `template: {metadata: {name: '{{path.basename}}'}, spec: {project: default, source: ${source}, destination: {name: in-cluster, namespace: a}}}`,
-    );
-    const change = { "set.yaml": set, "apps/web/a.yaml": configMap("a"), "apps/mine/a.local.yaml": planted };
-    const { errors, units } = await check(prepare({}, change), flags);
-    expect([errors, units.flatMap(({ tool, name }) => (tool === "argo" ? name : []))]).toEqual([[], ["web"]]);
-  });
+  test.each(["-R -f . --base main", local])(
+    "an ApplicationSet generates nothing from ignored files, with %s",
+    async (flags) => {
+      const source = "{repoURL: https://git.example.com/acme/fleet.git, path: '{{path}}'}";
+      const set = deployerObject(
+        "ApplicationSet",
+        "all",
+        "generators: [{git: {repoURL: https://git.example.com/acme/fleet.git, revision: HEAD, directories: [{path: apps/*}]}}]",
+        `template: {metadata: {name: '{{path.basename}}'}, spec: {project: default, source: ${source}, destination: {name: in-cluster, namespace: a}}}`,
+      );
+      const change = { "set.yaml": set, "apps/web/a.yaml": configMap("a"), "apps/mine/a.local.yaml": planted };
+      const { errors, units } = await check(prepare({}, change), flags);
+      expect([errors, units.flatMap(({ tool, name }) => (tool === "argo" ? name : []))]).toEqual([[], ["web"]]);
+    },
+  );
 
   test("Argo CD has a .git of its own, so reading that is a gap", async () => {
     const change = { "app.yaml": argo("app", ", helm: {fileParameters: [{name: notes, path: ../.git/config}]}") };
@@ -229,7 +267,11 @@ describe("the verdict", () => {
 
   test.each<[string, Tree, Tree]>([
     ["in Argo CD's folder", application, { "plain/b.local.yaml": planted }],
-    ["that would make it a kustomization", application, { ".git/info/exclude": "kustomization.yaml", "plain/kustomization.yaml": planted }],
+    [
+      "that would make it a kustomization",
+      application,
+      { ".git/info/exclude": "kustomization.yaml", "plain/kustomization.yaml": planted },
+    ],
     ["in Flux's folder", { "web.yaml": flux("web"), "web/a.yaml": configMap("a") }, { "web/b.local.yaml": planted }],
     [
       "that Flux generates",
@@ -239,7 +281,10 @@ describe("the verdict", () => {
     ["in a chart", { ...chart("web"), "web.yaml": fluxRelease("web") }, { "web/.env": token }],
     [
       "as optional values",
-      { ...chart("web"), "web.yaml": argo("web", ", helm: {ignoreMissingValueFiles: true, valueFiles: [b.local.yaml, '*.local.yaml']}") },
+      {
+        ...chart("web"),
+        "web.yaml": argo("web", ", helm: {ignoreMissingValueFiles: true, valueFiles: [b.local.yaml, '*.local.yaml']}"),
+      },
       { "web/b.local.yaml": planted },
     ],
   ])("a deployer builds without an ignored file %s", async (_, base, change) => {
@@ -262,10 +307,24 @@ describe("the verdict", () => {
   });
 
   test("a named file is refused, and an overlay that needs one has a gap", async () => {
-    const repository = prepare(release("app"), { ...generating(".env"), "web/.env": token, "live.yaml": "-> ../outside/planted.yaml" });
-    for (const flags of ["-f private/planted.local.yaml", "--helm app --values private/planted.local.yaml", "-f kept --live live.yaml"])
-      expect(await check(repository, `${flags} --changed-since main --kubeconfig none`)).toMatchObject({ code: 2, stdout: "" });
-    expect(await check(repository, "-k web --base main")).toMatchObject({ code: 0, gaps: [expect.stringContaining("Git ignores")] });
+    const repository = prepare(release("app"), {
+      ...generating(".env"),
+      "web/.env": token,
+      "live.yaml": "-> ../outside/planted.yaml",
+    });
+    for (const flags of [
+      "-f private/planted.local.yaml",
+      "--helm app --values private/planted.local.yaml",
+      "-f kept --live live.yaml",
+    ])
+      expect(await check(repository, `${flags} --changed-since main --kubeconfig none`)).toMatchObject({
+        code: 2,
+        stdout: "",
+      });
+    expect(await check(repository, "-k web --base main")).toMatchObject({
+      code: 0,
+      gaps: [expect.stringContaining("Git ignores")],
+    });
   });
 
   test("a named folder that became a link to another repository is refused", async () => {
@@ -276,7 +335,10 @@ describe("the verdict", () => {
   });
 
   test("saved live objects may be ignored", async () => {
-    const repository = prepare({}, { "kept/a.yaml": configMap("kept", "{a: b}"), "live.local.yaml": configMap("kept") });
+    const repository = prepare(
+      {},
+      { "kept/a.yaml": configMap("kept", "{a: b}"), "live.local.yaml": configMap("kept") },
+    );
     expect(await check(repository, "-f kept --live live.local.yaml --changed-since main")).toMatchObject({ code: 0 });
   });
 });
@@ -287,13 +349,33 @@ describe("what counts as ignored", () => {
   test.each<[string, Tree, Tree]>([
     ["a rule that the change removes", {}, { ".gitignore": "", ...link("private/planted.local.yaml") }],
     ["a rule that the change negates further down", {}, { "private/.gitignore": "!*.local.yaml\n" }],
-    ["a nested rule that the change removes", { "p[1]/.gitignore": "/in/\n" }, { "p[1]/.gitignore": "", "p[1]/in/a.yaml": planted }],
+    [
+      "a nested rule that the change removes",
+      { "p[1]/.gitignore": "/in/\n" },
+      { "p[1]/.gitignore": "", "p[1]/in/a.yaml": planted },
+    ],
     [".git/info/exclude", {}, { ".git/info/exclude": "mine.yaml\n", "mine.yaml": planted }],
-    ["an exclude that the change negates", {}, { ".git/info/exclude": "mine.yaml\n", "mine.yaml": planted, ".gitignore": "!mine.yaml\n" }],
+    [
+      "an exclude that the change negates",
+      {},
+      { ".git/info/exclude": "mine.yaml\n", "mine.yaml": planted, ".gitignore": "!mine.yaml\n" },
+    ],
     ["a file in a new folder", {}, { "new/deep/a.local.yaml": planted, "new/deep/b.yaml": configMap("b") }],
-    ["a file of the base, whose object the change declares", {}, { "private/a.yaml": configMap("planted", "{key: mine}") }],
-    ["a file beside downloaded charts", release("web"), { "web/charts/notes.txt": planted, "web/notes.txt": "-> charts/notes.txt" }],
-    ["settings", {}, { "kept/.field-ownership.yaml": "-> ../.env", ".env": `${token}: a`, "kept/a.yaml": configMap("b") }],
+    [
+      "a file of the base, whose object the change declares",
+      {},
+      { "private/a.yaml": configMap("planted", "{key: mine}") },
+    ],
+    [
+      "a file beside downloaded charts",
+      release("web"),
+      { "web/charts/notes.txt": planted, "web/notes.txt": "-> charts/notes.txt" },
+    ],
+    [
+      "settings",
+      {},
+      { "kept/.field-ownership.yaml": "-> ../.env", ".env": `${token}: a`, "kept/a.yaml": configMap("b") },
+    ],
     ["another spelling of .git", {}, { ".GIT/planted.yaml": planted }],
   ])("%s", async (_, base, change) => {
     const repository = prepare(base, change);
@@ -318,7 +400,10 @@ describe("what counts as ignored", () => {
 
   test("a chart that the settings name outside of the repository is not read", async () => {
     const settings = "paths:\n- {path: values.yaml, release: web, chart: ../../outside}\n";
-    const repository = prepare({}, { ...chart("../outside"), "web/.field-ownership.yaml": settings, "web/values.yaml": "a: b\n" });
+    const repository = prepare(
+      {},
+      { ...chart("../outside"), "web/.field-ownership.yaml": settings, "web/values.yaml": "a: b\n" },
+    );
     expect(await diff(repository)).not.toContain(token);
     expect((await check(repository)).gaps).toEqual(["outside lies outside of the repository"]);
   });
@@ -335,7 +420,8 @@ describe("what counts as ignored", () => {
     const repository = prepare({}, { ...release("web"), ...chart("app"), "app.yaml": argo("app") });
     for (const folder of ["web/charts", "app/charts"]) {
       mkdirSync(path.join(repository.root, folder));
-      if (form === "archive") writeFileSync(path.join(repository.root, folder, "db-1.0.0.tgz"), packTgzArchive(new Map(packed)));
+      if (form === "archive")
+        writeFileSync(path.join(repository.root, folder, "db-1.0.0.tgz"), packTgzArchive(new Map(packed)));
       else for (const [name, text] of packed) repository.write(`${folder}/${name}`, text);
     }
     expect((await diff(repository)).split(token)).toHaveLength(3);
@@ -346,10 +432,17 @@ describe("what counts as ignored", () => {
     const repository = prepare({}, takeAllRoutes("../private/planted.local.yaml"));
     const log = path.join(folderWith().root, "log");
     const folder = pathWithHelm();
-    writeFileSync(path.join(folder, "git"), `#!/bin/sh\necho "$*" >> ${log}\nPATH='${process.env.PATH}' exec git "$@"\n`, { mode: 0o755 });
+    writeFileSync(
+      path.join(folder, "git"),
+      `#!/bin/sh\necho "$*" >> ${log}\nPATH='${process.env.PATH}' exec git "$@"\n`,
+      { mode: 0o755 },
+    );
     for (const flags of ["--base main", "--live kept/a.yaml"]) {
       writeFileSync(log, "");
-      await cli(`check -R -f . ${flags}`, { cwd: repository.root, variables: { PATH: [folder, variables.PATH].join(path.delimiter) } });
+      await cli(`check -R -f . ${flags}`, {
+        cwd: repository.root,
+        variables: { PATH: [folder, variables.PATH].join(path.delimiter) },
+      });
       expect(readFileSync(log, "utf8").match(/--ignored/g), flags).toHaveLength(1);
     }
   });
@@ -372,7 +465,10 @@ describe("a run that compares no revisions", () => {
   ])("reads %s", async (_, change, flags) => expect(await run(prepare({}, change), flags)).toContain(token));
 
   test("reads nothing in .git", async () => {
-    const output = await run(prepare({}, { ...takeAllRoutes("../.git/planted.yaml"), "private/planted.local.yaml": "" }), "-R -f .");
+    const output = await run(
+      prepare({}, { ...takeAllRoutes("../.git/planted.yaml"), "private/planted.local.yaml": "" }),
+      "-R -f .",
+    );
     expect(output).toContain("kind: Application");
     expect(output).not.toContain(token);
   });

@@ -13,7 +13,10 @@ test.each([
   ["values.yaml", "password: canary\nreplicas: 2\n"],
   ["flow.yaml", "web: {password: canary, replicas: 2, token: canary}\n"],
   ["comment.yaml", "replicas: 2 # canary\r\n"],
-  ["release.yaml", `${head("Namespace")}---\n${head("HelmRelease")}spec:\n  values:\n    replicas: 2\n    password: canary\n`],
+  [
+    "release.yaml",
+    `${head("Namespace")}---\n${head("HelmRelease")}spec:\n  values:\n    replicas: 2\n    password: canary\n`,
+  ],
   [
     "application.yaml",
     `${head("Application")}spec:\n  source:\n    helm:\n      values: |\n        password: canary\n        replicas: 2\n`,
@@ -34,7 +37,9 @@ test.each([
   { code: "apply-conflict", end: 8, line: "replicas: 2", isShown: true },
 ])("$code at the first line of a values file shows $line: $isShown", ({ code, end, line, isShown }) => {
   const object = { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: "web" };
-  expect(redactForCodeFrames("values.yaml", `${line}\n`, [{ range: { start: 0, end }, object, code }]).trim()).toBe(isShown ? line : "");
+  expect(redactForCodeFrames("values.yaml", `${line}\n`, [{ range: { start: 0, end }, object, code }]).trim()).toBe(
+    isShown ? line : "",
+  );
 });
 
 test("a plain manifest keeps its context lines", () => {

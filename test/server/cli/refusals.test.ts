@@ -19,7 +19,9 @@ afterEach(() => void vi.unstubAllEnvs());
 function readCase(name: string, remote = "https://git.example.com/team/deploy.git"): Files {
   const folder = path.resolve(import.meta.dirname, "../../data/refusals", name);
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".yaml"));
-  const files = Object.fromEntries(names.map((file) => [file.replaceAll("\\", "/"), readFileSync(path.join(folder, file), "utf8")]));
+  const files = Object.fromEntries(
+    names.map((file) => [file.replaceAll("\\", "/"), readFileSync(path.join(folder, file), "utf8")]),
+  );
   return { ...files, ".git/HEAD": "", ".git/config": `[remote "origin"]\nurl = ${remote}\n` };
 }
 
@@ -29,7 +31,11 @@ const edit = (files: Files, name: string, from: string | RegExp, to: string): Fi
 });
 
 async function check(files: Files, line: string, client: Cluster = createFakeCluster().cluster, PATH = "") {
-  const { code, stdout, stderr } = await cli(`check ${line} -o json`, { cwd: folderWith(files).root, client, variables: { PATH } });
+  const { code, stdout, stderr } = await cli(`check ${line} -o json`, {
+    cwd: folderWith(files).root,
+    client,
+    variables: { PATH },
+  });
   const { findings, units }: JsonReport = JSON.parse(stdout);
   return {
     code,
@@ -40,7 +46,10 @@ async function check(files: Files, line: string, client: Cluster = createFakeClu
 }
 
 async function expectSquiggle(files: Files, name: string, squiggle: string, cluster?: Cluster): Promise<void> {
-  const { session, open } = startSession(files, { settings: { live: { files: ["live.yaml"] } }, ...(cluster && { cluster }) });
+  const { session, open } = startSession(files, {
+    settings: { live: { files: ["live.yaml"] } },
+    ...(cluster && { cluster }),
+  });
   const text = files[name] ?? "";
   open(name, text);
   await session.getPlans(name);
@@ -49,7 +58,9 @@ async function expectSquiggle(files: Files, name: string, squiggle: string, clus
       severity === "error" ? `${code} ${text.slice(range.start, range.end)}` : [],
     );
   await expect.poll(listErrors, { timeout: 20_000 }).toEqual([expect.stringContaining(squiggle)]);
-  expect((await session.getPlans(name)).flatMap(({ objects }) => objects.filter(({ action }) => action === "delete"))).toEqual([]);
+  expect(
+    (await session.getPlans(name)).flatMap(({ objects }) => objects.filter(({ action }) => action === "delete")),
+  ).toEqual([]);
   session.dispose();
 }
 
@@ -57,7 +68,8 @@ describe("a key that is written twice", () => {
   const sound = readCase("duplicate-key-passes");
   const files = edit(sound, "web/deployment.yaml", /$/, "          image: registry.example.com/web:1.1.0\n");
   const failure = { code: 1, findings: ["web/deployment.yaml:15 error build-fails"] };
-  const pathWithKustomize = (script: string): string => path.dirname(folderWith().write("kubectl", `#!/bin/sh\n${script}\n`, 0o755));
+  const pathWithKustomize = (script: string): string =>
+    path.dirname(folderWith().write("kubectl", `#!/bin/sh\n${script}\n`, 0o755));
 
   test("fails a kustomization", async () => {
     expect(await check(files, "-R -f .")).toMatchObject(failure);
@@ -71,7 +83,11 @@ describe("a key that is written twice", () => {
     );
     expect(await check(prefixed, "-R -f .", undefined, refusing)).toMatchObject(failure);
     const annotated = edit(sound, "web/deployment.yaml", "metadata:\n", "metadata:\n  annotations: {a: b, a: c}\n");
-    expect(await check(annotated, "-R -f .")).toMatchObject({ code: 0, findings: [], gaps: [expect.stringContaining("kubectl")] });
+    expect(await check(annotated, "-R -f .")).toMatchObject({
+      code: 0,
+      findings: [],
+      gaps: [expect.stringContaining("kubectl")],
+    });
   });
 
   test("passes in the kustomization itself, and in a plain folder of Argo CD", async () => {
@@ -106,7 +122,9 @@ describe("what remains when Flux drops an unknown field", () => {
 
 describe("a chart that stops without values", () => {
   const files = readCase("required-value-exit-0", "https://git.example.com/acme/rand-commit.git");
-  const helm = pathWithHelm('console.error("Error: execution error at (c/templates/s.yaml:4:13): host is needed"); process.exit(1);');
+  const helm = pathWithHelm(
+    'console.error("Error: execution error at (c/templates/s.yaml:4:13): host is needed"); process.exit(1);',
+  );
 
   test("blocks an Application, which has no stored values", async () => {
     const result = await check(files, "-R -f argocd -f app --live live.yaml", undefined, helm);
@@ -126,7 +144,8 @@ describe("a chart that stops without values", () => {
 describe("a lookup of an API that is not served", () => {
   const files = readCase("lookup-unserved-api");
   const request = Buffer.from('["monitoring.example.com/v1","ServiceMonitor","shop","web"]').toString("base64");
-  const helm = pathWithHelm(`if (require("node:fs").readFileSync("chart/templates/web.yaml", "utf8").includes("has . (list)")) {
+  const helm =
+    pathWithHelm(`if (require("node:fs").readFileSync("chart/templates/web.yaml", "utf8").includes("has . (list)")) {
   console.error("Error: own-lookup:0:${request}:");
   process.exit(1);
 }
@@ -195,7 +214,11 @@ const addToInfrastructure = (files: Files, text: string): Files => ({
 });
 
 /** A cluster with the objects of a case's live.yaml, and the files without it. `deniedKind` may not be read. */
-function connect({ "live.yaml": live = "", ...files }: Files, more = "", deniedKind = ""): readonly [Files, string, Cluster] {
+function connect(
+  { "live.yaml": live = "", ...files }: Files,
+  more = "",
+  deniedKind = "",
+): readonly [Files, string, Cluster] {
   const objects = readDocumentsAsKubectl(`${live}\n---\n${more}`).documents;
   const { cluster } = liveCluster(
     ({ kind, name }) => objects.find((object) => formatKindAndName(object) === `${kind} ${name}`),
@@ -204,7 +227,9 @@ function connect({ "live.yaml": live = "", ...files }: Files, more = "", deniedK
   );
   const get: Cluster["get"] = async (target, key, signal) => {
     const answer = await cluster.get(target, key, signal);
-    return key.kind === deniedKind && "source" in answer ? { state: "denied", source: answer.source, message: "forbidden" } : answer;
+    return key.kind === deniedKind && "source" in answer
+      ? { state: "denied", source: answer.source, message: "forbidden" }
+      : answer;
   };
   return [files, fluxLine, { ...cluster, get }];
 }
@@ -232,8 +257,13 @@ spec:
   interval: 1h
   chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}
 `;
-    const chart = { "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "chart/templates/web.yaml": source("Service") };
-    const helm = pathWithHelm(`console.log(${JSON.stringify(`---\n# Source: web/templates/web.yaml\n${source("ConfigMap")}`)});`);
+    const chart = {
+      "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
+      "chart/templates/web.yaml": source("Service"),
+    };
+    const helm = pathWithHelm(
+      `console.log(${JSON.stringify(`---\n# Source: web/templates/web.yaml\n${source("ConfigMap")}`)});`,
+    );
     const { findings } = await check(...connect({ ...addToInfrastructure(files, release), ...chart }), helm);
     expect(findings).toContain("infrastructure/more.yaml:5 error build-fails");
   });
@@ -245,9 +275,15 @@ spec:
     ["another unit applies", addToInfrastructure(files, source("ConfigMap"))],
     [
       "SOPS encrypts",
-      addToInfrastructure(secretFiles, `${source("Secret")}stringData: {a: "ENC[AES256_GCM,data:YQ==]"}\nsops: {version: 3.9.0}\n`),
+      addToInfrastructure(
+        secretFiles,
+        `${source("Secret")}stringData: {a: "ENC[AES256_GCM,data:YQ==]"}\nsops: {version: 3.9.0}\n`,
+      ),
     ],
-    ["a SealedSecret makes", { ...secretFiles, "clusters/prod/vars.yaml": source("SealedSecret", "bitnami.com/v1alpha1") }],
+    [
+      "a SealedSecret makes",
+      { ...secretFiles, "clusters/prod/vars.yaml": source("SealedSecret", "bitnami.com/v1alpha1") },
+    ],
     [
       "an ExternalSecret makes",
       addToInfrastructure(
@@ -263,14 +299,18 @@ spec:
     ]).toEqual([]);
   });
 
-  const labels = ", labels: {kustomize.toolkit.fluxcd.io/name: flux-system, kustomize.toolkit.fluxcd.io/namespace: flux-system}";
+  const labels =
+    ", labels: {kustomize.toolkit.fluxcd.io/name: flux-system, kustomize.toolkit.fluxcd.io/namespace: flux-system}";
   test.each<[string, Files, string, string]>([
     ["no unit applies", { ...files, "unused/vars.yaml": source("ConfigMap") }, "", "unless vars.yaml is applied first"],
     [
       "only another cluster applies",
       {
         ...files,
-        "clusters/test/sync.yaml": (files["clusters/prod/flux-system/gotk-sync.yaml"] ?? "").replace("clusters/prod", "clusters/test"),
+        "clusters/test/sync.yaml": (files["clusters/prod/flux-system/gotk-sync.yaml"] ?? "").replace(
+          "clusters/prod",
+          "clusters/test",
+        ),
         "clusters/test/vars.yaml": source("ConfigMap"),
       },
       "",
@@ -285,7 +325,10 @@ spec:
 
   test("is not checked without a cluster, unless the reference is already deployed", async () => {
     const line = `${fluxLine} --live live.yaml`;
-    expect(await check(files, line)).toMatchObject({ code: 0, gaps: [expect.stringContaining("unless the cluster has it")] });
+    expect(await check(files, line)).toMatchObject({
+      code: 0,
+      gaps: [expect.stringContaining("unless the cluster has it")],
+    });
     const deployed = edit(
       files,
       "live.yaml",
@@ -329,7 +372,11 @@ describe("a claim that grows", () => {
     ["has a class that is gone", edit(files, "live.yaml", '"StorageClass"', '"Other"'), error],
     ["is applied with force", edit(files, "clusters/prod/apps.yaml", "  prune:", "  force: true\n  prune:"), error],
     ["is not bound", edit(files, "live.yaml", '"Bound"', '"Pending"'), `${claim}:10 error invalid-field`],
-    ["has a class that expands", edit(files, "live.yaml", '"StorageClass",', '$&"allowVolumeExpansion":true,'), undefined],
+    [
+      "has a class that expands",
+      edit(files, "live.yaml", '"StorageClass",', '$&"allowVolumeExpansion":true,'),
+      undefined,
+    ],
     ["keeps its size", edit(files, claim, "8Gi", "5Gi"), undefined],
     ["has a class that the commit changes", addToInfrastructure(files, expandable), note],
     ["has a class that may not be read", files, note, "StorageClass"],

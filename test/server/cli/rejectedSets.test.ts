@@ -24,10 +24,14 @@ spec:
       destination: {server: https://kubernetes.default.svc, namespace: shop}
 `;
   const { root } = folderWith({ ".git/HEAD": "", "set.yaml": text, "apps/a/a.yaml": "", "apps/b/b.yaml": "" });
-  const { findings }: JsonReport = JSON.parse((await cli("check -f set.yaml -o json", { cwd: root, cluster: {} })).stdout);
+  const { findings }: JsonReport = JSON.parse(
+    (await cli("check -f set.yaml -o json", { cwd: root, cluster: {} })).stdout,
+  );
   return findings
     .filter(({ severity }) => severity === "error")
-    .map(({ range: { start, end } }) => text.split("\n")[start.line - 1]?.slice(start.column - 1, end.column - 1) ?? "");
+    .map(
+      ({ range: { start, end } }) => text.split("\n")[start.line - 1]?.slice(start.column - 1, end.column - 1) ?? "",
+    );
 }
 
 test.each([
@@ -44,8 +48,20 @@ test.each([
   ["Go's syntax without goTemplate", "", list("{app: a}"), "{{ .app }}", "name"],
   ["one name twice", "", folders, "web", "name"],
   ["an invalid name", "", list("{app: My_App}"), "{{app}}", "name"],
-  ["three generators in a matrix", go, `{matrix: {generators: [${folders}, ${folders}, ${folders}]}}`, "web", "generators"],
-  ["a matrix that sets a key twice", "", `{matrix: {generators: [${list("{app: a}")}, ${list("{app: b}")}]}}`, "{{app}}", "generators"],
+  [
+    "three generators in a matrix",
+    go,
+    `{matrix: {generators: [${folders}, ${folders}, ${folders}]}}`,
+    "web",
+    "generators",
+  ],
+  [
+    "a matrix that sets a key twice",
+    "",
+    `{matrix: {generators: [${list("{app: a}")}, ${list("{app: b}")}]}}`,
+    "{{app}}",
+    "generators",
+  ],
 ])("%s is an error", async (_, options, generator, name, cause) => {
   expect(await listErrors(options, generator, name)).toEqual([cause]);
 });

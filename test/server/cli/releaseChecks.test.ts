@@ -1,4 +1,7 @@
-/** The checks of a release as a whole, and what a chart may look up. test/cluster/chartRelease.test.ts compares them with the real Helm. */
+/**
+ * The checks of a release as a whole, and what a chart may look up. test/cluster/chartRelease.test.ts compares them
+ * with the real Helm.
+ */
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
@@ -20,7 +23,9 @@ async function listMessages(flags: string, answers: Partial<Cluster>): Promise<r
     "prod.yaml": '{"log": {"format": "json"}}',
   });
   const world = { cwd, client: { ...createFakeCluster().cluster, ...answers }, variables: { PATH: pathWithHelm() } };
-  const { findings }: JsonReport = JSON.parse((await cli(`check --helm shop --release shop -n shop -o json ${flags}`, world)).stdout);
+  const { findings }: JsonReport = JSON.parse(
+    (await cli(`check --helm shop --release shop -n shop -o json ${flags}`, world)).stdout,
+  );
   return findings.map(({ message, command = "" }) => `${message} ${command}`);
 }
 
@@ -43,7 +48,9 @@ test.each([
   [{ log: { level: "warn" } }, "--set log=null", undefined],
 ])("the stored values %j with %s drop %s", async (supplied, flags, text) => {
   const values = { supplied: toMap(supplied), chartDefaults: new Map() };
-  const messages = await listMessages(`--read-release ${flags}`, { readStoredRelease: async () => ({ manifest: "", values }) });
+  const messages = await listMessages(`--read-release ${flags}`, {
+    readStoredRelease: async () => ({ manifest: "", values }),
+  });
   expect(messages).toEqual(text === undefined ? [] : [expect.stringContaining(text)]);
 });
 
@@ -61,6 +68,14 @@ test.each([
     0,
   );
   const target = { kubeconfig: undefined, context: undefined, namespace: undefined };
-  const sources = { cluster, target, findSaved: () => undefined, releaseNamespace: "shop", signal: new AbortController().signal };
-  expect((await readLookup({ apiVersion: "v1", kind, namespace: "shop", name }, sources)) !== undefined).toBe(isAnswered);
+  const sources = {
+    cluster,
+    target,
+    findSaved: () => undefined,
+    releaseNamespace: "shop",
+    signal: new AbortController().signal,
+  };
+  expect((await readLookup({ apiVersion: "v1", kind, namespace: "shop", name }, sources)) !== undefined).toBe(
+    isAnswered,
+  );
 });

@@ -1,4 +1,7 @@
-/** `resolve` on plain files. test/resolutions carries the resolutions out with the real tools, and has overlays and charts. */
+/**
+ * `resolve` on plain files. test/resolutions carries the resolutions out with the real tools, and has overlays and
+ * charts.
+ */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -18,7 +21,8 @@ function printLive(manifest: string, liveText: string): string {
 function setUp(manifest: string, liveText: string) {
   const { text } = readFixture(`//- manifest\n${manifest}`);
   const { root } = folderWith({ "web.yaml": text, "live.json": printLive(manifest, liveText) });
-  const run = (line: string, ask?: (question: string) => Promise<string | undefined>) => cli(`${line} ${inputs}`, { cwd: root, ask });
+  const run = (line: string, ask?: (question: string) => Promise<string | undefined>) =>
+    cli(`${line} ${inputs}`, { cwd: root, ask });
   const runJson = async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout);
   return { root, text, run, runJson, read: () => readFileSync(path.join(root, "web.yaml"), "utf8") };
 }
@@ -79,7 +83,10 @@ describe("without a terminal", () => {
     const { runJson } = setUp(manifest, live);
     expect(await runJson("resolve --choose image=keep-mine")).toMatchObject({ steps: [], open: 1, succeeds: false });
     const result = await runJson("resolve --choose Deployment/web:image=keep-mine --yes");
-    expect(result).toMatchObject({ steps: [{ kind: "edit" }, { kind: "option", arguments: ["--force-conflicts"] }], succeeds: true });
+    expect(result).toMatchObject({
+      steps: [{ kind: "edit" }, { kind: "option", arguments: ["--force-conflicts"] }],
+      succeeds: true,
+    });
     expect(result.consequences).toContainEqual(expect.objectContaining({ category: "restart" }));
     expect(result.consequences).toContainEqual(expect.objectContaining({ before: "app:2", after: "app:1" }));
     expect(result.consequences).not.toContainEqual(expect.objectContaining({ path: ".spec.replicas" }));
@@ -92,7 +99,10 @@ describe("without a terminal", () => {
     ["--choose image", "write PATH=INTENT"],
   ])("%s is a usage error, and nothing is written", async (flags, message) => {
     const { run, read, text } = setUp(manifest, live);
-    expect(await run(`resolve --yes --write ${flags}`)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+    expect(await run(`resolve --yes --write ${flags}`)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(message),
+    });
     expect(read()).toBe(text);
   });
 
@@ -173,13 +183,14 @@ Run "kubectl ownership resolve -f web.yaml --live live.json --field-manager ci -
   });
 
   test("says so if it has too many conflicts to try them, and resolve tries them all", async () => {
-    const printData = (suffix: string) => `data:\n${Array.from({ length: 26 }, (_, index) => `  k${index}: ${suffix}\n`).join("")}`;
+    const printData = (suffix: string) =>
+      `data:\n${Array.from({ length: 26 }, (_, index) => `  k${index}: ${suffix}\n`).join("")}`;
     const { run, runJson } = setUp(`kind: ConfigMap\n${printData("a")}`, printData("b # @tuner"));
     expect(await runJson("check")).toMatchObject({ resolutionsOmitted: true });
     expect((await run("check")).stdout).toContain("1. Choose for 26 conflicts");
-    expect((await runJson("resolve")).fields.map(({ resolutions }: { resolutions: unknown[] }) => resolutions.length)).toEqual(
-      Array(26).fill(3),
-    );
+    expect(
+      (await runJson("resolve")).fields.map(({ resolutions }: { resolutions: unknown[] }) => resolutions.length),
+    ).toEqual(Array(26).fill(3));
   });
 });
 

@@ -12,7 +12,12 @@ const createEntry = (manager: string, operation: string, apiVersion: string, fie
   fieldsV1,
 });
 
-async function run(command: string, manifests: readonly object[], liveObjects: readonly object[], files: Record<string, string> = {}) {
+async function run(
+  command: string,
+  manifests: readonly object[],
+  liveObjects: readonly object[],
+  files: Record<string, string> = {},
+) {
   const { root } = folderWith({
     ...Object.fromEntries(manifests.map((manifest, index) => [`app/${index}.yaml`, stringify(manifest)])),
     "live.json": JSON.stringify({ apiVersion: "v1", kind: "List", items: liveObjects }),
@@ -33,7 +38,12 @@ const settings = createConfigMap("settings", { a: "x", mode: "mine" });
 const liveSettings = createConfigMap(
   "settings",
   { a: "x", mode: "theirs" },
-  { managedFields: [createEntry("ci", "Apply", "v1", ownKeys("a")), createEntry("tuner", "Update", "v1", ownKeys("mode"))] },
+  {
+    managedFields: [
+      createEntry("ci", "Apply", "v1", ownKeys("a")),
+      createEntry("tuner", "Update", "v1", ownKeys("mode")),
+    ],
+  },
 );
 const roleHint = 'If you know what "tuner" is, add roles: {tuner: controller}';
 
@@ -45,7 +55,9 @@ test("resolve says how to give an unknown manager a role, until it has one", asy
 
 test("a finalizer on another file's object shows what the manager is, in either order of the files", async () => {
   const held = createConfigMap("held", { a: "x" });
-  const finalizer = createEntry("tuner", "Update", "v1", { "f:metadata": { "f:finalizers": { 'v:"example.test/hold"': {} } } });
+  const finalizer = createEntry("tuner", "Update", "v1", {
+    "f:metadata": { "f:finalizers": { 'v:"example.test/hold"': {} } },
+  });
   const liveHeld = createConfigMap("held", held.data, {
     finalizers: ["example.test/hold"],
     managedFields: [createEntry("ci", "Apply", "v1", ownKeys("a")), finalizer],
@@ -86,8 +98,17 @@ test("what an unlisted creator left is reported, and its removal is not recommen
 test("a release that adopted the object is its deployer, although its entry is small", async () => {
   const annotations = { "meta.helm.sh/release-name": "app", "meta.helm.sh/release-namespace": "shop" };
   const ownedAnnotations = Object.fromEntries(Object.keys(annotations).map((key) => [`f:${key}`, {}]));
-  const adopter = createEntry("helm", "Update", "v1", { "f:metadata": { ...debugLabel, "f:annotations": ownedAnnotations } });
+  const adopter = createEntry("helm", "Update", "v1", {
+    "f:metadata": { ...debugLabel, "f:annotations": ownedAnnotations },
+  });
   const managedFields = [applied, createdBy("kubectl-create", {}), adopter];
-  const live = createConfigMap("keys", data, { creationTimestamp, annotations, labels: { debug: "on" }, managedFields });
-  expect(await run("check", [createConfigMap("keys", data)], [live])).toContain('labels.debug (live "on"), left over from Helm');
+  const live = createConfigMap("keys", data, {
+    creationTimestamp,
+    annotations,
+    labels: { debug: "on" },
+    managedFields,
+  });
+  expect(await run("check", [createConfigMap("keys", data)], [live])).toContain(
+    'labels.debug (live "on"), left over from Helm',
+  );
 });

@@ -1,4 +1,7 @@
-/** A second owner that only another object shows: an ExternalSecret and its Secret, two Helm releases, a release and its HelmRelease. */
+/**
+ * A second owner that only another object shows: an ExternalSecret and its Secret, two Helm releases, a release and its
+ * HelmRelease.
+ */
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
@@ -40,7 +43,8 @@ function createExternalSecret(target: Json = {}, spec: Json = {}): Json {
 }
 
 function createCluster(objects: readonly Json[]): ReturnType<typeof liveCluster> {
-  const find = (kind: string, name: string): Json => objects.find((object) => object.kind === kind && object.metadata.name === name);
+  const find = (kind: string, name: string): Json =>
+    objects.find((object) => object.kind === kind && object.metadata.name === name);
   return liveCluster(
     ({ kind, name }) => find(kind, name) && fromPlainJson(find(kind, name)),
     () => undefined,
@@ -56,24 +60,39 @@ async function listMessages(line: string, world: Parameters<typeof cli>[1]): Pro
 }
 
 const checkManifest = (manifest: Json, client: Cluster): Promise<readonly string[]> =>
-  listMessages("check -f file.yaml --field-manager ci", { cwd: folderWith({ "file.yaml": stringify(manifest) }).root, client });
+  listMessages("check -f file.yaml --field-manager ci", {
+    cwd: folderWith({ "file.yaml": stringify(manifest) }).root,
+    client,
+  });
 
 const generatedSecret = createSecret("portal-server", "session");
-const ownerReferences = [{ apiVersion: "external-secrets.io/v1", kind: "ExternalSecret", name: "portal", uid: "1", controller: true }];
+const ownerReferences = [
+  { apiVersion: "external-secrets.io/v1", kind: "ExternalSecret", name: "portal", uid: "1", controller: true },
+];
 const ownedSecret = createSecret("externalsecrets.external-secrets.io/portal", "old", { ownerReferences });
 const loss = 'Data loss: Apply will delete session from Secret portal, which "portal-server" wrote';
 
 test.each<[string, Json, Json, string | undefined]>([
   ["the default policy and name", createExternalSecret(), generatedSecret, loss],
   ["Orphan", createExternalSecret({ creationPolicy: "Orphan" }), generatedSecret, loss],
-  ["a template that merges", createExternalSecret({ template: { mergePolicy: "Merge", data: { url: "x" } } }), generatedSecret, loss],
+  [
+    "a template that merges",
+    createExternalSecret({ template: { mergePolicy: "Merge", data: { url: "x" } } }),
+    generatedSecret,
+    loss,
+  ],
   [
     "a template that drops the fetched key",
     createExternalSecret({ template: { data: { url: "x" } } }),
     createSecret("app", "sso"),
     "delete sso",
   ],
-  ["keys that the provider chooses", createExternalSecret({}, { dataFrom: [{}] }), generatedSecret, "Data loss: Apply may delete session"],
+  [
+    "keys that the provider chooses",
+    createExternalSecret({}, { dataFrom: [{}] }),
+    generatedSecret,
+    "Data loss: Apply may delete session",
+  ],
   [
     "a deletion policy that Merge excludes",
     createExternalSecret({ deletionPolicy: "Delete" }),
@@ -87,7 +106,9 @@ test.each<[string, Json, Json, string | undefined]>([
   ["no other key", createExternalSecret(), createSecret("kubectl-create", "sso"), undefined],
   ["its own Secret", createExternalSecret(), ownedSecret, undefined],
 ])("an ExternalSecret with %s", async (_, manifest, secret, text) => {
-  expect(await checkManifest(manifest, createCluster([secret]).cluster)).toEqual(text === undefined ? [] : [expect.stringContaining(text)]);
+  expect(await checkManifest(manifest, createCluster([secret]).cluster)).toEqual(
+    text === undefined ? [] : [expect.stringContaining(text)],
+  );
 });
 
 test("the Secret of an ExternalSecret that has synced is not read", async () => {
@@ -105,9 +126,14 @@ test("a Secret that may not be read is a gap, which --out-of-scope Secret accept
   const { cluster } = createCluster([]);
   const get: Cluster["get"] = async (target, key, signal) => {
     const answer = await cluster.get(target, key, signal);
-    return key.kind === "Secret" && answer.state === "absent" ? { state: "denied", source: answer.source, message: "forbidden" } : answer;
+    return key.kind === "Secret" && answer.state === "absent"
+      ? { state: "denied", source: answer.source, message: "forbidden" }
+      : answer;
   };
-  const world = { cwd: folderWith({ "file.yaml": stringify(createExternalSecret()) }).root, client: { ...cluster, get } };
+  const world = {
+    cwd: folderWith({ "file.yaml": stringify(createExternalSecret()) }).root,
+    client: { ...cluster, get },
+  };
   expect((await cli("check -f file.yaml", world)).stdout).toContain("Secret portal, which could not be read");
   expect((await cli("check -f file.yaml --out-of-scope Secret", world)).stdout).toContain("no findings");
 });
@@ -120,7 +146,12 @@ const secretManifest = {
 };
 const situations: readonly [string, Json, Json, string][] = [
   ["an ExternalSecret", createExternalSecret(), generatedSecret, loss],
-  ["a Secret", secretManifest, ownedSecret, "Apply won't last: ExternalSecret portal owns this Secret, and deletes extra again"],
+  [
+    "a Secret",
+    secretManifest,
+    ownedSecret,
+    "Apply won't last: ExternalSecret portal owns this Secret, and deletes extra again",
+  ],
 ];
 
 test.each(situations)("a saved cluster shows the second owner for %s", async (_, manifest, secret, text) => {
@@ -134,11 +165,14 @@ test.each(situations)("the editor shows the second owner for %s", async (_, mani
   onTestFinished(() => session.dispose());
   open("file.yaml", stringify(manifest));
   await session.waitForLiveReads("file.yaml");
-  expect((await session.getDiagnostics("file.yaml")).map(({ message }) => message)).toContainEqual(expect.stringContaining(text));
+  expect((await session.getDiagnostics("file.yaml")).map(({ message }) => message)).toContainEqual(
+    expect.stringContaining(text),
+  );
 });
 
 const unownedSecret = createSecret("externalsecrets.external-secrets.io/portal", "sso");
-const orphanWarning = "ExternalSecret portal writes this Secret with creationPolicy Orphan, and deletes extra at its next refresh";
+const orphanWarning =
+  "ExternalSecret portal writes this Secret with creationPolicy Orphan, and deletes extra at its next refresh";
 
 test.each<[string, readonly Json[], readonly string[]]>([
   ["has the policy Orphan", [createExternalSecret({ creationPolicy: "Orphan" })], [orphanWarning]],
@@ -157,7 +191,9 @@ test("an ExternalSecret that may not be read may have the policy Orphan", async 
     const answer = await cluster.get(target, key, signal);
     return answer.state === "absent" ? { state: "denied", source: answer.source, message: "forbidden" } : answer;
   };
-  expect(await checkManifest(secretManifest, { ...cluster, get })).toEqual([expect.stringContaining("could not be read")]);
+  expect(await checkManifest(secretManifest, { ...cluster, get })).toEqual([
+    expect.stringContaining("could not be read"),
+  ]);
 });
 
 test("the editor shows the ExternalSecret with the policy Orphan", async () => {
@@ -166,10 +202,14 @@ test("the editor shows the ExternalSecret with the policy Orphan", async () => {
   onTestFinished(() => session.dispose());
   open("file.yaml", stringify(secretManifest));
   await session.waitForLiveReads("file.yaml");
-  expect((await session.getDiagnostics("file.yaml")).map(({ message }) => message)).toContainEqual(expect.stringContaining(orphanWarning));
+  expect((await session.getDiagnostics("file.yaml")).map(({ message }) => message)).toContainEqual(
+    expect.stringContaining(orphanWarning),
+  );
 });
 
-const templates = ["web", "api"].map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {level: info}\n`);
+const templates = ["web", "api"].map(
+  (name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {level: info}\n`,
+);
 const chart = {
   "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
   "shop/values.yaml": '{"dns": "Default"}',
@@ -184,12 +224,21 @@ function createMembers(release: string, labels: Json = {}, manager = "helm"): re
     labels: { "app.kubernetes.io/managed-by": "Helm", ...labels },
     managedFields: [createEntry(manager, ["level"])],
   };
-  return ["web", "api"].map((name) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, ...metadata }, data: { level: "info" } }));
+  return ["web", "api"].map((name) => ({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name, ...metadata },
+    data: { level: "info" },
+  }));
 }
 
 function createReleaseSecret(name: string, manifest: string, status = "deployed"): Json {
   const release = Buffer.from(gzipSync(JSON.stringify({ name, manifest })).toString("base64")).toString("base64");
-  const metadata = { name: `sh.helm.release.v1.${name}.v1`, namespace: "shop", labels: { owner: "helm", name, status, version: "1" } };
+  const metadata = {
+    name: `sh.helm.release.v1.${name}.v1`,
+    namespace: "shop",
+    labels: { owner: "helm", name, status, version: "1" },
+  };
   return { apiVersion: "v1", kind: "Secret", type: "helm.sh/release.v1", metadata, data: { release } };
 }
 
@@ -207,9 +256,14 @@ test.each([
     createReleaseSecret("shop", templates.join("---\n")),
     createReleaseSecret("other", sharedManifest, status),
   ];
-  const { root: cwd } = folderWith({ ...chart, "live.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }) });
+  const { root: cwd } = folderWith({
+    ...chart,
+    "live.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }),
+  });
   const messages = await listMessages(`${checkChart} --live live.json`, { cwd, variables: { PATH: pathWithHelm() } });
-  expect(messages).toEqual(Array(count).fill(expect.stringContaining("also applied by release other: each upgrade takes it back")));
+  expect(messages).toEqual(
+    Array(count).fill(expect.stringContaining("also applied by release other: each upgrade takes it back")),
+  );
 });
 
 test.each<[string, Json, number]>([
@@ -226,6 +280,12 @@ test.each<[string, Json, number]>([
     spec,
   };
   const { cluster } = createCluster([...createMembers("shop", labels, "helm-controller"), helmRelease ?? []].flat());
-  const messages = await listMessages(checkChart, { cwd: folderWith(chart).root, client: cluster, variables: { PATH: pathWithHelm() } });
-  expect(messages).toEqual(Array(count).fill(expect.stringContaining("HelmRelease shop/shop also upgrades this release")));
+  const messages = await listMessages(checkChart, {
+    cwd: folderWith(chart).root,
+    client: cluster,
+    variables: { PATH: pathWithHelm() },
+  });
+  expect(messages).toEqual(
+    Array(count).fill(expect.stringContaining("HelmRelease shop/shop also upgrades this release")),
+  );
 });

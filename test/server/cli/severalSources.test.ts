@@ -10,7 +10,11 @@ const chart = { repoURL: "https://charts.example.com", chart: "wiki", targetRevi
 const local = { repoURL: repositoryUrl, targetRevision: "HEAD", path: "wiki" };
 const brokenKustomization = "resources: [data.yaml, role.yaml]\n";
 
-function createFiles(sources: readonly object[], kustomization = brokenKustomization, data = claim("fast")): Record<string, string> {
+function createFiles(
+  sources: readonly object[],
+  kustomization = brokenKustomization,
+  data = claim("fast"),
+): Record<string, string> {
   const { spec, ...wiki } = application("wiki", "");
   return {
     ".git/HEAD": "",
@@ -32,7 +36,11 @@ test.each([
   ["after a chart that was not fetched", [chart, local], "not-fetched"],
   ["before it", [local, chart], "not-fetched"],
   ["beside a plugin", [{ ...local, path: "apps", plugin: { name: "cue" } }, local], "unsupported"],
-  ["beside a folder that only another branch may have", [{ ...local, path: "next", targetRevision: "next" }, local], "invalid-input"],
+  [
+    "beside a folder that only another branch may have",
+    [{ ...local, path: "next", targetRevision: "next" }, local],
+    "invalid-input",
+  ],
 ])("a source that does not build is an error %s", async (_, sources, cause) => {
   expect(await check(createFiles(sources))).toEqual({ code: 1, errors: ["build-fails"], gaps: [cause] });
 });
@@ -44,7 +52,10 @@ test("an invalid object is an error beside a chart that was not fetched", async 
 
 test.each([
   ["a remote base", "resources: [https://example.org/base.yaml, role.yaml]\n"],
-  ["a remote chart", "helmCharts: [{name: wiki, repo: https://charts.example.com, version: 1.0.0}]\nresources: [role.yaml]\n"],
+  [
+    "a remote chart",
+    "helmCharts: [{name: wiki, repo: https://charts.example.com, version: 1.0.0}]\nresources: [role.yaml]\n",
+  ],
 ])("a missing file is an error beside %s of its kustomization", async (_, kustomization) => {
   expect(await check(createFiles([local], kustomization))).toMatchObject({ code: 1, errors: ["build-fails"] });
 });

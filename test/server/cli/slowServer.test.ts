@@ -8,8 +8,19 @@ import { folderWith } from "../../support/folder.ts";
 test("a response after more than 5 s is used, unless --request-timeout is shorter", async () => {
   const server = await startApiServer();
   onTestFinished(server.close);
-  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop" }, data: { a: "new" } };
-  const entry = { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {} } } };
+  const object = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "web", namespace: "shop" },
+    data: { a: "new" },
+  };
+  const entry = {
+    manager: "other",
+    operation: "Apply",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1: { "f:data": { "f:a": {} } },
+  };
   const live = { ...object, metadata: { ...object.metadata, managedFields: [entry] }, data: { a: "old" } };
   server.answer("/api/v1/namespaces/shop/configmaps/web", { body: live, delayMs: 5_500 });
   const { root } = folderWith({ "web.json": JSON.stringify(object) });
@@ -23,7 +34,9 @@ test("a response after more than 5 s is used, unless --request-timeout is shorte
   const options = { cwd: root, env: { HOME: root, KUBECONFIG: server.kubeconfig() } };
   const check = (...flags: string[]): Promise<unknown> =>
     new Promise((resolve) =>
-      execFile(process.execPath, [...args, ...flags], options, (error, stdout, stderr) => resolve([error?.code, stdout + stderr])),
+      execFile(process.execPath, [...args, ...flags], options, (error, stdout, stderr) =>
+        resolve([error?.code, stdout + stderr]),
+      ),
     );
   expect(await Promise.all([check(), check("--request-timeout=200ms")])).toEqual([
     [1, expect.stringContaining("apply-conflict")],

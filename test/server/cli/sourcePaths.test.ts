@@ -1,6 +1,18 @@
-/** Source paths that start with a slash or leave the repository. Argo CD refuses them, and Flux resolves them within the repository. */
+/**
+ * Source paths that start with a slash or leave the repository. Argo CD refuses them, and Flux resolves them within the
+ * repository.
+ */
 import { expect, test } from "vitest";
-import { check, config, createApplication, createManifest, type Json, print, run, showInEditor } from "../../support/argoCommit.ts";
+import {
+  check,
+  config,
+  createApplication,
+  createManifest,
+  type Json,
+  print,
+  run,
+  showInEditor,
+} from "../../support/argoCommit.ts";
 import { checkEnvironments, claim, fluxKustomization, toYaml } from "../../support/environments.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -11,7 +23,10 @@ const files = { ".git/config": `[remote "origin"]\n\turl = ${source.repoURL}\n` 
 test.each<[Json, string]>([
   [{ source: { ...source, path: "/app" } }, "Argo CD refuses the absolute path /app"],
   [{ source: { ...source, path: "app/../../app" } }, "the path app/../../app leaves the repository"],
-  [{ source: { repoURL: "https://git.example.com/vendor/other.git", path: "/" } }, "Argo CD refuses the absolute path /"],
+  [
+    { source: { repoURL: "https://git.example.com/vendor/other.git", path: "/" } },
+    "Argo CD refuses the absolute path /",
+  ],
   [{ sources: [source, { ...source, path: "/app" }] }, "Argo CD refuses the absolute path /app"],
   [{ source: { ...source, helm: { version: "v2" } } }, "Argo CD does not support this helm.version"],
 ])("Argo CD refuses %j", async (newSpec, reason) => {
@@ -23,12 +38,18 @@ test.each<[Json, string]>([
 });
 
 test("a path must name a folder", async () => {
-  const { code, stdout } = await run({ before, newSpec: { source: { ...source, path: "app/all.yaml" } }, files }, "check -f argo");
+  const { code, stdout } = await run(
+    { before, newSpec: { source: { ...source, path: "app/all.yaml" } }, files },
+    "check -f argo",
+  );
   expect([code, stdout.includes("app/all.yaml is a file, not a folder")]).toEqual([1, true]);
 });
 
 test("a generated Application is refused too", async () => {
-  const template = { metadata: { name: "shop" }, spec: createApplication({ source: { ...source, path: "{{folder}}/app" } }).spec };
+  const template = {
+    metadata: { name: "shop" },
+    spec: createApplication({ source: { ...source, path: "{{folder}}/app" } }).spec,
+  };
   const set = createManifest("argoproj.io/v1alpha1", "ApplicationSet", "set", {
     spec: { generators: [{ list: { elements: [{ folder: "" }] } }], template },
   });

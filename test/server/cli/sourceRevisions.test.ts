@@ -49,7 +49,9 @@ describe("a pinned revision", () => {
       branch: "1.2.3",
       gone: "v9.0.0",
     };
-    const applications = Object.entries(refs).map(([name, targetRevision]) => application(name, "app", undefined, { targetRevision }));
+    const applications = Object.entries(refs).map(([name, targetRevision]) =>
+      application(name, "app", undefined, { targetRevision }),
+    );
     write("apps.yaml", toYaml(...applications));
     const index = readFileSync(path.join(root, ".git/index"));
     const objects = [...applications.map((object) => applied(object)), applied(claim("live"))];
@@ -62,7 +64,9 @@ describe("a pinned revision", () => {
       "tag: fail",
       "word: fail",
     ]);
-    expect(new Set(report.findings.filter(({ severity }) => severity === "error").map(({ file }) => file))).toEqual(new Set(["apps.yaml"]));
+    expect(new Set(report.findings.filter(({ severity }) => severity === "error").map(({ file }) => file))).toEqual(
+      new Set(["apps.yaml"]),
+    );
     expect(stderr).toContain("note: the pinned revision v1.0.0 is rendered, not the working tree");
     expect(stderr).toContain("the pinned revision v9.0.0 is not in this clone");
     expect(readFileSync(path.join(root, ".git/index"))).toEqual(index);
@@ -133,7 +137,12 @@ describe("a submodule that is not checked out", () => {
     ["deploy/common", {}],
   ])("is a gap, and deletes nothing: %s", async (folder, source) => {
     const shop = application("shop", folder, undefined, source);
-    const resources = ["own", "shared"].map((name) => ({ version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name }));
+    const resources = ["own", "shared"].map((name) => ({
+      version: "v1",
+      kind: "PersistentVolumeClaim",
+      namespace: "shop",
+      name,
+    }));
     const claims = resources.map(({ name }) => applied(claim("a", name), "shop"));
     const { result, stderr } = await check([shop], [applied(shop, undefined, { resources }), ...claims]);
     expect(result).toContain("not-fetched");
@@ -143,7 +152,9 @@ describe("a submodule that is not checked out", () => {
 
   test("keeps a generator that searches it from being evaluated", async () => {
     const { spec } = application("", "{{path}}");
-    const generators = [{ git: { repoURL: repositoryUrl, revision: "HEAD", directories: [{ path: "*" }, { path: "deploy/*" }] } }];
+    const generators = [
+      { git: { repoURL: repositoryUrl, revision: "HEAD", directories: [{ path: "*" }, { path: "deploy/*" }] } },
+    ];
     const set = {
       ...application("shop", ""),
       kind: "ApplicationSet",
@@ -153,7 +164,10 @@ describe("a submodule that is not checked out", () => {
   });
 
   test("is no gap if the deployer does not read it", async () => {
-    const flux = (recurseSubmodules: boolean) => [gitRepository({ recurseSubmodules }), fluxKustomization("shop", "./deploy")];
+    const flux = (recurseSubmodules: boolean) => [
+      gitRepository({ recurseSubmodules }),
+      fluxKustomization("shop", "./deploy"),
+    ];
     expect((await check(flux(true), [])).result).toBe("shop: create not-fetched");
     expect((await check(flux(false), [])).result).toBe("shop: create");
     expect((await check([application("shop", "deploy")], [])).result).toBe("shop: create");

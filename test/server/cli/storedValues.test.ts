@@ -40,7 +40,12 @@ interface Situation {
 
 async function check(
   line: string,
-  { stored = { size: "large", password: "hunter2" }, files, liveSize = "small", owner = "kubectl-edit" }: Situation = {},
+  {
+    stored = { size: "large", password: "hunter2" },
+    files,
+    liveSize = "small",
+    owner = "kubectl-edit",
+  }: Situation = {},
 ): Promise<{ readonly code: number; readonly said: string; readonly queries: readonly ReleaseQuery[] }> {
   const { root } = folderWith({
     "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
@@ -77,7 +82,11 @@ async function check(
     async readStoredRelease(_, query) {
       queries.push(query);
       const values = { supplied: toMap(stored), chartDefaults: toMap({ dns: "Default", size: "medium" }) };
-      return { manifest: template.replace("{{ .Values.size }}", "large"), isServerSide: true, ...(query.withValues && { values }) };
+      return {
+        manifest: template.replace("{{ .Values.size }}", "large"),
+        isServerSide: true,
+        ...(query.withValues && { values }),
+      };
     },
   };
   const out: string[] = [];
@@ -96,21 +105,27 @@ async function check(
   return { code, said: out.join(""), queries };
 }
 
-test.each(["", " --values empty.yaml", " --values prod.yaml --reset-then-reuse-values", " --values prod.yaml --reuse-values"])(
-  "a stored value conflicts: --read-release%s",
-  async (flags) => {
-    const { code, said, queries } = await check(`check --read-release${flags}`);
-    expect(queries).toEqual([{ name: "shop", namespace: "shop", withValues: true }]);
-    expect(said).toMatch(/shop\/templates\/web\.yaml:6:3: error: .*\[apply-conflict\]/);
-    expect(said.match(/reading the Secret.*/g)).toEqual([expect.stringContaining("only its manifest and values are used")]);
-    expect(said).not.toContain("hunter2");
-    expect(code).toBe(1);
-  },
-);
+test.each([
+  "",
+  " --values empty.yaml",
+  " --values prod.yaml --reset-then-reuse-values",
+  " --values prod.yaml --reuse-values",
+])("a stored value conflicts: --read-release%s", async (flags) => {
+  const { code, said, queries } = await check(`check --read-release${flags}`);
+  expect(queries).toEqual([{ name: "shop", namespace: "shop", withValues: true }]);
+  expect(said).toMatch(/shop\/templates\/web\.yaml:6:3: error: .*\[apply-conflict\]/);
+  expect(said.match(/reading the Secret.*/g)).toEqual([
+    expect.stringContaining("only its manifest and values are used"),
+  ]);
+  expect(said).not.toContain("hunter2");
+  expect(code).toBe(1);
+});
 
 test("a values file with only {} leaves the stored values in force, and the null of helm get values shows that there are none", async () => {
   expect((await check("check --values empty.yaml")).said).toContain("reuses the stored ones, which may conflict");
-  expect((await check("check --values empty.yaml", { files: { "empty.yaml": "null\n" } })).said).toContain("no findings");
+  expect((await check("check --values empty.yaml", { files: { "empty.yaml": "null\n" } })).said).toContain(
+    "no findings",
+  );
 });
 
 test("with --reset-values the stored values are not read", async () => {
@@ -148,7 +163,9 @@ test("Helm's error is withheld, since it may quote a stored value", async () => 
 
 test("a value that the stored ones lack is named", async () => {
   const files = { "shop/templates/web.yaml": `${template}  tls: {{ .Values.tls.enabled }}\n` };
-  expect((await check("check --read-release", { files })).said).toContain("helm fails with the stored values: they lack tls.enabled");
+  expect((await check("check --read-release", { files })).said).toContain(
+    "helm fails with the stored values: they lack tls.enabled",
+  );
 });
 
 test("unread values are a gap where another manager took a field from Helm", async () => {
@@ -159,7 +176,9 @@ test("unread values are a gap where another manager took a field from Helm", asy
 });
 
 test("unread values are mentioned where the defaults change something, and not where they match", async () => {
-  expect((await check("check", { owner: "helm", liveSize: "large" })).said).toContain("checked with the chart's defaults");
+  expect((await check("check", { owner: "helm", liveSize: "large" })).said).toContain(
+    "checked with the chart's defaults",
+  );
   expect((await check("check", { owner: "helm" })).said).not.toContain("stored");
 });
 

@@ -45,30 +45,42 @@ async function findings(
   stdin?: string,
 ): Promise<readonly string[]> {
   const { stdout } = await check(tree, `${flags} --field-manager ci -o json`, cluster, stdin);
-  return (JSON.parse(stdout) as JsonReport).findings.map(({ file, code, message }) => `${withSlashes(file)} ${code}: ${message}`);
+  return (JSON.parse(stdout) as JsonReport).findings.map(
+    ({ file, code, message }) => `${withSlashes(file)} ${code}: ${message}`,
+  );
 }
 
 test("a missing namespace is an error with the server's message", async () => {
   const { code, stdout } = await check({ "web.yaml": configMap("web", "gone") }, "-f web.yaml --field-manager ci");
-  expect(stdout).toContain("web.yaml:5:3: error: Apply will fail: context test has no namespace gone [namespace-missing]");
+  expect(stdout).toContain(
+    "web.yaml:5:3: error: Apply will fail: context test has no namespace gone [namespace-missing]",
+  );
   expect(stdout).toContain('kubectl will answer:\n  namespaces "gone" not found');
   expect(code).toBe(1);
 });
 
 test("an object that kubectl sends before its new Namespace is a warning", async () => {
-  const tree = { "a.yaml": configMap("web", "gone"), "b.yaml": `${configMap("other", "gone")}---\n${namespace("gone")}` };
+  const tree = {
+    "a.yaml": configMap("web", "gone"),
+    "b.yaml": `${configMap("other", "gone")}---\n${namespace("gone")}`,
+  };
   const message =
     "namespace-missing: Apply will fail the first time: kubectl sends this object before it creates namespace gone. Put the Namespace first, or apply twice";
   expect(await findings(tree)).toEqual([`a.yaml ${message}`, `b.yaml ${message}`]);
   expect(await findings(tree, "-R -f .")).toEqual([`b.yaml ${message}`]);
   expect(await check(tree)).toMatchObject({ code: 0, stdout: expect.stringContaining("3 to create; 2 warnings") });
   expect(await findings(tree, "-f .", createFakeCluster().cluster)).toEqual([]);
-  expect(await findings({ ...tree, "kustomization.yaml": "resources: [a.yaml, b.yaml]\n" }, "-f a.yaml -f b.yaml")).toEqual([]);
+  expect(
+    await findings({ ...tree, "kustomization.yaml": "resources: [a.yaml, b.yaml]\n" }, "-f a.yaml -f b.yaml"),
+  ).toEqual([]);
   expect((await check(tree, "-f . --field-manager argocd-controller")).stdout).toContain("no findings");
 });
 
 test("a namespace defined in an earlier checked file is not missing", async () => {
-  const tree = { "a/web.yaml": configMap("web", "gone"), "b/space.yaml": `${namespace("gone")}---\n${configMap("other", "gone")}` };
+  const tree = {
+    "a/web.yaml": configMap("web", "gone"),
+    "b/space.yaml": `${namespace("gone")}---\n${configMap("other", "gone")}`,
+  };
   expect(await findings(tree, "-f b -f a")).toEqual([]);
   expect(await findings(tree, "-f a")).toHaveLength(1);
   expect(await findings({ ...tree, "b/space.yaml": namespace("another") }, "-f a -f b")).toHaveLength(1);
@@ -138,7 +150,9 @@ test("a kind unknown to the cluster is an error, unless a checked file defines i
     ...cluster,
     get: async (target, key, signal) => {
       const answer = await cluster.get(target, key, signal);
-      return key.kind === "Gadget" && "source" in answer ? { state: "noSuchKind", source: answer.source, message: "unknown" } : answer;
+      return key.kind === "Gadget" && "source" in answer
+        ? { state: "noSuchKind", source: answer.source, message: "unknown" }
+        : answer;
     },
   };
   const tree = {
@@ -160,7 +174,9 @@ describe("one object in two files", () => {
 
   test("is a warning at the second, with the location of the first", async () => {
     const { code, stdout } = await check(tree, "-f a.yaml -f b.yaml --field-manager ci");
-    expect(stdout).toContain("b.yaml:11:3: warning: Apply will delete data.b: only the same object in a.yaml has it [same-object-twice]");
+    expect(stdout).toContain(
+      "b.yaml:11:3: warning: Apply will delete data.b: only the same object in a.yaml has it [same-object-twice]",
+    );
     expect(stdout).toContain("\na.yaml:1:1: note: the first one");
     expect(stdout).toContain("If two writers share the object, give each its own field manager");
     expect(stdout.match(/same-object-twice/g)).toHaveLength(1);
@@ -168,7 +184,8 @@ describe("one object in two files", () => {
   });
 
   test("fails if the second changes an immutable field of the object that the first creates", async () => {
-    const secret = (type: string): string => `apiVersion: v1\nkind: Secret\nmetadata: {name: web, namespace: shop}\n${type}\n`;
+    const secret = (type: string): string =>
+      `apiVersion: v1\nkind: Secret\nmetadata: {name: web, namespace: shop}\n${type}\n`;
     const { code, stdout } = await check({ "a.yaml": secret("type: shop/a"), "b.yaml": secret("type: shop/b") });
     expect(stdout).toContain(
       "error: Apply will fail: a.yaml creates this object first, and type can't change after that [same-object-twice]",
@@ -202,8 +219,14 @@ describe("one object in two files", () => {
 
   test.each([
     ["another namespace", { "b.yaml": configMap("web", "other") }],
-    ["another kind", { "b.yaml": configMap("web", "shop").replace("ConfigMap", "Secret").replace("\ndata", "\nstringData") }],
-    ["another cluster", { "b.yaml": configMap("web", "shop"), ".field-ownership.yaml": "paths:\n- {path: b.yaml, context: other}\n" }],
+    [
+      "another kind",
+      { "b.yaml": configMap("web", "shop").replace("ConfigMap", "Secret").replace("\ndata", "\nstringData") },
+    ],
+    [
+      "another cluster",
+      { "b.yaml": configMap("web", "shop"), ".field-ownership.yaml": "paths:\n- {path: b.yaml, context: other}\n" },
+    ],
     ["input of an overlay", { "b.yaml": configMap("web", "shop"), "kustomization.yaml": "resources: [b.yaml]\n" }],
     ["a file that does not parse", { "b.yaml": `${configMap("web", "shop")}x: [\n` }],
   ])("is not reported for %s", async (_, other) => {
@@ -213,7 +236,9 @@ describe("one object in two files", () => {
   test("ignores the namespace of a cluster-scoped kind", async () => {
     const role = (space: string): string =>
       `apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: r${space}}\nrules: []\n`;
-    expect(await findings({ "a.yaml": role(", namespace: one"), "b.yaml": role(", namespace: two"), "c.yaml": role("") })).toEqual([
+    expect(
+      await findings({ "a.yaml": role(", namespace: one"), "b.yaml": role(", namespace: two"), "c.yaml": role("") }),
+    ).toEqual([
       expect.stringContaining("b.yaml same-object-twice"),
       expect.stringContaining("c.yaml same-object-twice"),
     ]);
@@ -222,7 +247,9 @@ describe("one object in two files", () => {
   test("an object without a namespace takes that of its path rule", async () => {
     const rules = "paths:\n- {path: '**', namespace: shop}\n";
     const bare = configMap("web", "").replace("  namespace: \n", "");
-    expect(await findings({ "a.yaml": configMap("web", "shop"), "b.yaml": bare, ".field-ownership.yaml": rules })).toHaveLength(1);
+    expect(
+      await findings({ "a.yaml": configMap("web", "shop"), "b.yaml": bare, ".field-ownership.yaml": rules }),
+    ).toHaveLength(1);
     expect(await findings({ "a.yaml": configMap("web", "shop"), "b.yaml": bare })).toEqual([]);
   });
 });
@@ -261,7 +288,8 @@ test("an object defined twice on stdin is reported", async () => {
 });
 
 test("files that are not applied verbatim are skipped with a reason", async () => {
-  const kustomization = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [web.yaml]\nnamespace: prod\n";
+  const kustomization =
+    "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [web.yaml]\nnamespace: prod\n";
   const tree = {
     "base/kustomization.yaml": kustomization,
     "base/web.yaml": configMap("web", "shop"),

@@ -41,16 +41,22 @@ function createClient(list: ObjectList, isSetLive = true): Cluster {
 async function check(source: Cluster | string, set: object = createSet()) {
   const isSaved = typeof source === "string";
   const { root: cwd } = folderWith({ "set.yaml": JSON.stringify(set), ...(isSaved && { "live.txt": source }) });
-  const { stdout } = await cli(`check ${inputs} -o json${isSaved ? " --live live.txt" : ""}`, { cwd, ...(!isSaved && { client: source }) });
+  const { stdout } = await cli(`check ${inputs} -o json${isSaved ? " --live live.txt" : ""}`, {
+    cwd,
+    ...(!isSaved && { client: source }),
+  });
   const { units }: JsonReport = JSON.parse(stdout);
   return {
-    deleted: units.flatMap(({ objects }) => objects.flatMap(({ action, object }) => (action === "delete" ? object.name : []))),
+    deleted: units.flatMap(({ objects }) =>
+      objects.flatMap(({ action, object }) => (action === "delete" ? object.name : [])),
+    ),
     gaps: units.flatMap(({ notChecked }) => notChecked.map(({ reason, nextStep }) => `${reason}. ${nextStep}`)),
   };
 }
 
 async function save(client: Cluster): Promise<string> {
-  return (await cli(`save ${inputs}`, { cwd: folderWith({ "set.yaml": JSON.stringify(createSet()) }).root, client })).stdout;
+  return (await cli(`save ${inputs}`, { cwd: folderWith({ "set.yaml": JSON.stringify(createSet()) }).root, client }))
+    .stdout;
 }
 
 const deniedGap =
@@ -70,17 +76,23 @@ test.each<[string, ObjectList]>([
   ["unreachable", { problem: "connection refused" }],
 ])("a list that fails has the cause %s", async (cause, list) => {
   const { root: cwd } = folderWith({ "set.yaml": JSON.stringify(createSet()) });
-  const { units }: JsonReport = JSON.parse((await cli(`check ${inputs} -o json`, { cwd, client: createClient(list) })).stdout);
+  const { units }: JsonReport = JSON.parse(
+    (await cli(`check ${inputs} -o json`, { cwd, client: createClient(list) })).stdout,
+  );
   expect(units.flatMap(({ notChecked }) => notChecked)).toMatchObject([{ cause }]);
 });
 
 test("a set that is new, or may not delete, needs no list", async () => {
   expect((await check(createClient(denial, false))).gaps).toEqual([]);
-  expect((await check(createClient(denial), createSet({ syncPolicy: { applicationsSync: "create-update" } }))).gaps).toEqual([]);
+  expect(
+    (await check(createClient(denial), createSet({ syncPolicy: { applicationsSync: "create-update" } }))).gaps,
+  ).toEqual([]);
 });
 
 test("a set that was saved by hand without its Applications is a gap", async () => {
-  expect((await check(`# saved\n${JSON.stringify(liveSet)}`)).gaps).toEqual([expect.stringContaining("none of the Applications")]);
+  expect((await check(`# saved\n${JSON.stringify(liveSet)}`)).gaps).toEqual([
+    expect.stringContaining("none of the Applications"),
+  ]);
 });
 
 test.each([
@@ -93,7 +105,7 @@ test.each([
     client: wrap(createClient({ objects: [application] })),
   });
   const { listFailures: _, ...olderAnswers } = saved;
-  expect(await check(printSavedCluster({ ...olderAnswers, lists: new Map([[`${apiVersion} Application`, applications]]) }))).toEqual(
-    expected,
-  );
+  expect(
+    await check(printSavedCluster({ ...olderAnswers, lists: new Map([[`${apiVersion} Application`, applications]]) })),
+  ).toEqual(expected);
 });

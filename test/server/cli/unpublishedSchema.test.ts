@@ -24,7 +24,13 @@ const liveLamp = JSON.stringify({
     labels: { "app.kubernetes.io/managed-by": "Helm" },
     annotations: { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop" },
     managedFields: [
-      { manager: "helm", operation: "Apply", apiVersion: "example.org/v1", fieldsType: "FieldsV1", fieldsV1: { "f:color": {} } },
+      {
+        manager: "helm",
+        operation: "Apply",
+        apiVersion: "example.org/v1",
+        fieldsType: "FieldsV1",
+        fieldsV1: { "f:color": {} },
+      },
     ],
   },
   color: "red",
@@ -42,7 +48,9 @@ async function check(fields: string, source: "cluster" | "nowhere" | "file", fla
   const { cluster: client } = liveCluster(
     ({ name }) => (name === "one" && source === "cluster" ? parseJson(liveLamp).value : undefined),
     (_, kind) =>
-      kind === "Lamp" ? { namespaced: true, resource: "lamps", subresources: [], verbs: ["patch"], type: undefined } : undefined,
+      kind === "Lamp"
+        ? { namespaced: true, resource: "lamps", subresources: [], verbs: ["patch"], type: undefined }
+        : undefined,
     0,
   );
   const line = `check --helm chart --release shop -n shop --reset-values -o json${flags}${source === "file" ? " --live live.txt" : ""}`;

@@ -1,4 +1,7 @@
-/** Exit codes and advice for inputs whose outcome was recorded from a real server. Those that need Helm or kustomize are in test/cluster. */
+/**
+ * Exit codes and advice for inputs whose outcome was recorded from a real server. Those that need Helm or kustomize are
+ * in test/cluster.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -16,7 +19,10 @@ test.each([
   ["roleref-empty-apigroup", 0, /1 unchanged; no findings/],
   ["stored-version", 1, /error: .*storedVersions.*help: .*--subresource=status/s],
 ])("%s exits with %i", async (name, code, output) => {
-  expect(await cli(check, { cwd: copyVerdictCase(name) })).toMatchObject({ code, stdout: expect.stringMatching(output) });
+  expect(await cli(check, { cwd: copyVerdictCase(name) })).toMatchObject({
+    code,
+    stdout: expect.stringMatching(output),
+  });
 });
 
 test("JSON has the advice", async () => {
@@ -26,7 +32,10 @@ test("JSON has the advice", async () => {
 });
 
 test("a generateName file is not announced as a failure", async () => {
-  const { code, stdout } = await cli("check -f manifest.yaml --strict", { cwd: copyVerdictCase("generate-name"), cluster: {} });
+  const { code, stdout } = await cli("check -f manifest.yaml --strict", {
+    cwd: copyVerdictCase("generate-name"),
+    cluster: {},
+  });
   expect(code).toBe(0);
   expect(stdout).toContain("This file is for kubectl create");
   expect(stdout).not.toContain("will fail");
@@ -37,23 +46,33 @@ test("a failure that the user ignores exits with 0", async () => {
   const file = path.join(cwd, "manifest.yaml");
   writeFileSync(
     file,
-    readFileSync(file, "utf8").replace("spec:", "spec: # field-ownership-ignore: immutable-field the pipeline recreates it"),
+    readFileSync(file, "utf8").replace(
+      "spec:",
+      "spec: # field-ownership-ignore: immutable-field the pipeline recreates it",
+    ),
   );
   expect(await cli(check, { cwd })).toMatchObject({ code: 0 });
 });
 
 test("a name with double underscores conflicts like any other", async () => {
   const run = await cli(`${check} --server-side --field-manager ci`, { cwd: copyVerdictCase("double-underscore-env") });
-  expect(run).toMatchObject({ code: 1, stdout: expect.stringMatching(/Logging__LogLevel__Default.*\[apply-conflict\]/) });
+  expect(run).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/Logging__LogLevel__Default.*\[apply-conflict\]/),
+  });
 });
 
 test("the diff of a CRD has only the added property", async () => {
-  const { stdout } = await cli("diff -f manifest.yaml --server-side --live live.yaml", { cwd: copyVerdictCase("crd-diff-empty-key") });
+  const { stdout } = await cli("diff -f manifest.yaml --server-side --live live.yaml", {
+    cwd: copyVerdictCase("crd-diff-empty-key"),
+  });
   expect(stdout.match(/^[+-] .*/gm)?.map((line) => line.replace(/ +/, ""))).toEqual(["+owner:", "+type: string"]);
 });
 
 test("a hint does not quote a value of an embedded Secret", async () => {
-  const run = await cli(`${check} --field-manager ci --server-side -o json`, { cwd: copyVerdictCase("nested-secret-in-hint") });
+  const run = await cli(`${check} --field-manager ci --server-side -o json`, {
+    cwd: copyVerdictCase("nested-secret-in-hint"),
+  });
   expect(run.code).toBe(0);
   expect(run.stdout + run.stderr).not.toMatch(/0731642|yaml-1.1-value/);
 });

@@ -45,7 +45,9 @@ test("other documents are unchanged, even next to a Secret", () => {
   const broken = "kind: Deployment\nspec:\n  volumes:\n  - secret: {secretName: b\n";
   expect(redactSecrets(broken)).toBe(broken);
   const secret = "---\nkind: Secret\napiVersion: v1\nmetadata: {name: b}\ndata: {a: aHVudGVyMg==}\n";
-  expect(redactSecrets(other + secret)).toBe(`${other}---\nkind: Secret\napiVersion: v1\nmetadata: •name: b•\ndata: •a: •••••••••••••\n`);
+  expect(redactSecrets(other + secret)).toBe(
+    `${other}---\nkind: Secret\napiVersion: v1\nmetadata: •name: b•\ndata: •a: •••••••••••••\n`,
+  );
 });
 
 test("only the Secret is masked in a single-line List", () => {

@@ -1,7 +1,7 @@
 /**
- * Random objects of one schema that has every kind of field, with so few values that two objects often overlap. Only atomic
- * fields are ever empty: nobody owns an empty granular list, and an empty granular map is owned only as long as it is empty, so
- * no law holds there.
+ * Random objects of one schema that has every kind of field, with so few values that two objects often overlap. Only
+ * atomic fields are ever empty: nobody owns an empty granular list, and an empty granular map is owned only as long as
+ * it is empty, so no law holds there.
  */
 import fc from "fast-check";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -26,7 +26,12 @@ const schema = schemaFromSmd(
             { name: "selector", type: { map: { elementType: string, elementRelationship: "atomic" } } },
             { name: "tags", type: { list: { elementType: string, elementRelationship: "associative" } } },
             { name: "args", type: { list: { elementType: string, elementRelationship: "atomic" } } },
-            { name: "items", type: { list: { elementType: { namedType: "item" }, elementRelationship: "associative", keys: ["name"] } } },
+            {
+              name: "items",
+              type: {
+                list: { elementType: { namedType: "item" }, elementRelationship: "associative", keys: ["name"] },
+              },
+            },
             { name: "inner", type: { namedType: "part" } },
           ],
         },
@@ -85,7 +90,9 @@ const parts = fc.letrec<{ part: Plain }>((tie) => ({
         minLength: 1,
         maxLength: 3,
       }),
-      inner: fc.oneof({ depthSize: "small", withCrossShrink: true }, fc.constant({ size: 0 }), tie("part")).filter(holdsAny),
+      inner: fc
+        .oneof({ depthSize: "small", withCrossShrink: true }, fc.constant({ size: 0 }), tie("part"))
+        .filter(holdsAny),
     },
     { requiredKeys: [] },
   ),

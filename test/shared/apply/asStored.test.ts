@@ -21,7 +21,8 @@ test.each([
 });
 
 test("a quantity outside a resource list is not rounded", () => {
-  const createPod = (sizeLimit: string) => fromPlainJson({ spec: { volumes: [{ name: "cache", emptyDir: { sizeLimit } }] } });
+  const createPod = (sizeLimit: string) =>
+    fromPlainJson({ spec: { volumes: [{ name: "cache", emptyDir: { sizeLimit } }] } });
   expect(normalizeAsServerStores(createPod("100.5m"), null, getType("Pod"))).toEqual(createPod("100500u"));
 });
 

@@ -3,17 +3,33 @@ import { applying, live, owners } from "./object.ts";
 
 // Objects whose managedFields were lost or never existed. Zero values that the Go type always writes have no owner.
 test.each<[string, object, string | undefined]>([
-  ["a required list that is null", { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", rules: null }, undefined],
+  [
+    "a required list that is null",
+    { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", rules: null },
+    undefined,
+  ],
   [
     "the same list with items",
     { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", rules: [{ verbs: ["get"] }] },
     '{"f:rules":{}}',
   ],
   ["a scalar that is written as 0", { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", value: 0 }, undefined],
-  ["the same scalar with a value", { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", value: 1 }, '{"f:value":{}}'],
+  [
+    "the same scalar with a value",
+    { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", value: 1 },
+    '{"f:value":{}}',
+  ],
   [
     "strings and times that are written empty",
-    { apiVersion: "v1", kind: "Event", involvedObject: {}, source: {}, firstTimestamp: null, reportingComponent: "", message: "m" },
+    {
+      apiVersion: "v1",
+      kind: "Event",
+      involvedObject: {},
+      source: {},
+      firstTimestamp: null,
+      reportingComponent: "",
+      message: "m",
+    },
     '{"f:message":{}}',
   ],
   [
@@ -23,7 +39,11 @@ test.each<[string, object, string | undefined]>([
   ],
   [
     "a required list that is left out when empty",
-    { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingAdmissionPolicyBinding", spec: { validationActions: ["Deny"] } },
+    {
+      apiVersion: "admissionregistration.k8s.io/v1",
+      kind: "ValidatingAdmissionPolicyBinding",
+      spec: { validationActions: ["Deny"] },
+    },
     '{"f:spec":{"f:validationActions":{".":{},"v:\\"Deny\\"":{}}}}',
   ],
 ])("%s", (_, object, owned) => {

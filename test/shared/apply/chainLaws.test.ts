@@ -1,7 +1,13 @@
-/** Laws of the whole apply chain: managedFields are decoded from a stored object, predicted, encoded and decoded again. */
+/**
+ * Laws of the whole apply chain: managedFields are decoded from a stored object, predicted, encoded and decoded again.
+ */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { decodeManagedFields, encodeManagedFields, serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
+import {
+  decodeManagedFields,
+  encodeManagedFields,
+  serializeManagerIdentity,
+} from "../../../shared/apply/managedFields.ts";
 import type { ApplyOutcome, ManagedFieldsEntry, ObjectWithManagedFields } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
@@ -45,7 +51,10 @@ function applied(live: Live, step: Step, time: string): ApplyOutcome {
 function stored(object: Value, records: readonly ManagedFieldsEntry[]): ObjectWithManagedFields {
   const metadata = valueAt(object, "metadata");
   const encoded = encodeManagedFields(records);
-  const kept = new Map([...(isMap(metadata) ? metadata : []), ...(encoded === undefined ? [] : [["managedFields", encoded] as const])]);
+  const kept = new Map([
+    ...(isMap(metadata) ? metadata : []),
+    ...(encoded === undefined ? [] : [["managedFields", encoded] as const]),
+  ]);
   const whole = new Map([...(isMap(object) ? object : []), ["metadata", kept] as const]);
   const read = parseJson(printJson(whole)).value;
   const { entries: managedFields, problems } = decodeManagedFields(read);
@@ -85,8 +94,12 @@ describe("laws of the whole chain", () => {
     check((live) => {
       const again = stored(live.object, live.managedFields);
       expect(live.problems).toEqual([]);
-      expect(again.managedFields.map(serializeManagerIdentity)).toEqual(live.managedFields.map(serializeManagerIdentity));
-      expect(again.managedFields.every(({ fields }, at) => equalSets(fields, live.managedFields[at]?.fields ?? emptySet))).toBe(true);
+      expect(again.managedFields.map(serializeManagerIdentity)).toEqual(
+        live.managedFields.map(serializeManagerIdentity),
+      );
+      expect(
+        again.managedFields.every(({ fields }, at) => equalSets(fields, live.managedFields[at]?.fields ?? emptySet)),
+      ).toBe(true);
     }));
 
   test("an apply predicted clean has no conflict when it is replayed, and then changes nothing", () =>

@@ -58,7 +58,8 @@ describe("a custom resource's map that loses its last key", () => {
     expect(verdict({ labels: { a: "1" }, note: "n" }, { labels: {}, note: "n" }, mine("labels"))).toMatchObject({
       verdict: "refused",
       code: 422,
-      message: 'Widget.example.dev "w" is invalid: spec.labels: Invalid value: "null": spec.labels in body must be of type object: "null"',
+      message:
+        'Widget.example.dev "w" is invalid: spec.labels: Invalid value: "null": spec.labels in body must be of type object: "null"',
     });
   });
 
@@ -85,5 +86,7 @@ describe("a custom resource's map that loses its last key", () => {
 test("a built-in kind leaves the field out", () => {
   const configMap = (data: unknown) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" }, data });
   const outcome = applying(configMap({}), { live: live(configMap({ a: "1" }), owns("me", '{"f:data":{"f:a":{}}}')) });
-  expect(outcome.verdict === "accepted" && outcome.object).toEqual(value({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" } }));
+  expect(outcome.verdict === "accepted" && outcome.object).toEqual(
+    value({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" } }),
+  );
 });

@@ -17,7 +17,11 @@ function problemOf(config: object): readonly [string, string] | undefined {
 describe.each<[string, (value: unknown) => object, string, readonly (readonly [unknown, string | undefined])[]]>([
   [
     "a quantity",
-    (cpu) => ({ apiVersion: "v1", kind: "Pod", spec: { containers: [{ name: "app", resources: { limits: { cpu } } }] } }),
+    (cpu) => ({
+      apiVersion: "v1",
+      kind: "Pod",
+      spec: { containers: [{ name: "app", resources: { limits: { cpu } } }] },
+    }),
     '.spec.containers[name="app"].resources.limits.cpu',
     [
       ...["1", "1000m", "1.5Gi", "+0.5", ".5", "1.", "1e3", "2E-3", "", " 1 ", 1, 0.5, null].map(
@@ -41,7 +45,11 @@ describe.each<[string, (value: unknown) => object, string, readonly (readonly [u
   ],
   [
     "a time",
-    (creationTimestamp) => ({ apiVersion: "batch/v1", kind: "Job", spec: { template: { metadata: { creationTimestamp } } } }),
+    (creationTimestamp) => ({
+      apiVersion: "batch/v1",
+      kind: "Job",
+      spec: { template: { metadata: { creationTimestamp } } },
+    }),
     ".spec.template.metadata.creationTimestamp",
     [
       [null, undefined],

@@ -1,7 +1,15 @@
 /** The law that an apply without force preserves other managers' fields, checked between any two states. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { difference, type FieldSet, has, intersection, iteratePaths, leaves, union } from "../../../shared/fieldpath/set.ts";
+import {
+  difference,
+  type FieldSet,
+  has,
+  intersection,
+  iteratePaths,
+  leaves,
+  union,
+} from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { compare } from "../../../shared/typed/compare.ts";
@@ -19,8 +27,8 @@ export interface Observed {
 }
 
 /**
- * The printed paths of other managers' fields that changed illegally: none may change or appear, and a leaf may be removed only
- * with an enclosing item, key or struct that the applier alone owned and dropped.
+ * The printed paths of other managers' fields that changed illegally: none may change or appear, and a leaf may be
+ * removed only with an enclosing item, key or struct that the applier alone owned and dropped.
  */
 export function takenFromOthers({ before, after, last, now, others }: Observed, type: SchemaType): readonly string[] {
   const { modified, added, removed } = compare(before, after, type);
@@ -30,7 +38,9 @@ export function takenFromOthers({ before, after, last, now, others }: Observed, 
     ensureNamedFieldsAreMembers(others, type),
   );
   const gone = difference(intersection(intersection(removed, others), leaves(computeFieldSet(before, type))), last);
-  const stolen = [...iteratePaths(gone)].filter((path) => !containersOf(path).some((container) => has(dropped, container)));
+  const stolen = [...iteratePaths(gone)].filter(
+    (path) => !containersOf(path).some((container) => has(dropped, container)),
+  );
   return [...iteratePaths(changed), ...stolen].map(printPath);
 }
 

@@ -1,7 +1,15 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { apply, type OwnedSetsByManager, update, type WriteOutcome } from "../../../shared/apply/updater.ts";
-import { difference, emptySet, equalSets, type FieldSet, intersection, isEmpty, union } from "../../../shared/fieldpath/set.ts";
+import {
+  difference,
+  emptySet,
+  equalSets,
+  type FieldSet,
+  intersection,
+  isEmpty,
+  union,
+} from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { compare } from "../../../shared/typed/compare.ts";
 import { computeFieldSet } from "../../../shared/typed/toFieldSet.ts";
@@ -74,7 +82,10 @@ describe("laws of apply", () => {
     check((state, step) => {
       const outcome = run(state, { ...step, verb: "apply" });
       if (outcome.kind !== "written") return;
-      const [last, now] = [state.owners, outcome.owners].map((owners) => owners.get(step.by)?.set ?? emptySet) as [FieldSet, FieldSet];
+      const [last, now] = [state.owners, outcome.owners].map((owners) => owners.get(step.by)?.set ?? emptySet) as [
+        FieldSet,
+        FieldSet,
+      ];
       const others = othersOf(state.owners, step.by);
       expect(takenFromOthers({ before: state.object, after: outcome.object, last, now, others }, partType)).toEqual([]);
     }));
@@ -83,7 +94,9 @@ describe("laws of apply", () => {
     check((state, step) => {
       const outcome = run(state, { ...step, verb: "force" });
       if (outcome.kind !== "written") return;
-      expect(equalSets(outcome.owners.get(step.by)?.set ?? emptySet, computeFieldSet(value(step.object), partType))).toBe(true);
+      expect(
+        equalSets(outcome.owners.get(step.by)?.set ?? emptySet, computeFieldSet(value(step.object), partType)),
+      ).toBe(true);
     }));
 
   test("a conflict names only fields that exactly another manager owns", () =>

@@ -1,6 +1,11 @@
 /** Short ways to write down objects and who owns them. */
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
-import type { ApplyOutcome, ApplyRequest, ManagedFieldsEntry, ObjectWithManagedFields } from "../../../shared/apply/model.ts";
+import type {
+  ApplyOutcome,
+  ApplyRequest,
+  ManagedFieldsEntry,
+  ObjectWithManagedFields,
+} from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { getResetFields } from "../../../shared/apply/resetFields.ts";
 import { printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
@@ -16,7 +21,8 @@ export function value(plain: unknown): Value {
 
 /** `"ci"` applied; `"hpa=Update/scale"` names operation and subresource; `"old@v0"` the version. */
 export function owns(who: string, fieldsV1: string, apiVersion = "v1"): ManagedFieldsEntry {
-  const [, manager = "", version, operation, subresource] = /^([^@=]+)(?:@([^=]+))?(?:=(\w+))?(?:\/(\w+))?$/.exec(who) ?? [];
+  const [, manager = "", version, operation, subresource] =
+    /^([^@=]+)(?:@([^=]+))?(?:=(\w+))?(?:\/(\w+))?$/.exec(who) ?? [];
   return {
     manager,
     operation: operation === "Update" ? "Update" : "Apply",
@@ -61,7 +67,8 @@ export function applying(config: unknown, rest: Partial<ApplyRequest> = {}): App
 /** Who owns what, one line each. */
 export function owners(entries: readonly ManagedFieldsEntry[]): readonly string[] {
   return entries.map((entry) => {
-    const operation = entry.operation === "Update" ? `=Update${entry.subresource === "" ? "" : `/${entry.subresource}`}` : "";
+    const operation =
+      entry.operation === "Update" ? `=Update${entry.subresource === "" ? "" : `/${entry.subresource}`}` : "";
     return `${entry.manager}${operation} ${printFieldsV1(entry.fields)}`;
   });
 }

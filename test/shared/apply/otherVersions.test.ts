@@ -2,7 +2,12 @@ import { describe, expect, test } from "vitest";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { applying, live, owns, value } from "./object.ts";
 
-const autoscaler = (apiVersion: string, spec: object) => ({ apiVersion, kind: "HorizontalPodAutoscaler", metadata: { name: "h" }, spec });
+const autoscaler = (apiVersion: string, spec: object) => ({
+  apiVersion,
+  kind: "HorizontalPodAutoscaler",
+  metadata: { name: "h" },
+  spec,
+});
 const configMap = (data: object) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" }, data });
 
 describe("built-in kinds, by their schemas alone", () => {
@@ -12,14 +17,21 @@ describe("built-in kinds, by their schemas alone", () => {
   test.each<[string, { owned: object; applied: object; by?: string; expected: object }]>([
     [
       "a field in both versions is the same field",
-      { owned: { "f:maxReplicas": {}, ...renamed }, applied: { ...target, maxReplicas: 6 }, expected: { verdict: "conflict" } },
+      {
+        owned: { "f:maxReplicas": {}, ...renamed },
+        applied: { ...target, maxReplicas: 6 },
+        expected: { verdict: "conflict" },
+      },
     ],
     [
       "a field in only one version is undecided if the owner also has such a field",
       {
         owned: { "f:maxReplicas": {}, "f:targetCPUUtilizationPercentage": {} },
         applied: { ...target, behavior },
-        expected: { verdict: "undecided", reasons: ["old was recorded at autoscaling/v1, which names some fields differently"] },
+        expected: {
+          verdict: "undecided",
+          reasons: ["old was recorded at autoscaling/v1, which names some fields differently"],
+        },
       },
     ],
     [
@@ -40,7 +52,12 @@ describe("built-in kinds, by their schemas alone", () => {
     ],
     [
       "the applier's own fields at another version may be dropped",
-      { owned: { "f:targetCPUUtilizationPercentage": {} }, applied: target, by: "old", expected: { verdict: "undecided" } },
+      {
+        owned: { "f:targetCPUUtilizationPercentage": {} },
+        applied: target,
+        by: "old",
+        expected: { verdict: "undecided" },
+      },
     ],
   ])("%s", (_, { owned, applied, by = "me", expected }) => {
     const record = owns("old@autoscaling/v1", JSON.stringify({ "f:spec": owned }));
@@ -49,7 +66,12 @@ describe("built-in kinds, by their schemas alone", () => {
   });
 
   test("an entry at an unknown version is undecided; at a removed version it fails the apply or is dropped", () => {
-    const widget = (size: number) => ({ apiVersion: "example.dev/v1", kind: "Widget", metadata: { name: "w" }, spec: { size } });
+    const widget = (size: number) => ({
+      apiVersion: "example.dev/v1",
+      kind: "Widget",
+      metadata: { name: "w" },
+      spec: { size },
+    });
     const old = live(widget(1), owns("old@example.dev/v0", '{"f:spec":{"f:size":{}}}'));
     expect(applying(widget(2), { live: old })).toMatchObject({
       verdict: "undecided",
@@ -59,7 +81,11 @@ describe("built-in kinds, by their schemas alone", () => {
       code: 500,
       message: "request to convert CR to an invalid group/version: example.dev/v0",
     });
-    const gone = live(configMap({ a: "1" }), owns("old@v0", '{"f:data":{"f:a":{}}}'), owns("ci", '{"f:data":{"f:b":{}}}'));
+    const gone = live(
+      configMap({ a: "1" }),
+      owns("old@v0", '{"f:data":{"f:a":{}}}'),
+      owns("ci", '{"f:data":{"f:b":{}}}'),
+    );
     expect(applying(configMap({ a: "2" }), { live: gone, versions: ["v1"] }).verdict).toBe("accepted");
   });
 });
@@ -83,7 +109,12 @@ describe("with the live object as served at both versions", () => {
     }),
   );
   const typeAt = (apiVersion: string) => kinds.find((known) => known.apiVersion === apiVersion)?.type;
-  const app = (version: string, spec: object) => ({ apiVersion: `example.dev/${version}`, kind: "App", metadata: { name: "a" }, spec });
+  const app = (version: string, spec: object) => ({
+    apiVersion: `example.dev/${version}`,
+    kind: "App",
+    metadata: { name: "a" },
+    spec,
+  });
 
   test.each<[string, { owned: string; v2: object; v1: object | undefined; applied: object; expected: object }]>([
     [
@@ -140,7 +171,13 @@ describe("with the live object as served at both versions", () => {
     ],
     [
       "a field that the other version lacks, which the server may fail on",
-      { owned: "size", v2: { size: 2, source: { image: "a" } }, v1: { size: 2 }, applied: { size: 2 }, expected: { verdict: "undecided" } },
+      {
+        owned: "size",
+        v2: { size: 2, source: { image: "a" } },
+        v1: { size: 2 },
+        applied: { size: 2 },
+        expected: { verdict: "undecided" },
+      },
     ],
     [
       "not read at the other version: the schemas decide",
@@ -151,7 +188,11 @@ describe("with the live object as served at both versions", () => {
     const atVersions = new Map(v1 === undefined ? [] : [["example.dev/v1", value(app("v1", v1))]]);
     const type = typeAt("example.dev/v2");
     expect(
-      applying(app("v2", applied), { live: { ...held, objectsByApiVersion: atVersions }, typeAt, ...(type === undefined ? {} : { type }) }),
+      applying(app("v2", applied), {
+        live: { ...held, objectsByApiVersion: atVersions },
+        typeAt,
+        ...(type === undefined ? {} : { type }),
+      }),
     ).toMatchObject(expected);
   });
 

@@ -12,14 +12,19 @@ const configMap = (data: unknown, metadata: object = {}) => ({
   data,
 });
 const deployment = (spec: unknown) => ({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "d" }, spec });
-const spec = { replicas: 2, selector: { matchLabels: { a: "b" } }, template: { spec: { containers: [{ name: "web", image: "web:1" }] } } };
+const spec = {
+  replicas: 2,
+  selector: { matchLabels: { a: "b" } },
+  template: { spec: { containers: [{ name: "web", image: "web:1" }] } },
+};
 
 describe("conflicts", () => {
   test("one field of one manager", () => {
     const held = live(deployment(spec), owns("hpa=Update/scale", '{"f:spec":{"f:replicas":{}}}', "apps/v1"));
     expect(applying(deployment({ replicas: 3 }), { live: held })).toMatchObject({
       verdict: "conflict",
-      message: 'Apply failed with 1 conflict: conflict with "hpa" with subresource "scale" using apps/v1: .spec.replicas',
+      message:
+        'Apply failed with 1 conflict: conflict with "hpa" with subresource "scale" using apps/v1: .spec.replicas',
     });
   });
 
@@ -59,7 +64,9 @@ describe("conflicts", () => {
 
   test("status is ignored on the main resource", () => {
     const held = live(deployment(spec), owns("kcm=Update/status", '{"f:status":{"f:replicas":{}}}', "apps/v1"));
-    expect(applying({ ...deployment({ replicas: 2 }), status: { replicas: 9 } }, { live: held }).verdict).toBe("accepted");
+    expect(applying({ ...deployment({ replicas: 2 }), status: { replicas: 9 } }, { live: held }).verdict).toBe(
+      "accepted",
+    );
   });
 
   test("an Update entry of the same name is a different manager", () => {
@@ -81,15 +88,26 @@ describe("the last-applied annotation counts for manager kubectl", () => {
   const record = owns("kubectl-client-side-apply=Update", '{"f:data":{"f:a":{},"f:b":{}}}');
 
   test("fields that it covers are taken without a conflict", () => {
-    const outcome = applying(configMap({ a: "2" }), { live: live(configMap({ a: "1" }, applied({ a: "1" })), record), manager: "kubectl" });
+    const outcome = applying(configMap({ a: "2" }), {
+      live: live(configMap({ a: "1" }, applied({ a: "1" })), record),
+      manager: "kubectl",
+    });
     expect(outcome.verdict).toBe("accepted");
-    const text = outcome.verdict === "accepted" ? stringAt(outcome.object, "metadata", "annotations", lastAppliedAnnotation) : "";
-    expect(text).toBe('{"apiVersion":"v1","data":{"a":"2"},"kind":"ConfigMap","metadata":{"name":"c","namespace":"shop"}}\n');
+    const text =
+      outcome.verdict === "accepted" ? stringAt(outcome.object, "metadata", "annotations", lastAppliedAnnotation) : "";
+    expect(text).toBe(
+      '{"apiVersion":"v1","data":{"a":"2"},"kind":"ConfigMap","metadata":{"name":"c","namespace":"shop"}}\n',
+    );
   });
 
   test.each([
     ["changed since", configMap({ a: "0", b: "1" }, applied({ a: "1", b: "1" })), "kubectl", [".data.a"]],
-    ["no JSON", configMap({ a: "1", b: "1" }, { annotations: { [lastAppliedAnnotation]: "{" } }), "kubectl", [".data.a", ".data.b"]],
+    [
+      "no JSON",
+      configMap({ a: "1", b: "1" }, { annotations: { [lastAppliedAnnotation]: "{" } }),
+      "kubectl",
+      [".data.a", ".data.b"],
+    ],
     ["another manager", configMap({ a: "1", b: "1" }, applied({ a: "1", b: "1" })), "ci", [".data.a", ".data.b"]],
   ])("%s", (_, object, manager, paths) => {
     const outcome = applying(configMap({ a: "2", b: "2" }), { live: live(object, record), manager });
@@ -120,7 +138,11 @@ describe("refused", () => {
   test("managedFields that cannot be decoded", () => {
     const broken = configMap(
       {},
-      { managedFields: [{ manager: "x", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { a: {} } }] },
+      {
+        managedFields: [
+          { manager: "x", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { a: {} } },
+        ],
+      },
     );
     expect(applying(configMap({}), { live: live(broken) })).toMatchObject({
       verdict: "refused",
@@ -146,7 +168,11 @@ describe("refused", () => {
       'Operation cannot be fulfilled on widgets.example.dev "w": uid mismatch: the provided object specified uid other, and no existing object was found',
     ],
   ])("a uid other than that %s", (_, subresource, found, code, message) => {
-    const widget = (metadata: object) => ({ apiVersion: "example.dev/v1", kind: "Widget", metadata: { name: "w", ...metadata } });
+    const widget = (metadata: object) => ({
+      apiVersion: "example.dev/v1",
+      kind: "Widget",
+      metadata: { name: "w", ...metadata },
+    });
     const held = found && live({ ...widget({ uid: "mine" }) }, owns("ci", '{"f:spec":{}}', "example.dev/v1"));
     const outcome = applying(widget({ uid: "other" }), {
       live: held,
@@ -169,9 +195,19 @@ describe("accepted", () => {
       metadata: { name: "e", finalizers: ["a.b/c", "a.b/c"] },
       reason: "A",
     });
-    const held = live(event("events.k8s.io/v1"), owns("ci", '{"f:reason":{}}', "v1"), owns("other", '{"f:type":{}}', "events.k8s.io/v1"));
-    const outcome = applying({ apiVersion: "events.k8s.io/v1", kind: "Event", metadata: { name: "e" }, reason: "B" }, { live: held });
-    expect(outcome.verdict === "accepted" && owners(outcome.managedFields)).toEqual(['me {"f:reason":{}}', 'other {"f:type":{}}']);
+    const held = live(
+      event("events.k8s.io/v1"),
+      owns("ci", '{"f:reason":{}}', "v1"),
+      owns("other", '{"f:type":{}}', "events.k8s.io/v1"),
+    );
+    const outcome = applying(
+      { apiVersion: "events.k8s.io/v1", kind: "Event", metadata: { name: "e" }, reason: "B" },
+      { live: held },
+    );
+    expect(outcome.verdict === "accepted" && owners(outcome.managedFields)).toEqual([
+      'me {"f:reason":{}}',
+      'other {"f:type":{}}',
+    ]);
   });
 
   test("created", () => {
@@ -183,16 +219,22 @@ describe("accepted", () => {
   test("a repeated apply changes nothing and keeps the timestamp", () => {
     const held = live(configMap({ a: "1" }), owns("me", '{"f:data":{"f:a":{}}}'));
     const outcome = applying(configMap({ a: "1" }), { live: held, time: "2027-01-01T00:00:00Z" });
-    expect(outcome).toMatchObject({ verdict: "accepted", unchanged: true, managedFields: [{ time: "2026-01-02T03:04:05Z" }] });
+    expect(outcome).toMatchObject({
+      verdict: "accepted",
+      unchanged: true,
+      managedFields: [{ time: "2026-01-02T03:04:05Z" }],
+    });
   });
 
   test("a manager that only co-owns gets no timestamp", () => {
     const held = live(configMap({ a: "1" }), owns("ci", '{"f:data":{"f:a":{}}}'));
     const outcome = applying(configMap({ a: "1" }), { live: held, time: "2027-01-01T00:00:00Z" });
-    expect(outcome.verdict === "accepted" && outcome.managedFields.map(({ manager, time }) => [manager, time])).toEqual([
-      ["me", undefined],
-      ["ci", "2026-01-02T03:04:05Z"],
-    ]);
+    expect(outcome.verdict === "accepted" && outcome.managedFields.map(({ manager, time }) => [manager, time])).toEqual(
+      [
+        ["me", undefined],
+        ["ci", "2026-01-02T03:04:05Z"],
+      ],
+    );
   });
 
   test("an omitted field is removed, unless another manager owns it", () => {
@@ -202,7 +244,9 @@ describe("accepted", () => {
       owns("ci", '{"f:data":{"f:b":{}}}'),
     );
     const outcome = applying(configMap({ a: "1" }), { live: held });
-    expect(outcome.verdict === "accepted" && printJson(valueAt(outcome.object, "data") ?? null)).toBe('{"a":"1","b":"1"}');
+    expect(outcome.verdict === "accepted" && printJson(valueAt(outcome.object, "data") ?? null)).toBe(
+      '{"a":"1","b":"1"}',
+    );
   });
 
   test("a live object that violates its schema is undecided", () => {

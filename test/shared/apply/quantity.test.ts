@@ -43,6 +43,7 @@ test.each([
   ["+1197m", "+1197m"],
 ])("%s is stored as %s", (text, stored) => expect(toCanonicalQuantity(text)).toBe(stored));
 
-test.each(["", "1_000", "abc", "10Ei", "-10Ei", "0.0000000001", "21000000P"])("%s has no known canonical form", (text) =>
-  expect(toCanonicalQuantity(text)).toBeUndefined(),
+test.each(["", "1_000", "abc", "10Ei", "-10Ei", "0.0000000001", "21000000P"])(
+  "%s has no known canonical form",
+  (text) => expect(toCanonicalQuantity(text)).toBeUndefined(),
 );

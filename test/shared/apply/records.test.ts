@@ -32,15 +32,24 @@ describe("decoding", () => {
     ["operation", { ...entry, operation: "Patch" }, "operation must be `Apply` or `Update`"],
     ["version", { ...entry, apiVersion: "" }, "apiVersion must not be empty"],
     ["no fieldsType", { ...entry, fieldsType: undefined }, "missing fieldsType in managed fields entry 0"],
-    ["unknown fieldsType", { ...entry, fieldsType: "FieldsV2" }, 'invalid fieldsType "FieldsV2" in managed fields entry 0'],
+    [
+      "unknown fieldsType",
+      { ...entry, fieldsType: "FieldsV2" },
+      'invalid fieldsType "FieldsV2" in managed fields entry 0',
+    ],
     ["fields", { ...entry, fieldsV1: { "f:a": 1 } }, "error decoding versioned set from m: expected an object or null"],
     ["no entry", 5, "operation must be `Apply` or `Update`"],
   ])("%s", (_, wrong, problem) => {
-    expect(decodeManagedFields(value({ metadata: { managedFields: [wrong] } }))).toEqual({ entries: [], problems: [problem] });
+    expect(decodeManagedFields(value({ metadata: { managedFields: [wrong] } }))).toEqual({
+      entries: [],
+      problems: [problem],
+    });
   });
 
   test("the later of a manager's duplicate entries wins", () => {
-    const { entries } = decodeManagedFields(value({ metadata: { managedFields: [entry, { ...entry, apiVersion: "v2" }] } }));
+    const { entries } = decodeManagedFields(
+      value({ metadata: { managedFields: [entry, { ...entry, apiVersion: "v2" }] } }),
+    );
     expect(entries.map(({ apiVersion }) => apiVersion)).toEqual(["v2"]);
   });
 
@@ -87,7 +96,13 @@ describe("reset fields", () => {
     ["v1", "ConfigMap", "", false, "{}"],
     ["v1", "Pod", "status", true, '{"f:metadata":{"f:deletionTimestamp":{},"f:ownerReferences":{}},"f:spec":{}}'],
     ["certificates.k8s.io/v1", "CertificateSigningRequest", "", true, '{"f:spec":{},"f:status":{}}'],
-    ["certificates.k8s.io/v1", "CertificateSigningRequest", "approval", true, '{"f:spec":{},"f:status":{"f:certificate":{}}}'],
+    [
+      "certificates.k8s.io/v1",
+      "CertificateSigningRequest",
+      "approval",
+      true,
+      '{"f:spec":{},"f:status":{"f:certificate":{}}}',
+    ],
     ["certificates.k8s.io/v1", "PodCertificateRequest", "status", true, '{"f:metadata":{},"f:spec":{}}'],
     ["__proto__", "constructor", "", false, "{}"],
     ["storage.k8s.io/v1", "VolumeAttachment", "status", true, '{"f:metadata":{},"f:spec":{}}'],
@@ -102,7 +117,9 @@ describe("reset fields", () => {
   test("are known for every built-in kind and each subresource that accepts an apply", () => {
     const unknown = listBundledKinds().flatMap(({ apiVersion, kind }) => {
       const row = new Map(Object.entries(resets.kinds)).get(`${apiVersion} ${kind}`);
-      const endpoints = (findBundledKind(apiVersion, kind)?.subresources ?? []).filter((name) => ["status", "approval"].includes(name));
+      const endpoints = (findBundledKind(apiVersion, kind)?.subresources ?? []).filter((name) =>
+        ["status", "approval"].includes(name),
+      );
       return ["", ...endpoints]
         .filter((name) => row === undefined || !Object.hasOwn(row, name))
         .map((name) => `${apiVersion} ${kind} ${name}`);
@@ -140,7 +157,10 @@ describe("an Update operation", () => {
 
   test("a changed value moves to the writer, an equal one does not, and a removed one loses its owners", () => {
     const before = live(configMap({ a: "1", b: "1", c: "1" }), owns("me", '{"f:data":{"f:a":{},"f:b":{},"f:c":{}}}'));
-    expect(write(before, configMap({ a: "2", b: "1" }), "edit")).toEqual(['me {"f:data":{"f:b":{}}}', 'edit=Update {"f:data":{"f:a":{}}}']);
+    expect(write(before, configMap({ a: "2", b: "1" }), "edit")).toEqual([
+      'me {"f:data":{"f:b":{}}}',
+      'edit=Update {"f:data":{"f:a":{}}}',
+    ]);
   });
 
   test("an object without managedFields gets none", () => {
@@ -161,7 +181,9 @@ describe("an Update operation", () => {
 
   test("unreadable managedFields in the request are ignored", () => {
     const before = live(configMap({ a: "1" }), owns("me", '{"f:data":{"f:a":{}}}'));
-    expect(write(before, configMap({ a: "1" }, { managedFields: [{ operation: "x" }] }), "edit")).toEqual(['me {"f:data":{"f:a":{}}}']);
+    expect(write(before, configMap({ a: "1" }, { managedFields: [{ operation: "x" }] }), "edit")).toEqual([
+      'me {"f:data":{"f:a":{}}}',
+    ]);
   });
 });
 
@@ -179,7 +201,10 @@ describe("at most ten Update entries", () => {
   test("the oldest merge into ancient-changes, with the newer time", () => {
     const capped = capManagers(many(12, 1));
     expect(capped).toHaveLength(10);
-    expect(capped.find(({ manager }) => manager === "ancient-changes")).toMatchObject({ time: "2026-01-02T03:04:02Z", subresource: "" });
+    expect(capped.find(({ manager }) => manager === "ancient-changes")).toMatchObject({
+      time: "2026-01-02T03:04:02Z",
+      subresource: "",
+    });
     expect(owners(capped)).toContain('ancient-changes=Update {"f:x0":{},"f:x1":{},"f:x2":{}}');
   });
 
@@ -204,7 +229,10 @@ describe("at most ten Update entries", () => {
     expect(
       capped
         .filter(({ manager }) => manager === "ancient-changes")
-        .map(({ manager, fields }) => `${manager} ${fields.members.map((member) => (member.kind === "field" ? member.name : "")).join()}`),
+        .map(
+          ({ manager, fields }) =>
+            `${manager} ${fields.members.map((member) => (member.kind === "field" ? member.name : "")).join()}`,
+        ),
     ).toEqual(buckets);
     expect(names).toEqual(expect.arrayContaining(next));
   });
@@ -226,7 +254,9 @@ describe("scale", () => {
   ];
 
   test("the owner of replicas owns them in the Scale too", () => {
-    expect(toScaleManagedFields(parent, paths).map(({ apiVersion, manager }) => [manager, apiVersion])).toEqual([["me", "autoscaling/v1"]]);
+    expect(toScaleManagedFields(parent, paths).map(({ apiVersion, manager }) => [manager, apiVersion])).toEqual([
+      ["me", "autoscaling/v1"],
+    ]);
   });
 
   test("a new owner takes the replicas from the parent's", () => {
@@ -268,7 +298,10 @@ describe("extracting a manager's fields", () => {
   });
 
   test("an unknown manager gives nothing", () => {
-    expect(extractAppliedConfiguration(live(object, record), "you", "", service)).toEqual({ value: undefined, problems: [] });
+    expect(extractAppliedConfiguration(live(object, record), "you", "", service)).toEqual({
+      value: undefined,
+      problems: [],
+    });
   });
 
   test("a schema violation is reported", () => {

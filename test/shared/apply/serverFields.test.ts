@@ -2,14 +2,31 @@ import { expect, test } from "vitest";
 import { withServerSetFields } from "../../../shared/apply/serverFields.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
-const address = { clusterIP: "10.0.0.1", clusterIPs: ["10.0.0.1"], ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" };
+const address = {
+  clusterIP: "10.0.0.1",
+  clusterIPs: ["10.0.0.1"],
+  ipFamilies: ["IPv4"],
+  ipFamilyPolicy: "SingleStack",
+};
 const http = { name: "http", port: 80 };
 const onNode = { ...http, nodePort: 30080 };
 
 /** The live value, the written value, and what the server stores. */
 test.each<[string, string, object, object, object]>([
-  ["keeps its cluster IP", "Service", { type: "ClusterIP", ...address }, { type: "ClusterIP" }, { type: "ClusterIP", ...address }],
-  ["becomes ExternalName", "Service", { type: "ClusterIP", ...address }, { type: "ExternalName", ...address }, { type: "ExternalName" }],
+  [
+    "keeps its cluster IP",
+    "Service",
+    { type: "ClusterIP", ...address },
+    { type: "ClusterIP" },
+    { type: "ClusterIP", ...address },
+  ],
+  [
+    "becomes ExternalName",
+    "Service",
+    { type: "ClusterIP", ...address },
+    { type: "ExternalName", ...address },
+    { type: "ExternalName" },
+  ],
   [
     "keeps its node port",
     "Service",
@@ -34,8 +51,18 @@ test.each<[string, string, object, object, object]>([
   [
     "has no load balancer any more",
     "Service",
-    { type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort: 31000, allocateLoadBalancerNodePorts: true },
-    { type: "NodePort", externalTrafficPolicy: "Local", healthCheckNodePort: 31000, allocateLoadBalancerNodePorts: true },
+    {
+      type: "LoadBalancer",
+      externalTrafficPolicy: "Local",
+      healthCheckNodePort: 31000,
+      allocateLoadBalancerNodePorts: true,
+    },
+    {
+      type: "NodePort",
+      externalTrafficPolicy: "Local",
+      healthCheckNodePort: 31000,
+      allocateLoadBalancerNodePorts: true,
+    },
     { type: "NodePort", externalTrafficPolicy: "Local" },
   ],
   [
@@ -59,7 +86,8 @@ test.each<[string, string, object, object, object]>([
 });
 
 test("a DaemonSet's template generation annotation is preserved", () => {
-  const daemonSet = (annotations: object) => fromPlainJson({ apiVersion: "apps/v1", kind: "DaemonSet", metadata: { annotations } });
+  const daemonSet = (annotations: object) =>
+    fromPlainJson({ apiVersion: "apps/v1", kind: "DaemonSet", metadata: { annotations } });
   const count = { "deprecated.daemonset.template.generation": "2" };
   expect(withServerSetFields(daemonSet({ a: "b" }), daemonSet(count))).toEqual(daemonSet({ a: "b", ...count }));
 });

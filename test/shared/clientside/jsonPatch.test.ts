@@ -39,6 +39,8 @@ test("moves that nest an object too deeply are rejected", () => {
     { op: "move", from: `/${at % 2}`, path: `/${(at + 1) % 2}/a` },
   ]);
   const start = { op: "add", path: "/0", value: {} };
-  expect(refusalOf(start, ...nesting.flat().slice(0, 9000))).toMatchObject({ reason: "the object would nest deeper than 256 levels" });
+  expect(refusalOf(start, ...nesting.flat().slice(0, 9000))).toMatchObject({
+    reason: "the object would nest deeper than 256 levels",
+  });
   expect(refusalOf(start, ...nesting.flat())).toMatchObject({ code: 413 });
 });

@@ -1,14 +1,25 @@
 import { expect, test } from "vitest";
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
-import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from "../../../shared/clientside/lastApplied.ts";
+import {
+  parseLastApplied,
+  refuseOversizedAnnotations,
+  withLastApplied,
+} from "../../../shared/clientside/lastApplied.ts";
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 
 const configMap = (content: object, annotations?: object): Value =>
-  fromPlainJson({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "x", ...(annotations && { annotations }) }, ...content });
+  fromPlainJson({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "x", ...(annotations && { annotations }) },
+    ...content,
+  });
 const annotated = (text: string): Value => configMap({}, { [lastAppliedAnnotation]: text });
 
 test("the annotation holds the whole manifest, including nulls, but not itself", () => {
-  const object = withLastApplied(configMap({ data: { b: "<1>", a: null } }, { [lastAppliedAnnotation]: "old", note: "n" }));
+  const object = withLastApplied(
+    configMap({ data: { b: "<1>", a: null } }, { [lastAppliedAnnotation]: "old", note: "n" }),
+  );
   expect(stringAt(object, "metadata", "annotations", lastAppliedAnnotation)).toBe(
     '{"apiVersion":"v1","data":{"a":null,"b":"\\u003c1\\u003e"},"kind":"ConfigMap","metadata":{"annotations":{"note":"n"},"name":"x"}}\n',
   );
@@ -33,5 +44,8 @@ test("an object is refused when its annotations take more than 262,144 bytes tog
     'ConfigMap "x" is invalid: metadata.annotations: Too long: may not be more than 262144 bytes',
   );
   const half = configMap({ data: { a: "x".repeat(262_144) } });
-  expect([refuseOversizedAnnotations(half), refuseOversizedAnnotations(withLastApplied(half))]).toEqual([undefined, expect.any(String)]);
+  expect([refuseOversizedAnnotations(half), refuseOversizedAnnotations(withLastApplied(half))]).toEqual([
+    undefined,
+    expect.any(String),
+  ]);
 });

@@ -48,7 +48,9 @@ test("without overwrite, another writer's change is a conflict", () => {
     ValueMap,
     ValueMap,
   ];
-  expect(createStrategicPatch({ original, modified, current }, pod)).toEqual({ value: map('{"spec":{"nodeName":"b"}}') });
+  expect(createStrategicPatch({ original, modified, current }, pod)).toEqual({
+    value: map('{"spec":{"nodeName":"b"}}'),
+  });
   const problem = ".spec.nodeName: the patch conflicts with changes made from original to current";
   expect(problemOf(createPatchWithoutOverwrite({ original, modified, current }, pod))).toBe(problem);
 });

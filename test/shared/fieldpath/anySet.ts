@@ -1,6 +1,11 @@
 /** Random field sets over a small alphabet, so that two sets often overlap. */
 import fc from "fast-check";
-import { createKeyedItemElement, type FieldPath, field, type PathElement } from "../../../shared/fieldpath/pathElement.ts";
+import {
+  createKeyedItemElement,
+  type FieldPath,
+  field,
+  type PathElement,
+} from "../../../shared/fieldpath/pathElement.ts";
 import { createFieldSet, type FieldSet } from "../../../shared/fieldpath/set.ts";
 
 const name = fc.constantFrom("a", "b", "😀", "￮", "__proto__");
@@ -8,7 +13,12 @@ const scalar = fc.oneof(name, fc.constantFrom(0, 1, 80, 1.5, 1_000_000), fc.bool
 
 const element: fc.Arbitrary<PathElement> = fc.oneof(
   { weight: 3, arbitrary: name.map(field) },
-  { weight: 2, arbitrary: fc.uniqueArray(fc.tuple(name, scalar), { minLength: 1, maxLength: 2, selector: ([key]) => key }).map(keyed) },
+  {
+    weight: 2,
+    arbitrary: fc
+      .uniqueArray(fc.tuple(name, scalar), { minLength: 1, maxLength: 2, selector: ([key]) => key })
+      .map(keyed),
+  },
   scalar.map((value): PathElement => ({ kind: "value", value })),
   fc.nat(2).map((index): PathElement => ({ kind: "index", index })),
 );
@@ -19,4 +29,6 @@ function keyed(keys: readonly (readonly [string, string | number | boolean | nul
 
 export const anyPath: fc.Arbitrary<FieldPath> = fc.array(element, { minLength: 1, maxLength: 4 });
 
-export const anySet: fc.Arbitrary<FieldSet> = fc.array(anyPath, { maxLength: 12 }).map((paths) => createFieldSet(...paths));
+export const anySet: fc.Arbitrary<FieldSet> = fc
+  .array(anyPath, { maxLength: 12 })
+  .map((paths) => createFieldSet(...paths));

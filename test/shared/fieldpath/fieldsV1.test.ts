@@ -21,21 +21,29 @@ describe("lenient reading", () => {
     ['{"v:1":{},"v:1.0":{}}', '{"v:1":{}}'],
     ['{"v:9007199254740993":{}}', '{"v:9007199254740992":{}}'],
     ['{"i:+01":{}}', '{"i:1":{}}'],
-    ['{"i:9007199254740993":{},"i:9007199254740992":{},"i:-1":{}}', '{"i:-1":{},"i:9007199254740992":{},"i:9007199254740993":{}}'],
+    [
+      '{"i:9007199254740993":{},"i:9007199254740992":{},"i:-1":{}}',
+      '{"i:-1":{},"i:9007199254740992":{},"i:9007199254740993":{}}',
+    ],
     ['{"v:-0":{},"v:1":{},"v:0":{}}', '{"v:-0":{},"v:1":{}}'],
     ['{"v:0":{"f:a":{}},"v:-0":{"f:b":{}}}', '{"v:0":{"f:b":{}}}'],
     ['{"k:{\\"<\\":\\"<\\"}":{},"v:{\\"<\\":1}":{}}', '{"k:{\\"<\\":\\"\\\\u003c\\"}":{},"v:{\\"\\\\u003c\\":1}":{}}'],
     ['{"f:":{},"k:null":{},"k:{}":{},"v:null":{}}', '{"f:":{},"k:{}":{},"v:null":{}}'],
     ['{"f:__proto__":{"f:constructor":{}}}', '{"f:__proto__":{"f:constructor":{}}}'],
     ['{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{}}}}', '{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{}}}}'],
-    ['{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{},"f:z":{}}}}', '{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{},"f:z":{}}}}'],
+    [
+      '{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{},"f:z":{}}}}',
+      '{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{},"f:z":{}}}}',
+    ],
   ])("%s", (text, canonical) => {
     expect(printFieldsV1(parseFieldsV1(text).set)).toBe(canonical);
     expect(printFieldsV1(readFieldsV1FromValue(parseJson(text).value).set)).toBe(canonical);
   });
 
   test("for a duplicate element the later subtree wins, and memberships add up", () => {
-    expect(printFieldsV1(parseFieldsV1('{"f:a":{".":{},"f:b":{}},"f:a":{"f:c":{}}}').set)).toBe('{"f:a":{".":{},"f:c":{}}}');
+    expect(printFieldsV1(parseFieldsV1('{"f:a":{".":{},"f:b":{}},"f:a":{"f:c":{}}}').set)).toBe(
+      '{"f:a":{".":{},"f:c":{}}}',
+    );
     expect(printFieldsV1(parseFieldsV1('{"f:a":{"f:b":{}},"f:a":{}}').set)).toBe('{"f:a":{".":{},"f:b":{}}}');
   });
 
@@ -93,7 +101,8 @@ describe("malformed", () => {
 });
 
 test("a problem quotes no more than an excerpt", () => {
-  for (const key of ["a", "i:", "v:"]) expect(parseFieldsV1(`{"${key}${"9".repeat(1000)}":{}}`).problem).toMatch(/^.{20,150}$/);
+  for (const key of ["a", "i:", "v:"])
+    expect(parseFieldsV1(`{"${key}${"9".repeat(1000)}":{}}`).problem).toMatch(/^.{20,150}$/);
 });
 
 test("a printed set parses back to the same set", () => {

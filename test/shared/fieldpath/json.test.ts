@@ -30,13 +30,18 @@ describe("numbers", () => {
   });
 });
 
-test.each(["", "short", "exactly 12 c", "exactly 13 ch", String.raw`with \" and \n escapes`, "über 13 Zeichen", "a pair of two 😀"])(
-  '"%s" parses the same with copied and sliced strings',
-  (text) => {
-    const json = `{"${text}":["${text}"]}`;
-    expect(parseJson(json, "copies")).toEqual(parseJson(json));
-  },
-);
+test.each([
+  "",
+  "short",
+  "exactly 12 c",
+  "exactly 13 ch",
+  String.raw`with \" and \n escapes`,
+  "über 13 Zeichen",
+  "a pair of two 😀",
+])('"%s" parses the same with copied and sliced strings', (text) => {
+  const json = `{"${text}":["${text}"]}`;
+  expect(parseJson(json, "copies")).toEqual(parseJson(json));
+});
 
 test("escapes and newlines outside a string do not affect it", () => {
   expect(parseJson('{\n  "a\\n": "\\"",\n  "b": [\n    "c",\t"d\\\\"\n  ]\n}')).toEqual({

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { createKeyedItemElement, deserializePath, type FieldPath, field, serializePath } from "../../../shared/fieldpath/pathElement.ts";
+import {
+  createKeyedItemElement,
+  deserializePath,
+  type FieldPath,
+  field,
+  serializePath,
+} from "../../../shared/fieldpath/pathElement.ts";
 import { printPath, quoteAsGo } from "../../../shared/fieldpath/printPath.ts";
 
 const item = (...keys: readonly (readonly [string, string | number | boolean | bigint | null])[]) =>
@@ -9,7 +15,10 @@ test.each<[FieldPath, string]>([
   [[], ""],
   [[field("spec"), field("replicas")], ".spec.replicas"],
   [[field("metadata"), field("annotations"), field("acme.io/owner")], ".metadata.annotations.acme.io/owner"],
-  [[field("spec"), field("ports"), item(["protocol", "TCP"], ["port", 80]), field("name")], '.spec.ports[port=80,protocol="TCP"].name'],
+  [
+    [field("spec"), field("ports"), item(["protocol", "TCP"], ["port", 80]), field("name")],
+    '.spec.ports[port=80,protocol="TCP"].name',
+  ],
   [[field("hosts"), { kind: "value", value: "x y" }], '.hosts[="x y"]'],
   [[field("args"), { kind: "index", index: 2 }], ".args[2]"],
   [[item(["a", null], ["b", true], ["c", 9007199254740993n])], "[a=null,b=true,c=9007199254740993]"],

@@ -72,17 +72,20 @@ describe("laws", () => {
   test("recursive difference", () =>
     check(
       (a, b, path) =>
-        has(recursiveDifference(a, b), path) === (has(a, path) && ![...iteratePaths(b)].some((gone) => isAtOrBelow(path, gone))),
+        has(recursiveDifference(a, b), path) ===
+        (has(a, path) && ![...iteratePaths(b)].some((gone) => isAtOrBelow(path, gone))),
     ));
   test("leaves are the paths without descendants in the set", () =>
     check((a) => {
       const paths = [...iteratePaths(a)];
-      const isLeaf = (path: FieldPath): boolean => paths.every((other) => !isAtOrBelow(other, path) || isAtOrBelow(path, other));
+      const isLeaf = (path: FieldPath): boolean =>
+        paths.every((other) => !isAtOrBelow(other, path) || isAtOrBelow(path, other));
       return shown(leaves(a)) === shown(createFieldSet(...paths.filter(isLeaf)));
     }));
   test("every path of a set is in it, and is counted", () =>
     check((a) => [...iteratePaths(a)].every((path) => has(a, path)) && [...iteratePaths(a)].length === size(a)));
-  test("order of building does not matter", () => check((a) => equalSets(createFieldSet(...[...iteratePaths(a)].reverse()), a)));
+  test("order of building does not matter", () =>
+    check((a) => equalSets(createFieldSet(...[...iteratePaths(a)].reverse()), a)));
   test("a set is the union of an intersection and a difference", () =>
     check((a, b) => equalSets(union(difference(a, b), intersection(a, b)), a)));
 });

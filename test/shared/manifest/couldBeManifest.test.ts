@@ -4,7 +4,10 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 
 test.each([
   ["an object", "apiVersion: v1\nkind: ConfigMap\n"],
-  ["keys in another order, with quotes and comments", '# ours\n"kind": "Deployment" # a comment\nmetadata: {}\n\'apiVersion\': apps/v1\n'],
+  [
+    "keys in another order, with quotes and comments",
+    '# ours\n"kind": "Deployment" # a comment\nmetadata: {}\n\'apiVersion\': apps/v1\n',
+  ],
   ["a later document", "a: b\n---\napiVersion: v1\nkind: Service\n"],
   ["JSON on one line", '{"kind":"ConfigMap","apiVersion":"v1"}'],
   ["indented JSON", '{\n  "apiVersion": "v1",\n  "kind": "ConfigMap"\n}\n'],
@@ -20,7 +23,10 @@ test.each([
 test.each([
   ["skaffold.yaml", "apiVersion: skaffold/v4beta13\nkind: Config\nmetadata:\n  name: shop\n"],
   ["a Compose file", "services:\n  web:\n    image: web\n"],
-  ["a workflow", "on: push\njobs:\n  a:\n    steps:\n      - run: |\n          apiVersion: v1\n          kind: ConfigMap\n"],
+  [
+    "a workflow",
+    "on: push\njobs:\n  a:\n    steps:\n      - run: |\n          apiVersion: v1\n          kind: ConfigMap\n",
+  ],
   ["values.yaml", "replicas: 3\nextraObjects:\n  - apiVersion: v1\n    kind: ConfigMap\n"],
   ["indented values", "  extra:\n    apiVersion: v1\n    kind: ConfigMap\n"],
   ["Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n"],

@@ -24,7 +24,10 @@ function withBelow(value: Value, path: FieldPath): FieldPath[] {
   return [path, ...pathsBelow(value, path)];
 }
 
-/** The value without the fields at these paths and without the parents that this empties; undefined where nothing is left. */
+/**
+ * The value without the fields at these paths and without the parents that this empties; undefined where nothing is
+ * left.
+ */
 function without(value: Value, at: FieldPath, dropped: readonly FieldPath[]): Value | undefined {
   if (dropped.some((path) => equalPaths(path, at))) return undefined;
   if (!dropped.some((path) => isAtOrBelow(path, at))) return value;
@@ -59,7 +62,8 @@ test("the result parses and equals the value without the dropped fields", () => 
       if (!equalValues(value, wanted)) expect(after).toBe(`${text}\n without ${dropped.map(printPath).join(" ")}`);
       // Blank lines are kept, so one may end up last.
       if (!/\n\r?\n/.test(text)) expect(after.endsWith("\n")).toBe(text.endsWith("\n"));
-      // Lines that no edit touches are there as they were, in order; a comment only goes with the lines of a dropped field.
+      // Lines that no edit touches are there as they were, in order; a comment only goes with the lines of a dropped
+      // field.
       const lines = after.split("\n");
       let line = 0;
       for (const kept of untouchedLines(text, edits)) {
@@ -85,8 +89,10 @@ test("the result parses and equals the value without the dropped fields", () => 
 /** The topmost fields that are gone. */
 function gonePaths(value: Value, at: FieldPath, dropped: readonly FieldPath[]): FieldPath[] {
   if (without(value, at, dropped) === undefined) return [at];
-  if (value instanceof Map) return [...value].flatMap(([name, item]) => gonePaths(item as Value, [...at, field(name)], dropped));
-  if (Array.isArray(value)) return value.flatMap((item, index) => gonePaths(item, [...at, { kind: "index", index }], dropped));
+  if (value instanceof Map)
+    return [...value].flatMap(([name, item]) => gonePaths(item as Value, [...at, field(name)], dropped));
+  if (Array.isArray(value))
+    return value.flatMap((item, index) => gonePaths(item, [...at, { kind: "index", index }], dropped));
   return [];
 }
 
@@ -102,7 +108,10 @@ function isTail(text: string, entry: Range, lineStart: number): boolean {
   return isBlank && text.slice(lineStart).search(/\S/) > column;
 }
 
-function untouchedLines(text: string, edits: readonly { readonly range: { readonly start: number; readonly end: number } }[]): string[] {
+function untouchedLines(
+  text: string,
+  edits: readonly { readonly range: { readonly start: number; readonly end: number } }[],
+): string[] {
   const kept: string[] = [];
   let start = 0;
   for (const line of text.split("\n")) {
@@ -126,7 +135,10 @@ test("a path's location maps back to the path", () => {
           const hit = fieldPathAtOffset(object, key?.start ?? entry.start, deducedType);
           const isItem = key === undefined;
           // An item without a dash of its own starts where its first field does.
-          expect(hit !== undefined && (isItem ? isAtOrBelow(hit.path, path) : equalPaths(hit.path, path)), printPath(path)).toBe(true);
+          expect(
+            hit !== undefined && (isItem ? isAtOrBelow(hit.path, path) : equalPaths(hit.path, path)),
+            printPath(path),
+          ).toBe(true);
         }
       }
     }),

@@ -12,7 +12,12 @@ const container = (...names: readonly string[]): FieldPath => [
 const head = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n";
 
 /** The text after the header, before and after; the paths are dropped in one go. */
-const cases: readonly { readonly name: string; readonly paths: readonly FieldPath[]; readonly before: string; readonly after: string }[] = [
+const cases: readonly {
+  readonly name: string;
+  readonly paths: readonly FieldPath[];
+  readonly before: string;
+  readonly after: string;
+}[] = [
   {
     name: "a scalar between siblings, with its trailing comment",
     paths: [fieldPath("spec", "replicas")],
@@ -47,13 +52,15 @@ const cases: readonly { readonly name: string; readonly paths: readonly FieldPat
   {
     name: "the first two keys of a list item",
     paths: [container("image"), container("command")],
-    before: "spec:\n  template:\n    spec:\n      containers:\n      - image: a:1\n        command:\n        - sh\n        name: app\n",
+    before:
+      "spec:\n  template:\n    spec:\n      containers:\n      - image: a:1\n        command:\n        - sh\n        name: app\n",
     after: "spec:\n  template:\n    spec:\n      containers:\n      - name: app\n",
   },
   {
     name: "a comment in front of the next key keeps its line",
     paths: [container("image")],
-    before: "spec:\n  template:\n    spec:\n      containers:\n      - image: a:1\n        # its name\n        name: app\n",
+    before:
+      "spec:\n  template:\n    spec:\n      containers:\n      - image: a:1\n        # its name\n        name: app\n",
     after: "spec:\n  template:\n    spec:\n      containers:\n      -\n        # its name\n        name: app\n",
   },
   {
@@ -181,7 +188,11 @@ const refusals: readonly { readonly path: FieldPath; readonly text: string; read
     text: "  labels: &l\n    app: web\nspec:\n  x: *l\n",
     reason: "it holds the anchor &l, which other fields use",
   },
-  { path: fieldPath("spec", "x", "app"), text: "  labels: &l\n    app: web\nspec:\n  x: *l\n", reason: "it comes from the anchor &l" },
+  {
+    path: fieldPath("spec", "x", "app"),
+    text: "  labels: &l\n    app: web\nspec:\n  x: *l\n",
+    reason: "it comes from the anchor &l",
+  },
   {
     path: fieldPath("spec", "x", "app"),
     text: "  labels: &l\n    app: web\nspec:\n  x:\n    <<: *l\n    b: 1\n",

@@ -5,10 +5,30 @@ import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
 const toleration = { effect: "NoSchedule", key: "spot", operator: "Exists" };
 
 test.each<[string, string, unknown, string]>([
-  ["a flow map", "- {key: a, operator: Equal, effect: B}\n", toleration, "- {key: spot, operator: Exists, effect: NoSchedule}\n"],
-  ["a padded flow map", "- { key: a, effect: B }\n", toleration, "- { key: spot, effect: NoSchedule, operator: Exists }\n"],
-  ["a block map", "- key: a\n  operator: Equal\n  effect: B\n", toleration, "- key: spot\n  operator: Exists\n  effect: NoSchedule\n"],
-  ["a flow list in a block map", "- from: [{pods: {app: a}}]\n", { from: [{ pods: { app: "b" } }] }, "- from: [{pods: {app: b}}]\n"],
+  [
+    "a flow map",
+    "- {key: a, operator: Equal, effect: B}\n",
+    toleration,
+    "- {key: spot, operator: Exists, effect: NoSchedule}\n",
+  ],
+  [
+    "a padded flow map",
+    "- { key: a, effect: B }\n",
+    toleration,
+    "- { key: spot, effect: NoSchedule, operator: Exists }\n",
+  ],
+  [
+    "a block map",
+    "- key: a\n  operator: Equal\n  effect: B\n",
+    toleration,
+    "- key: spot\n  operator: Exists\n  effect: NoSchedule\n",
+  ],
+  [
+    "a flow list in a block map",
+    "- from: [{pods: {app: a}}]\n",
+    { from: [{ pods: { app: "b" } }] },
+    "- from: [{pods: {app: b}}]\n",
+  ],
   ["chosen quotes", "- name: 'a'\n  value: \"b\"\n", { name: "c", value: "d" }, "- name: 'c'\n  value: \"d\"\n"],
   ["necessary quotes, which are no style", '- value: "1"\n', { value: "on-call" }, "- value: on-call\n"],
   ["quotes that only a flow list would need", '- "--hosts=a,b"\n', "--v=2", '- "--v=2"\n'],

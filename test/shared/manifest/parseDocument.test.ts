@@ -13,7 +13,12 @@ const cases: readonly {
   readonly problems?: readonly (readonly [code: string, marked: string, word?: string])[];
 }[] = [
   { name: "one object", text: `${configMap}  a: b\n`, kind: "objects", objects: ["ConfigMap x"] },
-  { name: "a section starts with its separator", text: `--- # c\n${configMap}`, kind: "objects", objects: ["ConfigMap x"] },
+  {
+    name: "a section starts with its separator",
+    text: `--- # c\n${configMap}`,
+    kind: "objects",
+    objects: ["ConfigMap x"],
+  },
   { name: "BOM", text: `\ufeff${configMap}`, kind: "objects", objects: ["ConfigMap x"] },
   { name: "lone CR as line break", text: configMap.replaceAll("\n", "\r"), kind: "objects", objects: ["ConfigMap x"] },
   {
@@ -46,7 +51,11 @@ const cases: readonly {
   { name: "values of a chart", text: "replicas: 1\nimage: {tag: x}\n", kind: "other" },
   { name: "no name", text: "apiVersion: v1\nkind: Config\ncontexts: []\n", kind: "other" },
   { name: "a text", text: "hello\n", kind: "other" },
-  { name: "kustomization", text: "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nmetadata: {name: a}\n", kind: "other" },
+  {
+    name: "kustomization",
+    text: "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nmetadata: {name: a}\n",
+    kind: "other",
+  },
   {
     name: "Flux' kind of the same name is an object",
     text: "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\n",
@@ -75,7 +84,11 @@ const cases: readonly {
     kind: "template",
   },
   { name: "template: Jinja", text: `{% raw %}\n${configMap}`, kind: "template" },
-  { name: "template: further down than the first error", text: `${configMap}  a: b: c\n  d: {{ .x }}\n`, kind: "template" },
+  {
+    name: "template: further down than the first error",
+    text: `${configMap}  a: b: c\n  d: {{ .x }}\n`,
+    kind: "template",
+  },
   {
     name: "no template: quotes, block scalars, comments",
     text: `${configMap}  # {{ .Values.a }}\n  a: "{{ .CommonLabels.x }}"\n  b: |\n    {{ .Values.b }}\n`,
@@ -102,12 +115,32 @@ const cases: readonly {
   },
 
   { name: "half a key", text: `${configMap}  a: b\n  repl`, kind: "broken", problems: [["syntax", "repl", "colon"]] },
-  { name: "half a key above others", text: `${configMap}  repl\n  a: b\n`, kind: "broken", problems: [["syntax", "repl", "colon"]] },
-  { name: "a key indented too deep", text: `${configMap}  a: b\n    c: d\n`, kind: "broken", problems: [["syntax", "c", "continues"]] },
-  { name: "open quote", text: `${configMap}  a: "x\n  b: c\n`, kind: "broken", problems: [["syntax", '"x', "closing quote"]] },
+  {
+    name: "half a key above others",
+    text: `${configMap}  repl\n  a: b\n`,
+    kind: "broken",
+    problems: [["syntax", "repl", "colon"]],
+  },
+  {
+    name: "a key indented too deep",
+    text: `${configMap}  a: b\n    c: d\n`,
+    kind: "broken",
+    problems: [["syntax", "c", "continues"]],
+  },
+  {
+    name: "open quote",
+    text: `${configMap}  a: "x\n  b: c\n`,
+    kind: "broken",
+    problems: [["syntax", '"x', "closing quote"]],
+  },
   { name: "open bracket", text: `${configMap}  a: [1,\n`, kind: "broken", problems: [["syntax", "[", "never closed"]] },
   { name: "open brace", text: `${configMap}  a: {b: 1`, kind: "broken", problems: [["syntax", "{", "never closed"]] },
-  { name: "wrong indentation", text: `${configMap}  - name: x\n   image: y\n`, kind: "broken", problems: [["syntax", "image"]] },
+  {
+    name: "wrong indentation",
+    text: `${configMap}  - name: x\n   image: y\n`,
+    kind: "broken",
+    problems: [["syntax", "image"]],
+  },
   { name: "a tab", text: `${configMap}\ta: b\n`, kind: "broken", problems: [["syntax", "\t", "tab"]] },
   { name: "a control character", text: `${configMap}  a: \u0007\n`, kind: "broken", problems: [["syntax", "\u0007"]] },
   {
@@ -117,8 +150,18 @@ const cases: readonly {
     problems: [["syntax", "<<<<<<< HEAD", "merge conflict"]],
   },
   { name: "unknown anchor", text: `${configMap}  a: *x\n`, kind: "broken", problems: [["syntax", "*x", "no anchor"]] },
-  { name: "an anchor in itself", text: `${configMap}  a: &a\n    b: *a\n`, kind: "broken", problems: [["bad-value", "*a"]] },
-  { name: "a value that does not fit its tag", text: `${configMap}  a: !!int x\n`, kind: "broken", problems: [["bad-value", "!!int x"]] },
+  {
+    name: "an anchor in itself",
+    text: `${configMap}  a: &a\n    b: *a\n`,
+    kind: "broken",
+    problems: [["bad-value", "*a"]],
+  },
+  {
+    name: "a value that does not fit its tag",
+    text: `${configMap}  a: !!int x\n`,
+    kind: "broken",
+    problems: [["bad-value", "!!int x"]],
+  },
   { name: "infinity", text: `${configMap}  a: .inf\n`, kind: "broken", problems: [["bad-value", ".inf", "JSON"]] },
   {
     name: "an infinity under an overridden duplicate key",
@@ -170,9 +213,15 @@ const cases: readonly {
 
 test.each(cases)("$name", ({ text, kind, objects = [], problems = [] }) => {
   const document = parseDocument(text);
-  const found = document.problems.map(({ code, range, message }) => ({ code, marked: text.slice(range.start, range.end), message }));
+  const found = document.problems.map(({ code, range, message }) => ({
+    code,
+    marked: text.slice(range.start, range.end),
+    message,
+  }));
   expect(document.kind).toBe(kind);
-  expect(document.objects.map((object) => `${object.kind} ${object.name ?? `${object.generateName}…`}`)).toEqual(objects);
+  expect(document.objects.map((object) => `${object.kind} ${object.name ?? `${object.generateName}…`}`)).toEqual(
+    objects,
+  );
   expect(found.map(({ code, marked }) => [code, marked])).toEqual(problems.map(([code, marked]) => [code, marked]));
   for (const [index, [, , word = ""]] of problems.entries()) expect(found[index]?.message).toContain(word);
 });
@@ -180,17 +229,42 @@ test.each(cases)("$name", ({ text, kind, objects = [], problems = [] }) => {
 const nested = (open: string, close: string, depth: number): string => open.repeat(depth) + close.repeat(depth);
 
 /** Each must end at once, with one short problem. */
-const hostile: readonly { readonly name: string; readonly text: string; readonly code: string; readonly word: string }[] = [
-  { name: "10,000 brackets", text: `${configMap}  a: ${nested("[", "]", 10_000)}\n`, code: "too-deep", word: ".data.a[0][0]" },
-  { name: "1,001 levels", text: `${configMap}  a: ${nested("{b: ", "}", 1001)}\n`, code: "too-deep", word: ".data.a.b.b" },
-  { name: "10,000 keys in keys", text: `${configMap}  a: ${nested("{ ", "}", 10_000)}\n`, code: "too-deep", word: ".data.a" },
+const hostile: readonly {
+  readonly name: string;
+  readonly text: string;
+  readonly code: string;
+  readonly word: string;
+}[] = [
+  {
+    name: "10,000 brackets",
+    text: `${configMap}  a: ${nested("[", "]", 10_000)}\n`,
+    code: "too-deep",
+    word: ".data.a[0][0]",
+  },
+  {
+    name: "1,001 levels",
+    text: `${configMap}  a: ${nested("{b: ", "}", 1001)}\n`,
+    code: "too-deep",
+    word: ".data.a.b.b",
+  },
+  {
+    name: "10,000 keys in keys",
+    text: `${configMap}  a: ${nested("{ ", "}", 10_000)}\n`,
+    code: "too-deep",
+    word: ".data.a",
+  },
   {
     name: "aliases that nest 1,000 levels",
     text: `${configMap}  a0: &a0 x\n${Array.from({ length: 10 }, (_, i) => `  a${i + 1}: &a${i + 1} ${"[".repeat(100)}*a${i}${"]".repeat(100)}\n`).join("")}`,
     code: "too-deep",
     word: "aliases",
   },
-  { name: "10,000 dashes", text: `${configMap}  a:\n  ${"- ".repeat(10_000)}x\n`, code: "too-deep", word: ".data.a[0]" },
+  {
+    name: "10,000 dashes",
+    text: `${configMap}  a:\n  ${"- ".repeat(10_000)}x\n`,
+    code: "too-deep",
+    word: ".data.a[0]",
+  },
   {
     name: "deep JSON",
     text: `{"apiVersion":"v1","kind":"A","metadata":{"name":"a"},"a":${nested("[", "]", 10_000)}}`,
@@ -243,7 +317,11 @@ test("keys that are special in JavaScript are ordinary keys", () => {
 test("a damaged manifest never throws, and no error spans more than a line", () => {
   const text = `${configMap}  a: "b\\n"\n  c: [1, {d: &e f}]\n  g: |\n    h\n  i: *e\n# end\n`;
   for (let cut = 0; cut < text.length; cut++) {
-    for (const damaged of [text.slice(0, cut), text.slice(0, cut) + text.slice(cut + 1), `${text.slice(0, cut)}{${text.slice(cut)}`]) {
+    for (const damaged of [
+      text.slice(0, cut),
+      text.slice(0, cut) + text.slice(cut + 1),
+      `${text.slice(0, cut)}{${text.slice(cut)}`,
+    ]) {
       for (const { range } of parseDocument(damaged).problems) {
         expect(damaged.slice(range.start, range.end)).toMatch(/^[^\n]+$/);
       }

@@ -2,7 +2,9 @@ import { expect, test } from "vitest";
 import { computeEditsToAddPathRule, parsePathRules } from "../../../shared/manifest/pathRules.ts";
 
 const problemsOf = (text: string): string[] =>
-  parsePathRules(text).problems.map(({ severity, message, range }) => `${severity} at ${text.slice(range.start, range.end)}: ${message}`);
+  parsePathRules(text).problems.map(
+    ({ severity, message, range }) => `${severity} at ${text.slice(range.start, range.end)}: ${message}`,
+  );
 
 test("rules, in text order", () => {
   const text = `# who applies what
@@ -25,8 +27,9 @@ paths:
   });
 });
 
-test.each(["", "# nothing yet\n", "---\n", "paths:\n", "paths: []\n", "{}", '{"paths": []}'])("no rules and no problems: %j", (text) =>
-  expect(parsePathRules(text)).toEqual({ rules: [], problems: [] }),
+test.each(["", "# nothing yet\n", "---\n", "paths:\n", "paths: []\n", "{}", '{"paths": []}'])(
+  "no rules and no problems: %j",
+  (text) => expect(parsePathRules(text)).toEqual({ rules: [], problems: [] }),
 );
 
 test.each<[string, string, string[]]>([
@@ -40,7 +43,11 @@ test.each<[string, string, string[]]>([
   ["an item that is not written", "paths:\n-\n- path: a\n", ["error at -: an item of paths must be a map"]],
   ["no path", "paths:\n- context: x\n", ["error at context: x: an item of paths needs the key path"]],
   ["an empty path", "paths:\n- path: ''\n", ["error at path: path must be a text that is not empty"]],
-  ["a context that is not a string", "paths:\n- path: a\n  context: 12\n", ["error at context: context must be a text"]],
+  [
+    "a context that is not a string",
+    "paths:\n- path: a\n  context: 12\n",
+    ["error at context: context must be a text"],
+  ],
   [
     "an unknown apply method",
     "paths:\n- path: a\n  applyWith: helm\n",
@@ -81,7 +88,11 @@ test.each<[string, string, string]>([
   ["ignores: [a]", "a", "an item of ignores must be a map"],
   ["ignores: [{reason: x}]", "{reason: x}", "an item of ignores needs the key code"],
   ["ignores: [{code: a}]", "{code: a}", "a is not ignored: add a reason"],
-  ["ignores: [{code: a, reason: x, until: soon}]", "{code: a, reason: x, until: soon}", "a is not ignored: until is a day, YYYY-MM-DD"],
+  [
+    "ignores: [{code: a, reason: x, until: soon}]",
+    "{code: a, reason: x, until: soon}",
+    "a is not ignored: until is a day, YYYY-MM-DD",
+  ],
 ])("%s is ignored, and the other keys apply", (line, at, message) => {
   const text = `paths:\n- path: a\n  manager: m\n  ${line}\n`;
   expect(problemsOf(text)).toEqual([`warning at ${at}: ${message}`]);
@@ -89,7 +100,8 @@ test.each<[string, string, string]>([
 });
 
 test("unknown keys are ignored with a warning, and the rest applies", () => {
-  const text = "severities: {}\npaths:\n- path: a\n  context: x\n  ignore: [b]\n- path: c\n  context: y\n  context: z\n";
+  const text =
+    "severities: {}\npaths:\n- path: a\n  context: x\n  ignore: [b]\n- path: c\n  context: y\n  context: z\n";
   expect(parsePathRules(text).rules).toEqual([
     { path: "a", context: "x" },
     { path: "c", context: "z" },
@@ -118,12 +130,15 @@ test.each([
 ])("%s gives a problem, not a crash", (_, text) => expect(parsePathRules(text).problems.length).toBeGreaterThan(0));
 
 test("a release has one values file or several", () => {
-  const text = "paths:\n- {path: a, release: shop, values: prod.yaml}\n- {path: b, release: shop, values: [all.yaml, prod.yaml]}\n";
+  const text =
+    "paths:\n- {path: a, release: shop, values: prod.yaml}\n- {path: b, release: shop, values: [all.yaml, prod.yaml]}\n";
   expect(parsePathRules(text).rules).toEqual([
     { path: "a", release: "shop", values: ["prod.yaml"] },
     { path: "b", release: "shop", values: ["all.yaml", "prod.yaml"] },
   ]);
-  expect(problemsOf("paths:\n- {path: a, values: {b: c}}\n")).toEqual(["error at values: values must be a file, or a list of files"]);
+  expect(problemsOf("paths:\n- {path: a, values: {b: c}}\n")).toEqual([
+    "error at values: values must be a file, or a list of files",
+  ]);
   const chosen = { path: "a/**", release: "shop", values: "prod.yaml" };
   const [edit] = computeEditsToAddPathRule("", chosen) ?? [];
   expect(edit?.newText).toBe("paths:\n- path: a/**\n  release: shop\n  values: prod.yaml\n");
@@ -168,16 +183,27 @@ test.each<[string, string, string]>([
     `# ours\npaths:\n  # prod\n  - path: a # first\n    context: x\n    # below it\n${written.replace(/^/gm, "  ").trimEnd()}\n\n# the end\n`,
   ],
   ["no line break at the end", "paths:\n- path: a", `paths:\n- path: a\n${written.trimEnd()}`],
-  ["brackets", "paths: [{path: a}]\n", "paths: [{path: a}, {path: shop/**, manager: team-cd, applyWith: server-side}]\n"],
+  [
+    "brackets",
+    "paths: [{path: a}]\n",
+    "paths: [{path: a}, {path: shop/**, manager: team-cd, applyWith: server-side}]\n",
+  ],
   [
     "the same path, chosen before",
     "paths:\n- path: shop/**\n  manager: ci # old\n  applyWith: client-side\n",
     "paths:\n- path: shop/**\n  manager: team-cd # old\n  applyWith: server-side\n",
   ],
-  ["the same path with other keys", "paths:\n- path: shop/**\n  force: on\n", `paths:\n- path: shop/**\n  force: on\n${written}`],
+  [
+    "the same path with other keys",
+    "paths:\n- path: shop/**\n  force: on\n",
+    `paths:\n- path: shop/**\n  force: on\n${written}`,
+  ],
 ])("a manager rule is added to %s, and the rest is preserved", (_, text, expected) => {
   const edits = computeEditsToAddPathRule(text, rule) ?? [];
-  const after = edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
+  const after = edits.reduceRight(
+    (old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end),
+    text,
+  );
   expect(after).toBe(expected);
 });
 
@@ -188,7 +214,10 @@ test.each(["paths: {a: b}\n", "paths:\n- path: [\n", "- a\n"])("no rule is added
 test("a namespace gets its own rule, which is replaced when it is chosen again", () => {
   const chosen = (text: string, namespace: string): string => {
     const edits = computeEditsToAddPathRule(text, { path: "shop/**", namespace }) ?? [];
-    return edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
+    return edits.reduceRight(
+      (old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end),
+      text,
+    );
   };
   const first = chosen(`paths:\n${written}`, "shop");
   expect(first).toBe(`paths:\n${written}- path: shop/**\n  namespace: shop\n`);

@@ -1,20 +1,30 @@
 import { describe, expect, test } from "vitest";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow, mayResolveToLiveValue, nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import {
+  hasPlaceholderAtOrBelow,
+  mayResolveToLiveValue,
+  nameContainsPlaceholder,
+} from "../../../shared/manifest/placeholders.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { bundledType, objectIn } from "./support.ts";
 
 const configMap = bundledType("v1", "ConfigMap");
 const deployment = bundledType("apps/v1", "Deployment");
-const inData = (text: string) => objectIn(`apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata:\n  a: ${text}\n`);
+const inData = (text: string) =>
+  objectIn(`apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata:\n  a: ${text}\n`);
 const at = fieldPath("data", "a");
 
 describe("placeholders", () => {
-  test.each([`\${ENV}`, `"\${ENV:=prod}"`, "<NAME>", "<your password>", "__C__", "'{{ .Values.tag }}'", 'web-{{ include "name" . }}'])(
-    "%s",
-    (text) => expect(hasPlaceholderAtOrBelow(inData(text), at, configMap)).toBe(true),
-  );
+  test.each([
+    `\${ENV}`,
+    `"\${ENV:=prod}"`,
+    "<NAME>",
+    "<your password>",
+    "__C__",
+    "'{{ .Values.tag }}'",
+    'web-{{ include "name" . }}',
+  ])("%s", (text) => expect(hasPlaceholderAtOrBelow(inData(text), at, configMap)).toBe(true));
 });
 
 describe("literal text", () => {
@@ -30,7 +40,9 @@ describe("literal text", () => {
     "{{ $value }}",
     "'{{request.object.metadata.name}}'",
     "|\n    {{ .Values.a }}\n    b",
-  ])("%s", (text) => expect(hasPlaceholderAtOrBelow(inData(text.startsWith("{{") ? `'${text}'` : text), at, configMap)).toBe(false));
+  ])("%s", (text) =>
+    expect(hasPlaceholderAtOrBelow(inData(text.startsWith("{{") ? `'${text}'` : text), at, configMap)).toBe(false),
+  );
 });
 
 test.each([
@@ -48,7 +60,8 @@ test("text that is known to be sent as written is no placeholder", () => {
   expect(hasPlaceholderAtOrBelow({ ...object, literalTexts: "all" }, at, configMap)).toBe(false);
 });
 
-const web = (text: string) => objectIn(`apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n${text}\n`);
+const web = (text: string) =>
+  objectIn(`apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n${text}\n`);
 const container = (name: string, ...below: string[]): FieldPath => [
   ...fieldPath("spec", "template", "spec", "containers"),
   { kind: "key", keys: [{ name: "name", value: name }] },
@@ -60,10 +73,24 @@ describe("the location of a placeholder", () => {
     { text: `  replicas: \${N}\n  paused: true`, path: fieldPath("spec", "replicas"), touches: true },
     { text: `  replicas: \${N}\n  paused: true`, path: fieldPath("spec"), touches: true },
     { text: `  replicas: \${N}\n  paused: true`, path: fieldPath("spec", "paused"), touches: false },
-    { text: `  template: {spec: {containers: [{name: 'app-\${ENV}', image: x}]}}`, path: container(`app-\${ENV}`, "image"), touches: true },
-    { text: `  template: {spec: {containers: [{name: app, image: 'app:\${TAG}'}]}}`, path: container("app", "image"), touches: true },
-    { text: `  template: {spec: {containers: [{name: app, args: ['--ip=\${IP}']}]}}`, path: container("app", "args"), touches: false },
-  ])("$text: $path", ({ text, path, touches }) => expect(hasPlaceholderAtOrBelow(web(text), path, deployment)).toBe(touches));
+    {
+      text: `  template: {spec: {containers: [{name: 'app-\${ENV}', image: x}]}}`,
+      path: container(`app-\${ENV}`, "image"),
+      touches: true,
+    },
+    {
+      text: `  template: {spec: {containers: [{name: app, image: 'app:\${TAG}'}]}}`,
+      path: container("app", "image"),
+      touches: true,
+    },
+    {
+      text: `  template: {spec: {containers: [{name: app, args: ['--ip=\${IP}']}]}}`,
+      path: container("app", "args"),
+      touches: false,
+    },
+  ])("$text: $path", ({ text, path, touches }) =>
+    expect(hasPlaceholderAtOrBelow(web(text), path, deployment)).toBe(touches),
+  );
 });
 
 describe("the text around a Flux variable must match the live value", () => {

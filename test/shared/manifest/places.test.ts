@@ -44,8 +44,14 @@ const offsets: readonly { readonly text: string; readonly at: string }[] = [
     at: ".spec.template.spec.tolerations[1].key key",
   },
   { text: "  labels: &l\n    a$0pp: web\nspec:\n  selector:\n    matchLabels: *l\n", at: ".metadata.labels.app key" },
-  { text: "  labels: &l\n    app: web\nspec:\n  selector:\n    matchLabels: *$0l\n", at: ".spec.selector.matchLabels value" },
-  { text: "  labels: &l\n    app: web\nspec:\n  selector:\n    matchLabels:\n      <$0<: *l\n", at: ".spec.selector.matchLabels value" },
+  {
+    text: "  labels: &l\n    app: web\nspec:\n  selector:\n    matchLabels: *$0l\n",
+    at: ".spec.selector.matchLabels value",
+  },
+  {
+    text: "  labels: &l\n    app: web\nspec:\n  selector:\n    matchLabels:\n      <$0<: *l\n",
+    at: ".spec.selector.matchLabels value",
+  },
   { text: "spec:\n  selector:\n    matchLabels:\n      <<: {a$0pp: web}\n", at: ".spec.selector.matchLabels.app key" },
 ];
 
@@ -92,7 +98,10 @@ spec:
         resources: *res
 `;
 
-/** Each location as `key|value`, with what it is reached through, its anchor's first line, and whether it is the effective one. */
+/**
+ * Each location as `key|value`, with what it is reached through, its anchor's first line, and whether it is the
+ * effective one.
+ */
 const places: readonly { readonly text: string; readonly path: FieldPath; readonly found: readonly string[] }[] = [
   { text: anchored, path: fieldPath("metadata", "labels", "app"), found: ["app|web"] },
   { text: anchored, path: fieldPath("spec", "selector", "matchLabels"), found: ["matchLabels|*common @ &common"] },
@@ -102,11 +111,27 @@ const places: readonly { readonly text: string; readonly path: FieldPath; readon
     path: fieldPath("spec", "template", "metadata", "labels", "tier"),
     found: ["|<<: *common merge @ tier: front lost", "tier|back"],
   },
-  { text: anchored, path: fieldPath("spec", "template", "metadata", "labels", "app"), found: ["|<<: *common merge @ app: web"] },
-  { text: anchored, path: container("helper", "image"), found: ["|<<: *base merge @ image: registry.example.test/web:1"] },
-  { text: anchored, path: container("helper", "resources"), found: ["|<<: *base merge @ resources: &res lost", "resources|*res @ &res"] },
+  {
+    text: anchored,
+    path: fieldPath("spec", "template", "metadata", "labels", "app"),
+    found: ["|<<: *common merge @ app: web"],
+  },
+  {
+    text: anchored,
+    path: container("helper", "image"),
+    found: ["|<<: *base merge @ image: registry.example.test/web:1"],
+  },
+  {
+    text: anchored,
+    path: container("helper", "resources"),
+    found: ["|<<: *base merge @ resources: &res lost", "resources|*res @ &res"],
+  },
   { text: anchored, path: container("web", "image"), found: ["image|registry.example.test/web:1"] },
-  { text: `${head}spec:\n  replicas: 1\n  replicas: 2\n`, path: fieldPath("spec", "replicas"), found: ["replicas|1 lost", "replicas|2"] },
+  {
+    text: `${head}spec:\n  replicas: 1\n  replicas: 2\n`,
+    path: fieldPath("spec", "replicas"),
+    found: ["replicas|1 lost", "replicas|2"],
+  },
   {
     text: `${head}spec:\n  replicas: 1\nspec:\n  replicas: 2\n`,
     path: fieldPath("spec", "replicas"),
@@ -126,7 +151,9 @@ test.each(places)("locations of a path: $found", ({ text, path, found }) => {
   const shown = locations.map(({ key, value, indirection, anchor, effective }) => {
     const own = `${key === undefined ? "" : text.slice(key.start, key.end)}|${text.slice(value.start, value.end)}`;
     const at = anchor === undefined ? "" : `@ ${text.slice(anchor.start, anchor.end).split("\n")[0]}`;
-    return [own, indirection, at, effective ? "" : "lost"].filter((part) => part !== undefined && part !== "").join(" ");
+    return [own, indirection, at, effective ? "" : "lost"]
+      .filter((part) => part !== undefined && part !== "")
+      .join(" ");
   });
   expect(shown).toEqual(found);
   expect(locations.map((location) => location.ordinal)).toEqual(found.map((_, index) => index));

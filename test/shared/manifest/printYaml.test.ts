@@ -2,7 +2,12 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { printFlowStyleYaml, printYaml, printYamlWithLibrary, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
+import {
+  printFlowStyleYaml,
+  printYaml,
+  printYamlWithLibrary,
+  type YamlLayout,
+} from "../../../shared/manifest/printYaml.ts";
 import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 
@@ -29,8 +34,45 @@ const pitfalls = [
     "---",
     "...",
   ],
-  ...["a: b", "a #b", "#", "&a", "*a", "!a", "%a", "@a", "`a", "[a", "a]", "{", "a,b", "|", ">", "'", '"', "\\", " a", "a ", "a:", "\t"],
-  ...["\n", "a\n", "a\nb", "a\n\n", "a\n b\n", " a\nb", "a \nb", "\na", "\r\n", "a\r\nb", "--- a\nb\n", "%a\nb\n", "\ta\nb\n"],
+  ...[
+    "a: b",
+    "a #b",
+    "#",
+    "&a",
+    "*a",
+    "!a",
+    "%a",
+    "@a",
+    "`a",
+    "[a",
+    "a]",
+    "{",
+    "a,b",
+    "|",
+    ">",
+    "'",
+    '"',
+    "\\",
+    " a",
+    "a ",
+    "a:",
+    "\t",
+  ],
+  ...[
+    "\n",
+    "a\n",
+    "a\nb",
+    "a\n\n",
+    "a\n b\n",
+    " a\nb",
+    "a \nb",
+    "\na",
+    "\r\n",
+    "a\r\nb",
+    "--- a\nb\n",
+    "%a\nb\n",
+    "\ta\nb\n",
+  ],
   ...["\u0000", "\u007f", "\u0085", "\u00a0", "\u2028", "\ufeff", "\uffff", "\ud83d\ude00", "__proto__"],
 ];
 const text = fc.oneof(
@@ -45,11 +87,17 @@ const { value } = fc.letrec<{ value: Value }>((tie) => ({
     fc.constantFrom<Value>(null, true, false, 0, -1, 1e21, -0.5, 1e-7, 9007199254740993n, -(2n ** 63n)),
     fc.double({ noNaN: true, noDefaultInfinity: true }),
     fc.array(tie("value"), { maxLength: 4 }),
-    fc.uniqueArray(fc.tuple(text, tie("value")), { selector: ([key]) => key, maxLength: 4 }).map((entries) => new Map(entries)),
+    fc
+      .uniqueArray(fc.tuple(text, tie("value")), { selector: ([key]) => key, maxLength: 4 })
+      .map((entries) => new Map(entries)),
   ),
 }));
 const layout: fc.Arbitrary<YamlLayout> = fc.record(
-  { indent: fc.integer({ min: 1, max: 8 }), indentSeq: fc.boolean(), longestBesideKey: fc.integer({ min: 0, max: 10 }) },
+  {
+    indent: fc.integer({ min: 1, max: 8 }),
+    indentSeq: fc.boolean(),
+    longestBesideKey: fc.integer({ min: 0, max: 10 }),
+  },
   { requiredKeys: ["indent", "indentSeq"] },
 );
 
@@ -76,10 +124,33 @@ test("the fast path prints what the library prints", () => {
 });
 
 test("the fast path quotes the words that the library quotes", () => {
-  const parts = ["e", "E", "-", "1", "0", "x", "_", ".", ":", "/", "y", "es", "on", "off", "true", "FALSE", "Null", "inf", "NaN", "inity"];
+  const parts = [
+    "e",
+    "E",
+    "-",
+    "1",
+    "0",
+    "x",
+    "_",
+    ".",
+    ":",
+    "/",
+    "y",
+    "es",
+    "on",
+    "off",
+    "true",
+    "FALSE",
+    "Null",
+    "inf",
+    "NaN",
+    "inity",
+  ];
   const law = fc.property(fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 4 }), (word) => {
     const object = new Map([[word.join(""), word.join("")]]);
-    expect(printYaml(object, { indent: 2, indentSeq: true })).toBe(printYamlWithLibrary(object, { indent: 2, indentSeq: true }));
+    expect(printYaml(object, { indent: 2, indentSeq: true })).toBe(
+      printYamlWithLibrary(object, { indent: 2, indentSeq: true }),
+    );
   });
   fc.assert(law, { numRuns: 5_000 });
 });

@@ -19,7 +19,11 @@ const values: readonly Value[] = [
     .filter((name) => name.endsWith(".yaml"))
     .flatMap((name) => readDocumentsAsKubectl(readFileSync(join(examples, name), "utf8")).documents),
   ...[
-    { ...config, data: { z: "yes", a: "{{ .Values.a }}\n---\n", é: "\u{1F600}" }, numbers: [1.5, 1e21, 0, null, { b: 1, a: [] }] },
+    {
+      ...config,
+      data: { z: "yes", a: "{{ .Values.a }}\n---\n", é: "\u{1F600}" },
+      numbers: [1.5, 1e21, 0, null, { b: 1, a: [] }],
+    },
     { ...config, metadata: { generateName: "a-", namespace: "shop" } },
     { ...config, metadata: {} },
     { ...config, metadata: { name: "a", labels: { version: 2 } } },
@@ -33,7 +37,8 @@ const values: readonly Value[] = [
 
 /** Maps become lists of entries, so that their order is compared too. */
 function describeDocument({ objects, ...document }: ManifestDocument) {
-  const listEntries = (_: string, value: unknown) => (isMap(value as Value) ? [...(value as Map<string, Value>)] : value);
+  const listEntries = (_: string, value: unknown) =>
+    isMap(value as Value) ? [...(value as Map<string, Value>)] : value;
   return {
     ...document,
     objects: objects.map(({ source, value, ...object }) => ({
@@ -44,12 +49,15 @@ function describeDocument({ objects, ...document }: ManifestDocument) {
   };
 }
 
-test.each(["", "---\n", "---\n# field-manager: {ci}\n"])("a printed object is read as if it were parsed, after %j", (head) => {
-  for (const value of values) {
-    const text = `${head}${printJson(value)}\n`;
-    expect(describeDocument(readPrintedDocument(text, value))).toEqual(describeDocument(parseDocument(text)));
-  }
-});
+test.each(["", "---\n", "---\n# field-manager: {ci}\n"])(
+  "a printed object is read as if it were parsed, after %j",
+  (head) => {
+    for (const value of values) {
+      const text = `${head}${printJson(value)}\n`;
+      expect(describeDocument(readPrintedDocument(text, value))).toEqual(describeDocument(parseDocument(text)));
+    }
+  },
+);
 
 test("a value with sorted keys is shared, not copied", () => {
   const value = fromPlainJson(config);

@@ -2,7 +2,8 @@ import fc from "fast-check";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 
 /**
- * Manifests in every style of writing. The styles come from a stream of numbers, so that a failing case shrinks to plain block style.
+ * Manifests in every style of writing. The styles come from a stream of numbers, so that a failing case shrinks to
+ * plain block style.
  */
 export interface RandomManifest {
   readonly text: string;
@@ -37,7 +38,11 @@ export const randomTree: fc.Arbitrary<Value> = fc.letrec<{ node: Value; map: Val
     tie("map"),
   ),
   map: fc
-    .uniqueArray(fc.tuple(fc.constantFrom(...keys), tie("node")), { selector: ([key]) => key, minLength: 1, maxLength: 4 })
+    .uniqueArray(fc.tuple(fc.constantFrom(...keys), tie("node")), {
+      selector: ([key]) => key,
+      minLength: 1,
+      maxLength: 4,
+    })
     .map((entries): Value => new Map(entries)),
 })).map;
 
@@ -72,7 +77,9 @@ class Writer {
     const pad = " ".repeat(column + 2);
     const close = `\n${" ".repeat(column)}`;
     if (value instanceof Map && value.size > 0) {
-      const parts = [...value].map(([key, item]) => `${pad}${JSON.stringify(key)}: ${this.json(item as Value, column + 2)}`);
+      const parts = [...value].map(
+        ([key, item]) => `${pad}${JSON.stringify(key)}: ${this.json(item as Value, column + 2)}`,
+      );
       return `{\n${parts.join(",\n")}${close}}`;
     }
     if (Array.isArray(value) && value.length > 0)
@@ -87,7 +94,11 @@ class Writer {
       const written = this.key(key);
       return [
         ...before,
-        ...this.entry(column === 0 || this.pick() !== 2 ? `${pad}${written}:` : `${pad}? ${written}\n${pad}:`, value, column),
+        ...this.entry(
+          column === 0 || this.pick() !== 2 ? `${pad}${written}:` : `${pad}? ${written}\n${pad}:`,
+          value,
+          column,
+        ),
       ];
     });
   }
@@ -105,7 +116,8 @@ class Writer {
   private compact(item: Value, column: number): string[] | undefined {
     const isCollection = (item instanceof Map && item.size > 0) || (Array.isArray(item) && item.length > 0);
     if (!isCollection || this.pick() < 3) return undefined;
-    const lines = item instanceof Map ? this.blockEntries(item, column + 2) : this.blockItems(item as readonly Value[], column + 2);
+    const lines =
+      item instanceof Map ? this.blockEntries(item, column + 2) : this.blockItems(item as readonly Value[], column + 2);
     const [first = "", ...rest] = lines;
     if (first.trim() === "" || first.trimStart().startsWith("#")) return undefined;
     return [`${" ".repeat(column)}- ${first.trimStart()}`, ...rest];
@@ -120,7 +132,8 @@ class Writer {
       const indented = lead.trimEnd().endsWith(":") && this.pick() < 5 ? column : column + 2;
       return [`${lead}${note}`, ...this.blockItems(value, indented)];
     }
-    if (typeof value === "string" && value.includes("\n") && this.pick() < 8) return [`${lead} ${this.blockScalar(value, column)}`];
+    if (typeof value === "string" && value.includes("\n") && this.pick() < 8)
+      return [`${lead} ${this.blockScalar(value, column)}`];
     return [`${lead} ${this.flow(value, column)}${note}`];
   }
 
@@ -150,7 +163,8 @@ class Writer {
   }
 
   private key(key: string): string {
-    if (/^(a|b|c-d|e\.f\/g|two words)$/.test(key) || /^[a-zA-Z]{3,}$/.test(key)) return this.pick() === 7 ? `"${key}"` : key;
+    if (/^(a|b|c-d|e\.f\/g|two words)$/.test(key) || /^[a-zA-Z]{3,}$/.test(key))
+      return this.pick() === 7 ? `"${key}"` : key;
     return JSON.stringify(key);
   }
 

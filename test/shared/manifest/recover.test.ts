@@ -78,7 +78,9 @@ test("for any input the recovered text parses, keeps its length, and differs onl
       fc.constantFrom(...documents),
       fc.array(fc.tuple(fc.nat(), fc.constantFrom("[", "{", '"', "'", "\n", "\t", "- ", ":", "*a", "|", "%", "#"))),
     )
-    .map(([text, typed]) => typed.reduce((now, [at, what]) => now.slice(0, at % now.length) + what + now.slice(at % now.length), text));
+    .map(([text, typed]) =>
+      typed.reduce((now, [at, what]) => now.slice(0, at % now.length) + what + now.slice(at % now.length), text),
+    );
   fc.assert(
     fc.property(anyText, (text) => {
       const recovered = recoverFromSyntaxErrors(text);

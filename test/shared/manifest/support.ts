@@ -7,7 +7,8 @@ import type { SchemaType } from "../../../shared/schema/model.ts";
 export function objectIn(text: string): ManifestObject {
   const { objects, kind, problems } = parseDocument(text);
   const [object] = objects;
-  if (object === undefined) throw new Error(`${kind}: ${problems.map((problem) => problem.message).join("; ")}\n${text}`);
+  if (object === undefined)
+    throw new Error(`${kind}: ${problems.map((problem) => problem.message).join("; ")}\n${text}`);
   return object;
 }
 

@@ -16,10 +16,24 @@ test.each([
     "spec:\n    containers:\n        - name: web\n",
     "    dnsConfig:\n        options:\n            - name: ndots\n",
   ],
-  ["CRLF line endings", "spec:\r\n  containers:\r\n    - name: web\r\n", "  dnsConfig:\r\n    options:\r\n      - name: ndots\r\n"],
-  ["brackets", "spec: {containers: [{name: web}]}\n", "spec: {containers: [{name: web}], dnsConfig: {options: [{name: ndots}]}}\n"],
+  [
+    "CRLF line endings",
+    "spec:\r\n  containers:\r\n    - name: web\r\n",
+    "  dnsConfig:\r\n    options:\r\n      - name: ndots\r\n",
+  ],
+  [
+    "brackets",
+    "spec: {containers: [{name: web}]}\n",
+    "spec: {containers: [{name: web}], dnsConfig: {options: [{name: ndots}]}}\n",
+  ],
 ])("new values follow the surrounding layout: %s", (_, spec, written) => {
   const text = `apiVersion: v1\nkind: Pod\nmetadata: {name: web}\n${spec}`;
-  const edits = buildValueWriteEdits(objectIn(text), [{ path: fieldPath("spec", "dnsConfig"), value }], bundledType("v1", "Pod"));
-  expect(withEdits(text, edits ?? [])).toBe(written.startsWith("spec") ? text.replace(spec, written) : `${text}${written}`);
+  const edits = buildValueWriteEdits(
+    objectIn(text),
+    [{ path: fieldPath("spec", "dnsConfig"), value }],
+    bundledType("v1", "Pod"),
+  );
+  expect(withEdits(text, edits ?? [])).toBe(
+    written.startsWith("spec") ? text.replace(spec, written) : `${text}${written}`,
+  );
 });

@@ -23,18 +23,21 @@ test("the bundle records its Kubernetes version", () => {
 });
 
 describe("every kind matches its OpenAPI document", () => {
-  test.each([...openApiIndex("1.37")].map(([apiVersion, file]) => ({ apiVersion, file })))("$apiVersion", ({ apiVersion, file }) => {
-    const { kinds } = schemaFromOpenApi(openApiDocument("1.37", file));
-    for (const { kind } of listBundledKinds().filter((one) => one.apiVersion === apiVersion)) {
-      const type = findBundledKind(apiVersion, kind)?.type;
-      const converted = kinds.get(toKindKey(apiVersion, kind));
-      const definition = converted && resolveSchemaType(converted);
-      const bundled = type && resolveSchemaType(type);
-      const print = (atom: typeof bundled) => schemaToSmd({ types: new Map([["t", atom ?? {}]]) });
-      expect(equalValues(print(bundled), print(definition))).toBe(true);
-      expect(type && converted && equalTypes(type, converted)).toBe(true);
-    }
-  });
+  test.each([...openApiIndex("1.37")].map(([apiVersion, file]) => ({ apiVersion, file })))(
+    "$apiVersion",
+    ({ apiVersion, file }) => {
+      const { kinds } = schemaFromOpenApi(openApiDocument("1.37", file));
+      for (const { kind } of listBundledKinds().filter((one) => one.apiVersion === apiVersion)) {
+        const type = findBundledKind(apiVersion, kind)?.type;
+        const converted = kinds.get(toKindKey(apiVersion, kind));
+        const definition = converted && resolveSchemaType(converted);
+        const bundled = type && resolveSchemaType(type);
+        const print = (atom: typeof bundled) => schemaToSmd({ types: new Map([["t", atom ?? {}]]) });
+        expect(equalValues(print(bundled), print(definition))).toBe(true);
+        expect(type && converted && equalTypes(type, converted)).toBe(true);
+      }
+    },
+  );
 });
 
 test.each([
@@ -52,7 +55,10 @@ test("list keys have their defaults", () => {
   const ports = spec && getFieldType(spec, "ports");
   const list = ports && resolveSchemaType(ports)?.list;
   expect(list?.keys).toEqual(["port", "protocol"]);
-  expect(ports && resolveSchemaType({ schema: ports.schema, type: list?.element ?? {} })?.map?.fields.get("protocol")?.default).toBe("TCP");
+  expect(
+    ports &&
+      resolveSchemaType({ schema: ports.schema, type: list?.element ?? {} })?.map?.fields.get("protocol")?.default,
+  ).toBe("TCP");
 });
 
 test.each([

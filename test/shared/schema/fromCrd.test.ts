@@ -23,8 +23,15 @@ const crd = {
                   size: { type: "integer" },
                   port: { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] },
                   tags: { type: "array", items: { type: "object" }, "x-kubernetes-patch-strategy": "merge" },
-                  default: { type: "object", properties: { spec: { type: "object", "x-kubernetes-embedded-resource": true } } },
-                  inner: { type: "object", "x-kubernetes-embedded-resource": true, "x-kubernetes-preserve-unknown-fields": true },
+                  default: {
+                    type: "object",
+                    properties: { spec: { type: "object", "x-kubernetes-embedded-resource": true } },
+                  },
+                  inner: {
+                    type: "object",
+                    "x-kubernetes-embedded-resource": true,
+                    "x-kubernetes-preserve-unknown-fields": true,
+                  },
                 },
               },
             },
@@ -45,7 +52,13 @@ function problemsOf(object: unknown): string {
 
 test("versions, scope and subresources", () => {
   expect(
-    kinds.map(({ apiVersion, kind, resource, namespaced, subresources }) => [apiVersion, kind, resource, namespaced, subresources]),
+    kinds.map(({ apiVersion, kind, resource, namespaced, subresources }) => [
+      apiVersion,
+      kind,
+      resource,
+      namespaced,
+      subresources,
+    ]),
   ).toEqual([
     ["example.dev/v1", "Widget", "widgets", true, ["status"]],
     ["example.dev/v0", "Widget", "widgets", true, []],
@@ -69,9 +82,12 @@ test("a version without a schema accepts anything", () => {
   expect(kinds[1]?.type.type.named).toBe("__untyped_deduced_");
 });
 
-test.each([null, {}, { spec: {} }, { spec: { group: "a", names: { kind: "B" }, versions: 1 } }])("not a CRD: %j", (object) => {
-  expect(readCrdKinds(parseJson(JSON.stringify(object)).value)).toEqual([]);
-});
+test.each([null, {}, { spec: {} }, { spec: { group: "a", names: { kind: "B" }, versions: 1 } }])(
+  "not a CRD: %j",
+  (object) => {
+    expect(readCrdKinds(parseJson(JSON.stringify(object)).value)).toEqual([]);
+  },
+);
 
 test("a schema nested 10,000 levels deep is rejected", () => {
   let schema: Value = new Map([["type", "string"]]);

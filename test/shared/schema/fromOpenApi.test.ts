@@ -34,8 +34,16 @@ describe("definitions", () => {
     ["a definition that only refers is dropped", { $ref: "#/a" }, undefined],
     ["free object", { type: "object" }, { map: { elementType: { namedType: "__untyped_deduced_" } } }],
     ["closed object", { type: "object", additionalProperties: false }, { map: {} }],
-    ["any keys", { type: "object", additionalProperties: true }, { map: { elementType: { namedType: "__untyped_deduced_" } } }],
-    ["map", { type: "object", additionalProperties: { type: "string" } }, { map: { elementType: { scalar: "string" } } }],
+    [
+      "any keys",
+      { type: "object", additionalProperties: true },
+      { map: { elementType: { namedType: "__untyped_deduced_" } } },
+    ],
+    [
+      "map",
+      { type: "object", additionalProperties: { type: "string" } },
+      { map: { elementType: { scalar: "string" } } },
+    ],
     [
       "struct",
       { type: "object", properties: { b: { type: "string" }, a: { $ref: "#/x/t2" } } },
@@ -63,7 +71,11 @@ describe("definitions", () => {
       { type: "object", properties: { a: { allOf: [{ $ref: "#/x/t2" }], "x-kubernetes-map-type": "atomic" } } },
       { map: { fields: [{ name: "a", type: { namedType: "t2", elementRelationship: "atomic" } }] } },
     ],
-    ["list", { type: "array", items: { type: "string" } }, { list: { elementType: { scalar: "string" }, elementRelationship: "atomic" } }],
+    [
+      "list",
+      { type: "array", items: { type: "string" } },
+      { list: { elementType: { scalar: "string" }, elementRelationship: "atomic" } },
+    ],
     [
       "set",
       { type: "array", items: { type: "string" }, "x-kubernetes-list-type": "set" },
@@ -71,7 +83,12 @@ describe("definitions", () => {
     ],
     [
       "keyed list",
-      { type: "array", items: { $ref: "#/x/i" }, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["a", "b"] },
+      {
+        type: "array",
+        items: { $ref: "#/x/i" },
+        "x-kubernetes-list-type": "map",
+        "x-kubernetes-list-map-keys": ["a", "b"],
+      },
       { list: { elementType: { namedType: "i" }, elementRelationship: "associative", keys: ["a", "b"] } },
     ],
     [
@@ -118,7 +135,10 @@ describe("definitions", () => {
 
   test("a quantity is any scalar, and raw content is one leaf", () => {
     const names = ["io.k8s.apimachinery.pkg.api.resource.Quantity", "io.k8s.apimachinery.pkg.runtime.RawExtension"];
-    const { schema } = schemaFromDefinitions(value(Object.fromEntries(names.map((name) => [name, { type: "string" }]))), false);
+    const { schema } = schemaFromDefinitions(
+      value(Object.fromEntries(names.map((name) => [name, { type: "string" }]))),
+      false,
+    );
     expect(names.map((name) => schema.types.get(name)?.map?.relationship)).toEqual([undefined, "atomic"]);
     expect(schema.types.get(names[0] ?? "")).toEqual({ scalar: "untyped" });
   });
@@ -132,7 +152,10 @@ test.each([
   ["items", { type: "array" }],
   ["several items", { type: "array", items: [{}, {}] }],
   ["type", { type: "nil" }],
-  ["key of a patch", { type: "array", items: {}, "x-kubernetes-patch-strategy": "merge", "x-kubernetes-patch-merge-key": 1 }],
+  [
+    "key of a patch",
+    { type: "array", items: {}, "x-kubernetes-patch-strategy": "merge", "x-kubernetes-patch-merge-key": 1 },
+  ],
   ["no object", 1],
 ])("refused: %s", (_, definition) => {
   const { problems } = schemaFromDefinitions(value({ t: definition }), false);
@@ -142,11 +165,19 @@ test.each([
 // Go rejects a whole document that has any of these, anywhere.
 test.each([
   ["properties", { type: "object", properties: [] }, "t.properties: must be an object"],
-  ["a type that is a number", { properties: { a: { type: 1 } } }, "t.properties.a.type: must be a string or a list of strings"],
+  [
+    "a type that is a number",
+    { properties: { a: { type: 1 } } },
+    "t.properties.a.type: must be a string or a list of strings",
+  ],
   ["a type among several", { type: ["object", 1] }, "t.type.1: must be a string"],
   ["required", { type: "object", required: "a" }, "t.required: must be a list"],
   ["nullable", { items: { nullable: "yes" } }, "t.items.nullable: must be true or false"],
-  ["a part that is not converted", { not: { anyOf: [null, { maximum: "1" }] } }, "t.not.anyOf.1.maximum: must be a number"],
+  [
+    "a part that is not converted",
+    { not: { anyOf: [null, { maximum: "1" }] } },
+    "t.not.anyOf.1.maximum: must be a number",
+  ],
   ["a length", { type: "string", maxLength: 1.5 }, "t.maxLength: must be an integer"],
   ["other keys", { additionalProperties: "any" }, "t.additionalProperties: must be an object, true or false"],
   ["a dependency", { dependencies: { a: [1], b: 1, c: { format: [] } } }, "t.dependencies.a.0: must be a string"],
@@ -162,7 +193,10 @@ test.each([
 test("the schema notation round-trips", () => {
   const { schema } = schemaFromDefinitions(
     value({
-      t: { type: "object", properties: { a: { type: "array", items: {} }, b: { $ref: "#/x/t", "x-kubernetes-map-type": "atomic" } } },
+      t: {
+        type: "object",
+        properties: { a: { type: "array", items: {} }, b: { $ref: "#/x/t", "x-kubernetes-map-type": "atomic" } },
+      },
     }),
     false,
   );
@@ -176,15 +210,21 @@ test("invalid definitions", () => {
 });
 
 test("a problem names its location", () => {
-  const inner = { type: "array", items: { type: "object", additionalProperties: { type: "object", "x-kubernetes-map-type": "loose" } } };
+  const inner = {
+    type: "array",
+    items: { type: "object", additionalProperties: { type: "object", "x-kubernetes-map-type": "loose" } },
+  };
   expect(
-    schemaFromDefinitions(value({ t: { type: "object", properties: { a: inner } } }), false).problems.map(({ message }) => message),
+    schemaFromDefinitions(value({ t: { type: "object", properties: { a: inner } } }), false).problems.map(
+      ({ message }) => message,
+    ),
   ).toEqual(["t.properties.a.items.additionalProperties: unknown x-kubernetes-map-type"]);
 });
 
 test("10,000 levels of nesting are an error", () => {
   let schema: Value = new Map([["type", "string"]]);
-  for (let i = 0; i < 10_000; i++) schema = new Map<string, Value>([["type", "object"]]).set("properties", new Map([["a", schema]]));
+  for (let i = 0; i < 10_000; i++)
+    schema = new Map<string, Value>([["type", "object"]]).set("properties", new Map([["a", schema]]));
   expect(schemaFromDefinitions(new Map([["t", schema]]), false).problems.map(({ message }) => message)).toEqual([
     `t.properties.a.properties.a.properties.a.properties.a.….properties.a.properties.a: nested deeper than ${maxNestingDepth} levels`,
   ]);

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 
-const quantity = "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
+const quantity =
+  "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
 const duration = "^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$";
 const name = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$";
 
@@ -24,7 +25,9 @@ test.each<[string, string, boolean]>([
   ["a|", "z", true],
   ["^[-_]$", "_", true],
   ["^^a$$", "a", true],
-])("%s matches %j: %s", (pattern, text, answer) => expect([answer, undefined]).toContain(matchesGoRegexp(pattern, text)));
+])("%s matches %j: %s", (pattern, text, answer) =>
+  expect([answer, undefined]).toContain(matchesGoRegexp(pattern, text)),
+);
 
 test("supports the patterns used in CRDs", () => {
   for (const pattern of [quantity, duration, name, "^[^/]+$", "^https?://.*$", "^\\d+(?:%)?$"])

@@ -16,7 +16,10 @@ test.each([
   ["", ""],
   ['"a":{"type":"string"},"b":{"type":"integer"}', '"b":{"type":"number","description":"prose"},"a":{"type":"string"}'],
   ['"a":{"$ref":"#/Part"}', '"a":{"allOf":[{"$ref":"#/Part"}]}'],
-  ['"a":{"type":"array","items":{"$ref":"#/Part"},"x-kubernetes-list-type":"atomic"}', '"a":{"type":"array","items":{"$ref":"#/Part"}}'],
+  [
+    '"a":{"type":"array","items":{"$ref":"#/Part"},"x-kubernetes-list-type":"atomic"}',
+    '"a":{"type":"array","items":{"$ref":"#/Part"}}',
+  ],
 ])("the same: %s and %s", (a, b) => {
   expect(equalTypes(typeOf(a), typeOf(b))).toBe(true);
 });
@@ -46,7 +49,8 @@ test.each([
 });
 
 test("finds a difference deep in a recursive type", () => {
-  const part = (scalar: string): string => `{"type":"object","properties":{"next":{"$ref":"#/Part"},"leaf":{"type":"${scalar}"}}}`;
+  const part = (scalar: string): string =>
+    `{"type":"object","properties":{"next":{"$ref":"#/Part"},"leaf":{"type":"${scalar}"}}}`;
   const use = '"a":{"type":"object","properties":{"b":{"$ref":"#/Part"}}}';
   expect(equalTypes(typeOf(use, part("string")), typeOf(use, part("string")))).toBe(true);
   expect(equalTypes(typeOf(use, part("string")), typeOf(use, part("boolean")))).toBe(false);

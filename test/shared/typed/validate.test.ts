@@ -38,7 +38,10 @@ describe("a Deployment", () => {
       '.spec.template.spec.containers[name="a"].ports: duplicate entries for key [containerPort=80,protocol="TCP"]',
     ],
     [{ metadata: { finalizers: ["a", "a"] } }, '.metadata.finalizers: duplicate entries for key [="a"]'],
-    [{ metadata: { finalizers: [["a"]] } }, ".metadata.finalizers: element 0: not supported: associative list with lists as elements"],
+    [
+      { metadata: { finalizers: [["a"]] } },
+      ".metadata.finalizers: element 0: not supported: associative list with lists as elements",
+    ],
   ])("%j", (object, problems) => {
     expect(problemsOf(object, deployment)).toBe(problems);
   });
@@ -96,7 +99,10 @@ test("depth 10,000 is an error with a path", () => {
     return value;
   };
   expect(validate(maps(10_000), deducedType, { allowDuplicates: true })).toEqual([
-    { path: expect.objectContaining({ length: maxNestingDepth + 1 }), message: `nested deeper than ${maxNestingDepth} levels` },
+    {
+      path: expect.objectContaining({ length: maxNestingDepth + 1 }),
+      message: `nested deeper than ${maxNestingDepth} levels`,
+    },
   ]);
   expect(validate(new Map([["x", deep]]), deducedType, { allowDuplicates: true })).toHaveLength(1);
   expect(validate(maps(200), deducedType, { allowDuplicates: true })).toEqual([]);

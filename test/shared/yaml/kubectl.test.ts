@@ -8,7 +8,8 @@ import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.t
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 
 /**
- * Texts, most of them damaged at random, with what kubectl's own reader (cli-runtime 0.37.2 on go-yaml v2.4.4) made of them.
+ * Texts, most of them damaged at random, with what kubectl's own reader (cli-runtime 0.37.2 on go-yaml v2.4.4) made of
+ * them.
  */
 const recorded = gunzipSync(readFileSync(path.join(import.meta.dirname, "data/kubectl.jsonl.gz")))
   .toString()
@@ -41,5 +42,7 @@ test.each([
   ["2001-12-14T21:59:43+25:00", false],
   ["2001-12-14T21:59:43+24:61", false],
 ])("!!timestamp %s is accepted: %s", (text, isAccepted) => {
-  expect(readDocumentsAsKubectl(`apiVersion: v1\nkind: ConfigMap\ndata:\n  a: !!timestamp ${text}\n`).error === undefined).toBe(isAccepted);
+  expect(
+    readDocumentsAsKubectl(`apiVersion: v1\nkind: ConfigMap\ndata:\n  a: !!timestamp ${text}\n`).error === undefined,
+  ).toBe(isAccepted);
 });

@@ -19,7 +19,10 @@ import { isDeployerMetadata } from "../../../../shared/ownership/owners/deployer
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { findManualEdits } from "../../../../shared/ownership/prediction/fields/manualEdits.ts";
-import { type DifferingField, splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import {
+  type DifferingField,
+  splitDifference,
+} from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { hasOwnChange, readRecordedManifest } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
@@ -71,7 +74,8 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
   );
   const matchedTexts = pathTexts.filter((_, index) => pathsByText[index]?.length);
   const namedPaths = pathsByText.flat();
-  if (live.state !== "live" || (pathTexts.length > 0 && namedPaths.length === 0)) return { chosen: [], omitted: [], matchedTexts };
+  if (live.state !== "live" || (pathTexts.length > 0 && namedPaths.length === 0))
+    return { chosen: [], omitted: [], matchedTexts };
   if (!applier.decided) {
     const reason = "it is not known what applies this file: pass --field-manager";
     return { chosen: [], omitted: [{ path: [], reason, isWanted: true }], matchedTexts };
@@ -79,7 +83,8 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
 
   const handEdits = listHandEdits(snapshot);
   const isHandEdit = ({ path }: LiveField): boolean => handEdits.some((edit) => isAtOrBelow(path, edit.path));
-  const isNamed = ({ path }: Pick<LiveField, "path">): boolean => namedPaths.some((namedPath) => isAtOrBelow(namedPath, path));
+  const isNamed = ({ path }: Pick<LiveField, "path">): boolean =>
+    namedPaths.some((namedPath) => isAtOrBelow(namedPath, path));
   const isInScope = ({ path }: Pick<LiveField, "path">): boolean =>
     pathTexts.length === 0 || namedPaths.some((namedPath) => pathsOverlap(namedPath, path));
   const differences = split(snapshot, { path: [], before: manifest, after: live.live.object }).filter(isInScope);
@@ -97,28 +102,38 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
       ? !editedFields.some(({ path }) => isAtOrBelow(field.path, path))
       : !editedFields.some(({ path }) => pathsOverlap(path, field.path)),
   );
-  const coveredFields = editedFields.filter((field) => !remainingFields.some(({ path }) => isAtOrBelow(field.path, path)));
+  const coveredFields = editedFields.filter(
+    (field) => !remainingFields.some(({ path }) => isAtOrBelow(field.path, path)),
+  );
 
   const [chosen, omitted]: [LiveField[], OmittedField[]] = [[], []];
   for (const field of [...coveredFields, ...remainingFields]) {
     const { path, sent, managers, isMoving } = field;
-    const isOthersValue = managers.length > 0 && (sent !== undefined || compareLiveValueWithDefault(snapshot, path) !== "default");
-    const isWanted = isNamed(field) || isHandEdit(field) || (pathTexts.length > 0 && isOthersValue && !isMoving && !isToolMetadata(path));
+    const isOthersValue =
+      managers.length > 0 && (sent !== undefined || compareLiveValueWithDefault(snapshot, path) !== "default");
+    const isWanted =
+      isNamed(field) ||
+      isHandEdit(field) ||
+      (pathTexts.length > 0 && isOthersValue && !isMoving && !isToolMetadata(path));
     const override = `To keep it all the same, pass --keep-live '${printPath(path)}'`;
     const obstacle = findObstacle(snapshot, field);
     if (!isWanted) {
       const origin = describeOtherOrigin(snapshot, live.live, field);
-      if (origin !== undefined) omitted.push({ path, reason: obstacle === undefined ? `${origin}. ${override}` : origin, isWanted });
+      if (origin !== undefined)
+        omitted.push({ path, reason: obstacle === undefined ? `${origin}. ${override}` : origin, isWanted });
     } else if (obstacle !== undefined) omitted.push({ path, reason: obstacle, isWanted });
     else if (isNamed(field)) chosen.push(field);
     else if (isMoving) omitted.push({ path, reason: `a controller keeps changing it. ${override}`, isWanted });
     else {
       const keptField = withOwnChanges(snapshot, field);
-      if (keptField === undefined) omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
+      if (keptField === undefined)
+        omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
       else chosen.push(keptField);
     }
   }
-  for (const { path } of differences.filter((difference) => isNamed(difference) || wasRemovedInCluster(snapshot, difference)))
+  for (const { path } of differences.filter(
+    (difference) => isNamed(difference) || wasRemovedInCluster(snapshot, difference),
+  ))
     if (valueAtPath(live.live.object, path, kind.type) === undefined)
       omitted.push({
         path,
@@ -141,12 +156,18 @@ function withOwnChanges(snapshot: Snapshot, field: LiveField): LiveField | undef
 }
 
 /** Says where a value comes from that the apply would change, and that is not known as an edit by hand. */
-function describeOtherOrigin(snapshot: Snapshot, live: LiveObject, { path, sent, managers }: LiveField): string | undefined {
+function describeOtherOrigin(
+  snapshot: Snapshot,
+  live: LiveObject,
+  { path, sent, managers }: LiveField,
+): string | undefined {
   if (managers.length > 0 && findContestedField(snapshot, path) !== undefined)
     return `it was set by ${formatOwnerNames(snapshot, managers)}, which is not known as an edit by hand`;
   // Scaling to zero leaves `replicas` without an owner, whether a person or an autoscaler does it.
   const isUnowned = sent !== undefined && !live.managedFields.some(({ fields }) => hasAtOrBelow(fields, path));
-  return isUnowned && compareLiveValueWithDefault(snapshot, path) !== "default" ? "nothing records who set its live value" : undefined;
+  return isUnowned && compareLiveValueWithDefault(snapshot, path) !== "default"
+    ? "nothing records who set its live value"
+    : undefined;
 }
 
 function listHandEdits(snapshot: Snapshot): readonly LiveField[] {
@@ -163,16 +184,22 @@ function listHandEdits(snapshot: Snapshot): readonly LiveField[] {
  * may be invalid alone. The exceptions are `metadata`, labels, annotations and `data`, whose keys are independent.
  */
 function split({ kind }: Snapshot, difference: DifferingField): readonly DifferingField[] {
-  const holdsIndependentKeys = (path: FieldPath): boolean => /^\.(metadata|labels|annotations|data)$/.test(printPath(path.slice(-1)));
+  const holdsIndependentKeys = (path: FieldPath): boolean =>
+    /^\.(metadata|labels|annotations|data)$/.test(printPath(path.slice(-1)));
   return [...splitDifference(difference, typeAtPath(kind.type, difference.path), holdsIndependentKeys)];
 }
 
 /** Narrows a map that the manifest lacks to the fields in it that the user named. */
-function narrowAddition({ kind }: Snapshot, difference: DifferingField, namedPaths: readonly FieldPath[]): readonly DifferingField[] {
+function narrowAddition(
+  { kind }: Snapshot,
+  difference: DifferingField,
+  namedPaths: readonly FieldPath[],
+): readonly DifferingField[] {
   const { path, before } = difference;
   const type = typeAtPath(kind.type, path);
   const namedParts = namedPaths.filter((namedPath) => namedPath.length > path.length && isAtOrBelow(namedPath, path));
-  if (before !== undefined || namedParts.length === 0 || namedPaths.some((namedPath) => isAtOrBelow(path, namedPath))) return [difference];
+  if (before !== undefined || namedParts.length === 0 || namedPaths.some((namedPath) => isAtOrBelow(path, namedPath)))
+    return [difference];
   const leadsToNamedPart = (partPath: FieldPath): boolean =>
     namedParts.some((namedPath) => namedPath.length > partPath.length && isAtOrBelow(namedPath, partPath));
   return [...splitDifference(difference, type, leadsToNamedPart)].filter((part) =>
@@ -180,29 +207,49 @@ function narrowAddition({ kind }: Snapshot, difference: DifferingField, namedPat
   );
 }
 
-function toLiveField(snapshot: Snapshot, live: LiveObject, { path, before: sent, after }: DifferingField): readonly LiveField[] {
+function toLiveField(
+  snapshot: Snapshot,
+  live: LiveObject,
+  { path, before: sent, after }: DifferingField,
+): readonly LiveField[] {
   if (after === undefined || isAtOrBelow(path, fieldPath("status"))) return [];
   if (sent !== undefined && findNotationDifferences(snapshot, path, after, sent) !== undefined) return [];
-  const managers = live.managedFields.filter((entry) => hasAtOrBelow(entry.fields, path) && !isEntryOfApplier(snapshot, entry));
-  return [{ path, live: after, sent, managers, isMoving: managers.some((entry) => getManagerRole(snapshot, entry) === "controller") }];
+  const managers = live.managedFields.filter(
+    (entry) => hasAtOrBelow(entry.fields, path) && !isEntryOfApplier(snapshot, entry),
+  );
+  return [
+    {
+      path,
+      live: after,
+      sent,
+      managers,
+      isMoving: managers.some((entry) => getManagerRole(snapshot, entry) === "controller"),
+    },
+  ];
 }
 
 /** Why a value is never written, even on request. */
 function findObstacle({ object, kind }: Snapshot, { path, live }: LiveField): string | undefined {
-  const mayBeSecret = (object.kind === "Secret" || object.hasMaskedValues) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
+  const mayBeSecret =
+    (object.kind === "Secret" || object.hasMaskedValues) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
   if (mayBeSecret || someString(live, (text) => describeMaskTokens(text, () => "") !== text))
     return "the values of a Secret are never written to files. Copy it yourself";
-  if (hasPlaceholderAtOrBelow(object, path, kind.type)) return "the file has a placeholder there. Change the value that fills it in";
-  return serverWrittenPattern.test(printPath(path)) ? "it describes this live object alone, and does not belong in a file" : undefined;
+  if (hasPlaceholderAtOrBelow(object, path, kind.type))
+    return "the file has a placeholder there. Change the value that fills it in";
+  return serverWrittenPattern.test(printPath(path))
+    ? "it describes this live object alone, and does not belong in a file"
+    : undefined;
 }
 
-const serverWrittenPattern = /^\.metadata\.(uid|resourceVersion|generation|creationTimestamp|deletionTimestamp|managedFields)\b/;
+const serverWrittenPattern =
+  /^\.metadata\.(uid|resourceVersion|generation|creationTimestamp|deletionTimestamp|managedFields)\b/;
 
 /** Whether a tool keeps its own records in this label or annotation. */
 function isToolMetadata(path: FieldPath): boolean {
   const key = path.at(-1);
   return (
-    isDeployerMetadata(path) || (key?.kind === "field" && [lastAppliedAnnotation, "kubectl.kubernetes.io/restartedAt"].includes(key.name))
+    isDeployerMetadata(path) ||
+    (key?.kind === "field" && [lastAppliedAnnotation, "kubectl.kubernetes.io/restartedAt"].includes(key.name))
   );
 }
 
@@ -211,6 +258,11 @@ function isToolMetadata(path: FieldPath): boolean {
  * evidence is that the last apply sent the field. Empty values do not count, because the server itself drops them.
  */
 function wasRemovedInCluster(snapshot: Snapshot, { path, before }: DifferingField): boolean {
-  const isStoredElsewhere = isAtOrBelow(path, fieldPath("stringData")) || isAtOrBelow(path, fieldPath("metadata", "namespace"));
-  return isTruthy(before) && !isStoredElsewhere && valueAtPath(readRecordedManifest(snapshot), path, snapshot.kind.type) !== undefined;
+  const isStoredElsewhere =
+    isAtOrBelow(path, fieldPath("stringData")) || isAtOrBelow(path, fieldPath("metadata", "namespace"));
+  return (
+    isTruthy(before) &&
+    !isStoredElsewhere &&
+    valueAtPath(readRecordedManifest(snapshot), path, snapshot.kind.type) !== undefined
+  );
 }

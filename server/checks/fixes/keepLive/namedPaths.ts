@@ -13,11 +13,14 @@ import { listValueChildren } from "../../../../shared/typed/atPath.ts";
 export function findNamedPaths(text: string, objects: readonly Value[], type: SchemaType): readonly FieldPath[] {
   const wanted = normalize(text);
   const fields = objects.flatMap((object) => [...listSpelledFields(object, type, [], "")]);
-  const select = (fits: (field: SpelledField) => boolean): readonly FieldPath[] => fields.filter(fits).map(({ path }) => path);
+  const select = (fits: (field: SpelledField) => boolean): readonly FieldPath[] =>
+    fields.filter(fits).map(({ path }) => path);
   const wholePaths = select(({ spellings }) => spellings.includes(wanted));
   if (wholePaths.length > 0 || text.startsWith(".")) return wholePaths;
   const shortPaths = select(({ path }) => normalize(formatShortFieldPath(path)) === wanted);
-  return shortPaths.length > 0 ? shortPaths : select(({ spellings }) => spellings.some((spelling) => spelling.endsWith(wanted)));
+  return shortPaths.length > 0
+    ? shortPaths
+    : select(({ spellings }) => spellings.some((spelling) => spelling.endsWith(wanted)));
 }
 
 /**

@@ -3,7 +3,12 @@
  * Invariant: no value of a Secret is written.
  */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { type FieldPath, fieldPath, isAtOrBelow, serializePathElement } from "../../../../shared/fieldpath/pathElement.ts";
+import {
+  type FieldPath,
+  fieldPath,
+  isAtOrBelow,
+  serializePathElement,
+} from "../../../../shared/fieldpath/pathElement.ts";
 import { asMap, isList, someString, type Value } from "../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { nestValues } from "../../../../shared/manifest/missingParents.ts";
@@ -22,7 +27,10 @@ import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { computeTextEdits } from "../textEdits.ts";
 
-/** The value that a field is to have in the manifest: the live one, or any other. Undefined removes the field, and parents that this empties. */
+/**
+ * The value that a field is to have in the manifest: the live one, or any other. Undefined removes the field, and
+ * parents that this empties.
+ */
 export interface FieldChange {
   readonly path: FieldPath;
   readonly live: Value | undefined;
@@ -34,7 +42,10 @@ export function buildLiveValueEdits(snapshot: Snapshot, change: FieldChange): re
 }
 
 /** Like `buildValueWriteEdits`, but a new list item goes to its live position. */
-export function buildOrderedWriteEdits(snapshot: Snapshot, writes: readonly FieldValueWrite[]): readonly TextEdit[] | undefined {
+export function buildOrderedWriteEdits(
+  snapshot: Snapshot,
+  writes: readonly FieldValueWrite[],
+): readonly TextEdit[] | undefined {
   const { object, kind } = snapshot;
   const addsItem = writes.some(({ path }) => {
     const newElement = path[findExistingPathPrefix(object.value, path, kind.type).length];
@@ -49,8 +60,10 @@ function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): 
   const { object, kind, live } = snapshot;
   const { text, root } = object.source;
   const document = parseYamlDocumentAt(text, root.start);
-  if (document?.root === undefined || document.start + document.root.end < root.end || changes.some(holdsMaskedValue)) return undefined;
-  // The items of a List do not start at the document's root. The text's own value is edited, since the snapshot's may be masked.
+  if (document?.root === undefined || document.start + document.root.end < root.end || changes.some(holdsMaskedValue))
+    return undefined;
+  // The items of a List do not start at the document's root. The text's own value is edited, since the snapshot's may
+  // be masked.
   const keys = findKeyPathAtOffset(document.root, root.start - document.start);
   const editedObject = changes
     .flatMap((change) => listWrittenChanges(snapshot, change))
@@ -80,12 +93,16 @@ export function withLiveValue(object: Value, { path, live }: FieldChange, type: 
   return withValueAtKeyPath(object, keys, (isList(parent) ? parent : []).toSpliced(position, 0, ...addition));
 }
 
-/** The index for a new item: after all items that precede it in the live list, and then before the first one that follows it. */
+/**
+ * The index for a new item: after all items that precede it in the live list, and then before the first one that
+ * follows it.
+ */
 function findLivePosition(object: Value, itemPath: FieldPath, type: SchemaType, liveObject: Value | undefined): number {
   const itemKeys = listItemKeys(object, itemPath.slice(0, -1), type);
   const liveKeys = listItemKeys(liveObject, itemPath.slice(0, -1), type);
   const element = itemPath.at(-1);
-  const liveIndex = element === undefined || element.kind === "index" ? -1 : liveKeys.indexOf(serializePathElement(element));
+  const liveIndex =
+    element === undefined || element.kind === "index" ? -1 : liveKeys.indexOf(serializePathElement(element));
   if (liveIndex < 0) return itemKeys.length;
   const earlierKeys = new Set(liveKeys.slice(0, liveIndex));
   const laterKeys = new Set(liveKeys.slice(liveIndex));
@@ -97,7 +114,9 @@ function findLivePosition(object: Value, itemPath: FieldPath, type: SchemaType, 
 /** The identities of a list's items, in their order. */
 export function listItemKeys(object: Value | undefined, listPath: FieldPath, type: SchemaType): readonly string[] {
   const list = valueAtPath(object, listPath, type);
-  return isList(list) ? listValueChildren(list, typeAtPath(type, listPath)).map(({ element }) => serializePathElement(element)) : [];
+  return isList(list)
+    ? listValueChildren(list, typeAtPath(type, listPath)).map(({ element }) => serializePathElement(element))
+    : [];
 }
 
 export function hasLiveValue(object: Value | undefined, { path, live }: FieldChange, type: SchemaType): boolean {
@@ -119,7 +138,10 @@ export function toWrittenPath({ object, kind }: Pick<Snapshot, "object" | "kind"
  * Expands the removal of a Secret's key to both `stringData` and `data`, since the key stays in the Secret while either
  * has it.
  */
-export function listWrittenChanges(snapshot: Pick<Snapshot, "object" | "kind">, change: FieldChange): readonly FieldChange[] {
+export function listWrittenChanges(
+  snapshot: Pick<Snapshot, "object" | "kind">,
+  change: FieldChange,
+): readonly FieldChange[] {
   const writtenPath = change.live === undefined ? toWrittenPath(snapshot, change.path) : change.path;
   return writtenPath === change.path ? [change] : [{ path: writtenPath, live: undefined }, change];
 }

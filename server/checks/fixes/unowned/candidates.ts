@@ -1,6 +1,7 @@
 /**
  * Walks a manifest and finds the fields that its applier does not own.
- * Invariants: no candidate is inside another one, and none contains a field that the applier owns or that the file is adding.
+ * Invariants: no candidate is inside another one, and none contains a field that the applier owns or that the file is
+ * adding.
  */
 
 import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
@@ -15,7 +16,11 @@ import { findServerDefault, withDefaults } from "../../../../shared/ownership/mo
 import { renameStringDataToData } from "../../../../shared/ownership/model/secrets.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mayApplyManifests, writesWholeObjects } from "../../../../shared/ownership/owners/managers.ts";
-import { describeMergeStrategy, isEntryOfApplier, readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
+import {
+  describeMergeStrategy,
+  isEntryOfApplier,
+  readLastAppliedObject,
+} from "../../../../shared/ownership/owners/owners.ts";
 import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
 import { findServerSetFields } from "../../../../shared/ownership/prediction/fields/exportLeftovers.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
@@ -27,8 +32,8 @@ export interface UnownedFieldCandidate {
   readonly path: FieldPath;
   readonly value: Value;
   /**
-   * Why the applier does not own the field. `noManager` means that it has no owner and is not a known default, like a field that an
-   * admission webhook adds.
+   * Why the applier does not own the field. `noManager` means that it has no owner and is not a known default, like a
+   * field that an admission webhook adds.
    */
   readonly cause: "serverSet" | "default" | "otherManager" | "noManager";
   readonly owners: readonly ManagedFieldsEntry[];
@@ -36,17 +41,23 @@ export interface UnownedFieldCandidate {
 
 /** Whether the object was read from a cluster, as by `kubectl get -o yaml`. */
 export function isExportedFromCluster({ object }: Snapshot): boolean {
-  return ["uid", "resourceVersion", "creationTimestamp", "managedFields"].some((name) => Boolean(valueAt(object.value, "metadata", name)));
+  return ["uid", "resourceVersion", "creationTimestamp", "managedFields"].some((name) =>
+    Boolean(valueAt(object.value, "metadata", name)),
+  );
 }
 
 /**
- * Whether a managedFields entry represents the user: it is the applier's, or comes from creating or restoring the object. While the applier
- * is unknown, every manager that could be the applier counts.
+ * Whether a managedFields entry represents the user: it is the applier's, or comes from creating or restoring the
+ * object. While the applier is unknown, every manager that could be the applier counts.
  */
 export function isUsersManagedFieldsEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
   if (entry.subresource !== "") return false;
-  if (isEntryOfApplier(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath)) return true;
-  return classifyManager(snapshot, entry).kind === "nobody" || (!snapshot.applier.decided && mayApplyManifests(entry.manager));
+  if (isEntryOfApplier(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath))
+    return true;
+  return (
+    classifyManager(snapshot, entry).kind === "nobody" ||
+    (!snapshot.applier.decided && mayApplyManifests(entry.manager))
+  );
 }
 
 /** Returns the manifest that the last Helm release or client-side apply sent, if it is known. */
@@ -60,7 +71,10 @@ interface UnownedFieldSearch {
   readonly live: Value | undefined;
   readonly entries: readonly ManagedFieldsEntry[];
   readonly serverSetFields: FieldSet;
-  /** By printed path: the keys of `stringData` that the applier still owns, while another manager holds the stored value. */
+  /**
+   * By printed path: the keys of `stringData` that the applier still owns, while another manager holds the stored
+   * value.
+   */
   readonly overwrittenSecretKeys: ReadonlyMap<string, readonly ManagedFieldsEntry[]>;
 }
 
@@ -76,13 +90,17 @@ export function findUnownedFieldCandidates(snapshot: Snapshot): readonly Unowned
     live: "live" in live ? live.live.object : undefined,
     // The server stores stringData as data, but records its owner under the name that was sent.
     entries: entries.map((entry) =>
-      object.kind === "Secret" ? { ...entry, fields: union(entry.fields, renameStringDataToData(entry.fields)) } : entry,
+      object.kind === "Secret"
+        ? { ...entry, fields: union(entry.fields, renameStringDataToData(entry.fields)) }
+        : entry,
     ),
     serverSetFields: fieldSetFromPaths([...findServerSetFields(snapshot), ...deletionFields]),
     overwrittenSecretKeys: new Map(
       describeOverwrittenSecretKeys(snapshot).flatMap(({ path }) => {
         const writtenPath = toWrittenPath(snapshot, path);
-        return writtenPath === path ? [] : [[printPath(writtenPath), entries.filter(({ fields }) => has(fields, path))] as const];
+        return writtenPath === path
+          ? []
+          : [[printPath(writtenPath), entries.filter(({ fields }) => has(fields, path))] as const];
       }),
     ),
   };
@@ -91,8 +109,13 @@ export function findUnownedFieldCandidates(snapshot: Snapshot): readonly Unowned
 
 const deletionFields = ["deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => fieldPath("metadata", name));
 
-function visitChildren(context: UnownedFieldSearch, parentPath: FieldPath, node: TypedNode): readonly UnownedFieldCandidate[] {
-  const defaultedKeys = context.isClusterExport && isMap(node.value) ? findDefaultedKeys(context, parentPath, node.value) : [];
+function visitChildren(
+  context: UnownedFieldSearch,
+  parentPath: FieldPath,
+  node: TypedNode,
+): readonly UnownedFieldCandidate[] {
+  const defaultedKeys =
+    context.isClusterExport && isMap(node.value) ? findDefaultedKeys(context, parentPath, node.value) : [];
   const parentElement = parentPath.at(-1);
   return listValueChildren(node.value, node.type).flatMap((child): readonly UnownedFieldCandidate[] => {
     const { element, value } = child;
@@ -113,12 +136,14 @@ function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNod
   if (overwrittenOwners !== undefined) return [{ path, value, cause: "otherManager", owners: overwrittenOwners }];
   const owners = context.entries.filter(({ fields }) => hasAtOrBelow(fields, path));
   const isOwnedByUser = owners.some((entry) => isUsersManagedFieldsEntry(context.snapshot, entry));
-  if (!isLeaf(node) && (isOwnedByUser || !mustBeRemovedAsWhole(context, path, node, owners))) return visitChildren(context, path, node);
+  if (!isLeaf(node) && (isOwnedByUser || !mustBeRemovedAsWhole(context, path, node, owners)))
+    return visitChildren(context, path, node);
   if (isOwnedByUser) return [];
   if (owners.length > 0) return [{ path, value, cause: "otherManager", owners }];
   if (!context.isClusterExport || wasEditedSinceExport(context, path, value)) return [];
   if (value === null || isAssignedByServer(context, path, value)) return [{ path, value, cause: "default", owners }];
-  // managedFields never lists an empty value, so a missing owner proves nothing: the user may have written it, like a match-all selector.
+  // managedFields never lists an empty value, so a missing owner proves nothing: the user may have written it, like a
+  // match-all selector.
   return context.entries.length > 0 && value !== "" && !(isMap(value) && value.size === 0)
     ? [{ path, value, cause: "noManager", owners }]
     : [];
@@ -133,8 +158,8 @@ function isLeaf(node: TypedNode): boolean {
 }
 
 /**
- * Whether a list item or a struct, such as a probe, should be removed as a whole, because part of it would be invalid or mean something
- * else.
+ * Whether a list item or a struct, such as a probe, should be removed as a whole, because part of it would be invalid
+ * or mean something else.
  */
 function mustBeRemovedAsWhole(
   context: UnownedFieldSearch,
@@ -151,7 +176,10 @@ function mustBeRemovedAsWhole(
 function hasFieldNotInLive(context: UnownedFieldSearch, path: FieldPath, node: TypedNode): boolean {
   if (valueAtPath(context.live, path, context.snapshot.kind.type) === undefined) return true;
   return (
-    !isLeaf(node) && listValueChildren(node.value, node.type).some((child) => hasFieldNotInLive(context, [...path, child.element], child))
+    !isLeaf(node) &&
+    listValueChildren(node.value, node.type).some((child) =>
+      hasFieldNotInLive(context, [...path, child.element], child),
+    )
   );
 }
 
@@ -161,8 +189,8 @@ function wasEditedSinceExport({ live, snapshot }: UnownedFieldSearch, path: Fiel
 }
 
 /**
- * Finds the keys that the server would default to the same values if they were removed. Keys are removed one at a time, since one default
- * can depend on another.
+ * Finds the keys that the server would default to the same values if they were removed. Keys are removed one at a time,
+ * since one default can depend on another.
  */
 function findDefaultedKeys(context: UnownedFieldSearch, parentPath: FieldPath, map: ValueMap): readonly string[] {
   const { snapshot } = context;
@@ -170,26 +198,36 @@ function findDefaultedKeys(context: UnownedFieldSearch, parentPath: FieldPath, m
   let remainingMap = map;
   for (const [key, value] of map) {
     const path = [...parentPath, field(key)];
-    const mayBeDefault = typeof findServerDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
+    const mayBeDefault =
+      typeof findServerDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
     if (!mayBeDefault || wasSetExplicitly(context, path) || wasEditedSinceExport(context, path, value)) continue;
     const mapWithoutKey = new Map([...remainingMap].filter(([otherKey]) => otherKey !== key));
     // An emptied map would be removed too, and an absent map gets no defaults.
-    if (mapWithoutKey.size > 0 && equalValues(applyDefaults(mapWithoutKey), applyDefaults(map))) remainingMap = mapWithoutKey;
+    if (mapWithoutKey.size > 0 && equalValues(applyDefaults(mapWithoutKey), applyDefaults(map)))
+      remainingMap = mapWithoutKey;
   }
   return [...map.keys()].filter((key) => !remainingMap.has(key));
 }
 
-/** Whether a client set the value explicitly. An Update entry on the main resource is no proof, because it also lists defaulted fields. */
+/**
+ * Whether a client set the value explicitly. An Update entry on the main resource is no proof, because it also lists
+ * defaulted fields.
+ */
 function wasSetExplicitly({ snapshot, entries }: UnownedFieldSearch, path: FieldPath): boolean {
   if (valueAtPath(findLastSentManifest(snapshot), path, snapshot.kind.type) !== undefined) return true;
-  return entries.some(({ operation, subresource, fields }) => (operation === "Apply" || subresource !== "") && hasAtOrBelow(fields, path));
+  return entries.some(
+    ({ operation, subresource, fields }) => (operation === "Apply" || subresource !== "") && hasAtOrBelow(fields, path),
+  );
 }
 
 /** Values that the server or its built-in admission plugins choose for each new object, by kind. */
 const serverAssignedPathsByKind: ReadonlyMap<string, RegExp> = new Map([
   ["Service", /^\.spec\.(?:clusterIPs?|ipFamilies|ipFamilyPolicy|healthCheckNodePort)$|\]\.nodePort$/],
   ["Job", /^\.spec\.selector$|\.labels\.(?:batch\.kubernetes\.io\/)?(?:controller-uid|job-name)$/],
-  ["Pod", /^\.spec\.(?:nodeName|priority|preemptionPolicy)$|"kube-api-access-|"\/var\/run\/secrets\/kubernetes\.io\/serviceaccount"/],
+  [
+    "Pod",
+    /^\.spec\.(?:nodeName|priority|preemptionPolicy)$|"kube-api-access-|"\/var\/run\/secrets\/kubernetes\.io\/serviceaccount"/,
+  ],
   ["PersistentVolumeClaim", /"kubernetes\.io\/pvc-protection"/],
   ["PersistentVolume", /"kubernetes\.io\/pv-protection"/],
   ["VolumeAttributesClass", /"kubernetes\.io\/vac-protection"/],
@@ -198,8 +236,8 @@ const serverAssignedPathsByKind: ReadonlyMap<string, RegExp> = new Map([
 ]);
 
 /**
- * Whether the server assigned the value. Without managedFields the user may have chosen it, so only values that another cluster would
- * reject count.
+ * Whether the server assigned the value. Without managedFields the user may have chosen it, so only values that another
+ * cluster would reject count.
  */
 function isAssignedByServer({ snapshot, entries }: UnownedFieldSearch, path: FieldPath, value: Value): boolean {
   const { kind, value: object } = snapshot.object;

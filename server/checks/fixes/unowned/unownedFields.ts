@@ -1,8 +1,8 @@
 /**
- * Implements "Remove Fields I Don't Own": decides which fields of a manifest can be removed, which are preselected (ticked), and the effect
- * of removing each.
- * Invariant: without the ticked fields the manifest still creates the object, and applying it after their commands leaves their
- * live values unchanged.
+ * Implements "Remove Fields I Don't Own": decides which fields of a manifest can be removed, which are preselected
+ * (ticked), and the effect of removing each.
+ * Invariant: without the ticked fields the manifest still creates the object, and applying it after their commands
+ * leaves their live values unchanged.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -20,8 +20,17 @@ import { predictObjectAfterApply } from "../../../../shared/ownership/prediction
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { isRequiredField } from "../../../../shared/ownership/prediction/withoutField.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
-import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
+import {
+  listValueChildren,
+  type MapFieldOrListItem,
+  typeAtPath,
+  valueAtPath,
+} from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { selectAdvisedIntents } from "../../resolutions/advice.ts";
@@ -39,7 +48,10 @@ import {
 } from "./candidates.ts";
 
 export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "cause" | "owners"> {
-  /** The field's checkbox. `ticked`: removed by default. `unticked`: removed only if the user selects it. `locked`: cannot be removed. */
+  /**
+   * The field's checkbox. `ticked`: removed by default. `unticked`: removed only if the user selects it. `locked`:
+   * cannot be removed.
+   */
   readonly state: "ticked" | "unticked" | "locked";
   /** Who set the field and, unless it is ticked, why it is kept. Empty for server-set fields. */
   readonly reason: string;
@@ -56,7 +68,10 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
   const candidates = findUnownedFieldCandidates(snapshot);
   if (candidates.length === 0) return [];
   const risksByCandidate = new Map(
-    candidates.map((candidate) => [candidate, describeRemovalRisk(snapshot, candidate) ?? describeBetterResolution(snapshot, candidate)]),
+    candidates.map((candidate) => [
+      candidate,
+      describeRemovalRisk(snapshot, candidate) ?? describeBetterResolution(snapshot, candidate),
+    ]),
   );
   const safeCandidates = candidates.filter((candidate) => risksByCandidate.get(candidate) === undefined);
   const lockReasons = findUnremovableReasons(snapshot, candidates, safeCandidates);
@@ -90,8 +105,8 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
 });
 
 /**
- * Explains why the field may be the user's own content although another manager or nobody owns it. Returns undefined if it is safe to
- * remove.
+ * Explains why the field may be the user's own content although another manager or nobody owns it. Returns undefined if
+ * it is safe to remove.
  */
 function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
   const { live, kind } = snapshot;
@@ -99,17 +114,24 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
   if (cause === "noManager") return "no manager owns it, but it is not a known default";
   if (live.state !== "live" || !mayExpressUserIntent(snapshot, candidate)) return undefined;
   const isOwnedAtomically = containsAtomic({ value, type: typeAtPath(kind.type, path) });
-  if (!isOwnedAtomically && owners.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler")) return undefined;
+  if (!isOwnedAtomically && owners.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler"))
+    return undefined;
   if (!live.live.managedFields.some((entry) => isUsersManagedFieldsEntry(snapshot, entry))) {
-    const areControllers = owners.every((owner) => ["controller", "injector"].includes(classifyManager(snapshot, owner).kind));
+    const areControllers = owners.every((owner) =>
+      ["controller", "injector"].includes(classifyManager(snapshot, owner).kind),
+    );
     if (isExportedFromCluster(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
   }
   if (isExportedFromCluster(snapshot)) {
-    if (!equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null)) return "the file has a different value";
+    if (!equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null))
+      return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
   }
-  if (owners.some((owner) => getManagerRole(snapshot, owner) === "hand")) return "may be your own field, changed in the cluster";
-  return isOwnedAtomically && path.at(-1)?.kind === "field" ? "owned as a whole, so your own entries would go too" : undefined;
+  if (owners.some((owner) => getManagerRole(snapshot, owner) === "hand"))
+    return "may be your own field, changed in the cluster";
+  return isOwnedAtomically && path.at(-1)?.kind === "field"
+    ? "owned as a whole, so your own entries would go too"
+    : undefined;
 }
 
 /**
@@ -124,7 +146,10 @@ function describeBetterResolution(snapshot: Snapshot, { path, cause }: UnownedFi
   return dispute.authorship.hasOwnEdit && dispute.habit !== "rewrites" ? "your own edit of it would go too" : undefined;
 }
 
-/** Whether the field may express the user's intent. False for what every cluster fills in, and for bookkeeping such as a restart time. */
+/**
+ * Whether the field may express the user's intent. False for what every cluster fills in, and for bookkeeping such as a
+ * restart time.
+ */
 function mayExpressUserIntent(snapshot: Snapshot, { path, cause, owners }: UnownedFieldCandidate): boolean {
   if (cause === "serverSet" || cause === "default") return false;
   return !isFilledByClusterIfOmitted(snapshot, path, owners) && !bookkeepingPathPattern.test(printPath(path));
@@ -150,7 +175,10 @@ function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedFieldCandi
 /** Limits how many candidates are tried one by one, because each trial validates the whole object. */
 const maxRemovalTrials = 100;
 
-/** Maps each field that cannot be removed to the reason. `safeCandidates` will be removed together unless they are locked. */
+/**
+ * Maps each field that cannot be removed to the reason. `safeCandidates` will be removed together unless they are
+ * locked.
+ */
 function findUnremovableReasons(
   snapshot: Snapshot,
   candidates: readonly UnownedFieldCandidate[],
@@ -160,13 +188,17 @@ function findUnremovableReasons(
   const requiredReason = "the object cannot be created without it";
   const { refused } = dropFields(object, listPaths(candidates), kind.type);
   const lockReasons = new Map(refused.map(({ path, reason }) => [path, reason]));
-  const intentionalFields = new Set([...safeCandidates, ...candidates].filter((candidate) => mayExpressUserIntent(snapshot, candidate)));
+  const intentionalFields = new Set(
+    [...safeCandidates, ...candidates].filter((candidate) => mayExpressUserIntent(snapshot, candidate)),
+  );
   for (const { path } of intentionalFields) if (isRequiredField(object, path)) lockReasons.set(path, requiredReason);
   const filterRemovable = (subset: Iterable<UnownedFieldCandidate>): readonly UnownedFieldCandidate[] =>
     [...subset].filter((field) => intentionalFields.has(field) && !lockReasons.has(field.path));
   const breaksIfRemoved = (removedFields: readonly UnownedFieldCandidate[]): boolean =>
-    removedFields.length > 0 && breaksObjectCreation(snapshot, withoutManifestFields(snapshot, listPaths(removedFields)));
-  if (!breaksIfRemoved(filterRemovable(safeCandidates)) && !breaksIfRemoved(filterRemovable(intentionalFields))) return lockReasons;
+    removedFields.length > 0 &&
+    breaksObjectCreation(snapshot, withoutManifestFields(snapshot, listPaths(removedFields)));
+  if (!breaksIfRemoved(filterRemovable(safeCandidates)) && !breaksIfRemoved(filterRemovable(intentionalFields)))
+    return lockReasons;
   const removed: UnownedFieldCandidate[] = [];
   for (const [trialIndex, candidate] of filterRemovable(intentionalFields).entries()) {
     if (trialIndex >= maxRemovalTrials) lockReasons.set(candidate.path, "the object may need it");
@@ -177,19 +209,25 @@ function findUnremovableReasons(
 }
 
 /**
- * Finds the fields whose live value would change if they were removed from the file: a client-side apply deletes fields that it sent
- * before, and Flux deletes fields that kubectl set.
+ * Finds the fields whose live value would change if they were removed from the file: a client-side apply deletes fields
+ * that it sent before, and Flux deletes fields that kubectl set.
  */
-function findLiveChangesIfRemoved(snapshot: Snapshot, candidates: readonly UnownedFieldCandidate[]): ReadonlyMap<FieldPath, string> {
+function findLiveChangesIfRemoved(
+  snapshot: Snapshot,
+  candidates: readonly UnownedFieldCandidate[],
+): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
   const reasonsByPath = new Map<FieldPath, string>();
   const liveObject = getUpToDateLiveObject(live);
   const predictedObject = predictObjectAfterApply(withoutManifestFields(snapshot, listPaths(candidates)));
   if (liveObject === undefined || predictedObject === undefined) return reasonsByPath;
   const defaultedObject = withDefaults(snapshot, [], predictedObject, liveObject).value;
-  const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExportedFromCluster(snapshot);
+  const isReleaseUnknown =
+    applier.decided && applier.with === "helm3" && released === undefined && !isExportedFromCluster(snapshot);
   for (const { path, cause } of candidates) {
-    const [liveValue, predictedValue] = [liveObject, defaultedObject].map((object) => valueAtPath(object, path, kind.type));
+    const [liveValue, predictedValue] = [liveObject, defaultedObject].map((object) =>
+      valueAtPath(object, path, kind.type),
+    );
     if (cause === "serverSet" || liveValue === undefined) continue;
     if (predictedValue === undefined) reasonsByPath.set(path, "without it the next apply deletes it from the cluster");
     else if (!equalValues(liveValue, predictedValue))
@@ -213,5 +251,7 @@ function describeMissingField(snapshot: Snapshot, candidate: UnownedFieldCandida
 export function describeWhatNewClusterLacks(fields: readonly Pick<UnownedField, "state" | "lack">[]): string {
   const missingFields = new Set(fields.flatMap(({ state, lack }) => (state === "ticked" ? (lack ?? []) : [])));
   if (missingFields.size > 0) return `A new cluster would lack ${formatList([...missingFields], 8)}`;
-  return fields.some(({ state }) => state === "ticked") ? "The file still creates the same object on a new cluster" : "No field is ticked";
+  return fields.some(({ state }) => state === "ticked")
+    ? "The file still creates the same object on a new cluster"
+    : "No field is ticked";
 }

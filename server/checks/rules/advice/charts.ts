@@ -24,7 +24,11 @@ export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: Fie
  */
 export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd }: Snapshot): Advice | undefined {
   const crdUpgradePolicy = renderFacts?.crdOnUpgrade;
-  if (crdUpgradePolicy === undefined || crdUpgradePolicy === "replace" || (kind.schemaSource !== "server" && live.state !== "noSuchKind"))
+  if (
+    crdUpgradePolicy === undefined ||
+    crdUpgradePolicy === "replace" ||
+    (kind.schemaSource !== "server" && live.state !== "noSuchKind")
+  )
     return undefined;
   if (crdUpgradePolicy === "create" && !keepsLiveCrd) return undefined;
   return { advice: "Helm does not upgrade the chart's crds/, so apply them first" };

@@ -4,7 +4,11 @@
  */
 
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { isDataLoss, judgeDeletion, listClaimTemplateNames } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import {
+  isDataLoss,
+  judgeDeletion,
+  listClaimTemplateNames,
+} from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { DataEvidence, DataFate } from "../../../../shared/ownership/model/data.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
@@ -18,8 +22,13 @@ import { listFilledSecretKeys } from "./secrets.ts";
 export function withFilledSecretKeys(fate: DataFate, live: Value): DataFate {
   const keys = fate.kind === "none" && stringAt(live, "kind") === "Secret" ? listFilledSecretKeys(live) : [];
   if (keys.length === 0) return fate;
-  const writers = new Set(keys.flatMap(({ owners }) => owners.map((owner) => getManagerDisplayName(owner, { aliases: {} }))));
-  return { kind: "lost", suffix: ` (${formatList([...writers])} wrote ${formatList(keys.map(({ key }) => key))} into it)` };
+  const writers = new Set(
+    keys.flatMap(({ owners }) => owners.map((owner) => getManagerDisplayName(owner, { aliases: {} }))),
+  );
+  return {
+    kind: "lost",
+    suffix: ` (${formatList([...writers])} wrote ${formatList(keys.map(({ key }) => key))} into it)`,
+  };
 }
 
 /**
@@ -58,7 +67,10 @@ export interface AbandonedClaims {
   readonly advice: string;
 }
 
-/** Finds the claims that a StatefulSet leaves behind if it takes the place of `former`. A claim is named TEMPLATE-STATEFULSET-N. */
+/**
+ * Finds the claims that a StatefulSet leaves behind if it takes the place of `former`. A claim is named
+ * TEMPLATE-STATEFULSET-N.
+ */
 export function findAbandonedClaims(former: Value | undefined, manifest: Value): AbandonedClaims | undefined {
   const oldClaims = listClaimNames(former);
   const newClaims = listClaimNames(manifest);
@@ -80,12 +92,17 @@ function listClaimNames(statefulSet: Value | undefined): readonly string[] {
   return listClaimTemplateNames(statefulSet).map((name) => `${name}-${stringAt(statefulSet, "metadata", "name")}-N`);
 }
 
-/** Describes the data that is lost if a deployer deletes the object and creates it again, as a suffix of "the object". */
+/**
+ * Describes the data that is lost if a deployer deletes the object and creates it again, as a suffix of "the object".
+ */
 export function describeDataLostByRecreation(snapshot: Snapshot): string | undefined {
   const { live, object } = snapshot;
   const liveObject = getUpToDateLiveObject(live);
   const abandonedClaims = findAbandonedClaims(liveObject, object.value);
-  return describeDataLostByDeletion(liveObject, getDataEvidence(snapshot)) ?? (abandonedClaims && ` (${abandonedClaims.consequence})`);
+  return (
+    describeDataLostByDeletion(liveObject, getDataEvidence(snapshot)) ??
+    (abandonedClaims && ` (${abandonedClaims.consequence})`)
+  );
 }
 
 export function readReplicas(workload: Value | undefined): number | undefined {

@@ -1,4 +1,7 @@
-/** Builds the command that records managedFields entries at the manifest's API version. It changes no value, and every owner stays. */
+/**
+ * Builds the command that records managedFields entries at the manifest's API version. It changes no value, and every
+ * owner stays.
+ */
 
 import { encodeManagedFields, serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
@@ -6,22 +9,36 @@ import { union } from "../../../../shared/fieldpath/set.ts";
 import { listAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import {
+  buildPatchCommand,
+  createPatchOperation,
+  toKubectlObjectTarget,
+} from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 
 /**
  * The patch guards itself with a `test` of each entry that it touches. Testing `resourceVersion` instead would fail
  * after any status write.
  */
-export function buildEntryVersionRepair(snapshot: Snapshot, oldEntries: readonly ManagedFieldsEntry[]): AdvisedCommand | undefined {
+export function buildEntryVersionRepair(
+  snapshot: Snapshot,
+  oldEntries: readonly ManagedFieldsEntry[],
+): AdvisedCommand | undefined {
   const target = toKubectlObjectTarget(snapshot);
   const storedEntries = listAt(target?.live.object, "metadata", "managedFields");
   if (target === undefined || storedEntries.length !== target.live.managedFields.length) return undefined;
   const { apiVersion } = snapshot.object;
-  const entries = target.live.managedFields.map((entry, index) => ({ entry, index, isOld: oldEntries.includes(entry) }));
-  // The version is part of an Update entry's identity, and of two entries with one identity the server keeps only the last.
+  const entries = target.live.managedFields.map((entry, index) => ({
+    entry,
+    index,
+    isOld: oldEntries.includes(entry),
+  }));
+  // The version is part of an Update entry's identity, and of two entries with one identity the server keeps only the
+  // last.
   const groups = [
-    ...groupBy(entries, ({ entry, isOld }) => serializeManagerIdentity(isOld ? { ...entry, apiVersion } : entry)).values(),
+    ...groupBy(entries, ({ entry, isOld }) =>
+      serializeManagerIdentity(isOld ? { ...entry, apiVersion } : entry),
+    ).values(),
   ].filter((group) => group.some(({ isOld }) => isOld));
   const getPath = (index: number, ...keys: readonly string[]) => ["metadata", "managedFields", index, ...keys];
   const tests = groups.flat().map(({ index }) => createPatchOperation("test", getPath(index), storedEntries[index]));
@@ -30,7 +47,10 @@ export function buildEntryVersionRepair(snapshot: Snapshot, oldEntries: readonly
     if (others.length === 0) return [versionReplacement];
     const fields = others.reduce((set, other) => union(set, other.entry.fields), entry.fields);
     const [mergedEntry] = listAt(encodeManagedFields([{ ...entry, fields }]));
-    return [versionReplacement, createPatchOperation("replace", getPath(index, "fieldsV1"), valueAt(mergedEntry, "fieldsV1"))];
+    return [
+      versionReplacement,
+      createPatchOperation("replace", getPath(index, "fieldsV1"), valueAt(mergedEntry, "fieldsV1")),
+    ];
   });
   const mergedIndexes = groups.flatMap(([, ...others]) => others.map(({ index }) => index)).sort((a, b) => b - a);
   const removals = mergedIndexes.map((index) => createPatchOperation("remove", getPath(index)));

@@ -9,7 +9,10 @@ import { deletesClaims } from "../../../../shared/ownership/consequences/data/ju
 import type { Advice, Finding } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
-import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import {
+  findInjectedPlaceholders,
+  isFilledByClusterIfOmitted,
+} from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
@@ -28,7 +31,9 @@ export function isInjectedValue(snapshot: Snapshot, { path, managers, live }: Fi
   );
 }
 
-/** Describes the damage of forcing this conflict, to follow "force would"; undefined if force only replaces a setting. */
+/**
+ * Describes the damage of forcing this conflict, to follow "force would"; undefined if force only replaces a setting.
+ */
 export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict): string | undefined {
   const { path, live, sent } = conflict;
   if (isInjectedValue(snapshot, conflict)) return `overwrite the injected ${formatShortFieldPath(path.slice(-1))}`;
@@ -36,8 +41,11 @@ export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict)
   const filled = filledKeys.find(({ key }) => equalPaths(path, fieldPath("data", key)));
   if (filled !== undefined && (isEmptySecretValue(sent) || !wasWrittenByPerson(snapshot, filled.owners)))
     return `overwrite ${filled.key}, which may have no other copy`;
-  const cutsReplicas = printPath(path) === ".spec.replicas" && typeof live === "number" && typeof sent === "number" && sent < live;
-  return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled") ? "cut replicas and delete claims" : undefined;
+  const cutsReplicas =
+    printPath(path) === ".spec.replicas" && typeof live === "number" && typeof sent === "number" && sent < live;
+  return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled")
+    ? "cut replicas and delete claims"
+    : undefined;
 }
 
 export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[]): string | undefined {

@@ -9,7 +9,10 @@ import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
 import { hasEditBesideIgnoredFields } from "../../../../shared/ownership/consequences/comparison/settling.ts";
 import { hasItemsToKeep } from "../../../../shared/ownership/consequences/controllers.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findListIgnoredForManager, type ListIgnoredForManager } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
+import {
+  findListIgnoredForManager,
+  type ListIgnoredForManager,
+} from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
@@ -21,7 +24,9 @@ export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
   if (hasEditBesideIgnoredFields(snapshot, path)) return true;
   // If a controller has replaced the whole map, the live map lacks the file's keys although the user changed nothing.
   // So only a known edit counts there.
-  return isMap(conflict.sent) && !hasItemsToKeep(snapshot, path) ? isEditedByUser(snapshot, path) : hasOwnChange(snapshot, conflict);
+  return isMap(conflict.sent) && !hasItemsToKeep(snapshot, path)
+    ? isEditedByUser(snapshot, path)
+    : hasOwnChange(snapshot, conflict);
 }
 
 /**

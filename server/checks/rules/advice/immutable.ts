@@ -1,4 +1,7 @@
-/** Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
+/**
+ * Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose
+ * data.
+ */
 
 import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
@@ -10,24 +13,36 @@ import { findBundledKind } from "../../../../shared/schema/bundled.ts";
 import { findAbandonedClaims, readReplicas } from "./dataLoss.ts";
 import { buildKubectlPipeline } from "./tool.ts";
 
-export function adviseOnImmutableChange(snapshot: Snapshot, change: ImmutableFieldChange): Advice & Pick<FindingStatement, "dataLoss"> {
+export function adviseOnImmutableChange(
+  snapshot: Snapshot,
+  change: ImmutableFieldChange,
+): Advice & Pick<FindingStatement, "dataLoss"> {
   const { apiVersion, kind, value } = snapshot.object;
-  const deletionRisk = findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisksByKind.get(kind);
+  const deletionRisk =
+    findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisksByKind.get(kind);
   // The advice says to add the new object "beside" the old one, because after a rename a deployer that prunes would
   // delete the old one.
   if (deletionRisk !== undefined)
-    return { advice: `Keep the live value, or add a new ${kind} beside it: deleting or renaming this one ${deletionRisk}` };
+    return {
+      advice: `Keep the live value, or add a new ${kind} beside it: deleting or renaming this one ${deletionRisk}`,
+    };
   const abandonedClaims = findAbandonedClaims(getUpToDateLiveObject(snapshot.live), value);
   if (abandonedClaims !== undefined)
-    return { advice: `Data loss: ${abandonedClaims.consequence} if you recreate it. ${abandonedClaims.advice}`, dataLoss: true };
+    return {
+      advice: `Data loss: ${abandonedClaims.consequence} if you recreate it. ${abandonedClaims.advice}`,
+      dataLoss: true,
+    };
   if (workloadKinds.includes(kind)) return adviseOnWorkloadRecreation(snapshot, change);
   const recreateAdvice = snapshot.policy?.advice?.recreate;
   if (recreateAdvice !== undefined) return { advice: recreateAdvice };
   return {
     advice: `To ${recreationGoalsByKind.get(kind) ?? "recreate the object"}, delete it and ${describeNextApply(snapshot)}`,
-    command: buildKubectlPipeline(snapshot, "delete the live object", { kind: "delete", orphans: false }, (resource) => [
-      ["delete", resource],
-    ]),
+    command: buildKubectlPipeline(
+      snapshot,
+      "delete the live object",
+      { kind: "delete", orphans: false },
+      (resource) => [["delete", resource]],
+    ),
   };
 }
 
@@ -73,14 +88,19 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
     ...(change.immutablePath === ".spec.volumeClaimTemplates" ? ["Existing claims don't change"] : []),
     ...(label === undefined
       ? []
-      : [`Then delete any old ${snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods"} that the new selector misses`]),
+      : [
+          `Then delete any old ${snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods"} that the new selector misses`,
+        ]),
     ...(recreateAdvice === undefined ? [] : [`${recreateAdvice} (this stops the pods)`]),
   ];
   return {
     advice: sentences.join(". "),
-    command: buildKubectlPipeline(snapshot, "delete it and keep its pods", { kind: "delete", orphans: true }, (resource) => [
-      ["delete", resource, "--cascade=orphan"],
-    ]),
+    command: buildKubectlPipeline(
+      snapshot,
+      "delete it and keep its pods",
+      { kind: "delete", orphans: true },
+      (resource) => [["delete", resource, "--cascade=orphan"]],
+    ),
   };
 }
 
@@ -89,7 +109,10 @@ function describeNextApply({ policy }: Snapshot): string {
 }
 
 /** The first label that this change adds to the selector or gives another value. */
-export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath }: ImmutableFieldChange): string | undefined {
+export function findNewSelectorLabel(
+  { object, live }: Snapshot,
+  { immutablePath }: ImmutableFieldChange,
+): string | undefined {
   const [manifestLabels, liveLabels] = [object.value, getUpToDateLiveObject(live)].map((value) =>
     valueAt(value, "spec", "selector", "matchLabels"),
   );
@@ -97,7 +120,10 @@ export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath
   return [...manifestLabels].find(([key, value]) => valueAt(liveLabels, key) !== value)?.[0];
 }
 
-/** Whether the new selector label may come from kustomize's `commonLabels`, which adds a label to both the object and its selector. */
+/**
+ * Whether the new selector label may come from kustomize's `commonLabels`, which adds a label to both the object and
+ * its selector.
+ */
 function mayComeFromCommonLabels({ object, live, rendered, applier }: Snapshot, label: string): boolean {
   if (rendered === undefined || (applier.decided && isHelmManager(applier.manager))) return false;
   const isNewInSelector = valueAt(getUpToDateLiveObject(live), "spec", "selector", "matchLabels", label) === undefined;

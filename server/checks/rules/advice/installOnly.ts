@@ -13,12 +13,17 @@ import type { FieldConflict } from "../../../../shared/ownership/prediction/pred
 import { isFromChart } from "./charts.ts";
 
 export function isWebhookFailurePolicy({ object }: Snapshot, path: FieldPath): boolean {
-  return object.kind.endsWith("WebhookConfiguration") && path.length === 3 && printPath(path.slice(-1)) === ".failurePolicy";
+  return (
+    object.kind.endsWith("WebhookConfiguration") && path.length === 3 && printPath(path.slice(-1)) === ".failurePolicy"
+  );
 }
 
 /** Whether a program has switched the policy of a release's webhook from the chart's `Ignore` to `Fail`. */
 export function isTightenedAfterInstall(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): boolean {
-  if (!isFromChart(snapshot) || !isWebhookFailurePolicy(snapshot, path) || live !== "Fail" || sent !== "Ignore") return false;
+  if (!isFromChart(snapshot) || !isWebhookFailurePolicy(snapshot, path) || live !== "Fail" || sent !== "Ignore")
+    return false;
   if (isEditedByUser(snapshot, path)) return false;
-  return managers.every((owner) => ["program", "platform", "controller", "injector"].includes(classifyManager(snapshot, owner).kind));
+  return managers.every((owner) =>
+    ["program", "platform", "controller", "injector"].includes(classifyManager(snapshot, owner).kind),
+  );
 }

@@ -17,7 +17,11 @@ import type { LiveObjectEffect } from "../../../../shared/ownership/model/comman
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
-import { areAllAutomaticWriters, hasDeployedManifest, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import {
+  areAllAutomaticWriters,
+  hasDeployedManifest,
+  isManualEdit,
+} from "../../../../shared/ownership/owners/roles.ts";
 import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { listOverwrittenFields, withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
@@ -30,10 +34,14 @@ import { buildKubectlPipeline } from "./tool.ts";
 export const lastAppliedRemovalInstruction = "make kubectl forget that it set this field";
 
 /**
- * Builds the command for `paths` and for the other fields that are left to their owners. `set-last-applied -f FILE` would be shorter, but
- * it also removes every other field that the file has dropped, and no apply would then delete those.
+ * Builds the command for `paths` and for the other fields that are left to their owners. `set-last-applied -f FILE`
+ * would be shorter, but it also removes every other field that the file has dropped, and no apply would then delete
+ * those.
  */
-export function buildLastAppliedRemoval(snapshot: Snapshot, ...paths: readonly FieldPath[]): AdvisedCommand | undefined {
+export function buildLastAppliedRemoval(
+  snapshot: Snapshot,
+  ...paths: readonly FieldPath[]
+): AdvisedCommand | undefined {
   const patchArgs = buildPatchArguments(snapshot, [...listFieldsForOwners(snapshot), ...paths]);
   const annotation = `${printJson(predictLastApplied(snapshot, paths))}\n`;
   return (
@@ -48,7 +56,10 @@ export function buildLastAppliedRemoval(snapshot: Snapshot, ...paths: readonly F
 
 /** The effect of setting the last-applied annotation, or of removing it with null. */
 export function toLastAppliedEffect(annotation: string | null): LiveObjectEffect {
-  return { kind: "mergePatch", patch: withValueAtKeyPath(new Map(), ["metadata", "annotations", lastAppliedAnnotation], annotation) };
+  return {
+    kind: "mergePatch",
+    patch: withValueAtKeyPath(new Map(), ["metadata", "annotations", lastAppliedAnnotation], annotation),
+  };
 }
 
 /**
@@ -65,17 +76,31 @@ function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Va
   return withoutFields(readLastApplied(snapshot), [...listFieldsForOwners(snapshot), ...paths], snapshot.kind.type);
 }
 
-/** Whether a client-side apply removes a field only because it once sent it, although a program has taken all of it over since. */
+/**
+ * Whether a client-side apply removes a field only because it once sent it, although a program has taken all of it over
+ * since.
+ */
 export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<RemovedField, "path" | "others">): boolean {
   // Former deployers do not count: they own the field only because this manifest once had it, so the user's removal
   // must still take effect.
   const programs = others.filter((entry) => !hasDeployedManifest(snapshot, entry));
   const isTakenOver = (at: FieldPath, value: Value | undefined): boolean => {
-    if (isMap(value) && value.size > 0) return [...value].every(([name, child]) => isTakenOver([...at, field(name)], child));
-    return value !== undefined && !(isList(value) && value.length > 0) && programs.some(({ fields }) => hasAtOrBelow(fields, at));
+    if (isMap(value) && value.size > 0)
+      return [...value].every(([name, child]) => isTakenOver([...at, field(name)], child));
+    return (
+      value !== undefined &&
+      !(isList(value) && value.length > 0) &&
+      programs.some(({ fields }) => hasAtOrBelow(fields, at))
+    );
   };
   const { applier, kind } = snapshot;
-  if (!applier.decided || applier.with !== "client-side" || path.at(-1)?.kind !== "field" || isManualEdit(snapshot, others)) return false;
+  if (
+    !applier.decided ||
+    applier.with !== "client-side" ||
+    path.at(-1)?.kind !== "field" ||
+    isManualEdit(snapshot, others)
+  )
+    return false;
   return isTakenOver(path, valueAtPath(readLastApplied(snapshot), path, kind.type));
 }
 
@@ -87,7 +112,9 @@ const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] =
   const overwritten = listOverwrittenFields(snapshot).flatMap(({ path, managers }) =>
     areAllAutomaticWriters(snapshot, managers) ? [{ path, others: managers }] : [],
   );
-  const fields = [...findDroppedFields(snapshot).removed, ...overwritten].filter((candidate) => isLeftToOwner(snapshot, candidate));
+  const fields = [...findDroppedFields(snapshot).removed, ...overwritten].filter((candidate) =>
+    isLeftToOwner(snapshot, candidate),
+  );
   return [
     ...fields.map(({ path }) => path),
     ...(lastAppliedPinsResourceVersion(snapshot) ? [fieldPath("metadata", "resourceVersion")] : []),
@@ -104,14 +131,20 @@ function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[
   // Also remove parents that become empty. If such a parent stayed in the annotation while the file lacks it, the next
   // apply would delete it, including the keys that other managers have added.
   const remaining = withoutFields(lastApplied, fieldPaths, type);
-  const outermostPaths = fieldPaths.map((path) => path.slice(0, findExistingPathPrefix(remaining, path, type).length + 1));
+  const outermostPaths = fieldPaths.map((path) =>
+    path.slice(0, findExistingPathPrefix(remaining, path, type).length + 1),
+  );
   const paths = [...new Map(outermostPaths.map((path) => [printPath(path), path]))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, path]) => path);
   const keyPaths = paths.flatMap((path) => [toKeyPath(lastApplied, path, type) ?? []]);
   if (paths.length === 0 || keyPaths.some(({ length }) => length === 0)) return undefined;
   if (keyPaths.flat().every((key) => typeof key === "string"))
-    return ["--type=merge", "-p", printJson(keyPaths.reduce<Value>((patch, keys) => withValueAtKeyPath(patch, keys, null), new Map()))];
+    return [
+      "--type=merge",
+      "-p",
+      printJson(keyPaths.reduce<Value>((patch, keys) => withValueAtKeyPath(patch, keys, null), new Map())),
+    ];
   const operations = keyPaths.flatMap((keys, index) => {
     const tests = createMergeKeyTests(lastApplied, paths[index] ?? [], keys);
     // Add the key before removing it, because a JSON patch `remove` fails on a missing key and the command must be safe

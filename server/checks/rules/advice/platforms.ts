@@ -46,7 +46,10 @@ const platformOptOuts: readonly PlatformRewriteOptOut[] = [
 
 /** Advice for platforms whose add-ons are configured outside the object. */
 const addOnAdviceByTrait: ReadonlyMap<ManagerTrait, string> = new Map([
-  ["eks-add-ons", "Set it in the EKS add-on's configuration values instead, or update the add-on with --resolve-conflicts PRESERVE"],
+  [
+    "eks-add-ons",
+    "Set it in the EKS add-on's configuration values instead, or update the add-on with --resolve-conflicts PRESERVE",
+  ],
   [
     "openshift-versions",
     "Use the live value, or mark the object as unmanaged in spec.overrides of the ClusterVersion, which blocks upgrades",
@@ -70,11 +73,15 @@ export function findOptOutAnnotation(snapshot: Snapshot, owners: Owners): FieldV
   return annotation && { path: fieldPath("metadata", "annotations", annotation[0]), value: annotation[1] };
 }
 
-/** Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest already opts out. */
+/**
+ * Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest
+ * already opts out.
+ */
 export function advisePlatformOptOut(snapshot: Snapshot, owners: Owners): Advice | undefined {
   const { applier } = snapshot;
   const optOut = findOptOut(snapshot, owners);
-  if (optOut === undefined) return owners.flatMap(({ manager }) => findAddOnAdvice(manager) ?? []).map((advice) => ({ advice }))[0];
+  if (optOut === undefined)
+    return owners.flatMap(({ manager }) => findAddOnAdvice(manager) ?? []).map((advice) => ({ advice }))[0];
   const [key, value] = optOut.annotation;
   // The platform still owns its fields after the opt-out, so one forced apply is needed.
   const forceOption = applier.decided && applier.force === false ? getForceOption(snapshot) : undefined;

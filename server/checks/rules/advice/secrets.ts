@@ -1,12 +1,23 @@
-/** Finds the values of a Secret that exist only in the cluster. Invariant: no advice puts a Secret's value into a file. */
+/**
+ * Finds the values of a Secret that exist only in the cluster. Invariant: no advice puts a Secret's value into a file.
+ */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { hasSecretKind, mergeStringDataIntoData, readMaskedByteLength } from "../../../../shared/ownership/model/secrets.ts";
+import {
+  hasSecretKind,
+  mergeStringDataIntoData,
+  readMaskedByteLength,
+} from "../../../../shared/ownership/model/secrets.ts";
 import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findKnownManager, hasManagerTrait, isBackupTool, writesWholeObjects } from "../../../../shared/ownership/owners/managers.ts";
+import {
+  findKnownManager,
+  hasManagerTrait,
+  isBackupTool,
+  writesWholeObjects,
+} from "../../../../shared/ownership/owners/managers.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole, type RoleContext } from "../../../../shared/ownership/owners/roles.ts";
 
@@ -25,13 +36,16 @@ export function listFilledSecretKeys(secret: Value | undefined): readonly Filled
   const live = decodeLiveObject(secret);
   const lastApplied = mergeStringDataIntoData(readLastAppliedObject(live) ?? null);
   return [...data].flatMap(([key, value]) => {
-    if (typeof value !== "string" || isEmptySecretValue(value) || stringAt(lastApplied, "data", key) === value) return [];
+    if (typeof value !== "string" || isEmptySecretValue(value) || stringAt(lastApplied, "data", key) === value)
+      return [];
     const owners = live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
     return owners.length === 0 || owners.some(hasOtherCopy) ? [] : { key, value, owners };
   });
 }
 
-/** Whether a person chose a Secret's value, by editing or creating the object, so that no program's only copy is in it. */
+/**
+ * Whether a person chose a Secret's value, by editing or creating the object, so that no program's only copy is in it.
+ */
 export function wasWrittenByPerson(context: RoleContext, owners: readonly ManagedFieldsEntry[]): boolean {
   return owners.every((owner) => getManagerRole(context, owner) === "hand" || writesWholeObjects(owner.manager));
 }

@@ -1,4 +1,7 @@
-/** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
+/**
+ * Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in
+ * `ApplyPolicy.advice`.
+ */
 
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
@@ -22,8 +25,8 @@ export function getForceOption({ applier }: Snapshot): string | undefined {
 type KubectlArgs = readonly string[];
 
 /**
- * Builds a finding's command: a pipeline of kubectl calls for the live object, with its kubeconfig, context and namespace. Returns undefined
- * if the line would not be safe to copy.
+ * Builds a finding's command: a pipeline of kubectl calls for the live object, with its kubeconfig, context and
+ * namespace. Returns undefined if the line would not be safe to copy.
  */
 export function buildKubectlPipeline(
   { live, kind }: Snapshot,
@@ -32,7 +35,10 @@ export function buildKubectlPipeline(
   buildArgs: (resource: string) => readonly KubectlArgs[],
 ): AdvisedCommand | undefined {
   if (live.state !== "live") return undefined;
-  const target = { source: live.source, namespace: kind.namespaced ? stringAt(live.live.object, "metadata", "namespace") : undefined };
+  const target = {
+    source: live.source,
+    namespace: kind.namespaced ? stringAt(live.live.object, "metadata", "namespace") : undefined,
+  };
   const resource = formatResourceArgument(live);
   const commands = buildArgs(resource).map((args) =>
     args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectlCommand(target, args),

@@ -1,6 +1,17 @@
-/** Judges a forced apply of a chart's CRDs. `spec.versions` is atomic, so the chart's versions and schemas replace the cluster's. */
+/**
+ * Judges a forced apply of a chart's CRDs. `spec.versions` is atomic, so the chart's versions and schemas replace the
+ * cluster's.
+ */
 
-import { asMap, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  isMap,
+  maxNestingDepth,
+  stringAt,
+  type Value,
+  type ValueMap,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import type { AppliedCrd } from "../../../../shared/ownership/model/commandEffect.ts";
 import { listCrdVersions } from "../../../../shared/ownership/refusals/crdMerging.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
@@ -26,10 +37,16 @@ function listLosses(manifest: Value, live: Value): readonly string[] {
     if (version === undefined) return `remove version ${name}`;
     if (served === true && version.served === false) return `stop serving version ${name}`;
     const droppedField = findDroppedField(schema, version.schema, 0);
-    return droppedField === undefined ? [] : `drop ${droppedField.slice(1) || "the undeclared fields"} from all objects`;
+    return droppedField === undefined
+      ? []
+      : `drop ${droppedField.slice(1) || "the undeclared fields"} from all objects`;
   });
-  const [bundle, liveBundle] = [manifest, live].map((crd) => stringAt(crd, "spec", "conversion", "webhook", "clientConfig", "caBundle"));
-  return bundle !== undefined && liveBundle && bundle !== liveBundle ? [...versionLosses, "overwrite the caBundle"] : versionLosses;
+  const [bundle, liveBundle] = [manifest, live].map((crd) =>
+    stringAt(crd, "spec", "conversion", "webhook", "clientConfig", "caBundle"),
+  );
+  return bundle !== undefined && liveBundle && bundle !== liveBundle
+    ? [...versionLosses, "overwrite the caBundle"]
+    : versionLosses;
 }
 
 const keepsUnknownKeyword = "x-kubernetes-preserve-unknown-fields";

@@ -1,7 +1,7 @@
 /**
  * Judges a command by the deployer's next run after it, with all rules.
- * Invariant: no command is offered after which that run loses data, cuts replicas or drops a finalizer, unless it would do so anyway. The
- * user's severities and suppressions hide no harm.
+ * Invariant: no command is offered after which that run loses data, cuts replicas or drops a finalizer, unless it would
+ * do so anyway. The user's severities and suppressions hide no harm.
  */
 
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -9,7 +9,11 @@ import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../../sha
 import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/model/commandEffect.ts";
 import type { DataEvidence } from "../../../../shared/ownership/model/data.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
-import { type DecidedApplier, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  type DecidedApplier,
+  getUpToDateLiveObject,
+  type Snapshot,
+} from "../../../../shared/ownership/model/snapshot.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
@@ -22,7 +26,10 @@ import { findCrdApplyHarm } from "./crdApplyHarm.ts";
 import { findRollbackHarm } from "./rollbackHarm.ts";
 import { isLiveObjectEffect, simulateCommand } from "./simulateCommand.ts";
 
-/** Describes the harm of a command, to follow "it would"; undefined if there is none. `snapshot` is absent for a finding about a unit. */
+/**
+ * Describes the harm of a command, to follow "it would"; undefined if there is none. `snapshot` is absent for a finding
+ * about a unit.
+ */
 export function findCommandHarm(effect: CommandEffect, snapshot: Snapshot | undefined): string | undefined {
   if (isLiveObjectEffect(effect))
     return snapshot === undefined
@@ -54,9 +61,14 @@ function findHarmToLiveObject(snapshot: Snapshot, effect: LiveObjectEffect): str
   const after = simulateCommand(snapshot, effect);
   if (after === undefined) return "live" in snapshot.live ? "be refused by the API server" : unpredictableHarm;
   if (effect.kind !== "delete") return findNextRunHarm(snapshot, after);
-  const deletionHarm = effect.orphans ? undefined : describeDeletionHarm(getUpToDateLiveObject(snapshot.live), getDataEvidence(snapshot));
+  const deletionHarm = effect.orphans
+    ? undefined
+    : describeDeletionHarm(getUpToDateLiveObject(snapshot.live), getDataEvidence(snapshot));
   const failsToCreate = listUnfilteredFindings(after).some(({ severity }) => severity === "error");
-  return deletionHarm ?? (failsToCreate ? "delete an object that the apply then fails to create" : findNextRunHarm(snapshot, after));
+  return (
+    deletionHarm ??
+    (failsToCreate ? "delete an object that the apply then fails to create" : findNextRunHarm(snapshot, after))
+  );
 }
 
 function describeDeletionHarm(live: Value | undefined, evidence?: DataEvidence): string | undefined {
@@ -67,7 +79,8 @@ function describeDeletionHarm(live: Value | undefined, evidence?: DataEvidence):
 /** Describes the harm that the deployer's next run would do after a command, and would not do without it. */
 export function findNextRunHarm(before: Snapshot, after: Snapshot): string | undefined {
   const getKey = ({ code, path }: UnfilteredFinding): string => `${code} ${printPath(path)}`;
-  const isNew = (loss: UnfilteredFinding): boolean => !listLosses(before).some((known) => getKey(known) === getKey(loss));
+  const isNew = (loss: UnfilteredFinding): boolean =>
+    !listLosses(before).some((known) => getKey(known) === getKey(loss));
   const loss = listLosses(after).find(isNew);
   if (loss !== undefined) return `lose data (${loss.detail})`;
   const live = getUpToDateLiveObject(before.live);
@@ -76,7 +89,10 @@ export function findNextRunHarm(before: Snapshot, after: Snapshot): string | und
   return compareResults(after, live, result, () => predictObjectAfterApply(before) ?? live);
 }
 
-/** The harm of a first server-side apply, after which the tool merges the old entries and applies again. `result` is the object after all that. */
+/**
+ * The harm of a first server-side apply, after which the tool merges the old entries and applies again. `result` is the
+ * object after all that.
+ */
 export function findMigrationHarm(snapshot: Snapshot, applier: DecidedApplier, result: Value): string | undefined {
   const live = getUpToDateLiveObject(snapshot.live);
   const firstApply = { ...snapshot, applier: { ...applier, force: true } };
@@ -97,17 +113,27 @@ function compareResults(after: Snapshot, live: Value, result: Value, predictBase
  * Describes a replica cut that only the command causes. A count that the file states does not count: it is the user's
  * choice, and the finding on `replicas` reports it.
  */
-function describeReplicaCut({ object }: Snapshot, live: Value, result: Value, predictBaseline: () => Value): string | undefined {
-  if (valueAt(live, "spec", "replicas") === undefined || valueAt(object.value, "spec", "replicas") !== undefined) return undefined;
+function describeReplicaCut(
+  { object }: Snapshot,
+  live: Value,
+  result: Value,
+  predictBaseline: () => Value,
+): string | undefined {
+  if (valueAt(live, "spec", "replicas") === undefined || valueAt(object.value, "spec", "replicas") !== undefined)
+    return undefined;
   const liveCount = readReplicas(live);
   const newCount = readReplicas(result);
   if (liveCount === undefined || newCount === undefined || newCount >= liveCount) return undefined;
-  return newCount < (readReplicas(predictBaseline()) ?? liveCount) ? `cut replicas from ${liveCount} to ${newCount}` : undefined;
+  return newCount < (readReplicas(predictBaseline()) ?? liveCount)
+    ? `cut replicas from ${liveCount} to ${newCount}`
+    : undefined;
 }
 
 function describeLostSecretKeys(live: Value, result: Value, predictBaseline: () => Value): string | undefined {
   if (stringAt(live, "kind") !== "Secret") return undefined;
-  const listKeys = (object: Value): readonly string[] => [...asMap(valueAt(mergeStringDataIntoData(object), "data")).keys()];
+  const listKeys = (object: Value): readonly string[] => [
+    ...asMap(valueAt(mergeStringDataIntoData(object), "data")).keys(),
+  ];
   const keptKeys = new Set(listKeys(result));
   const baselineKeys = new Set(listKeys(predictBaseline()));
   const lostKeys = listKeys(live).filter((key) => !keptKeys.has(key) && baselineKeys.has(key));
@@ -123,16 +149,22 @@ function describeDroppedFinalizers(live: Value, result: Value, predictBaseline: 
 }
 
 function listLosses(snapshot: Snapshot): readonly UnfilteredFinding[] {
-  return listUnfilteredFindings(snapshot).filter(({ verdict, dataLoss }) => verdict === "losesData" || dataLoss === true);
+  return listUnfilteredFindings(snapshot).filter(
+    ({ verdict, dataLoss }) => verdict === "losesData" || dataLoss === true,
+  );
 }
 
 type UnfilteredFinding = RuleFinding & { readonly code: string };
 
-/** What all rules report, with their default severities and without suppressions. Their own commands are not judged in turn. */
+/**
+ * What all rules report, with their default severities and without suppressions. Their own commands are not judged in
+ * turn.
+ */
 const listUnfilteredFindings: (snapshot: Snapshot) => readonly UnfilteredFinding[] = memoize((snapshot) => {
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listUnfilteredFindings(getDecisiveSnapshot(snapshot));
   const findings: UnfilteredFinding[] = [];
   for (const { code, severity, check } of rules)
-    if (severity !== "off") check(snapshot, predict(snapshot), (finding) => findings.push({ code, severity, ...finding }));
+    if (severity !== "off")
+      check(snapshot, predict(snapshot), (finding) => findings.push({ code, severity, ...finding }));
   return findings;
 });

@@ -1,6 +1,6 @@
 /**
- * Judges `helm rollback`, which deletes the objects that the restored revision lacks and writes its values over the others.
- * Counterpart in Go: `performRollback`.
+ * Judges `helm rollback`, which deletes the objects that the restored revision lacks and writes its values over the
+ * others. Counterpart in Go: `performRollback`.
  */
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -19,7 +19,10 @@ export function findRollbackHarm(objects: readonly RolledBackObject[]): string |
 
 function describeLostData({ live, target }: RolledBackObject): string | undefined {
   const lostData = target === "absent" && !isKeptByResourcePolicy(live) ? describeDataLostByDeletion(live) : undefined;
-  return lostData && `delete ${formatKindAndName(live)}${lostData}. First annotate that with "${resourcePolicyAnnotation}: keep"`;
+  return (
+    lostData &&
+    `delete ${formatKindAndName(live)}${lostData}. First annotate that with "${resourcePolicyAnnotation}: keep"`
+  );
 }
 
 function describeReplicaCut({ live, target, next }: RolledBackObject): string | undefined {
@@ -31,7 +34,9 @@ function describeReplicaCut({ live, target, next }: RolledBackObject): string | 
   if (liveCount === undefined || restoredCount === undefined || restoredCount >= liveCount) return undefined;
   const nextCount = valueAt(next, "spec", "replicas");
   const isCutAnyway = typeof nextCount === "number" && nextCount <= restoredCount;
-  return isCutAnyway ? undefined : `cut the replicas of ${formatKindAndName(live)} from ${liveCount} to ${restoredCount}`;
+  return isCutAnyway
+    ? undefined
+    : `cut the replicas of ${formatKindAndName(live)} from ${liveCount} to ${restoredCount}`;
 }
 
 function areReplicasSetByHelm(live: Value): boolean {

@@ -50,8 +50,19 @@ export function simulatePatch(snapshot: Snapshot, effect: PatchEffect): PatchOut
   const values = changesValues ? normalizeAndDefault(snapshot, sentValues, valuesBefore) : sentValues;
   const { type, resetFields } = kind;
   const object = withManagedFields(values, valueAt(sentObject, "metadata", "managedFields"));
-  const managedFields = predictUpdate({ live: live.live, object, type, manager: "kubectl-patch", subresource, resetFields });
-  const patched: LiveObject = { object: withManagedFields(values, encodeManagedFields(managedFields)), managedFields, problems: [] };
+  const managedFields = predictUpdate({
+    live: live.live,
+    object,
+    type,
+    manager: "kubectl-patch",
+    subresource,
+    resetFields,
+  });
+  const patched: LiveObject = {
+    object: withManagedFields(values, encodeManagedFields(managedFields)),
+    managedFields,
+    problems: [],
+  };
   return {
     after: { ...snapshot, live: { ...live, live: patched } },
     refusedPaths: changesValues ? listRefusedPaths(snapshot, valuesBefore, values) : [],
@@ -64,15 +75,24 @@ function normalizeAndDefault(snapshot: Snapshot, object: Value, liveObject: Valu
 }
 
 function withManagedFields(object: Value, managedFields: Value | undefined): Value {
-  return withEntry(asMap(object), "metadata", withEntry(asMap(valueAt(object, "metadata")), "managedFields", managedFields));
+  return withEntry(
+    asMap(object),
+    "metadata",
+    withEntry(asMap(valueAt(object, "metadata")), "managedFields", managedFields),
+  );
 }
 
 function listRefusedPaths(snapshot: Snapshot, liveObject: Value, objectAfter: Value): readonly FieldPath[] {
   const { object, kind } = snapshot;
-  const immutableChange = findImmutableChangeInUpdate({ object: { ...object, value: objectAfter }, kind, live: liveObject });
-  return [...findInvalidFieldsInUpdate(snapshot, liveObject, objectAfter), ...(immutableChange ? [immutableChange] : [])].map(
-    ({ path }) => path,
-  );
+  const immutableChange = findImmutableChangeInUpdate({
+    object: { ...object, value: objectAfter },
+    kind,
+    live: liveObject,
+  });
+  return [
+    ...findInvalidFieldsInUpdate(snapshot, liveObject, objectAfter),
+    ...(immutableChange ? [immutableChange] : []),
+  ].map(({ path }) => path);
 }
 
 function applyPatch(object: Value, effect: PatchEffect): Value | undefined {

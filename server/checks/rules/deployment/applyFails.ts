@@ -4,11 +4,11 @@ import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outc
 import type { Rule } from "../rule.ts";
 
 /**
- * The apply is predicted to fail, and no other rule says why. Usually it is not known which tool applies the file, and each candidate fails
- * on a different field. If the tool and the schema are known, this is an error.
+ * The apply is predicted to fail, and no other rule says why. Usually it is not known which tool applies the file, and
+ * each candidate fails on a different field. If the tool and the schema are known, this is an error.
  *
- * What to do: choose the tool in the status bar, or write a comment `# field-manager: NAME`, to see the fields. If the tool is known, a
- * server-side dry run gives the API server's own answer.
+ * What to do: choose the tool in the status bar, or write a comment `# field-manager: NAME`, to see the fields. If the
+ * tool is known, a server-side dry run gives the API server's own answer.
  */
 export const applyFails: Rule = {
   code: "apply-fails",
@@ -19,7 +19,12 @@ export const applyFails: Rule = {
     if ((verdict !== "conflict" && verdict !== "refused") || snapshot.object.name === undefined) return;
     const path = fieldPath("kind");
     if (listSnapshotsPerApplier(snapshot).length > 0)
-      return report({ path, verdict: "failsIf", detail: "with each tool that may apply this file", advice: "Choose the tool to see why" });
+      return report({
+        path,
+        verdict: "failsIf",
+        detail: "with each tool that may apply this file",
+        advice: "Choose the tool to see why",
+      });
     report({
       path,
       ...(uncertain.length === 0 ? { severity: "error", verdict: "fails" } : { verdict: "possiblyFails" }),

@@ -7,13 +7,14 @@ import type { Rule } from "../rule.ts";
 /**
  * An option of the deployer has a consequence for the whole object that is easy to miss.
  *
- * With Argo CD, `Force=true,Replace=true` deletes the object and creates it again at each sync; for a Job, where that is the purpose, this is
- * information. `Force=true` cannot be combined with server-side apply. `Replace=true` on the live object counts even after you remove it from
- * the file. `FailOnSharedResource=true` fails the sync if another Application tracks the object. An object whose hook annotation names no known
- * phase is never applied, and is pruned if it exists.
+ * With Argo CD, `Force=true,Replace=true` deletes the object and creates it again at each sync; for a Job, where that
+ * is the purpose, this is information. `Force=true` cannot be combined with server-side apply. `Replace=true` on the
+ * live object counts even after you remove it from the file. `FailOnSharedResource=true` fails the sync if another
+ * Application tracks the object. An object whose hook annotation names no known phase is never applied, and is pruned
+ * if it exists.
  *
- * Argo CD 3.1 to 3.3.1 migrate an object to `ServerSideApply=true` with a client-side apply, which fails if the object is too large for the
- * last-applied annotation. `ClientSideApplyMigration=false` skips that step.
+ * Argo CD 3.1 to 3.3.1 migrate an object to `ServerSideApply=true` with a client-side apply, which fails if the object
+ * is too large for the last-applied annotation. `ClientSideApplyMigration=false` skips that step.
  *
  * A sync option that Argo CD does not know, such as one in the wrong letter case, has no effect. That is information.
  *

@@ -6,16 +6,17 @@ import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The manifest sets a field that can't be combined with another one, which is still in the live object. Nothing conflicts, but the API
- * server refuses the merged object.
+ * The manifest sets a field that can't be combined with another one, which is still in the live object. Nothing
+ * conflicts, but the API server refuses the merged object.
  *
- * This happens when a Deployment gets `type: Recreate` and the `rollingUpdate` that the server had filled in is left, or when a variable
- * gets `valueFrom` after somebody had set its `value` with `kubectl edit`. Writing null does not help, since that removes only what earlier
- * applies of this file set.
+ * This happens when a Deployment gets `type: Recreate` and the `rollingUpdate` that the server had filled in is left,
+ * or when a variable gets `valueFrom` after somebody had set its `value` with `kubectl edit`. Writing null does not
+ * help, since that removes only what earlier applies of this file set.
  *
- * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's command. Otherwise
- * `kubectl ownership resolve` gives the command that removes the other field, if that can go alone. If not, change
- * both fields in the live object once with `kubectl patch` or `kubectl edit`, or have the other field removed where it comes from.
+ * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's
+ * command. Otherwise `kubectl ownership resolve` gives the command that removes the other field, if that can go alone.
+ * If not, change both fields in the live object once with `kubectl patch` or `kubectl edit`, or have the other field
+ * removed where it comes from.
  */
 export const excludedField: Rule = {
   code: "excluded-field",
@@ -24,11 +25,21 @@ export const excludedField: Rule = {
     const { object, kind, applier } = snapshot;
     for (const { path, stays, keepers, mayBeRemoved } of findExclusiveFieldPairs(snapshot)) {
       if (!applier.decided || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
-      const reason = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${formatOwnerNames(snapshot, keepers)} set it`;
+      const reason =
+        keepers.length === 0
+          ? "nobody has set it, so no apply removes it"
+          : `${formatOwnerNames(snapshot, keepers)} set it`;
       const [sentField, liveField] = [path, stays].map((field) => formatShortFieldPath(field));
       if (mayBeRemoved) {
         const detail = `unless the last release had ${liveField}: ${reason}, and ${sentField} can't be combined with it`;
-        report({ path, verdict: "failsIf", severity: "warning", detail, advice: "Check with --read-release", managers: keepers });
+        report({
+          path,
+          verdict: "failsIf",
+          severity: "warning",
+          detail,
+          advice: "Check with --read-release",
+          managers: keepers,
+        });
         continue;
       }
       report({

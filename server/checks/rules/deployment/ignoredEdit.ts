@@ -5,7 +5,10 @@ import { compareAsDeployer } from "../../../../shared/ownership/consequences/com
 import { findIgnoredField, listIgnoredPaths } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
-import { findListIgnoredForManager, type ListIgnoredForManager } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
+import {
+  findListIgnoredForManager,
+  type ListIgnoredForManager,
+} from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import { listOverwrittenFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -13,15 +16,15 @@ import { describeNarrowerRule } from "../advice/ignoreRule.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * The file changes only fields that `ignoreDifferences` covers. Argo CD sees no difference, so the Application stays Synced and the edit is
- * not applied. It arrives later, with the next sync that some other change starts.
+ * The file changes only fields that `ignoreDifferences` covers. Argo CD sees no difference, so the Application stays
+ * Synced and the edit is not applied. It arrives later, with the next sync that some other change starts.
  *
- * An entry of `managedFieldsManagers` covers the whole of each atomic list that the manager has changed, such as the routes of a
- * VirtualService in which Argo Rollouts sets the weights. The message then names the manager. It is information if no earlier version of the
- * file shows whose change the difference is.
+ * An entry of `managedFieldsManagers` covers the whole of each atomic list that the manager has changed, such as the
+ * routes of a VirtualService in which Argo Rollouts sets the weights. The message then names the manager. It is
+ * information if no earlier version of the file shows whose change the difference is.
  *
- * What to do: sync by hand, or take the field out of `ignoreDifferences`. Replace a rule for a manager with `jqPathExpressions` for the
- * fields that it sets.
+ * What to do: sync by hand, or take the field out of `ignoreDifferences`. Replace a rule for a manager with
+ * `jqPathExpressions` for the fields that it sets.
  */
 export const ignoredEdit: Rule = {
   code: "ignored-edit",
@@ -77,7 +80,10 @@ function listUnseenFields(snapshot: Snapshot): readonly FieldPath[] {
   return ignoredPaths.filter((path) => findIgnoredField(snapshot, path)?.isApplied === true);
 }
 
-/** Tells an edit of the file from a change in the cluster: by the last-applied annotation, or else by who owns the field. */
+/**
+ * Tells an edit of the file from a change in the cluster: by the last-applied annotation, or else by who owns the
+ * field.
+ */
 function isEdited(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, kind, object, applier } = snapshot;
   if (live.state !== "live") return false;

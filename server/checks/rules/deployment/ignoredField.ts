@@ -1,30 +1,39 @@
 import { isList } from "../../../../shared/fieldpath/value.ts";
 import { findIgnoredField, findListsWithLostEdits } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { type DiscardedEdit, listDiscardedEdits } from "../../../../shared/ownership/prediction/fields/discardedEdits.ts";
+import {
+  type DiscardedEdit,
+  listDiscardedEdits,
+} from "../../../../shared/ownership/prediction/fields/discardedEdits.ts";
 import { findListIgnoredForManager } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import {
   failsOnMissingIgnoredFields,
   findMissingIgnoredFields,
 } from "../../../../shared/ownership/prediction/fields/missingIgnoredFields.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
 import { describeNarrowerRule } from "../advice/ignoreRule.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
  * An ignore rule stops your edit of this field, or makes the apply fail.
  *
- * With `ignore` in a Flux Kustomization, or `ignoreDifferences` and `RespectIgnoreDifferences=true` in Argo CD, the deployer sends the live
- * value, so your edit never arrives. A rule for a field manager covers the whole of each atomic list that the manager has changed. For a
- * field inside a list without a merge key, as any list of a custom resource is, Argo CD sends the whole live list. This is a warning, or
- * information if nothing shows that the difference is your edit. A single value that another manager owns is reported only if it is.
+ * With `ignore` in a Flux Kustomization, or `ignoreDifferences` and `RespectIgnoreDifferences=true` in Argo CD, the
+ * deployer sends the live value, so your edit never arrives. A rule for a field manager covers the whole of each atomic
+ * list that the manager has changed. For a field inside a list without a merge key, as any list of a custom resource
+ * is, Argo CD sends the whole live list. This is a warning, or information if nothing shows that the difference is your
+ * edit. A single value that another manager owns is reported only if it is.
  *
- * Flux fails if the file lacks an ignored field: `replicas` before the autoscaler has written it, or a part of an atomic map, such as one
- * key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then this is a warning.
+ * Flux fails if the file lacks an ignored field: `replicas` before the autoscaler has written it, or a part of an
+ * atomic map, such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies
+ * nothing: then this is a warning.
  *
- * What to do: make your edit in the cluster too, or remove the rule. Replace a rule for a manager with one for the fields that it sets.
- * Write a missing field into the file, or have Flux ignore the map as a whole.
+ * What to do: make your edit in the cluster too, or remove the rule. Replace a rule for a manager with one for the
+ * fields that it sets. Write a missing field into the file, or have Flux ignore the map as a whole.
  */
 export const ignoredField: Rule = {
   code: "ignored-field",
@@ -55,7 +64,8 @@ export const ignoredField: Rule = {
         advice: "Sync once without the ignore rule, which also resets the ignored field",
       });
     }
-    for (const edit of listDiscardedEdits(snapshot).slice(0, maxFindings)) report(describeDiscardedEdit(snapshot, edit));
+    for (const edit of listDiscardedEdits(snapshot).slice(0, maxFindings))
+      report(describeDiscardedEdit(snapshot, edit));
   },
 };
 
@@ -65,7 +75,8 @@ function describeDiscardedEdit(snapshot: Snapshot, edit: DiscardedEdit): RuleFin
   const { path, live, managers, isProven } = edit;
   const values = snapshot.object.hasMaskedValues ? "" : ` (${describeValueChange(snapshot, edit)})`;
   const ownerNames = managers.length === 0 ? undefined : formatOwnerNames(snapshot, managers);
-  const scope = ownerNames !== undefined && isList(live) ? `. That rule covers the whole list, which ${ownerNames} changed` : "";
+  const scope =
+    ownerNames !== undefined && isList(live) ? `. That rule covers the whole list, which ${ownerNames} changed` : "";
   const list = findListIgnoredForManager(snapshot, path);
   const removalAdvice = `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${ownerNames} set`}`;
   return {

@@ -2,9 +2,9 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The values of a Helm release do not match the chart's `values.schema.json`, so Helm stops before it applies anything. Usually a key is
- * misspelled, or a new version of the chart renamed it. The finding appears at the value, and the first object of the release counts as
- * failing.
+ * The values of a Helm release do not match the chart's `values.schema.json`, so Helm stops before it applies anything.
+ * Usually a key is misspelled, or a new version of the chart renamed it. The finding appears at the value, and the
+ * first object of the release counts as failing.
  *
  * What to do: correct or remove the value.
  */

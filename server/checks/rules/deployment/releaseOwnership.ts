@@ -2,7 +2,10 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { findHelmOwnershipMismatches, type HelmReleaseMetadataEntry } from "../../../../shared/ownership/owners/releaseOwnership.ts";
+import {
+  findHelmOwnershipMismatches,
+  type HelmReleaseMetadataEntry,
+} from "../../../../shared/ownership/owners/releaseOwnership.ts";
 import {
   composeKubectlCommand,
   formatResourceArgument,
@@ -12,20 +15,23 @@ import {
 import type { Rule } from "../rule.ts";
 
 /**
- * The chart adds an object that exists already and does not belong to this release. Helm stops with "invalid ownership metadata" before it
- * applies anything. An object belongs to a release if it has the label `app.kubernetes.io/managed-by: Helm` and the annotations
- * `meta.helm.sh/release-name` and `meta.helm.sh/release-namespace`. Flux skips this check unless `disableTakeOwnership` is set.
+ * The chart adds an object that exists already and does not belong to this release. Helm stops with "invalid ownership
+ * metadata" before it applies anything. An object belongs to a release if it has the label
+ * `app.kubernetes.io/managed-by: Helm` and the annotations `meta.helm.sh/release-name` and
+ * `meta.helm.sh/release-namespace`. Flux skips this check unless `disableTakeOwnership` is set.
  *
- * Helm checks only objects that are new to the release. An object that has lost this metadata, for example to an operator that replaced
- * it, is upgraded as usual. If that seems to have happened and the last release was not read, the object counts as not checked.
+ * Helm checks only objects that are new to the release. An object that has lost this metadata, for example to an
+ * operator that replaced it, is upgraded as usual. If that seems to have happened and the last release was not read,
+ * the object counts as not checked.
  *
  * A hook never gets the metadata, so this error also follows when a chart turns a hook into an ordinary object.
  *
- * What to do: adopt the object with the finding's command, or pass `--take-ownership` to Helm (3.17 or newer) and to the check. If
- * another release has the object, rename it in one of them. To move it instead, annotate it with `helm.sh/resource-policy: keep` and remove
- * it from the other release first, which would delete it otherwise.
+ * What to do: adopt the object with the finding's command, or pass `--take-ownership` to Helm (3.17 or newer) and to
+ * the check. If another release has the object, rename it in one of them. To move it instead, annotate it with
+ * `helm.sh/resource-policy: keep` and remove it from the other release first, which would delete it otherwise.
  *
- * If you pipe `helm template` into kubectl, there is no release: pass `--apply-with client-side` or `--field-manager kubectl`.
+ * If you pipe `helm template` into kubectl, there is no release: pass `--apply-with client-side` or
+ * `--field-manager kubectl`.
  */
 export const releaseOwnership: Rule = {
   code: "release-ownership",
@@ -34,7 +40,9 @@ export const releaseOwnership: Rule = {
     const { live, policy, object } = snapshot;
     const errors = findHelmOwnershipMismatches(snapshot);
     if (errors.length === 0 || !("live" in live)) return;
-    const otherRelease = errors.some(({ section }) => section === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
+    const otherRelease = errors.some(({ section }) => section === "annotations")
+      ? readReleaseAnnotations(live.live.object)
+      : undefined;
     const wasHook = readHookEvents(live.live.object) !== undefined && readHookEvents(object.value) === undefined;
     const ownershipText =
       otherRelease === undefined
@@ -45,7 +53,10 @@ export const releaseOwnership: Rule = {
       ...errors,
       ...(wasHook ? [{ section: "annotations", key: hookAnnotation, value: null } as const] : []),
     ];
-    const line = buildReleaseAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, edits);
+    const line = buildReleaseAdoptionCommand(
+      { ...live, namespace: stringAt(live.live.object, "metadata", "namespace") },
+      edits,
+    );
     const adoptionAdvice = `${policy?.advice?.takeOwnership}, or adopt it by setting Helm's label and annotations`;
     const finding = {
       path: fieldPath("kind"),
@@ -58,20 +69,32 @@ export const releaseOwnership: Rule = {
     );
     const command = toAdvisedCommand(live.source, "adopt it into this release", line, { kind: "mergePatch", patch });
     const moveAdvice = `Rename it. To move it here instead, first upgrade release ${otherRelease?.name} with "helm.sh/resource-policy: keep" on the object, then without the object, or that release will delete it`;
-    report({ ...finding, command, advice: otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}` });
+    report({
+      ...finding,
+      command,
+      advice: otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}`,
+    });
   },
 };
 
 /** A null value removes the key. */
 type MetadataEdit = Omit<HelmReleaseMetadataEntry, "value"> & { readonly value: string | null };
 
-/** Builds the kubectl commands that add the release's labels and annotations; undefined if a name is unsafe on a command line. */
-function buildReleaseAdoptionCommand(target: KubectlObjectTarget, entries: readonly MetadataEdit[]): string | undefined {
+/**
+ * Builds the kubectl commands that add the release's labels and annotations; undefined if a name is unsafe on a command
+ * line.
+ */
+function buildReleaseAdoptionCommand(
+  target: KubectlObjectTarget,
+  entries: readonly MetadataEdit[],
+): string | undefined {
   const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
     const pairs = entries
       .filter((entry) => entry.section === map)
       .map(({ key, value }) => (value === null ? `${key}-` : `${key}=${value}`));
-    return pairs.length === 0 ? [] : [composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])];
+    return pairs.length === 0
+      ? []
+      : [composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])];
   });
   return commands.includes(undefined) ? undefined : commands.join(" && ");
 }

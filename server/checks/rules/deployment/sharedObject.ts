@@ -1,21 +1,27 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { type CompetingUnit, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  type CompetingUnit,
+  getUpToDateLiveObject,
+  type Snapshot,
+} from "../../../../shared/ownership/model/snapshot.ts";
 import { findHelmOwnershipMismatches } from "../../../../shared/ownership/owners/releaseOwnership.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * Another Application, Kustomization or release applies this object too. Units of one tool share a field manager, so no conflict stops them:
- * each apply undoes the other's, and removing the object from one of them may delete it.
+ * Another Application, Kustomization or release applies this object too. Units of one tool share a field manager, so no
+ * conflict stops them: each apply undoes the other's, and removing the object from one of them may delete it.
  *
- * The other unit is known from the live object's tracking labels and annotations, or because it is checked in the same run. A Helm release
- * that has lost an object to another one still lists it. The release that adopted it sees that only if the Secrets of both
- * releases are among the saved live objects, so check both.
+ * The other unit is known from the live object's tracking labels and annotations, or because it is checked in the same
+ * run. A Helm release that has lost an object to another one still lists it. The release that adopted it sees that only
+ * if the Secrets of both releases are among the saved live objects, so check both.
  *
- * One release can have two deployers too. A check with `--helm` names a Flux HelmRelease that upgrades the same release, unless that is
- * suspended. A check of the HelmRelease names an object that the helm command has written since.
+ * One release can have two deployers too. A check with `--helm` names a Flux HelmRelease that upgrades the same
+ * release, unless that is suspended. A check of the HelmRelease names an object that the helm command has written
+ * since.
  *
- * What to do: protect the object from pruning in both, apply both, and only then take it out of one. With Helm, the annotation must be in the
- * chart: an uninstall ignores one on the live object. If the other unit serves another environment, you are comparing with the wrong cluster.
+ * What to do: protect the object from pruning in both, apply both, and only then take it out of one. With Helm, the
+ * annotation must be in the chart: an uninstall ignores one on the live object. If the other unit serves another
+ * environment, you are comparing with the wrong cluster.
  */
 export const sharedObject: Rule = {
   code: "shared-object",
@@ -28,7 +34,8 @@ export const sharedObject: Rule = {
       return report({
         ...note,
         detail: `${upgradingHelmRelease} also upgrades this release, and Flux will undo an upgrade with the helm command`,
-        advice: "Make the change in the HelmRelease, or suspend it first. Don't delete it while it is active: that uninstalls the release",
+        advice:
+          "Make the change in the HelmRelease, or suspend it first. Don't delete it while it is active: that uninstalls the release",
       });
     const sharedWith = snapshot.sharedWith ?? findListingRelease(snapshot);
     if (sharedWith === undefined || findHelmOwnershipMismatches(snapshot).length > 0) return;
@@ -50,10 +57,15 @@ export const sharedObject: Rule = {
 };
 
 function findListingRelease({ otherListingRelease: name }: Snapshot): CompetingUnit | undefined {
-  return name === undefined ? undefined : { name: `release ${name}`, keepAnnotation: "helm.sh/resource-policy: keep", release: "other" };
+  return name === undefined
+    ? undefined
+    : { name: `release ${name}`, keepAnnotation: "helm.sh/resource-policy: keep", release: "other" };
 }
 
-export function describeDoublyAppliedObject(kind: string, otherUnit: string): Pick<RuleFinding, "path" | "verdict" | "detail" | "advice"> {
+export function describeDoublyAppliedObject(
+  kind: string,
+  otherUnit: string,
+): Pick<RuleFinding, "path" | "verdict" | "detail" | "advice"> {
   return {
     path: fieldPath("kind"),
     verdict: "note",

@@ -13,28 +13,36 @@ import { adviseFieldRemoval, type FindingStatement } from "../../../../shared/ow
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { describeHelmOrArgoHook } from "../../../../shared/ownership/owners/deployers.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The apply succeeds, but the deployer still sees a difference afterwards. An Argo CD Application stays OutOfSync, and with `selfHeal` it
- * syncs again and again. Flux keeps finding drift.
+ * The apply succeeds, but the deployer still sees a difference afterwards. An Argo CD Application stays OutOfSync, and
+ * with `selfHeal` it syncs again and again. Flux keeps finding drift.
  *
- * The usual causes are a default that the server adds inside a list, such as `apiVersion` and `kind` in `volumeClaimTemplates` under
- * `ServerSideApply=true`; a value that the server does not store, such as `preserveUnknownFields: false`; an empty value that Argo CD removes from a child Application, such as `directory.recurse: false`; and an empty value that the
- * server fills in, such as `clusterIP: ""`.
+ * The usual causes are a default that the server adds inside a list, such as `apiVersion` and `kind` in
+ * `volumeClaimTemplates` under `ServerSideApply=true`; a value that the server does not store, such as
+ * `preserveUnknownFields: false`; an empty value that Argo CD removes from a child Application, such as
+ * `directory.recurse: false`; and an empty value that the server fills in, such as `clusterIP: ""`.
  *
- * An admission webhook that changed a value at the last sync will probably change its next value too, so that is a warning as well.
+ * An admission webhook that changed a value at the last sync will probably change its next value too, so that is a
+ * warning as well.
  *
- * If the field has another warning, such as `takes-over` for a field that a controller keeps rewriting, that warning says so instead.
- * A value that only may differ again, such as a random one, is information. Nothing is reported for a difference that already exists while the live Application calls the object Synced.
+ * If the field has another warning, such as `takes-over` for a field that a controller keeps rewriting, that warning
+ * says so instead. A value that only may differ again, such as a random one, is information. Nothing is reported for a
+ * difference that already exists while the live Application calls the object Synced.
  *
- * What to do: write the default, or remove the value. If you cannot edit the manifest, turn on server-side diff with the annotation
- * `argocd.argoproj.io/compare-options: ServerSideDiff=true` on the Application, or ignore the field there. For a packed or fetched chart, `fix`
- * writes that annotation, unless an ApplicationSet generates the Application.
+ * What to do: write the default, or remove the value. If you cannot edit the manifest, turn on server-side diff with
+ * the annotation `argocd.argoproj.io/compare-options: ServerSideDiff=true` on the Application, or ignore the field
+ * there. For a packed or fetched chart, `fix` writes that annotation, unless an ApplicationSet generates the
+ * Application.
  */
 export const staysOutOfSync: Rule = {
   code: "stays-out-of-sync",
@@ -56,12 +64,19 @@ export const staysOutOfSync: Rule = {
     }
     // Most of these risks already have another rule's warning on the same field, which takes precedence over the
     // finding below.
-    const isCompared = snapshot.policy?.comparison?.decidesApply && describeHelmOrArgoHook(snapshot.object.value) === undefined;
-    const risk = isCompared && ["live", "absent"].includes(snapshot.live.state) ? findSettlingRisk(snapshot) : undefined;
+    const isCompared =
+      snapshot.policy?.comparison?.decidesApply && describeHelmOrArgoHook(snapshot.object.value) === undefined;
+    const risk =
+      isCompared && ["live", "absent"].includes(snapshot.live.state) ? findSettlingRisk(snapshot) : undefined;
     if (risk === undefined) return;
     if (risk.isByAdmission) {
       const detail = `${consequence.replace(" will ", " may ")}: ${risk.reason}`;
-      return report({ path: risk.path, verdict: "unsettled", detail, advice: `Ignore the field${adviseOnAdmission(snapshot)}` });
+      return report({
+        path: risk.path,
+        verdict: "unsettled",
+        detail,
+        advice: `Ignore the field${adviseOnAdmission(snapshot)}`,
+      });
     }
     const detail = `${snapshot.object.kind} ${snapshot.object.name} may become OutOfSync again: ${risk.reason}`;
     report({ path: risk.path, severity: "information", verdict: "unsettled", detail, isAboutUnknownInput: true });
@@ -106,10 +121,14 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
     case "kept":
       return {
         detail: `the apply leaves ${name} as it is in the cluster${describeValues(snapshot, field)}`,
-        advice: isSecretData(snapshot, path) ? "Correct it in the cluster" : "Write the live value, or correct it in the cluster",
+        advice: isSecretData(snapshot, path)
+          ? "Correct it in the cluster"
+          : "Write the live value, or correct it in the cluster",
       };
     case "rewritten":
-      return { detail: `${formatOwnerNames(snapshot, managers)} keeps writing ${name}${describeValues(snapshot, field)}` };
+      return {
+        detail: `${formatOwnerNames(snapshot, managers)} keeps writing ${name}${describeValues(snapshot, field)}`,
+      };
   }
 }
 
@@ -144,7 +163,8 @@ function formatLastKey(path: FieldPath): string {
 function describeValues({ object }: Snapshot, { path, differences: [difference] }: UnsettledField): string {
   const { live, expected } = difference ?? {};
   if (difference === undefined || !equalPaths(difference.path, path) || object.hasMaskedValues) return "";
-  if (live === undefined || expected === undefined || typeof live === "object" || typeof expected === "object") return "";
+  if (live === undefined || expected === undefined || typeof live === "object" || typeof expected === "object")
+    return "";
   const [liveText, fileText] = shortenDifferingValues(live, expected, 40);
   return ` (live ${liveText}, file ${fileText})`;
 }

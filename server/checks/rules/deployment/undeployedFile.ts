@@ -5,13 +5,14 @@ import { isDefaultApplier } from "../../../../shared/ownership/owners/appliers/i
 import type { Rule } from "../rule.ts";
 
 /**
- * No Application or Kustomization reads this file, so a commit does not deploy it, and the plan does not count it as a change. It lies in a
- * subfolder that the source above it leaves out, or in a folder beside those that are sources.
+ * No Application or Kustomization reads this file, so a commit does not deploy it, and the plan does not count it as a
+ * change. It lies in a subfolder that the source above it leaves out, or in a folder beside those that are sources.
  *
- * Nothing is said if the object or its neighbours are in the cluster, if `.field-ownership.yaml` or a flag names a field manager, or of
- * folders with names like `bootstrap`, `manual` and `examples`.
+ * Nothing is said if the object or its neighbours are in the cluster, if `.field-ownership.yaml` or a flag names a
+ * field manager, or of folders with names like `bootstrap`, `manual` and `examples`.
  *
- * What to do: add the folder to a source. If you apply the file with kubectl, give it a `manager` in `.field-ownership.yaml`.
+ * What to do: add the folder to a source. If you apply the file with kubectl, give it a `manager` in
+ * `.field-ownership.yaml`.
  */
 export const undeployedFile: Rule = {
   code: "undeployed-file",
@@ -20,7 +21,13 @@ export const undeployedFile: Rule = {
     const { reason, advice, isInSource } = findUndeployedReason(snapshot) ?? {};
     if (reason === undefined) return;
     const detail = `Nothing deploys this file: ${reason}`;
-    report({ path: fieldPath("kind"), verdict: "note", detail, advice, ...(!isInSource && { severity: "information" }) });
+    report({
+      path: fieldPath("kind"),
+      verdict: "note",
+      detail,
+      advice,
+      ...(!isInSource && { severity: "information" }),
+    });
   },
 };
 

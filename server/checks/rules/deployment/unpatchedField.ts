@@ -5,8 +5,9 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { Rule } from "../rule.ts";
 
 /**
- * This field of a custom resource was changed in the cluster, and the upgrade does not put the chart's value back. Helm 3 compares a custom
- * resource only with its last release, never with the live object. So does Helm 4 for a release that is applied client-side.
+ * This field of a custom resource was changed in the cluster, and the upgrade does not put the chart's value back. Helm
+ * 3 compares a custom resource only with its last release, never with the live object. So does Helm 4 for a release
+ * that is applied client-side.
  *
  * Until the last release is read, only Git can show that the chart's value is new, and this is information.
  *

@@ -3,11 +3,13 @@ import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * A Flux Kustomization substitutes variables, and this one has neither a value nor a default. Since kustomize-controller 1.9 that fails
- * the whole Kustomization. Older versions, and those with `StrictPostBuildSubstitutions=false`, insert an empty string.
+ * A Flux Kustomization substitutes variables, and this one has neither a value nor a default. Since
+ * kustomize-controller 1.9 that fails the whole Kustomization. Older versions, and those with
+ * `StrictPostBuildSubstitutions=false`, insert an empty string.
  * The files do not show which one runs, so this is a warning, and the rest of the prediction assumes the empty string.
  *
- * What to do: correct the name, set it in `postBuild`, or give it a default. Write `$${NAME}` where the text is meant for a shell.
+ * What to do: correct the name, set it in `postBuild`, or give it a default. Write `$${NAME}` where the text is meant
+ * for a shell.
  */
 export const unsetVariable: Rule = {
   code: "unset-variable",

@@ -17,30 +17,33 @@ import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * This change to a CustomResourceDefinition affects the `managedFields` of existing objects: a list or map gets a different merge strategy,
- * or a version is removed or no longer served.
+ * This change to a CustomResourceDefinition affects the `managedFields` of existing objects: a list or map gets a
+ * different merge strategy, or a version is removed or no longer served.
  *
- * When a list becomes atomic, every manager that owned an item owns the whole list: their next applies conflict, and a forced one deletes
- * the others' items. When a list stops being atomic, only the items in the next apply stay owned. The rest are never removed, and until
- * that apply other managers can take items without a conflict. With new merge keys, existing entries match no item. If a `managedFields`
- * entry refers to a removed version, every server-side apply of that object fails.
+ * When a list becomes atomic, every manager that owned an item owns the whole list: their next applies conflict, and a
+ * forced one deletes the others' items. When a list stops being atomic, only the items in the next apply stay owned.
+ * The rest are never removed, and until that apply other managers can take items without a conflict. With new merge
+ * keys, existing entries match no item. If a `managedFields` entry refers to a removed version, every server-side apply
+ * of that object fails.
  *
  * Removing a version that `status.storedVersions` still lists is an error: the API server rejects the definition.
  *
- * What to do: keep the CRD as it is, or change it before any of its objects are applied. Keep an old version with `served: false` until no
- * `managedFields` entry refers to it.
+ * What to do: keep the CRD as it is, or change it before any of its objects are applied. Keep an old version with
+ * `served: false` until no `managedFields` entry refers to it.
  */
 export const crdOwnershipChange: Rule = {
   code: "crd-ownership-change",
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
-    if (!isCrd(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
+    if (!isCrd(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask))
+      return;
     const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
     const manifestVersions = listCrdVersions(object.value);
     const liveVersions = listCrdVersions(live.live.object);
-    if (manifestVersions.some(({ path }) => hasPlaceholderAtOrBelow(object, [...path, field("name")], kind.type))) return;
+    if (manifestVersions.some(({ path }) => hasPlaceholderAtOrBelow(object, [...path, field("name")], kind.type)))
+      return;
     const manifestVersionNames = new Set(manifestVersions.map(({ name }) => name));
     const removedVersions = liveVersions.filter(({ name }) => !manifestVersionNames.has(name));
     if (manifestVersions.length > 0 && removedVersions.length > 0)
@@ -94,7 +97,11 @@ function summarizeMergeChanges(version: CrdVersion, changes: readonly MergeStrat
   };
 }
 
-function describeRemovedVersions(snapshot: Snapshot, group: string, removedVersions: readonly CrdVersion[]): Omit<RuleFinding, "path"> {
+function describeRemovedVersions(
+  snapshot: Snapshot,
+  group: string,
+  removedVersions: readonly CrdVersion[],
+): Omit<RuleFinding, "path"> {
   const removedStoredVersions = findRemovedStoredVersions(snapshot);
   if (removedStoredVersions.length > 0) {
     const detail = `${formatList(removedStoredVersions)} can't be removed while status.storedVersions lists ${pluralize(removedStoredVersions.length, "it", "them")}`;
@@ -109,12 +116,14 @@ function describeRemovedVersions(snapshot: Snapshot, group: string, removedVersi
 }
 
 /**
- * Advises how to migrate stored objects off the removed versions. Rewriting an object stores it at the current storage version, so that
- * version must not be among them.
+ * Advises how to migrate stored objects off the removed versions. Rewriting an object stores it at the current storage
+ * version, so that version must not be among them.
  */
 function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonly string[]): Advice {
   const versions = listAt(getUpToDateLiveObject(snapshot.live), "spec", "versions");
-  const [storageVersion] = versions.flatMap((version) => (valueAt(version, "storage") === true ? stringAt(version, "name") : []));
+  const [storageVersion] = versions.flatMap((version) =>
+    valueAt(version, "storage") === true ? stringAt(version, "name") : [],
+  );
   if (storageVersion === undefined || removedVersionNames.includes(storageVersion))
     return {
       advice: `Keep ${formatList(removedVersionNames)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`,
@@ -131,7 +140,8 @@ function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonl
   ]);
   return {
     advice: "First rewrite the stored objects, then update status.storedVersions",
-    command: rewriteCommand && updateStatusCommand && { ...rewriteCommand, line: `${rewriteCommand.line} && ${updateStatusCommand.line}` },
+    command: rewriteCommand &&
+      updateStatusCommand && { ...rewriteCommand, line: `${rewriteCommand.line} && ${updateStatusCommand.line}` },
   };
 }
 

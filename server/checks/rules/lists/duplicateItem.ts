@@ -13,24 +13,30 @@ import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/t
 import type { Rule } from "../rule.ts";
 
 /**
- * A list has two items with the same merge keys, or a set has the same value twice. Server-side apply cannot tell them apart and refuses
- * the whole object.
+ * A list has two items with the same merge keys, or a set has the same value twice. Server-side apply cannot tell them
+ * apart and refuses the whole object.
  *
- * A key that an item leaves out counts with its default, so port 80 and port 80 with protocol TCP are the same. Client-side `kubectl apply`
- * and Helm 3 accept such a list when they create the object, so this often shows first when a chart moves to server-side apply. Later they fail
- * on some changes of the list ("doesn't match $setElementOrder list"), and on others they change the wrong one. The second item is marked.
+ * A key that an item leaves out counts with its default, so port 80 and port 80 with protocol TCP are the same.
+ * Client-side `kubectl apply` and Helm 3 accept such a list when they create the object, so this often shows first when
+ * a chart moves to server-side apply. Later they fail on some changes of the list ("doesn't match $setElementOrder
+ * list"), and on others they change the wrong one. The second item is marked.
  *
- * What to do: remove one of them. For duplicate environment variables, remove the first, since containers see the last one.
+ * What to do: remove one of them. For duplicate environment variables, remove the first, since containers see the last
+ * one.
  */
 export const duplicateItem: Rule = {
   code: "duplicate-item",
   severity: "error",
   check(snapshot, { serverMessage, result }, report) {
-    const isApplyRejected = isServerSideOrUnknownApplier(snapshot) || serverMessage?.includes("$setElementOrder") === true;
+    const isApplyRejected =
+      isServerSideOrUnknownApplier(snapshot) || serverMessage?.includes("$setElementOrder") === true;
     for (const validationError of findValidationErrors(snapshot)) {
       if (validationError.kind !== "duplicate" || validationError.item === undefined) continue;
       const path = getValidationErrorPath(validationError);
-      const patchDamage = isApplyRejected || result === undefined ? undefined : describeDuplicateItemDamage(snapshot, path, result.object);
+      const patchDamage =
+        isApplyRejected || result === undefined
+          ? undefined
+          : describeDuplicateItemDamage(snapshot, path, result.object);
       if (!isApplyRejected && patchDamage === undefined) continue;
       const listPathElement = path.at(-2);
       const isEnvVar = listPathElement?.kind === "field" && listPathElement.name === "env";
@@ -39,7 +45,11 @@ export const duplicateItem: Rule = {
         ordinal: validationError.item.earlierDuplicateCount,
         verdict: patchDamage === undefined ? getServerSideFailureVerdict(snapshot) : "changes",
         advice: isEnvVar ? "Containers see the last one: remove the first" : "Remove one of them",
-        ...qualifyBySchema(snapshot, "duplicate", `${patchDamage ? `${patchDamage}: ` : ""}${formatShortFieldPath(path)} is there twice`),
+        ...qualifyBySchema(
+          snapshot,
+          "duplicate",
+          `${patchDamage ? `${patchDamage}: ` : ""}${formatShortFieldPath(path)} is there twice`,
+        ),
         ...(!isApplyRejected && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],
       });
@@ -48,15 +58,22 @@ export const duplicateItem: Rule = {
 };
 
 /** Describes how a patch damages items with a duplicate key; undefined if the result matches the file. */
-function describeDuplicateItemDamage({ object, kind }: Snapshot, path: FieldPath, patchedObject: Value): string | undefined {
+function describeDuplicateItemDamage(
+  { object, kind }: Snapshot,
+  path: FieldPath,
+  patchedObject: Value,
+): string | undefined {
   const listPath = path.slice(0, -1);
   const listType = typeAtPath(kind.type, listPath);
   const [manifestItems = [], patchedItems = []] = [object.value, patchedObject].map((value) =>
-    listValueChildren(valueAtPath(value, listPath, kind.type), listType).filter(({ element }) => equalPaths([...listPath, element], path)),
+    listValueChildren(valueAtPath(value, listPath, kind.type), listType).filter(({ element }) =>
+      equalPaths([...listPath, element], path),
+    ),
   );
   if (patchedItems.length < manifestItems.length) return "lose one of two equal items";
   const areItemsMixedUp = manifestItems.some(
-    ({ value, type: itemType }, index) => itemType && findFirstDifference(path, value, patchedItems[index]?.value ?? null, itemType),
+    ({ value, type: itemType }, index) =>
+      itemType && findFirstDifference(path, value, patchedItems[index]?.value ?? null, itemType),
   );
   return areItemsMixedUp ? "mix up two equal items" : undefined;
 }

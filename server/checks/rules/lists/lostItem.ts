@@ -5,19 +5,25 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";
 import { getClientSideToolName } from "../../../../shared/ownership/prediction/clientSideApply.ts";
-import { findValidationErrors, getValidationErrorPath } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import {
+  findValidationErrors,
+  getValidationErrorPath,
+} from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The file has this list item, and after the apply the cluster does not. A client-side apply tells the items of many lists apart by fewer fields
- * than the API server does: the ports of a Service by their number alone. So a UDP port replaces the TCP port of the same number.
+ * The file has this list item, and after the apply the cluster does not. A client-side apply tells the items of many
+ * lists apart by fewer fields than the API server does: the ports of a Service by their number alone. So a UDP port
+ * replaces the TCP port of the same number.
  *
- * Only plain `kubectl apply`, Argo CD without server-side apply and Helm 3 do this, and only when they change the list. Creating the object works.
+ * Only plain `kubectl apply`, Argo CD without server-side apply and Helm 3 do this, and only when they change the list.
+ * Creating the object works.
  *
- * What to do: apply it with `--server-side`. If the old client-side entry conflicts with that, the finding says to force it once.
+ * What to do: apply it with `--server-side`. If the old client-side entry conflicts with that, the finding says to
+ * force it once.
  */
 export const lostItem: Rule = {
   code: "lost-item",
@@ -37,7 +43,9 @@ export const lostItem: Rule = {
       // If the whole list is lost, report its items.
       const itemPath = path.slice(
         0,
-        path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key" ? existingDepth + 2 : existingDepth + 1,
+        path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key"
+          ? existingDepth + 2
+          : existingDepth + 1,
       );
       if (
         itemPath.at(-1)?.kind !== "key" ||
@@ -61,7 +69,10 @@ export const lostItem: Rule = {
  */
 function describeLiveDuplicate({ live, kind }: Snapshot, itemPath: FieldPath): string {
   const listPath = itemPath.slice(0, -1);
-  const items = listValueChildren(valueAtPath(getUpToDateLiveObject(live), listPath, kind.type), typeAtPath(kind.type, listPath));
+  const items = listValueChildren(
+    valueAtPath(getUpToDateLiveObject(live), listPath, kind.type),
+    typeAtPath(kind.type, listPath),
+  );
   const count = items.filter(({ element }) => equalPaths([...listPath, element], itemPath)).length;
   return count > 1 ? `the live object lists it ${count === 2 ? "twice" : `${count} times`}, and ` : "";
 }

@@ -7,11 +7,12 @@ import type { Rule } from "../rule.ts";
 import { explainInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";
 
 /**
- * The merge key of a list item was changed. For the API server that is a different item: the apply removes the old one and adds a new one.
+ * The merge key of a list item was changed. For the API server that is a different item: the apply removes the old one
+ * and adds a new one.
  *
- * If another manager owns the old item too, it stays, and the list then has both. That is a warning, or an error where the server refuses
- * the result, as with two ports of the same name. If only this file set the old item, the new one takes its place. That is a hint, or a
- * warning if other managers' fields disappear with the old item.
+ * If another manager owns the old item too, it stays, and the list then has both. That is a warning, or an error where
+ * the server refuses the result, as with two ports of the same name. If only this file set the old item, the new one
+ * takes its place. That is a hint, or a warning if other managers' fields disappear with the old item.
  *
  * What to do: keep the old key, or remove the old item from the other manager's files first.
  */
@@ -33,11 +34,26 @@ export const movedItem: Rule = {
       const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : copyAdvice;
       const errors = findInvalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
       const errorFromKeyChange = errors.find((error) => !isValueInvalidInIsolation(error));
-      // If the only errors are values that are invalid by themselves, the invalid-field rule reports them at their own lines.
+      // If the only errors are values that are invalid by themselves, the invalid-field rule reports them at their own
+      // lines.
       if (errorFromKeyChange === undefined && errors.length > 0) continue;
       if (errorFromKeyChange === undefined)
-        report({ path: to, managers, verdict: "changes", detail: consequence, advice, severity: managers.length > 0 ? "warning" : "hint" });
-      else report({ path: to, managers, verdict: "fails", ...explainInvalidField(snapshot, errorFromKeyChange), severity: "error" });
+        report({
+          path: to,
+          managers,
+          verdict: "changes",
+          detail: consequence,
+          advice,
+          severity: managers.length > 0 ? "warning" : "hint",
+        });
+      else
+        report({
+          path: to,
+          managers,
+          verdict: "fails",
+          ...explainInvalidField(snapshot, errorFromKeyChange),
+          severity: "error",
+        });
     }
   },
 };

@@ -5,8 +5,8 @@ import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * This list item leaves out one of its merge keys, so the apply adds another item instead of changing the one that is meant. The missing
- * key has no default, and an item with the same other keys exists.
+ * This list item leaves out one of its merge keys, so the apply adds another item instead of changing the one that is
+ * meant. The missing key has no default, and an item with the same other keys exists.
  *
  * What to do: write all keys.
  */

@@ -11,8 +11,8 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The live object has the same list items in another order, and another manager applies this list too. The order is that of the last apply,
- * so each apply undoes the other's. In a pod template, each of these applies restarts the pods.
+ * The live object has the same list items in another order, and another manager applies this list too. The order is
+ * that of the last apply, so each apply undoes the other's. In a pod template, each of these applies restarts the pods.
  *
  * What to do: write the items in the order of the live object.
  */
@@ -21,15 +21,33 @@ export const reordersList: Rule = {
   severity: "information",
   check(snapshot, { result, verdict }, report) {
     const { applier, live, kind, object } = snapshot;
-    if (!applier.decided || live.state !== "live" || result === undefined || verdict !== "changes" || kind.schemaSource === "deduced")
+    if (
+      !applier.decided ||
+      live.state !== "live" ||
+      result === undefined ||
+      verdict !== "changes" ||
+      kind.schemaSource === "deduced"
+    )
       return;
     const lists = live.live.managedFields
-      .filter((entry) => entry.operation === "Apply" && !isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion)
+      .filter(
+        (entry) =>
+          entry.operation === "Apply" &&
+          !isApplyEntryOf(applier.manager, entry) &&
+          entry.apiVersion === object.apiVersion,
+      )
       .flatMap((entry) => [...findListsWithSeveralItems(entry.fields)].map((path) => ({ path, entry })));
     for (const group of groupBy(lists, ({ path }) => printPath(path)).values()) {
       const [{ path }] = group;
-      const [written, before, after] = [object.value, live.live.object, result.object].map((value) => valueAtPath(value, path, kind.type));
-      if (!isList(written) || written.length < 2 || hasPlaceholderAtOrBelow(object, path, kind.type) || !isReordered(before, after))
+      const [written, before, after] = [object.value, live.live.object, result.object].map((value) =>
+        valueAtPath(value, path, kind.type),
+      );
+      if (
+        !isList(written) ||
+        written.length < 2 ||
+        hasPlaceholderAtOrBelow(object, path, kind.type) ||
+        !isReordered(before, after)
+      )
         continue;
       const otherManagers = group.map(({ entry }) => entry);
       const triggersRollout = isInPodTemplate(path);
@@ -53,7 +71,8 @@ function isInPodTemplate(path: FieldPath): boolean {
 /** Finds the lists that have at least two items in the field set. */
 function* findListsWithSeveralItems(fieldSet: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
   if (fieldSet.members.filter(({ kind }) => kind === "key" || kind === "value").length > 1) yield path;
-  for (const { element, set: childSet } of fieldSet.children) yield* findListsWithSeveralItems(childSet, [...path, element]);
+  for (const { element, set: childSet } of fieldSet.children)
+    yield* findListsWithSeveralItems(childSet, [...path, element]);
 }
 
 /** Whether two lists have the same items in a different order. */

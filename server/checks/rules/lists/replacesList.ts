@@ -2,7 +2,10 @@ import { isCollection, isList } from "../../../../shared/fieldpath/value.ts";
 import type { Advice } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
-import { type AttributedChanges, attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import {
+  type AttributedChanges,
+  attributeCollectionChanges,
+} from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { describeItemsOrKeys } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
@@ -11,13 +14,14 @@ import { locateConflict } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * This forced apply replaces an atomic list or map, which removes the entries that another manager added and this file lacks.
+ * This forced apply replaces an atomic list or map, which removes the entries that another manager added and this file
+ * lacks.
  *
- * Items that differ only by server defaults do not count as lost, nor do items that you removed from the file. Flux's `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps
- * fields, not parts of one.
+ * Items that differ only by server defaults do not count as lost, nor do items that you removed from the file. Flux's
+ * `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps fields, not parts of one.
  *
- * What to do: leave the list to a controller that fills it, with the deployer's ignore rule or by removing it from the file. Otherwise write
- * the lost items into the file.
+ * What to do: leave the list to a controller that fills it, with the deployer's ignore rule or by removing it from the
+ * file. Otherwise write the lost items into the file.
  */
 export const replacesList: Rule = {
   code: "replaces-list",
@@ -53,7 +57,11 @@ function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advic
   };
 }
 
-function describeReplacement(snapshot: Snapshot, { path, managers }: FieldConflict, changes: AttributedChanges): string {
+function describeReplacement(
+  snapshot: Snapshot,
+  { path, managers }: FieldConflict,
+  changes: AttributedChanges,
+): string {
   const ownerNames = formatOwnerNames(snapshot, managers);
   const removal = `remove ${describeItemsOrKeys(changes, changes.lacks)} from ${formatShortFieldPath(path)}`;
   if (areAllAutomaticWriters(snapshot, managers))

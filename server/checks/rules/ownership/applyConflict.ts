@@ -31,29 +31,34 @@ import { isRetirable } from "../retirement/planRetirement.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * Another field manager owns this field with a different value. Without force, the API server rejects the whole object with a 409.
+ * Another field manager owns this field with a different value. Without force, the API server rejects the whole object
+ * with a 409.
  *
- * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail on this. An atomic
- * list or map counts as one field: a change of one item replaces all of it.
+ * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail
+ * on this. An atomic list or map counts as one field: a change of one item replaces all of it.
  *
- * If it is [not known who applies the file](../who-applies.md), and each likely tool would either fail on the field or overwrite it, this
- * is a warning.
+ * If it is [not known who applies the file](../who-applies.md), and each likely tool would either fail on the field or
+ * overwrite it, this is a warning.
  *
- * If the other manager is a former deployer of this object, [retire it](../former-deployers.md) with the finding's command. That ends all
- * conflicts with it, while force takes only the fields that change now.
+ * If the other manager is a former deployer of this object, [retire it](../former-deployers.md) with the finding's
+ * command. That ends all conflicts with it, while force takes only the fields that change now.
  *
- * A first install by Helm 4 also applies the chart's `crds/`, and conflicts with whoever installed another version of them. That is a
- * warning unless you pass `--server-side`, since Helm 3 skips them. Apply them yourself, and install with `--skip-crds`.
+ * A first install by Helm 4 also applies the chart's `crds/`, and conflicts with whoever installed another version of
+ * them. That is a warning unless you pass `--server-side`, since Helm 3 skips them. Apply them yourself, and install
+ * with `--skip-crds`.
  *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
  *
  * A field that a controller keeps writing is best left to it. Whether you, they or both changed the field is
- * [worked out from its base](../resolve.md#who-changed-it). Where that does not decide, the finding states the choices and recommends none.
+ * [worked out from its base](../resolve.md#who-changed-it). Where that does not decide, the finding states the choices
+ * and recommends none.
  *
- * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and force once.
+ * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and
+ * force once.
  *
- * What to do: run `kubectl ownership resolve`, or take a quick fix. You can keep your value by force, take the live one, merge a list, or
- * leave the field to the other manager. Force is not advised while it would overwrite an injected value or a Secret's.
+ * What to do: run `kubectl ownership resolve`, or take a quick fix. You can keep your value by force, take the live
+ * one, merge a list, or leave the field to the other manager. Force is not advised while it would overwrite an injected
+ * value or a Secret's.
  */
 export const applyConflict: Rule = {
   code: "apply-conflict",
@@ -85,7 +90,11 @@ function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFi
   }));
   for (const conflict of listForeignConflicts(failingSnapshot)) {
     const passingEffects = effects.filter(({ refused }) => !has(refused, conflict.path));
-    if (passingEffects.length === 0 || !passingEffects.every(({ overwritten }) => hasAtOrBelow(overwritten, conflict.path))) continue;
+    if (
+      passingEffects.length === 0 ||
+      !passingEffects.every(({ overwritten }) => hasAtOrBelow(overwritten, conflict.path))
+    )
+      continue;
     report({
       ...locateConflict(conflict),
       severity: "warning",
@@ -101,8 +110,15 @@ function listForeignConflicts(snapshot: Snapshot): readonly FieldConflict[] {
 }
 
 /** What all findings about a conflict or an overwrite have in common. */
-export function locateConflict(conflict: FieldConflict): Pick<RuleFinding, "path" | "managers" | "certainty" | "related"> {
-  return { path: conflict.path, managers: conflict.managers, certainty: conflict.certainty, related: locateChangedItems(conflict) };
+export function locateConflict(
+  conflict: FieldConflict,
+): Pick<RuleFinding, "path" | "managers" | "certainty" | "related"> {
+  return {
+    path: conflict.path,
+    managers: conflict.managers,
+    certainty: conflict.certainty,
+    related: locateChangedItems(conflict),
+  };
 }
 
 /** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
@@ -120,7 +136,8 @@ export function describeConflict(
     return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
   const itemDiff = attributeCollectionChanges(snapshot, conflict);
   const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
-  if (equivalence !== undefined) return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
+  if (equivalence !== undefined)
+    return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
   if (itemDiff === undefined) {
     if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
       return `no field manager is recorded for ${fieldName} (${valuesText})`;
@@ -136,7 +153,11 @@ export function describeConflict(
   // If only the file has an item and the user did not add it, the other manager probably removed it. Do not say that
   // the file adds it.
   const isOnlyInFile = addedNames.length > 0 && lacks.length + removedNames.length + changeDescriptions.length === 0;
-  if (isOnlyInFile && !hasOwnEdit && (changedBy === "them" || !managers.every((owner) => isRetirable(snapshot, owner)))) {
+  if (
+    isOnlyInFile &&
+    !hasOwnEdit &&
+    (changedBy === "them" || !managers.every((owner) => isRetirable(snapshot, owner)))
+  ) {
     const items = describeItemsOrKeys(itemDiff, addedNames);
     return changedBy === "them"
       ? `${ownerNames} removed ${items} from ${fieldName}`
@@ -155,12 +176,15 @@ export function describeConflict(
       : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} added`;
   if (changePhrases.length > 0) return `${summary}, and the file ${formatList(changePhrases)}`;
   if (lacks.length > 0) return summary;
-  return itemDiff.isReordered ? `${summary}, and the file has its items in another order` : `${summary} (${valuesText})`;
+  return itemDiff.isReordered
+    ? `${summary}, and the file has its items in another order`
+    : `${summary} (${valuesText})`;
 }
 
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
 export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly ManagedFieldsEntry[]): string {
-  return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(classifyManager(snapshot, owner).kind))
+  return managers.length === 1 &&
+    managers.every((owner) => !["hand", "library", "nobody"].includes(classifyManager(snapshot, owner).kind))
     ? "sets"
     : "set";
 }
@@ -169,15 +193,21 @@ export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly M
 function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
   if (isList(sent) && isList(live)) {
     const addedItems = [...sent.entries()].filter(([, item]) => !live.some((liveItem) => equalValues(liveItem, item)));
-    return addedItems
-      .slice(0, 5)
-      .map(([index]) => ({ path: [...path, { kind: "index", index }], message: "this item is new or differs from the cluster" }));
+    return addedItems.slice(0, 5).map(([index]) => ({
+      path: [...path, { kind: "index", index }],
+      message: "this item is new or differs from the cluster",
+    }));
   }
   if (!isMap(sent) || !isMap(live)) return [];
   const changedKeyLocations = [...sent].flatMap(([key, value]) => {
     const liveValue = live.get(key);
     if (liveValue !== undefined && equalValues(liveValue, value)) return [];
-    return [{ path: [...path, field(key)], message: liveValue === undefined ? "not in the cluster" : "another value in the cluster" }];
+    return [
+      {
+        path: [...path, field(key)],
+        message: liveValue === undefined ? "not in the cluster" : "another value in the cluster",
+      },
+    ];
   });
   return changedKeyLocations.slice(0, 5);
 }

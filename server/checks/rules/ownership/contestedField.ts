@@ -7,11 +7,12 @@ import { advisePlatformOptOut } from "../advice/platforms.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * Two managers keep overwriting each other's value of this field. While the file was open, both changed it more than once.
+ * Two managers keep overwriting each other's value of this field. While the file was open, both changed it more than
+ * once.
  *
- * Counting starts when the live object is first read, and ends when the file is closed or compared with another cluster. A single change is
- * not reported. While the other manager holds the field, `takes-over` or the field's hover has the count. In a terminal,
- * `kubectl ownership blame --watch` shows each change.
+ * Counting starts when the live object is first read, and ends when the file is closed or compared with another
+ * cluster. A single change is not reported. While the other manager holds the field, `takes-over` or the field's hover
+ * has the count. In a terminal, `kubectl ownership blame --watch` shows each change.
  *
  * What to do: leave the field to one of them. Either remove it here, or switch the other writer off.
  */
@@ -22,7 +23,8 @@ export const contestedField: Rule = {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || live.stale !== undefined || !applier.decided) return;
     for (const { path, changeCount, between } of listContestedChanges(live)) {
-      if (valueAtPath(object.value, path, kind.type) === undefined || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      if (valueAtPath(object.value, path, kind.type) === undefined || hasPlaceholderAtOrBelow(object, path, kind.type))
+        continue;
       const ownerNames = formatOwnerNames(snapshot, between, 4);
       const count = `${changeCount} times since the file was opened`;
       report({

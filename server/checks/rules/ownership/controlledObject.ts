@@ -13,12 +13,14 @@ import { describeDiscardedSecretKeys } from "../removals/replacedSecret.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * The live object has a controller `ownerReference`, so a controller generates it from another object and may revert what you apply.
+ * The live object has a controller `ownerReference`, so a controller generates it from another object and may revert
+ * what you apply.
  *
- * The same holds where you change a field of an object that a cloud's add-on manager or an operator mostly wrote, such as CoreDNS on EKS.
+ * The same holds where you change a field of an object that a cloud's add-on manager or an operator mostly wrote, such
+ * as CoreDNS on EKS.
  *
- * An ExternalSecret with the creation policy `Owner` or `Orphan` deletes every key of its Secret that it does not write itself, so the
- * message names those of your file.
+ * An ExternalSecret with the creation policy `Owner` or `Orphan` deletes every key of its Secret that it does not write
+ * itself, so the message names those of your file.
  *
  * Not reported where the apply changes nothing, or where your manifest sets the reference itself.
  *
@@ -42,7 +44,9 @@ export const controlledObject: Rule = {
     // A ReplicaSet is named `<Deployment name>-<pod-template-hash>`, so removing the hash gives the Deployment's name.
     const hashSuffix = `-${stringAt(liveObject, "metadata", "labels", "pod-template-hash") ?? ""}`;
     const objectToEdit =
-      kind === "ReplicaSet" && name.endsWith(hashSuffix) ? `Deployment ${name.slice(0, -hashSuffix.length)}` : `${kind} ${name}`;
+      kind === "ReplicaSet" && name.endsWith(hashSuffix)
+        ? `Deployment ${name.slice(0, -hashSuffix.length)}`
+        : `${kind} ${name}`;
     report({
       path: fieldPath("kind"),
       verdict: "note",
@@ -73,14 +77,26 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
   const { live, applier, names } = snapshot;
   const entries = live.state === "live" ? live.live.managedFields.filter(({ subresource }) => subresource === "") : [];
   const isPlatform = ({ manager }: ManagedFieldsEntry): boolean =>
-    isPlatformManager(manager) && !isUsersOwnManager(manager, names.us) && !(applier.decided && applier.manager === manager);
+    isPlatformManager(manager) &&
+    !isUsersOwnManager(manager, names.us) &&
+    !(applier.decided && applier.manager === manager);
   if (!entries.some(isPlatform)) return [];
-  const platformLead = entries.reduce((lead, entry) => lead + (isPlatform(entry) ? 1 : -1) * size(leaves(entry.fields)), 0);
+  const platformLead = entries.reduce(
+    (lead, entry) => lead + (isPlatform(entry) ? 1 : -1) * size(leaves(entry.fields)),
+    0,
+  );
   // On a small object, an operator can own more fields than the applier just by filling in a few, so require a larger
   // lead.
   if (platformLead <= (findAppliersManagedFieldsEntry(snapshot) === undefined ? 0 : maxFilledInFields)) return [];
   // Which values differ does not depend on the tool, so an undecided applier can be replaced by any.
-  const forcingApplier = { decided: true, manager: "kubectl", with: "server-side", force: true, inferred: true, evidence: "" } as const;
+  const forcingApplier = {
+    decided: true,
+    manager: "kubectl",
+    with: "server-side",
+    force: true,
+    inferred: true,
+    evidence: "",
+  } as const;
   const contestedFields = applier.decided
     ? [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)]
     : listOverwrittenFields({ ...snapshot, applier: forcingApplier });

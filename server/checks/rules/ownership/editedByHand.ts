@@ -20,15 +20,17 @@ import type { Rule, RuleFinding } from "../rule.ts";
 import { describeChangedKey, findChangedKeys } from "../validity/changedKeys.ts";
 
 /**
- * This field was changed in the cluster with `kubectl edit`, `patch`, `set`, `label` or `rollout undo`, a dashboard, curl or an AI
- * agent's tool, and the file has another value or lacks the field. The fields that one manager added share a finding.
+ * This field was changed in the cluster with `kubectl edit`, `patch`, `set`, `label` or `rollout undo`, a dashboard,
+ * curl or an AI agent's tool, and the file has another value or lacks the field. The fields that one manager added
+ * share a finding.
  *
- * The next apply restores the file's value. A field that the file lacks stays in the live object, invisible to readers of the file. Flux
- * removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge` tells it not to. Restarts are not
- * reported. Scaling is reported only where the file sets `replicas`.
+ * The next apply restores the file's value. A field that the file lacks stays in the live object, invisible to readers
+ * of the file. Flux removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge`
+ * tells it not to. Restarts are not reported. Scaling is reported only where the file sets `replicas`.
  *
- * What to do: to keep the edit, write the live value into the file, or run `kubectl ownership fix --keep-live`. To undo a changed value,
- * apply. To undo a field that the file lacks, write its default into the file, or remove it with the finding's command.
+ * What to do: to keep the edit, write the live value into the file, or run `kubectl ownership fix --keep-live`. To undo
+ * a changed value, apply. To undo a field that the file lacks, write its default into the file, or remove it with the
+ * finding's command.
  */
 export const editedByHand: Rule = {
   code: "edited-by-hand",
@@ -36,16 +38,18 @@ export const editedByHand: Rule = {
   check(snapshot, { result }, report) {
     if (!snapshot.applier.decided) return;
     const edits = findManualEdits(snapshot);
-    // An unforced server-side apply fails instead of reverting the edit, except through a Secret's stringData. Without a reportable conflict
-    // or a result, the outcome is unknown.
-    const revertsEdits = snapshot.applier.with !== "server-side" || snapshot.applier.force === true || result !== undefined;
+    // An unforced server-side apply fails instead of reverting the edit, except through a Secret's stringData. Without
+    // a reportable conflict or a result, the outcome is unknown.
+    const revertsEdits =
+      snapshot.applier.with !== "server-side" || snapshot.applier.force === true || result !== undefined;
     // For a custom resource Helm 3 sends only what changed in the chart.
     const survivesApply = ({ path, live }: ManualEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
     for (const edit of edits)
       if (edit.sent !== undefined && revertsEdits && !survivesApply(edit) && !hasOnlyOwnChanges(snapshot, edit))
         report(describeRevertedManualEdit(snapshot, edit));
-    for (const change of findChangedKeys(snapshot)) if (!change.failsApply) report(describeChangedKey(snapshot, change));
+    for (const change of findChangedKeys(snapshot))
+      if (!change.failsApply) report(describeChangedKey(snapshot, change));
     for (const group of groupAddedFields(snapshot)) report(describeAddedFields(snapshot, group));
   },
 };
@@ -53,7 +57,13 @@ export const editedByHand: Rule = {
 function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
   const detail = `undo a change made in the cluster with ${formatOwnerNames(snapshot, [owner])}: ${formatShortFieldPath(path)} (${describeValueChange(snapshot, { path, live, sent })})`;
   const ignoredField = findIgnoredField(snapshot, path);
-  return { path, verdict: "changes", detail, managers: [owner], advice: ignoredField?.isApplied ? ignoredField.because : undefined };
+  return {
+    path,
+    verdict: "changes",
+    detail,
+    managers: [owner],
+    advice: ignoredField?.isApplied ? ignoredField.because : undefined,
+  };
 }
 
 /**
@@ -70,9 +80,13 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
     ...findExclusiveFieldPairs(snapshot).map(({ stays }) => stays),
     ...[...findDroppedFields(snapshot).removed, ...describeDeletedSecretKeys(snapshot)].map(({ path }) => path),
   ];
-  const unreported = additions.filter(({ path }) => !reportedPaths.some((reportedPath) => isAtOrBelow(path, reportedPath)));
+  const unreported = additions.filter(
+    ({ path }) => !reportedPaths.some((reportedPath) => isAtOrBelow(path, reportedPath)),
+  );
   const isProtected = ({ path }: Leftover): number => Number(describeRemovalHarm(snapshot, path) !== undefined);
-  const fields = selectUnsuppressed(snapshot, editedByHand.code, unreported).toSorted((a, b) => isProtected(a) - isProtected(b));
+  const fields = selectUnsuppressed(snapshot, editedByHand.code, unreported).toSorted(
+    (a, b) => isProtected(a) - isProtected(b),
+  );
   return [...groupBy(fields, ({ owner, fate }) => `${fate} ${owner.manager}`).values()];
 }
 
@@ -81,9 +95,15 @@ function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>)
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const subject = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
   const place = { ...locateMissingFields(snapshot, group), managers };
-  if (fate === "migrated") return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry` };
+  if (fate === "migrated")
+    return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry` };
   if (fate === "adopted")
     return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}` };
-  const statement = describeStaying(snapshot, group, subject, `: ${pluralize(group.length, "it is", "they are")} not in the file`);
+  const statement = describeStaying(
+    snapshot,
+    group,
+    subject,
+    `: ${pluralize(group.length, "it is", "they are")} not in the file`,
+  );
   return { ...place, ...statement };
 }

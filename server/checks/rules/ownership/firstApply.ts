@@ -7,11 +7,12 @@ import { adviseForce } from "../advice/force.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The live object has no `managedFields`, so its first server-side apply conflicts on every value that it changes. Either the object
- * predates field tracking, or its entries were removed. The first apply assigns all existing fields to `before-first-apply`.
+ * The live object has no `managedFields`, so its first server-side apply conflicts on every value that it changes.
+ * Either the object predates field tracking, or its entries were removed. The first apply assigns all existing fields
+ * to `before-first-apply`.
  *
- * A saved object without `managedFields` may have lost them only when it was saved, which `--show-managed-fields` prevents. For such an
- * object the severity is information, and only where the file changes a value.
+ * A saved object without `managedFields` may have lost them only when it was saved, which `--show-managed-fields`
+ * prevents. For such an object the severity is information, and only where the file changes a value.
  *
  * What to do: force the first apply. At the next conflict, a fix merges the leftover `before-first-apply` entry.
  */

@@ -13,11 +13,13 @@ import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/t
 import type { Rule } from "../rule.ts";
 
 /**
- * The apply takes a running image back: a pipeline or a person set another one in the cluster, and the file still has the old one.
+ * The apply takes a running image back: a pipeline or a person set another one in the cluster, and the file still has
+ * the old one.
  *
- * If another field manager set the image, as `kubectl set image` does, this is reported unless the file's version is higher, or you have
- * just changed the image. If a pipeline set it under the file's own manager, as `helm upgrade --set` does, it is reported when the file's
- * version is lower. A rollback that you have just made in the file, or that its recent commits show, is not reported.
+ * If another field manager set the image, as `kubectl set image` does, this is reported unless the file's version is
+ * higher, or you have just changed the image. If a pipeline set it under the file's own manager, as
+ * `helm upgrade --set` does, it is reported when the file's version is lower. A rollback that you have just made in the
+ * file, or that its recent commits show, is not reported.
  *
  * What to do: write the live image into the file, or apply if you mean to roll back.
  */
@@ -57,7 +59,8 @@ export const imageRollback: Rule = {
  */
 function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: string): boolean {
   const { applier, policy } = snapshot;
-  const isReconciler = (policy !== undefined && !policy.isCommand) || (applier.decided && forcesConflicts(applier.manager, "server-side"));
+  const isReconciler =
+    (policy !== undefined && !policy.isCommand) || (applier.decided && forcesConflicts(applier.manager, "server-side"));
   // A partial manifest is completed elsewhere, and an overlay there usually sets the image.
   return !isReconciler && !isPartialManifest(snapshot) && !listEarlierValues(snapshot, path).includes(runningImage);
 }
@@ -70,7 +73,8 @@ function listImagePaths({ object, kind }: Snapshot): readonly FieldPath[] {
     .flatMap((podSpec) => ["containers", "initContainers"].map((list) => [...podSpec, list]))
     .flatMap((names) => {
       const containers = valueAt(object.value, ...names);
-      const children = containers === undefined ? [] : listValueChildren(containers, typeAtPath(kind.type, fieldPath(...names)));
+      const children =
+        containers === undefined ? [] : listValueChildren(containers, typeAtPath(kind.type, fieldPath(...names)));
       return children.map(({ element }) => [...fieldPath(...names), element]);
     });
   return [fieldPath("spec"), ...containerPaths].map((path) => [...path, field("image")]);
@@ -81,7 +85,10 @@ function compareImageVersions(a: string, b: string): number {
   const first = parseImage(a);
   const second = parseImage(b);
   if (first.repository !== second.repository) return 0;
-  return first.version.map((part, index) => part - (second.version[index] ?? part)).find((difference) => difference !== 0) ?? 0;
+  return (
+    first.version.map((part, index) => part - (second.version[index] ?? part)).find((difference) => difference !== 0) ??
+    0
+  );
 }
 
 function parseImage(image: string): { readonly repository: string; readonly version: readonly number[] } {
@@ -93,5 +100,8 @@ function parseImage(image: string): { readonly repository: string; readonly vers
     .replace(/^v/, "")
     .split(/[-_]/);
   const version = numbers.split(".");
-  return { repository: name.slice(0, tagStart), version: version.every((part) => /^\d+$/.test(part)) ? version.map(Number) : [] };
+  return {
+    repository: name.slice(0, tagStart),
+    version: version.every((part) => /^\d+$/.test(part)) ? version.map(Number) : [],
+  };
 }

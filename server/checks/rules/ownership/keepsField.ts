@@ -17,7 +17,11 @@ import {
   groupByExistingAncestor,
   type NonEmptyArray,
 } from "../../../../shared/ownership/wording/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
 import { getListItemType, resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { computeFieldSet } from "../../../../shared/typed/toFieldSet.ts";
@@ -26,16 +30,17 @@ import type { Rule, RuleFinding } from "../rule.ts";
 import { conjugateSetForManagers } from "./applyConflict.ts";
 
 /**
- * You removed this field from the file, but it stays in the live object because another field manager also owns it. After the next apply,
- * only that manager owns it. That manager is a controller or unknown: a former deployer's fields are `left-behind`, and those of an edit
- * `edited-by-hand`. If you know what the manager is, [give it a role](../former-deployers.md#roles).
+ * You removed this field from the file, but it stays in the live object because another field manager also owns it.
+ * After the next apply, only that manager owns it. That manager is a controller or unknown: a former deployer's fields
+ * are `left-behind`, and those of an edit `edited-by-hand`. If you know what the manager is, [give it a
+ * role](../former-deployers.md#roles).
  *
- * Items of a list that was atomic when it was applied stay too: the list is recorded as a whole, so no apply removes single items. A field
- * can also stay because of its old name: the server copies `serviceAccountName` back from `serviceAccount`. That is a warning, since the
- * account and its rights stay. Writing `default` resets both.
+ * Items of a list that was atomic when it was applied stay too: the list is recorded as a whole, so no apply removes
+ * single items. A field can also stay because of its old name: the server copies `serviceAccountName` back from
+ * `serviceAccount`. That is a warning, since the account and its rights stay. Writing `default` resets both.
  *
- * What to do: nothing, if the other manager should set the field. To get rid of it, remove it from that manager's files too. An item
- * without a recorded manager has to be removed in the cluster.
+ * What to do: nothing, if the other manager should set the field. To get rid of it, remove it from that manager's files
+ * too. An item without a recorded manager has to be removed in the cluster.
  */
 export const keepsField: Rule = {
   code: "keeps-field",
@@ -47,7 +52,8 @@ export const keepsField: Rule = {
     const keptFields = droppedFields.keptByOtherOwners.filter(
       ({ path }) => !leftoverPaths.some((leftoverPath) => pathsOverlap(leftoverPath, path)),
     );
-    for (const group of groupByExistingAncestor(snapshot, keptFields)) report(describeFieldsKeptByOthers(snapshot, group));
+    for (const group of groupByExistingAncestor(snapshot, keptFields))
+      report(describeFieldsKeptByOthers(snapshot, group));
     for (const { path, live, sourceField } of droppedFields.defaultedFromSibling) {
       const detail = `delete ${formatShortFieldPath(path)} (live ${formatShortValue(live)}): the server copies it back from its old name, ${sourceField}`;
       report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
@@ -65,12 +71,13 @@ function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<Fie
 }
 
 /**
- * Describes live items that the manifest lacks and no manager owns, in lists that are not empty in the manifest. The applier owns such a
- * list as a leaf, from when it was atomic or empty, so no apply removes its items.
+ * Describes live items that the manifest lacks and no manager owns, in lists that are not empty in the manifest. The
+ * applier owns such a list as a leaf, from when it was atomic or empty, so no apply removes its items.
  */
 function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
   const { applier, kind, live, object, duplicates } = snapshot;
-  if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live") return [];
+  if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live")
+    return [];
   const applierEntry = live.live.managedFields.find(
     (entry) => isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion,
   );
@@ -79,15 +86,25 @@ function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
   return [...iteratePaths(leaves(difference(applierEntry.fields, manifestFields)))].flatMap((listPath) => {
     const type = typeAtPath(kind.type, listPath);
     const listSchema = type && resolveSchemaType(type)?.list;
-    const [liveList, manifestList] = [live.live.object, object.value].map((value) => valueAtPath(value, listPath, kind.type));
-    if (type === undefined || listSchema?.relationship !== "associative" || getListItemType(type) === undefined) return [];
-    if (!isList(liveList) || !isList(manifestList) || manifestList.length === 0 || hasPlaceholderAtOrBelow(object, listPath, kind.type))
+    const [liveList, manifestList] = [live.live.object, object.value].map((value) =>
+      valueAtPath(value, listPath, kind.type),
+    );
+    if (type === undefined || listSchema?.relationship !== "associative" || getListItemType(type) === undefined)
+      return [];
+    if (
+      !isList(liveList) ||
+      !isList(manifestList) ||
+      manifestList.length === 0 ||
+      hasPlaceholderAtOrBelow(object, listPath, kind.type)
+    )
       return [];
     const items = listValueChildren(liveList, type)
       .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...listPath, element] }]))
       .filter(
         ({ path }) =>
-          ![manifestFields, ...live.live.managedFields.map(({ fields }) => fields)].some((fieldSet) => hasAtOrBelow(fieldSet, path)),
+          ![manifestFields, ...live.live.managedFields.map(({ fields }) => fields)].some((fieldSet) =>
+            hasAtOrBelow(fieldSet, path),
+          ),
       );
     if (items[0] === undefined) return [];
     const detail = `delete ${formatFieldPaths(items)}: the last apply set ${formatShortFieldPath(listPath)} as a whole, and no apply removes its items now`;

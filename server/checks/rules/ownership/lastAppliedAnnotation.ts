@@ -13,9 +13,9 @@ import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * Plain `kubectl apply` stores the whole file in an annotation of the object, to know next time what it sent. All annotations of an object
- * together may have 262,144 bytes, so it fails for larger files: "metadata.annotations: Too long". Most often this happens with
- * CustomResourceDefinitions. Argo CD without server-side apply does the same.
+ * Plain `kubectl apply` stores the whole file in an annotation of the object, to know next time what it sent. All
+ * annotations of an object together may have 262,144 bytes, so it fails for larger files: "metadata.annotations: Too
+ * long". Most often this happens with CustomResourceDefinitions. Argo CD without server-side apply does the same.
  *
  * For a new object this is a warning, because the apply method is not known yet.
  *
@@ -42,8 +42,8 @@ export const annotationTooLarge: Rule = {
 };
 
 /**
- * Plain `kubectl apply` stores the whole file in an annotation of the object, and a Secret's values with it. Tools that show annotations, and
- * logs, then show the values too.
+ * Plain `kubectl apply` stores the whole file in an annotation of the object, and a Secret's values with it. Tools that
+ * show annotations, and logs, then show the values too.
  *
  * Reported only before the first such apply, while the annotation does not exist yet.
  *
@@ -54,9 +54,15 @@ export const secretInAnnotation: Rule = {
   severity: "information",
   check({ applier, live, object, names, policy }, _prediction, report) {
     if (!applier.decided || applier.with !== "client-side" || object.kind !== "Secret") return;
-    const lacksAnnotation = live.state === "absent" || (live.state === "live" && readLastAppliedObject(live.live) === undefined);
+    const lacksAnnotation =
+      live.state === "absent" || (live.state === "live" && readLastAppliedObject(live.live) === undefined);
     if (!lacksAnnotation) return;
-    if (![valueAt(object.value, "data"), valueAt(object.value, "stringData")].some((values) => isMap(values) && values.size > 0)) return;
+    if (
+      ![valueAt(object.value, "data"), valueAt(object.value, "stringData")].some(
+        (values) => isMap(values) && values.size > 0,
+      )
+    )
+      return;
     report({
       path: fieldPath("kind"),
       verdict: "note",
@@ -67,8 +73,8 @@ export const secretInAnnotation: Rule = {
 };
 
 /**
- * The live object's last-applied annotation is not valid JSON, because it was edited or truncated. Plain `kubectl apply` needs it to
- * compute its patch, so it fails before sending anything.
+ * The live object's last-applied annotation is not valid JSON, because it was edited or truncated. Plain
+ * `kubectl apply` needs it to compute its patch, so it fails before sending anything.
  *
  * What to do: remove the annotation. The next apply writes it again.
  */

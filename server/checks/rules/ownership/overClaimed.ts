@@ -10,8 +10,8 @@ import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * This field has the server's default value and came from a cluster export, so you probably did not mean to own it. If another manager
- * changes it, your next apply fails.
+ * This field has the server's default value and came from a cluster export, so you probably did not mean to own it. If
+ * another manager changes it, your next apply fails.
  *
  * Reported where the manifest has two or more other leftovers of an export.
  *
@@ -24,7 +24,9 @@ export const overClaimed: Rule = {
     const { object, kind } = snapshot;
     if (findServerSetFields(snapshot).length < 2) return;
     for (const path of iteratePaths(computeAppliedLeafFields([object.value], kind))) {
-      const [value, siblings] = [path, path.slice(0, -1)].map((lookupPath) => valueAtPath(object.value, lookupPath, kind.type));
+      const [value, siblings] = [path, path.slice(0, -1)].map((lookupPath) =>
+        valueAtPath(object.value, lookupPath, kind.type),
+      );
       if (value === undefined || !isMap(siblings)) continue;
       const serverDefault = findServerDefault(snapshot, path, siblings);
       if (serverDefault === "none" || serverDefault === "unknown" || !equalValues(serverDefault.value, value)) continue;

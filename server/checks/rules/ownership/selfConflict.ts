@@ -10,15 +10,16 @@ import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
 
 /**
- * A `managedFields` entry from this file's earlier applies still owns the field, under a different manager name or operation. The API
- * server treats it as another manager, and without force rejects the whole object with a 409.
+ * A `managedFields` entry from this file's earlier applies still owns the field, under a different manager name or
+ * operation. The API server treats it as another manager, and without force rejects the whole object with a 409.
  *
- * This happens after a migration from client-side to server-side apply, when a tool switched from Update to Apply (Helm), or when a manager
- * was renamed. Fields that kubectl's unchanged last-applied annotation covers don't conflict and are not reported. `kubectl scale` counts
- * as a manual edit, not as an apply of this file.
+ * This happens after a migration from client-side to server-side apply, when a tool switched from Update to Apply
+ * (Helm), or when a manager was renamed. Fields that kubectl's unchanged last-applied annotation covers don't conflict
+ * and are not reported. `kubectl scale` counts as a manual edit, not as an apply of this file.
  *
- * What to do: merge the old entry into the current manager's, with the finding's command. An apply with force takes only the fields that it changes, so the others
- * conflict later. List your other manager names under `us` in `.field-ownership.yaml`.
+ * What to do: merge the old entry into the current manager's, with the finding's command. An apply with force takes
+ * only the fields that it changes, so the others conflict later. List your other manager names under `us` in
+ * `.field-ownership.yaml`.
  */
 export const selfConflict: Rule = {
   code: "self-conflict",
@@ -43,5 +44,7 @@ export const selfConflict: Rule = {
 function nameOlderManagedFieldsEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {
   const [owner] = managers;
   const name = owner === undefined ? "" : getManagerDisplayName(owner, names);
-  return name.startsWith('"') ? `an older managedFields entry (${owner?.manager})` : `an older managedFields entry of ${name}`;
+  return name.startsWith('"')
+    ? `an older managedFields entry (${owner?.manager})`
+    : `an older managedFields entry of ${name}`;
 }

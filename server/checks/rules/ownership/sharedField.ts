@@ -10,8 +10,8 @@ import { conjugateSetForManagers } from "./applyConflict.ts";
 /**
  * Another field manager sets this field to the same value, so both own it. This is normal and causes no conflict.
  *
- * The first apply that changes the value fails or, with force, overwrites it. If one manager removes the field from its file, the other
- * still sets it.
+ * The first apply that changes the value fails or, with force, overwrites it. If one manager removes the field from its
+ * file, the other still sets it.
  *
  * What to do: nothing.
  */
@@ -29,7 +29,9 @@ export const sharedField: Rule = {
     for (const path of iteratePaths(computeAppliedLeafFields([object.value], kind))) {
       const managers = others.filter(({ fields }) => has(fields, path));
       if (managers.length === 0) continue;
-      const [manifestValue, liveValue] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
+      const [manifestValue, liveValue] = [object.value, live.live.object].map((value) =>
+        valueAtPath(value, path, kind.type),
+      );
       if (manifestValue === undefined || liveValue === undefined || !equalValues(manifestValue, liveValue)) continue;
       if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
       const detail = `Works until you change it: ${formatOwnerNames(snapshot, managers)} ${conjugateSetForManagers(snapshot, managers)} ${formatShortFieldPath(path)} to the same value`;

@@ -2,9 +2,16 @@ import { mayBeRewritten } from "../../../../shared/ownership/consequences/compar
 import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
-import { attributeCollectionChanges, hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import {
+  attributeCollectionChanges,
+  hasOnlyOwnChanges,
+} from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ownership/prediction/predict.ts";
-import { compareCollections, describeValueChange, explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
+import {
+  compareCollections,
+  describeValueChange,
+  explainEquivalentValues,
+} from "../../../../shared/ownership/wording/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { describeOverwrittenSecretKeys, listOverwrittenCopies } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
@@ -12,27 +19,30 @@ import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
 
 /**
- * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a client-side apply
- * always does.
+ * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a
+ * client-side apply always does.
  *
- * Deployers that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may be what you want. An
- * autoscaler or another controller writes its value again, and both change the field back and forth.
+ * Deployers that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may
+ * be what you want. An autoscaler or another controller writes its value again, and both change the field back and
+ * forth.
  *
  * A list that has the other manager's items and differs only by your own edits is not reported.
  *
  * The message starts with "Data loss" if the file empties or overwrites a key that a program wrote into a Secret.
  *
- * So it does if a new ExternalSecret targets a Secret that has such keys. With `creationPolicy: Owner`, the default, or `Orphan`, External
- * Secrets deletes every key but its own; the template's `mergePolicy` does not change that. `creationPolicy: Merge` keeps them.
+ * So it does if a new ExternalSecret targets a Secret that has such keys. With `creationPolicy: Owner`, the default, or
+ * `Orphan`, External Secrets deletes every key but its own; the template's `mergePolicy` does not change that.
+ * `creationPolicy: Merge` keeps them.
  *
- * What to do: leave a controller's field to it, by removing the field or with the deployer's ignore rule. Otherwise write the live value,
- * unless that is a secret.
+ * What to do: leave a controller's field to it, by removing the field or with the deployer's ignore rule. Otherwise
+ * write the live value, unless that is a secret.
  */
 export const takesOver: Rule = {
   code: "takes-over",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const finding of [...describeOverwrittenSecretKeys(snapshot), ...describeReplacedSecret(snapshot)]) report(finding);
+    for (const finding of [...describeOverwrittenSecretKeys(snapshot), ...describeReplacedSecret(snapshot)])
+      report(finding);
     const { applier } = snapshot;
     const isClientSideApply = applier.decided && applier.with !== "server-side";
     for (const conflict of [...listOverwrittenFields(snapshot), ...listOverwrittenCopies(snapshot)]) {
@@ -45,7 +55,10 @@ export const takesOver: Rule = {
         continue;
       // A list that differs only by the user's own edits overwrites nothing. It is still reported if another deployer
       // owns it, since that deployer will restore its whole list.
-      if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer"))
+      if (
+        hasOnlyOwnChanges(snapshot, conflict) &&
+        !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer")
+      )
         continue;
       report({ ...locateConflict(conflict), ...describeFieldOverwrite(snapshot, conflict) });
     }
@@ -61,12 +74,20 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
   if (equivalence !== undefined)
     return isScalar
       ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
-      : { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set, and change nothing but defaults` };
+      : {
+          verdict: "changes",
+          detail: `overwrite ${fieldName}, which ${ownerNames} set, and change nothing but defaults`,
+        };
   const changeText = describeValueChange(snapshot, conflict);
   if (isManualEdit(snapshot, managers))
-    return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})` };
+    return {
+      verdict: "changes",
+      detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})`,
+    };
   if (!managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes")) {
-    const risk = mayBeRewritten(snapshot, conflict) ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}` : "";
+    const risk = mayBeRewritten(snapshot, conflict)
+      ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}`
+      : "";
     return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})${risk}` };
   }
   const doubtfulUnit = snapshot.otherUnits?.find(
@@ -79,7 +100,10 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
       detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText}). If ${doubtfulUnit.name} still applies this object, it will undo that`,
     };
   if (typeof live !== "number" || typeof sent !== "number")
-    return { verdict: "changesRepeatedly", detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})` };
+    return {
+      verdict: "changesRepeatedly",
+      detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})`,
+    };
   const [verb, reverseVerb] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];
   return {
     verdict: "changesRepeatedly",

@@ -5,23 +5,32 @@ import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { isServerSideOrUnknownApplier } from "../../../../shared/ownership/prediction/schemaProblems.ts";
-import { type BlockingEntry, findEntriesBlockingApply } from "../../../../shared/ownership/refusals/validation/oldVersionEntries.ts";
-import { formatOwnerNames, formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
+import {
+  type BlockingEntry,
+  findEntriesBlockingApply,
+} from "../../../../shared/ownership/refusals/validation/oldVersionEntries.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  getServerSideFailureVerdict,
+} from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { buildEntryVersionRepair } from "../advice/entryVersions.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * The `managedFields` of the live object contain an entry that the API server cannot read, so every server-side apply of the object fails,
- * forced ones too.
+ * The `managedFields` of the live object contain an entry that the API server cannot read, so every server-side apply
+ * of the object fails, forced ones too.
  *
- * An entry at an old version of a custom resource can have the same effect, because the server converts the object to the version of each
- * entry. That fails if the CRD has dropped the version. Without a conversion webhook it also fails if the object has a field that the old
- * version lacks, whether that version is served or not. If the CRD cannot be read, an entry at a version that is not served is a warning.
+ * An entry at an old version of a custom resource can have the same effect, because the server converts the object to
+ * the version of each entry. That fails if the CRD has dropped the version. Without a conversion webhook it also fails
+ * if the object has a field that the old version lacks, whether that version is served or not. If the CRD cannot be
+ * read, an entry at a version that is not served is a warning.
  *
- * What to do: record an old entry at the current version with the finding's command, which keeps all owners. For an entry that cannot be
- * read, remove all entries with a patch that replaces `/metadata/managedFields` with `[{}]`. That erases all ownership information.
+ * What to do: record an old entry at the current version with the finding's command, which keeps all owners. For an
+ * entry that cannot be read, remove all entries with a patch that replaces `/metadata/managedFields` with `[{}]`. That
+ * erases all ownership information.
  */
 export const unreadableOwners: Rule = {
   code: "unreadable-owners",
@@ -33,7 +42,8 @@ export const unreadableOwners: Rule = {
     const { problems, managedFields } = live.live;
     const [firstProblem] = problems;
     const [blockingEntry] = findEntriesBlockingApply(snapshot);
-    const unservedEntry = snapshot.liveCrd === undefined ? findEntryAtUnservedVersion(snapshot, managedFields) : undefined;
+    const unservedEntry =
+      snapshot.liveCrd === undefined ? findEntryAtUnservedVersion(snapshot, managedFields) : undefined;
     if (firstProblem !== undefined) {
       report({
         path,
@@ -69,7 +79,8 @@ function describeBlockingEntry(snapshot: Snapshot, { entry, unfitPath }: Blockin
   const { object, kind } = snapshot;
   const entries = findEntriesBlockingApply(snapshot).map((blockingEntry) => blockingEntry.entry);
   const owner = formatOwnerNames(snapshot, [entry]);
-  const problem = unfitPath === undefined ? "the CRD no longer has" : `does not accept ${formatShortFieldPath(unfitPath)}`;
+  const problem =
+    unfitPath === undefined ? "the CRD no longer has" : `does not accept ${formatShortFieldPath(unfitPath)}`;
   const isInFile = unfitPath !== undefined && valueAtPath(object.value, unfitPath, kind.type) !== undefined;
   const mayReturn = kind.served?.includes(entry.apiVersion) === true && getManagerRole(snapshot, entry) !== "own";
   return {
@@ -85,7 +96,12 @@ function describeBlockingEntry(snapshot: Snapshot, { entry, unfitPath }: Blockin
 const resetManagedFieldsPatch = fromPlainJson({ metadata: { managedFields: [{}] } });
 
 /** Finds a managedFields entry whose version of the object's API group is not served. */
-function findEntryAtUnservedVersion({ kind, object }: Snapshot, entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
+function findEntryAtUnservedVersion(
+  { kind, object }: Snapshot,
+  entries: readonly ManagedFieldsEntry[],
+): ManagedFieldsEntry | undefined {
   const groupPrefix = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
-  return entries.find(({ apiVersion }) => apiVersion.startsWith(groupPrefix) && kind.served?.includes(apiVersion) === false);
+  return entries.find(
+    ({ apiVersion }) => apiVersion.startsWith(groupPrefix) && kind.served?.includes(apiVersion) === false,
+  );
 }

@@ -4,10 +4,11 @@ import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * It is not known which tool applies this file, so only the conflicts that every likely tool would meet are reported. Neither the live
- * object nor the repository's other files [show the tool](../who-applies.md).
+ * It is not known which tool applies this file, so only the conflicts that every likely tool would meet are reported.
+ * Neither the live object nor the repository's other files [show the tool](../who-applies.md).
  *
- * What to do: click the status bar and choose the tool, or write a comment `# field-manager: NAME` at the top of the document.
+ * What to do: click the status bar and choose the tool, or write a comment `# field-manager: NAME` at the top of the
+ * document.
  */
 export const whoApplies: Rule = {
   code: "who-applies",
@@ -21,7 +22,9 @@ export const whoApplies: Rule = {
       path: fieldPath("kind"),
       verdict: "notChecked",
       detail: `choose which tool applies this file (${candidateDescriptions.length === 0 ? applier.evidence : formatList(candidateDescriptions, 2)})`,
-      managers: live.live.managedFields.filter((entry) => entry.subresource === "" && candidateManagers.includes(entry.manager)),
+      managers: live.live.managedFields.filter(
+        (entry) => entry.subresource === "" && candidateManagers.includes(entry.manager),
+      ),
     });
   },
 };

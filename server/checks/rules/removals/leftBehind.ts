@@ -1,9 +1,17 @@
 import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { getForceConflictsOption, getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
+import {
+  getForceConflictsOption,
+  getManagerDisplayName,
+  getManagerTool,
+} from "../../../../shared/ownership/owners/managers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import {
+  findDeployerLeftovers,
+  isCurrentEntry,
+  type Leftover,
+} from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -13,17 +21,20 @@ import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * The live object has fields that the file lacks, and that an earlier deployer set: Helm before a move to Argo CD, a pipeline under its old
- * name, or the same tool before it applied server-side. An apply removes only what the same field manager applied before, so they stay for
- * ever. There is one finding for each object and former deployer, before the apply and after it.
+ * The live object has fields that the file lacks, and that an earlier deployer set: Helm before a move to Argo CD, a
+ * pipeline under its old name, or the same tool before it applied server-side. An apply removes only what the same
+ * field manager applied before, so they stay for ever. There is one finding for each object and former deployer, before
+ * the apply and after it.
  *
  * Helm 3 also leaves what only a failed upgrade had, because it compares with the last deployed revision.
  *
- * Fields of controllers and of unknown managers are not reported, nor are defaults. Where the deployer takes over the old entry by itself,
- * as kubectl, Flux and Argo CD do with a client-side apply, the finding says that the next apply deletes the fields.
+ * Fields of controllers and of unknown managers are not reported, nor are defaults. Where the deployer takes over the
+ * old entry by itself, as kubectl, Flux and Argo CD do with a client-side apply, the finding says that the next apply
+ * deletes the fields.
  *
- * What to do: write a field into the file if it is wanted. Then [retire the former deployer](../former-deployers.md) with the finding's
- * command, or with `kubectl ownership migrate --retire`. The command leaves out replicas, finalizers and whatever else would do harm.
+ * What to do: write a field into the file if it is wanted. Then [retire the former deployer](../former-deployers.md)
+ * with the finding's command, or with `kubectl ownership migrate --retire`. The command leaves out replicas, finalizers
+ * and whatever else would do harm.
  */
 export const leftBehind: Rule = {
   code: "left-behind",
@@ -33,7 +44,9 @@ export const leftBehind: Rule = {
       report({
         ...locateMissingFields(snapshot, group),
         managers: listOwners(group),
-        ...(group[0].fate === "stays" ? describeStayingFields(snapshot, group) : describeDeletedFields(snapshot, group)),
+        ...(group[0].fate === "stays"
+          ? describeStayingFields(snapshot, group)
+          : describeDeletedFields(snapshot, group)),
       });
   },
 };
@@ -51,7 +64,10 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
   const unreported = leftovers
     .filter(({ path, fate }) => fate !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
     .filter(({ path }) => !exclusions.some(({ stays }) => isAtOrBelow(path, stays)));
-  const groups = groupBy(selectUnsuppressed(snapshot, leftBehind.code, unreported), ({ owner, fate }) => `${fate} ${owner.manager}`);
+  const groups = groupBy(
+    selectUnsuppressed(snapshot, leftBehind.code, unreported),
+    ({ owner, fate }) => `${fate} ${owner.manager}`,
+  );
   return [...groups.values()].map((group) => {
     if (group[0].fate !== "stays") return group;
     const retirement = planLeftoverRetirement(snapshot, group);
@@ -78,7 +94,11 @@ export function isWithheld({ withheld }: Retirement, { path }: Leftover): boolea
 type Statement = Pick<RuleFinding, "verdict" | "detail">;
 
 function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
-  return describeStaying(snapshot, group, `${describeFieldGroup(group, group[0].live)}, left over from ${nameOrigin(snapshot, group[0])}`);
+  return describeStaying(
+    snapshot,
+    group,
+    `${describeFieldGroup(group, group[0].live)}, left over from ${nameOrigin(snapshot, group[0])}`,
+  );
 }
 
 function describeDeletedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
@@ -87,7 +107,10 @@ function describeDeletedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover
   const deletion = `delete ${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`;
   if (fate === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}` };
   if (applier.decided && getForceConflictsOption(applier.manager)?.tool === "pulumi")
-    return { verdict: "possiblyChanges", detail: `${deletion}: Pulumi takes over that entry when it updates the object` };
+    return {
+      verdict: "possiblyChanges",
+      detail: `${deletion}: Pulumi takes over that entry when it updates the object`,
+    };
   return { verdict: "changes", detail: `${deletion}, if kubectl applies it. Other tools leave it` };
 }
 
@@ -100,9 +123,15 @@ function nameOrigin(snapshot: Snapshot, leftover: Leftover): string {
   const { failedRevision, names } = snapshot;
   const { owner, role } = leftover;
   if (isInCurrentEntry(snapshot, leftover))
-    return failedRevision === undefined ? "a failed upgrade or another release" : `the failed revision ${failedRevision.number}`;
+    return failedRevision === undefined
+      ? "a failed upgrade or another release"
+      : `the failed revision ${failedRevision.number}`;
   const name = getManagerDisplayName(owner, names);
   if (ownsLastAppliedAnnotation(owner) && getManagerTool(owner.manager) === "kubectl") return "a client-side apply";
   if (role === "deployer") return nameFormerDeployer(snapshot, owner);
-  return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name}`;
+  return name === "Helm"
+    ? "an older release"
+    : name.startsWith('"')
+      ? `older writes as ${owner.manager}`
+      : `an older ${name}`;
 }

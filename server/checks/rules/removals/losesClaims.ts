@@ -8,11 +8,11 @@ import type { Rule, RuleFinding } from "../rule.ts";
 /**
  * The apply succeeds, and a StatefulSet loses volumes by it.
  *
- * With `persistentVolumeClaimRetentionPolicy.whenScaled: Delete`, fewer replicas delete the claims of the pods that go. That includes an
- * apply that resets a count which an autoscaler or a person raised.
+ * With `persistentVolumeClaimRetentionPolicy.whenScaled: Delete`, fewer replicas delete the claims of the pods that go.
+ * That includes an apply that resets a count which an autoscaler or a person raised.
  *
- * A claim is named after its template and its StatefulSet. If the StatefulSet is created again with another template name than in Helm's
- * last release, its pods start on new, empty claims.
+ * A claim is named after its template and its StatefulSet. If the StatefulSet is created again with another template
+ * name than in Helm's last release, its pods start on new, empty claims.
  *
  * What to do: keep the count or the name. To scale down and keep the data, set `whenScaled: Retain`.
  */
@@ -27,7 +27,12 @@ export const losesClaims: Rule = {
     const abandonedClaims = live.state === "absent" ? findAbandonedClaims(released, object.value) : undefined;
     if (abandonedClaims === undefined) return;
     const detail = `create the StatefulSet again, and ${abandonedClaims.consequence}`;
-    report({ path: fieldPath("spec", "volumeClaimTemplates"), verdict: "losesData", detail, advice: abandonedClaims.advice });
+    report({
+      path: fieldPath("spec", "volumeClaimTemplates"),
+      verdict: "losesData",
+      detail,
+      advice: abandonedClaims.advice,
+    });
   },
 };
 

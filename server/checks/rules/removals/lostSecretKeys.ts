@@ -54,7 +54,9 @@ export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflic
   const keys = [...written.keys()].flatMap((key) => {
     const value = stringAt(live.live.object, "data", key);
     const owners = live.live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
-    return value === undefined || !areControllers(snapshot, owners) || owners.length === 0 ? [] : { key, value, owners };
+    return value === undefined || !areControllers(snapshot, owners) || owners.length === 0
+      ? []
+      : { key, value, owners };
   });
   return listChangedKeys(snapshot, keys).map(({ path, owners, value, sent }) => ({
     path,
@@ -77,7 +79,13 @@ interface ChangedKey extends FilledSecretKey {
 /** `keys` defaults to the filled keys of the live object. */
 function listChangedKeys(snapshot: Snapshot, keys?: readonly FilledSecretKey[]): readonly ChangedKey[] {
   const { applier, object, kind, live } = snapshot;
-  if (object.kind !== "Secret" || !applier.decided || kind.schemaSource === "deduced" || isRecreatedByDeployer(snapshot)) return [];
+  if (
+    object.kind !== "Secret" ||
+    !applier.decided ||
+    kind.schemaSource === "deduced" ||
+    isRecreatedByDeployer(snapshot)
+  )
+    return [];
   const { result } = predict(snapshot);
   if (result === undefined || getFinalApplyOutcome(snapshot).verdict === "refused") return [];
   const [sent, stored] = [object.value, result.object].map((value) => valueAt(mergeStringDataIntoData(value), "data"));
@@ -86,8 +94,13 @@ function listChangedKeys(snapshot: Snapshot, keys?: readonly FilledSecretKey[]):
     const isUnknown =
       findUnknownInputAffecting(snapshot, fieldPath("data", key)) !== undefined ||
       ["data", "stringData"].some((name) => hasPlaceholderAtOrBelow(object, fieldPath(name, key), kind.type));
-    if (valueAt(stored, key) === value || isUnknown || owners.some(({ manager }) => manager === applier.manager)) return [];
-    return { ...filled, sent: valueAt(sent, key), path: (sent ?? stored) === undefined ? fieldPath("data") : fieldPath("data", key) };
+    if (valueAt(stored, key) === value || isUnknown || owners.some(({ manager }) => manager === applier.manager))
+      return [];
+    return {
+      ...filled,
+      sent: valueAt(sent, key),
+      path: (sent ?? stored) === undefined ? fieldPath("data") : fieldPath("data", key),
+    };
   });
 }
 
@@ -97,7 +110,14 @@ function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: str
   const managers = [...new Set(keys.flatMap(({ owners }) => owners))];
   const detail = `${verb} ${formatList(keys.map(({ key }) => key))}, which ${formatOwnerNames(snapshot, managers)} wrote into the Secret`;
   return [
-    { path: first.path, severity: "warning", verdict: "losesData", detail, managers, ...adviseOnKeeping(snapshot, first, keys.length) },
+    {
+      path: first.path,
+      severity: "warning",
+      verdict: "losesData",
+      detail,
+      managers,
+      ...adviseOnKeeping(snapshot, first, keys.length),
+    },
   ];
 }
 
@@ -111,7 +131,9 @@ function adviseOnKeeping(snapshot: Snapshot, { key, sent }: ChangedKey, count: n
   const method = applier.decided && applier.with;
   const toKeep = `To keep ${pluralize(count, "it", "them")}`;
   if (method === "replace")
-    return { advice: `${toKeep}, ${isInFile ? "remove the line and " : ""}deploy without ${policy?.replaceOption ?? "replacing"}` };
+    return {
+      advice: `${toKeep}, ${isInFile ? "remove the line and " : ""}deploy without ${policy?.replaceOption ?? "replacing"}`,
+    };
   if (isInFile) return {};
   if (method !== "client-side") return { advice: `${toKeep}, first ${separateSecretInstruction}` };
   if (policy?.advice?.ignoreField !== undefined) return { advice: policy.advice.ignoreField };

@@ -2,7 +2,10 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listInvalidPaths } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
-import { getFinalApplyOutcome, listEntriesAdoptedAfterDeletion } from "../../../../shared/ownership/refusals/outcome.ts";
+import {
+  getFinalApplyOutcome,
+  listEntriesAdoptedAfterDeletion,
+} from "../../../../shared/ownership/refusals/outcome.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { describeDataLostByDeletion, getDataEvidence } from "../advice/dataLoss.ts";
@@ -10,14 +13,16 @@ import type { Rule } from "../rule.ts";
 import { explainInvalidField } from "../validity/invalidField.ts";
 
 /**
- * Flux deletes this object and creates it again. A Kustomization with `force: true` does so whenever the API server calls the change
- * invalid, not only for an immutable field: a smaller claim is enough. If the manifest is invalid by itself, the object is deleted and not
- * created again. A HelmRelease does so with each object when it [reinstalls its release](reinstalls-release.md).
+ * Flux deletes this object and creates it again. A Kustomization with `force: true` does so whenever the API server
+ * calls the change invalid, not only for an immutable field: a smaller claim is enough. If the manifest is invalid by
+ * itself, the object is deleted and not created again. A HelmRelease does so with each object when it [reinstalls its
+ * release](reinstalls-release.md).
  *
- * If kubectl has written to the object, the Kustomization fails between the deletion and the creation. That is an error, because the object
- * is missing until the next retry.
+ * If kubectl has written to the object, the Kustomization fails between the deletion and the creation. That is an
+ * error, because the object is missing until the next retry.
  *
- * The message starts with "Data loss" for [an object that holds data](../data-loss.md). In a reinstall, other objects are information.
+ * The message starts with "Data loss" for [an object that holds data](../data-loss.md). In a reinstall, other objects
+ * are information.
  *
  * What to do: correct the value, or remove `force` so that the apply fails and the object stays.
  */
@@ -44,7 +49,9 @@ export const recreatesObject: Rule = {
     if (refusedSnapshot === undefined) {
       const statement = { path: fieldPath("kind"), verdict, lostObjects, detail: `${effect}: ${because}` } as const;
       report(
-        losesData ? { ...statement, advice: "Undo that change, or back up the data first" } : { ...statement, severity: "information" },
+        losesData
+          ? { ...statement, advice: "Undo that change, or back up the data first" }
+          : { ...statement, severity: "information" },
       );
       return;
     }

@@ -7,17 +7,19 @@ import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * This change to a HelmRelease makes Flux uninstall the release and install it again, instead of upgrading it. Every object of the release
- * is deleted, claims included, unless the chart marks it with `helm.sh/resource-policy: keep`. If the target namespace changes, objects whose template
- * names no namespace stay behind in the old one, and the new claims start empty.
+ * This change to a HelmRelease makes Flux uninstall the release and install it again, instead of upgrading it. Every
+ * object of the release is deleted, claims included, unless the chart marks it with `helm.sh/resource-policy: keep`. If
+ * the target namespace changes, objects whose template names no namespace stay behind in the old one, and the new
+ * claims start empty.
  *
- * Flux does so when the release name, the target namespace, the storage namespace or the chart's name differs from the last release in the
- * live object's status. Without `releaseName`, the name is made from `targetNamespace`, so adding that field renames the release too.
+ * Flux does so when the release name, the target namespace, the storage namespace or the chart's name differs from the
+ * last release in the live object's status. Without `releaseName`, the name is made from `targetNamespace`, so adding
+ * that field renames the release too.
  *
  * With `upgrade.remediation.strategy: uninstall`, a plan also has this finding if the upgrade will fail.
  *
- * What to do: keep the old value. For a renamed chart, set `upgrade.chartNameChangeStrategy: InPlaceUpdate`. If you mean to move the
- * release, back up its data first.
+ * What to do: keep the old value. For a renamed chart, set `upgrade.chartNameChangeStrategy: InPlaceUpdate`. If you
+ * mean to move the release, back up its data first.
  */
 export const reinstallsRelease: Rule = {
   code: "reinstalls-release",

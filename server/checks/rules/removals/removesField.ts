@@ -12,37 +12,49 @@ import {
   type RemovedField,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
-import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import {
+  formatFieldPaths,
+  groupByExistingAncestor,
+  type NonEmptyArray,
+} from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../advice/charts.ts";
-import { buildLastAppliedRemoval, buildOverdueRemoval, isLeftToOwner, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
+import {
+  buildLastAppliedRemoval,
+  buildOverdueRemoval,
+  isLeftToOwner,
+  lastAppliedRemovalInstruction,
+} from "../advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
 
 /**
- * An earlier apply set this field and the file lacks it now, so the next apply deletes it from the live object or resets it to the server's
- * default. No other manager owns it.
+ * An earlier apply set this field and the file lacks it now, so the next apply deletes it from the live object or
+ * resets it to the server's default. No other manager owns it.
  *
- * Usually that is intended. It is a warning where the default differs from the live value, where fields of other managers disappear with a
- * list item, and for finalizers and owner references. Fields that Flux or Argo CD take over and then drop count too.
+ * Usually that is intended. It is a warning where the default differs from the live value, where fields of other
+ * managers disappear with a list item, and for finalizers and owner references. Fields that Flux or Argo CD take over
+ * and then drop count too.
  *
- * A file that kubectl applies is the complete object. Another field manager may send more than the file, for example from a generator. Then
- * there is one conditional note, and its quick fixes record whether the file is partial.
+ * A file that kubectl applies is the complete object. Another field manager may send more than the file, for example
+ * from a generator. Then there is one conditional note, and its quick fixes record whether the file is partial.
  *
- * Plain `kubectl apply`, Argo CD and Helm 3 remove what they sent before, even if another tool sets it now: leave `replicas` out of the file
- * for an autoscaler, and the next apply scales to 1. kubectl and Argo CD read what they sent in an annotation. Take the field out of it with
- * `kubectl apply edit-last-applied` first, and the live value stays. With Helm 3 the reset happens once and can't be avoided.
+ * Plain `kubectl apply`, Argo CD and Helm 3 remove what they sent before, even if another tool sets it now: leave
+ * `replicas` out of the file for an autoscaler, and the next apply scales to 1. kubectl and Argo CD read what they sent
+ * in an annotation. Take the field out of it with `kubectl apply edit-last-applied` first, and the live value stays.
+ * With Helm 3 the reset happens once and can't be avoided.
  *
- * Helm 3 compares an upgrade with the last deployed revision, so a field that only a failed upgrade set stays. Until the last release is
- * read, the message therefore says "may", unless the release's history has no failure. It is a warning if the latest revision failed,
- * because `helm rollback` removes such a field only before the next upgrade.
+ * Helm 3 compares an upgrade with the last deployed revision, so a field that only a failed upgrade set stays. Until
+ * the last release is read, the message therefore says "may", unless the release's history has no failure. It is a
+ * warning if the latest revision failed, because `helm rollback` removes such a field only before the next upgrade.
  *
- * With the sync option `Replace=true` Argo CD writes the file over the whole object, which removes everything that other managers added.
+ * With the sync option `Replace=true` Argo CD writes the file over the whole object, which removes everything that
+ * other managers added.
  *
- * The message starts with "Data loss" for a key that a program or a person wrote into a Secret, unless it is known to be written again, as
- * by cert-manager. The same holds if such a Secret is pruned or recreated.
+ * The message starts with "Data loss" for a key that a program or a person wrote into a Secret, unless it is known to
+ * be written again, as by cert-manager. The same holds if such a Secret is pruned or recreated.
  *
  * What to do: write the field into the file again to keep it, unless it is a secret.
  */
@@ -52,7 +64,10 @@ export const removesField: Rule = {
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
     for (const finding of describeDeletedSecretKeys(snapshot)) report(finding);
-    const removalsByCause = groupBy(findDroppedExceptRekeyed(snapshot).removed, (field) => listAdoptedOwners(snapshot, field).length > 0);
+    const removalsByCause = groupBy(
+      findDroppedExceptRekeyed(snapshot).removed,
+      (field) => listAdoptedOwners(snapshot, field).length > 0,
+    );
     for (const removals of removalsByCause.values())
       for (const group of groupByExistingAncestor(snapshot, removals)) report(describeRemovedFields(snapshot, group));
     const conditionalRemovals = findRemovalsIfManifestComplete(snapshot);
@@ -71,7 +86,8 @@ export const removesField: Rule = {
 function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): RuleFinding {
   const { live } = snapshot;
   const fieldsWithUnknownDefault = group.filter(({ becomes }) => becomes === "unknown");
-  const isBeingDeleted = live.state === "live" && stringAt(live.live.object, "metadata", "deletionTimestamp") !== undefined;
+  const isBeingDeleted =
+    live.state === "live" && stringAt(live.live.object, "metadata", "deletionTimestamp") !== undefined;
   const removesFinalizer = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizersPath));
   const adoptedOwners = [...new Set(group.flatMap((field) => listAdoptedOwners(snapshot, field)))];
   const reason = explainRemoval(snapshot, group, adoptedOwners);
@@ -82,7 +98,10 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
     ...adviseOnFieldRemoval(snapshot, group),
     managers: [...adoptedOwners, ...group.flatMap(({ others }) => others)],
     ...(fieldsWithUnknownDefault.length > 0 && {
-      certainty: { kind: "serverDecides", reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known` },
+      certainty: {
+        kind: "serverDecides",
+        reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known`,
+      },
     }),
     severity: group.some(isRiskyFieldRemoval) ? "warning" : "information",
   };
@@ -97,13 +116,20 @@ function listAdoptedOwners(snapshot: Snapshot, { path }: RemovedField): readonly
   const { live, kind, policy } = snapshot;
   if (policy?.managerAdoption === undefined || live.state !== "live") return [];
   const owners = listOwnersAtOrBelow(live.live, path, kind.type);
-  return owners.every((owner) => isEntryAdoptedByApplier(snapshot, owner) && !isEntryOfApplier(snapshot, owner)) ? owners : [];
+  return owners.every((owner) => isEntryAdoptedByApplier(snapshot, owner) && !isEntryOfApplier(snapshot, owner))
+    ? owners
+    : [];
 }
 
-function explainRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>, adoptedOwners: readonly ManagedFieldsEntry[]): string {
+function explainRemoval(
+  snapshot: Snapshot,
+  group: NonEmptyArray<RemovedField>,
+  adoptedOwners: readonly ManagedFieldsEntry[],
+): string {
   const { applier, policy } = snapshot;
   const pronoun = pluralize(group.length, "it", "them");
-  if (applier.decided && applier.with === "replace") return `${policy?.replaceOption ?? "a replace"} leaves only what the file has`;
+  if (applier.decided && applier.with === "replace")
+    return `${policy?.replaceOption ?? "a replace"} leaves only what the file has`;
   if (adoptedOwners.length > 0)
     return `${formatOwnerNames(snapshot, adoptedOwners)} set ${pronoun}, and ${policy?.managerAdoption?.because}`;
   if (isFromChart(snapshot)) return `the chart no longer renders ${pronoun}`;
@@ -125,8 +151,8 @@ function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFind
 }
 
 /**
- * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release cannot be edited, so
- * with Helm the reset happens once.
+ * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release
+ * cannot be edited, so with Helm the reset happens once.
  */
 function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): Advice {
   const { applier } = snapshot;
@@ -135,8 +161,12 @@ function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedFi
   const pronoun = pluralize(group.length, "it", "them");
   const leftFields = group.filter((removedField) => isLeftToOwner(snapshot, removedField));
   if (leftFields.length > 0) {
-    const kept = group.length > 1 ? formatFieldPaths(leftFields) : typeof becomes === "string" ? "it" : formatShortValue(live, 40);
-    return { advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`, command: buildOverdueRemoval(snapshot) };
+    const kept =
+      group.length > 1 ? formatFieldPaths(leftFields) : typeof becomes === "string" ? "it" : formatShortValue(live, 40);
+    return {
+      advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`,
+      command: buildOverdueRemoval(snapshot),
+    };
   }
   const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
   if (applier.decided && applier.with === "replace")
@@ -152,7 +182,12 @@ function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedFi
 }
 
 function isRiskyFieldRemoval({ path, becomes, others }: RemovedField): boolean {
-  return typeof becomes !== "string" || others.length > 0 || isAtOrBelow(path, finalizersPath) || isAtOrBelow(path, ownerReferencesPath);
+  return (
+    typeof becomes !== "string" ||
+    others.length > 0 ||
+    isAtOrBelow(path, finalizersPath) ||
+    isAtOrBelow(path, ownerReferencesPath)
+  );
 }
 
 const finalizersPath = fieldPath("metadata", "finalizers");

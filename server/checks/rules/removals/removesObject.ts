@@ -6,40 +6,58 @@ import type { PrunedObject } from "../../../../shared/ownership/model/applyPolic
 import type { DataFate } from "../../../../shared/ownership/model/data.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/model/snapshot.ts";
-import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import {
+  composeKubectlCommand,
+  formatResourceArgument,
+  toAdvisedCommand,
+} from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
-import { type AbandonedClaims, describeDataFate, findAbandonedClaims, withFilledSecretKeys } from "../advice/dataLoss.ts";
+import {
+  type AbandonedClaims,
+  describeDataFate,
+  findAbandonedClaims,
+  withFilledSecretKeys,
+} from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with `prune`. Changing
- * the name or namespace has the same effect: the old one is deleted, and the new one starts empty. Where the old one stays, this is
- * information. The message starts with "Data loss" for [an object that holds data](../data-loss.md), such as a claim, a Namespace
- * or an operator's database, and for a renamed object that leaves its claims behind. It says so if the data is retained.
+ * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with
+ * `prune`. Changing the name or namespace has the same effect: the old one is deleted, and the new one starts empty.
+ * Where the old one stays, this is information. The message starts with "Data loss" for [an object that holds
+ * data](../data-loss.md), such as a claim, a Namespace or an operator's database, and for a renamed object that leaves
+ * its claims behind. It says so if the data is retained.
  *
- * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it deployed. The plan lists
- * those objects too, and each that holds data gets a finding of its own.
+ * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it
+ * deployed. The plan lists those objects too, and each that holds data gets a finding of its own.
  *
- * The finding appears at the changed line that causes the deletion, or for a deleted file at what listed or applies it. If no single change
- * explains it, it appears at the chart's version, the kustomization's `resources` or the folder's first object.
+ * The finding appears at the changed line that causes the deletion, or for a deleted file at what listed or applies it.
+ * If no single change explains it, it appears at the chart's version, the kustomization's `resources` or the folder's
+ * first object.
  *
- * An object of a chart that gets the annotation `helm.sh/hook` leaves its release too, and the finding appears at that annotation. A
- * pre-upgrade hook replaces the live object first, so `helm.sh/resource-policy: keep` must then be in the template.
+ * An object of a chart that gets the annotation `helm.sh/hook` leaves its release too, and the finding appears at that
+ * annotation. A pre-upgrade hook replaces the live object first, so `helm.sh/resource-policy: keep` must then be in the
+ * template.
  *
- * If one commit changes both the files and the spec of a `Kustomization`, `HelmRelease` or `Application`, its controller can deploy the new
- * files with the old spec. What that would delete with its data is reported as "may", at that object.
+ * If one commit changes both the files and the spec of a `Kustomization`, `HelmRelease` or `Application`, its
+ * controller can deploy the new files with the old spec. What that would delete with its data is reported as "may", at
+ * that object.
  *
- * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
- * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
- * or Secret that only gets another hash is listed in the plan, without a finding, unless the old one keeps an Application OutOfSync.
+ * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release.
+ * Without that release, it is the live objects with its annotations. If none of these is available, the plan says that
+ * deletions were not checked. A generated ConfigMap or Secret that only gets another hash is listed in the plan,
+ * without a finding, unless the old one keeps an Application OutOfSync.
  *
- * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to it.
+ * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to
+ * it.
  *
- * What to do: usually that is intended. If not, the editor's [quick fixes](../fixes.md#a-loss-of-data) undo the change and protect the data. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
- * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease` before you remove it.
- * With a `Kustomization` or `Application`, put the object back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it
- * once that has been applied. The Application then stays OutOfSync unless the object also has `argocd.argoproj.io/compare-options: IgnoreExtraneous`.
+ * What to do: usually that is intended. If not, the editor's [quick fixes](../fixes.md#a-loss-of-data) undo the change
+ * and protect the data. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
+ * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease`
+ * before you remove it. With a `Kustomization` or `Application`, put the object back with
+ * `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it once
+ * that has been applied. The Application then stays OutOfSync unless the object also has
+ * `argocd.argoproj.io/compare-options: IgnoreExtraneous`.
  */
 export const removesObject: Rule = {
   code: "removes-object",
@@ -60,10 +78,16 @@ export const removesObject: Rule = {
 function findAbandonedVolumes(replaced: PrunedObject): AbandonedClaims | undefined {
   const fate = getDataFate(replaced);
   if (fate.kind !== "retained" || !fate.isInVolumes) return undefined;
-  return { consequence: "the new one will start on empty claims", advice: "Keep the old name, or first move the data to the new claims" };
+  return {
+    consequence: "the new one will start on empty claims",
+    advice: "Keep the old name, or first move the data to the new claims",
+  };
 }
 
-/** Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised command targets. */
+/**
+ * Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised
+ * command targets.
+ */
 export function describePrunedObjects(
   objects: readonly PrunedObject[],
   source: LiveSource | undefined,
@@ -73,7 +97,9 @@ export function describePrunedObjects(
   const [firstDeletedObject] = deletedObjects;
   if (firstDeletedObject === undefined) {
     const { notPrunedReason: reason, origin, leftover } = objects[0] ?? {};
-    const keptNames = objects.filter((object) => object.notPrunedReason === reason && object.origin === origin).map(formatObjectName);
+    const keptNames = objects
+      .filter((object) => object.notPrunedReason === reason && object.origin === origin)
+      .map(formatObjectName);
     return {
       path,
       severity: leftover?.severity ?? "information",
@@ -93,7 +119,8 @@ export function describePrunedObjects(
     ...chooseVerdict(firstDeletedObject),
     detail: [`delete ${formatList(deletedNames)}: ${cause}`, firstDeletedObject.race ?? []].flat().join(". "),
     advice: adviseOnKeepingObject(firstDeletedObject),
-    command: source !== undefined && deletedObjects.length === 1 ? buildKeepCommand(firstDeletedObject, source) : undefined,
+    command:
+      source !== undefined && deletedObjects.length === 1 ? buildKeepCommand(firstDeletedObject, source) : undefined,
   };
 }
 
@@ -101,7 +128,8 @@ function describeDeletedObject(object: PrunedObject): string {
   const fate = getDataFate(object);
   // If the deletion is certain and only the loss of data is in doubt, name the data, so that the verdict's "may" refers
   // to it. A `race` between the new files and the old spec puts the deletion itself in doubt.
-  if (fate.kind === "atRisk" && object.race === undefined) return `the data of ${formatObjectName(object)} (${fate.reason})`;
+  if (fate.kind === "atRisk" && object.race === undefined)
+    return `the data of ${formatObjectName(object)} (${fate.reason})`;
   return `${formatObjectName(object)}${describeDataFate(fate) ?? (object.cascades ? " with what it deployed" : "")}`;
 }
 
@@ -115,7 +143,10 @@ function getDataFate({ dataFate, live }: PrunedObject): DataFate {
   return withFilledSecretKeys(dataFate ?? judgeDeletion(live), live);
 }
 
-/** The hover text for a removed object, which no longer has a manifest. The finding's message stands above it, and has the advice. */
+/**
+ * The hover text for a removed object, which no longer has a manifest. The finding's message stands above it, and has
+ * the advice.
+ */
 export function explainPrunedObject({ notPrunedReason, tool }: PrunedObject): string {
   return notPrunedReason === undefined
     ? `${tool} deletes it once it applies these files`
@@ -124,7 +155,8 @@ export function explainPrunedObject({ notPrunedReason, tool }: PrunedObject): st
 
 /** A comparator that puts objects whose deletion loses data first, and of those the certain losses. */
 export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
-  const rank = (object: PrunedObject): number => Number(deletionLosesData(object)) + Number(getDataFate(object).kind === "lost");
+  const rank = (object: PrunedObject): number =>
+    Number(deletionLosesData(object)) + Number(getDataFate(object).kind === "lost");
   return rank(b) - rank(a);
 }
 
@@ -132,7 +164,12 @@ export function deletionLosesData(object: PrunedObject): boolean {
   return isDataLoss(getDataFate(object));
 }
 
-function adviseOnKeepingObject({ tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice }: PrunedObject): string {
+function adviseOnKeepingObject({
+  tool,
+  keepAnnotation,
+  keepsManualAnnotation,
+  preventPruneAdvice,
+}: PrunedObject): string {
   if (preventPruneAdvice !== undefined) return preventPruneAdvice;
   return keepsManualAnnotation
     ? `To keep it, first annotate the live object with "${keepAnnotation}". The upgrade then leaves it behind, outside the release`
@@ -142,9 +179,17 @@ function adviseOnKeepingObject({ tool, keepAnnotation, keepsManualAnnotation, pr
 function buildKeepCommand(object: PrunedObject, source: LiveSource): AdvisedCommand | undefined {
   const { live, keepAnnotation, keepsManualAnnotation, isKeptIfAnnotated = false } = object;
   if (!keepsManualAnnotation) return undefined;
-  const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
+  const args = [
+    "annotate",
+    "--overwrite",
+    formatResourceArgument({ live: decodeLiveObject(live) }),
+    keepAnnotation.replace(": ", "="),
+  ];
   const line = composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
-  return toAdvisedCommand(source, "annotate the live object", line, { kind: "keepRemovedObject", isKeptByNextRun: isKeptIfAnnotated });
+  return toAdvisedCommand(source, "annotate the live object", line, {
+    kind: "keepRemovedObject",
+    isKeptByNextRun: isKeptIfAnnotated,
+  });
 }
 
 function formatObjectName({ live }: PrunedObject): string {

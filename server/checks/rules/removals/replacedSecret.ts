@@ -1,4 +1,7 @@
-/** The findings of `takes-over` and `controlled-object` for the keys of a Secret that an ExternalSecret deletes. They name keys only. */
+/**
+ * The findings of `takes-over` and `controlled-object` for the keys of a Secret that an ExternalSecret deletes. They
+ * name keys only.
+ */
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
@@ -28,9 +31,11 @@ export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding
   const secret = getUpToDateLiveObject(replacedSecret);
   if (secret === undefined || !takesOverSecret(object.value, secret)) return [];
   const { keys: writtenKeys, isComplete } = listWrittenKeys(object.value);
-  const listOwners = (key: string) => replacedSecret.live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
+  const listOwners = (key: string) =>
+    replacedSecret.live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
   const isOwnKey = (key: string): boolean =>
-    writtenKeys.includes(key) || listOwners(key).some(({ manager }) => manager === externalSecretManagerPrefix + object.name);
+    writtenKeys.includes(key) ||
+    listOwners(key).some(({ manager }) => manager === externalSecretManagerPrefix + object.name);
   const keys = listKeys(secret).filter((key) => !isOwnKey(key) && !isEmptySecretValue(valueAt(secret, "data", key)));
   if (keys.length === 0) return [];
 
@@ -38,7 +43,8 @@ export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding
   // Name the writers without an applier. Otherwise a manager that also applies the ExternalSecret would be called "this
   // file", which did not write the Secret.
   const writers = formatOwnerNames({ names: snapshot.names, applier: unknownApplier }, [...new Set(owners.flat())]);
-  const losesData = owners.some(({ length }) => length === 0) || listFilledSecretKeys(secret).some(({ key }) => keys.includes(key));
+  const losesData =
+    owners.some(({ length }) => length === 0) || listFilledSecretKeys(secret).some(({ key }) => keys.includes(key));
   const pronoun = pluralize(keys.length, "it", "them");
   const detail = [
     `delete ${formatList(keys)} from Secret ${stringAt(secret, "metadata", "name")}${writers && `, which ${writers} wrote`}`,
@@ -46,7 +52,8 @@ export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding
     isComplete ? "" : `, and may not fetch ${pronoun}`,
   ].join("");
   // External Secrets rejects `deletionPolicy: Delete` together with `creationPolicy: Merge`.
-  const companionEdit = stringAt(object.value, "spec", "target", "deletionPolicy") === "Delete" ? " with deletionPolicy: Retain" : "";
+  const companionEdit =
+    stringAt(object.value, "spec", "target", "deletionPolicy") === "Delete" ? " with deletionPolicy: Retain" : "";
   const hasTargetName = Boolean(stringAt(object.value, "spec", "target", "name"));
   return [
     {
@@ -83,7 +90,9 @@ export function describeDiscardedSecretKeys(snapshot: Snapshot): RuleFinding | u
   };
   const keys = listKeys(mergeStringDataIntoData(object.value)).filter((key) => !isFetched(key));
   const statement =
-    owner === undefined ? describeClearingWithoutOwning(snapshot, secret, name, keys) : describeClearingByOwner(secret, name, keys);
+    owner === undefined
+      ? describeClearingWithoutOwning(snapshot, secret, name, keys)
+      : describeClearingByOwner(secret, name, keys);
   if (statement === undefined) return undefined;
   return {
     path: fieldPath("kind"),
@@ -98,7 +107,10 @@ function describeClearingByOwner(secret: Value, name: string, keys: readonly str
   // If all these keys are still in the live Secret, the ExternalSecret is evidently not deleting foreign keys at the
   // moment.
   if (keys.every((key) => valueAt(secret, "data", key) !== undefined)) return undefined;
-  return { verdict: "reverted", detail: `ExternalSecret ${name} owns this Secret, and deletes ${formatList(keys)} again` };
+  return {
+    verdict: "reverted",
+    detail: `ExternalSecret ${name} owns this Secret, and deletes ${formatList(keys)} again`,
+  };
 }
 
 /**
@@ -112,7 +124,8 @@ function describeClearingWithoutOwning(
   name: string,
   keys: readonly string[],
 ): Statement | undefined {
-  if (answer === undefined || answer.state === "absent" || answer.state === "pending" || keys.length === 0) return undefined;
+  if (answer === undefined || answer.state === "absent" || answer.state === "pending" || keys.length === 0)
+    return undefined;
   const externalSecret = getUpToDateLiveObject(answer);
   if (externalSecret === undefined) {
     if (keys.some((key) => valueAt(secret, "data", key) !== undefined)) return undefined;

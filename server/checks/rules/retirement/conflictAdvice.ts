@@ -22,7 +22,10 @@ export function planConflictRetirement(snapshot: Snapshot, { path, managers }: F
   return remaining.length + formerEntries.length <= managers.length ? retirement : undefined;
 }
 
-/** The retirement after which the next apply deletes the live field that excludes the manifest's at `path`. Undefined if there is none. */
+/**
+ * The retirement after which the next apply deletes the live field that excludes the manifest's at `path`. Undefined if
+ * there is none.
+ */
 export function planExclusionRetirement(snapshot: Snapshot, path: FieldPath): Retirement | undefined {
   const findPair = (state: Snapshot) => findExclusiveFieldPairs(state).find((pair) => equalPaths(pair.path, path));
   const formerEntries = findPair(snapshot)?.keepers.filter((entry) => isRetirable(snapshot, entry)) ?? [];

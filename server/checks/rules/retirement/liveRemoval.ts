@@ -15,7 +15,9 @@ export function planLiveRemoval(
 ): { readonly command: AdvisedCommand; readonly step: RetirementStep } | undefined {
   const target = leftovers.length === 0 || isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
   const removable = leftovers.filter(({ path }) => describeRemovalHarm(snapshot, path) === undefined);
-  const step = target && planHarmlessStep(snapshot, [], (withheld) => planValueRemoval(snapshot, target, removable, withheld)).step;
+  const step =
+    target &&
+    planHarmlessStep(snapshot, [], (withheld) => planValueRemoval(snapshot, target, removable, withheld)).step;
   if (step === undefined) return undefined;
   const command = buildPatchCommand(step.target, "remove the leftovers", step.operations, step.undoOperations);
   return command === undefined || command.line.length > maxCommandLength ? undefined : { command, step };

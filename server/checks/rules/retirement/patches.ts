@@ -1,11 +1,15 @@
 /**
  * Builds the JSON patches of a retirement, and those that undo them.
- * Invariant: a patch starts with tests, so it fails as a whole if what it changes is no longer as it was read. A status write passes them,
- * although it changes `resourceVersion` and the order of managedFields.
+ * Invariant: a patch starts with tests, so it fails as a whole if what it changes is no longer as it was read. A status
+ * write passes them, although it changes `resourceVersion` and the order of managedFields.
  */
 import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../../../shared/apply/asStored.ts";
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
-import { encodeManagedFields, serializeManagerIdentity, sortManagedFieldsEntries } from "../../../../shared/apply/managedFields.ts";
+import {
+  encodeManagedFields,
+  serializeManagerIdentity,
+  sortManagedFieldsEntries,
+} from "../../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { applyJsonPatch } from "../../../../shared/clientside/jsonPatch.ts";
 import { compareValues } from "../../../../shared/fieldpath/compare.ts";
@@ -35,23 +39,34 @@ export interface EntryChange {
 }
 
 /**
- * Appends the changed entries, which needs no index: of two entries with one identity the server keeps the later, and it drops an entry
- * without fields. Undefined if an entry is not found in the object as it was read.
+ * Appends the changed entries, which needs no index: of two entries with one identity the server keeps the later, and
+ * it drops an entry without fields. Undefined if an entry is not found in the object as it was read.
  */
-export function buildEntryPatch(snapshot: Snapshot, live: LiveObject, changes: readonly EntryChange[]): ReversiblePatch | undefined {
+export function buildEntryPatch(
+  snapshot: Snapshot,
+  live: LiveObject,
+  changes: readonly EntryChange[],
+): ReversiblePatch | undefined {
   const { kind } = snapshot;
   const storedEntries = listAt(live.object, "metadata", "managedFields");
   const changedEntries = changes.flatMap(({ before }) => before ?? []);
   const newEntries = changes.flatMap(({ after }) => after ?? []);
-  const entriesAfter = sortManagedFieldsEntries([...live.managedFields.filter((entry) => !changedEntries.includes(entry)), ...newEntries]);
+  const entriesAfter = sortManagedFieldsEntries([
+    ...live.managedFields.filter((entry) => !changedEntries.includes(entry)),
+    ...newEntries,
+  ]);
   const tests = listUnchangedTests(kind, live, storedEntries, changedEntries);
   const undoTests = listUnchangedTests(kind, live, entriesAfter.map(encodeEntry), newEntries);
   if (tests === undefined || undoTests === undefined) return undefined;
   // The server converts the object to each entry's API version even if the entry is empty. So an entry at a version
   // that it cannot convert to must be removed by its index, not emptied.
   const blockingEntries = findEntriesBlockingApply(snapshot).map(({ entry }) => entry);
-  const removals = changes.filter(({ before, after }) => after === undefined && blockingEntries.some((entry) => entry === before));
-  const removedIndexes = removals.flatMap(({ before }) => (before ? findStoredIndex(storedEntries, before) : [])).sort((a, b) => b - a);
+  const removals = changes.filter(
+    ({ before, after }) => after === undefined && blockingEntries.some((entry) => entry === before),
+  );
+  const removedIndexes = removals
+    .flatMap(({ before }) => (before ? findStoredIndex(storedEntries, before) : []))
+    .sort((a, b) => b - a);
   return {
     operations: [
       ...tests,
@@ -65,9 +80,14 @@ export function buildEntryPatch(snapshot: Snapshot, live: LiveObject, changes: r
   };
 }
 
-function appendEntry(oldEntry: ManagedFieldsEntry | undefined, newEntry: ManagedFieldsEntry | undefined): readonly Value[] {
+function appendEntry(
+  oldEntry: ManagedFieldsEntry | undefined,
+  newEntry: ManagedFieldsEntry | undefined,
+): readonly Value[] {
   const entry = newEntry ?? (oldEntry && { ...oldEntry, fields: emptySet });
-  return entry === undefined ? [] : [createPatchOperation("add", ["metadata", "managedFields", "-"], encodeEntry(entry))];
+  return entry === undefined
+    ? []
+    : [createPatchOperation("add", ["metadata", "managedFields", "-"], encodeEntry(entry))];
 }
 
 /**
@@ -85,7 +105,9 @@ function listUnchangedTests(
   const firstMovable = mayHaveStatus(kind, live) ? storedEntries.findIndex(isMovedByStatusWrite) : -1;
   const fixedIndexes = indexes.filter((index) => firstMovable === -1 || index < firstMovable);
   return [
-    ...fixedIndexes.map((index) => createPatchOperation("test", ["metadata", "managedFields", index], storedEntries[index])),
+    ...fixedIndexes.map((index) =>
+      createPatchOperation("test", ["metadata", "managedFields", index], storedEntries[index]),
+    ),
     ...(fixedIndexes.length < indexes.length ? listContentTests(kind, live) : []),
   ];
 }
@@ -102,7 +124,8 @@ function mayHaveStatus(kind: KindInfo, { object }: LiveObject): boolean {
  * applied fields without an owner.
  */
 function isMovedByStatusWrite(storedEntry: Value): boolean {
-  const isOfStatus = stringAt(storedEntry, "subresource") === "status" || valueAt(storedEntry, "fieldsV1", "f:status") !== undefined;
+  const isOfStatus =
+    stringAt(storedEntry, "subresource") === "status" || valueAt(storedEntry, "fieldsV1", "f:status") !== undefined;
   return isOfStatus || stringAt(storedEntry, "operation") !== "Apply";
 }
 
@@ -113,10 +136,15 @@ function isMovedByStatusWrite(storedEntry: Value): boolean {
 function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): readonly Value[] {
   // One test of `generation` covers everything outside `metadata`. It is usable only if `status` is a subresource,
   // since status writes increment it otherwise.
-  const hasGeneration = valueAt(object, "metadata", "generation") !== undefined && hasAtOrBelow(resetFields, fieldPath("status"));
-  const contentKeys = [...asMap(object).keys()].filter((key) => !["apiVersion", "kind", "metadata", "status"].includes(key));
+  const hasGeneration =
+    valueAt(object, "metadata", "generation") !== undefined && hasAtOrBelow(resetFields, fieldPath("status"));
+  const contentKeys = [...asMap(object).keys()].filter(
+    (key) => !["apiVersion", "kind", "metadata", "status"].includes(key),
+  );
   // The last-applied annotation only repeats the other values.
-  const annotationKeys = [...asMap(valueAt(object, "metadata", "annotations")).keys()].filter((key) => key !== lastAppliedAnnotation);
+  const annotationKeys = [...asMap(valueAt(object, "metadata", "annotations")).keys()].filter(
+    (key) => key !== lastAppliedAnnotation,
+  );
   const keyPaths = [
     ...["uid", "labels", "finalizers", "ownerReferences"].map((key) => ["metadata", key]),
     ...annotationKeys.map((key) => ["metadata", "annotations", key]),
@@ -132,9 +160,13 @@ function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): re
  */
 function findStoredIndex(storedEntries: readonly Value[], entry: ManagedFieldsEntry): number {
   const matches = (stored: Value): boolean => {
-    const [manager = "", apiVersion = "", subresource = ""] = ["manager", "apiVersion", "subresource"].map((key) => stringAt(stored, key));
+    const [manager = "", apiVersion = "", subresource = ""] = ["manager", "apiVersion", "subresource"].map((key) =>
+      stringAt(stored, key),
+    );
     const operation = stringAt(stored, "operation") === "Apply" ? "Apply" : "Update";
-    return serializeManagerIdentity({ manager, operation, apiVersion, subresource }) === serializeManagerIdentity(entry);
+    return (
+      serializeManagerIdentity({ manager, operation, apiVersion, subresource }) === serializeManagerIdentity(entry)
+    );
   };
   const index = storedEntries.findIndex(matches);
   return index === storedEntries.findLastIndex(matches) ? index : -1;
@@ -148,7 +180,11 @@ function encodeEntry(entry: ManagedFieldsEntry): Value {
  * Builds the patch that removes live values. Undefined if one is not found. The patch tests each value first, except in
  * a Secret, whose values must not appear in a command: there it tests `resourceVersion`.
  */
-export function buildRemovalPatch(snapshot: Snapshot, live: LiveObject, paths: readonly FieldPath[]): ReversiblePatch | undefined {
+export function buildRemovalPatch(
+  snapshot: Snapshot,
+  live: LiveObject,
+  paths: readonly FieldPath[],
+): ReversiblePatch | undefined {
   const { object, kind } = snapshot;
   const fields = paths.flatMap((path) => {
     const keys = toKeyPath(live.object, path, kind.type);
@@ -157,7 +193,13 @@ export function buildRemovalPatch(snapshot: Snapshot, live: LiveObject, paths: r
   if (fields.length === 0 || fields.length < paths.length) return undefined;
   const tests =
     object.kind === "Secret"
-      ? [createPatchOperation("test", ["metadata", "resourceVersion"], stringAt(live.object, "metadata", "resourceVersion") ?? "")]
+      ? [
+          createPatchOperation(
+            "test",
+            ["metadata", "resourceVersion"],
+            stringAt(live.object, "metadata", "resourceVersion") ?? "",
+          ),
+        ]
       : fields.flatMap(({ path, keys, value }) => [
           ...createMergeKeyTests(live.object, path.slice(0, -1), keys),
           createPatchOperation("test", keys, value),
@@ -167,7 +209,11 @@ export function buildRemovalPatch(snapshot: Snapshot, live: LiveObject, paths: r
   const removals = lastFirst.map(({ keys }) => createPatchOperation("remove", keys));
   const patched = applyJsonPatch(live.object, removals);
   if ("refusal" in patched) return undefined;
-  const stored = (isBuiltInKind(object) ? normalizeAsServerStores : normalizeCustomResourceMetadata)(patched.value, null, kind.type);
+  const stored = (isBuiltInKind(object) ? normalizeAsServerStores : normalizeCustomResourceMetadata)(
+    patched.value,
+    null,
+    kind.type,
+  );
   // The undo patch first tests that the key is still absent, since its `add` would overwrite a value that was written
   // in the meantime.
   const testAbsence = (path: FieldPath, keys: KeyPath): readonly Value[] =>

@@ -1,13 +1,20 @@
 /**
- * Plans the retirement of former managedFields entries. A server-side deployer gets their fields into its own entry, which changes no
- * value, and its next apply deletes those that the file lacks. A client-side deployer ignores entries, so the values are removed instead.
- * Invariant: a field whose removal does harm stays with the old entry, and the plan says why.
+ * Plans the retirement of former managedFields entries. A server-side deployer gets their fields into its own entry,
+ * which changes no value, and its next apply deletes those that the file lacks. A client-side deployer ignores entries,
+ * so the values are removed instead. Invariant: a field whose removal does harm stays with the old entry, and the plan
+ * says why.
  */
 
 import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
 import { serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { equalPaths, type FieldPath, field, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import {
+  equalPaths,
+  type FieldPath,
+  field,
+  isAtOrBelow,
+  pathsOverlap,
+} from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import {
   difference,
@@ -22,7 +29,12 @@ import {
   union,
 } from "../../../../shared/fieldpath/set.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
-import { type DecidedApplier, isSimulated, type LiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  type DecidedApplier,
+  isSimulated,
+  type LiveObject,
+  type Snapshot,
+} from "../../../../shared/ownership/model/snapshot.ts";
 import { isMetadataAddedByManager } from "../../../../shared/ownership/owners/deployers.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../../shared/ownership/owners/roles.ts";
 import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
@@ -35,7 +47,10 @@ import {
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
-import { type KubectlObjectTarget, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import {
+  type KubectlObjectTarget,
+  toKubectlObjectTarget,
+} from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import type { Consequence } from "../../resolutions/consequences.ts";
@@ -102,9 +117,13 @@ export function isAnonymous(snapshot: Snapshot, entry: ManagedFieldsEntry): bool
 export function planRetirement(snapshot: Snapshot, owners: readonly ManagedFieldsEntry[]): Retirement {
   const { live } = snapshot;
   const entries = (live.state === "live" ? live.live.managedFields : []).filter(
-    (entry) => owners.includes(entry) || (owners.some(({ manager }) => manager === entry.manager) && isRetirable(snapshot, entry)),
+    (entry) =>
+      owners.includes(entry) ||
+      (owners.some(({ manager }) => manager === entry.manager) && isRetirable(snapshot, entry)),
   );
-  return getOrCompute(getPlanCache(snapshot), entries.map(serializeManagerIdentity).join(), () => computeRetirement(snapshot, entries));
+  return getOrCompute(getPlanCache(snapshot), entries.map(serializeManagerIdentity).join(), () =>
+    computeRetirement(snapshot, entries),
+  );
 }
 
 /** One old entry usually causes many conflicts, which share a plan. */
@@ -113,16 +132,23 @@ const getPlanCache = memoize((_: Snapshot) => new Map<string, Retirement>());
 function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEntry[]): Retirement {
   const { applier, live } = snapshot;
   if (!applier.decided || live.state !== "live") return { entries, withheld: [], step: undefined };
-  const withheld = entries.flatMap((entry) => (isAnonymous(snapshot, entry) ? [] : findWithheldFields(snapshot, live.live, entry)));
+  const withheld = entries.flatMap((entry) =>
+    isAnonymous(snapshot, entry) ? [] : findWithheldFields(snapshot, live.live, entry),
+  );
   const giveUp = (obstacle: string): Retirement => ({ entries, withheld, step: undefined, obstacle });
   // Offer no patch if the live object is simulated from a base revision, since no cluster has its managedFields
   // entries.
   const target = isSimulated(live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return giveUp("the live object is not known exactly enough to guard a patch");
   if (!isWholeObjectKnown(snapshot))
-    return giveUp("what the next apply deletes is not known, because the file may be partial, is repeated, or has no schema");
+    return giveUp(
+      "what the next apply deletes is not known, because the file may be partial, is repeated, or has no schema",
+    );
   const planStep = applier.with === "server-side" ? planMerge : planRemoval;
-  return { entries, ...planHarmlessStep(snapshot, withheld, (kept) => planStep({ snapshot, applier, target, entries, withheld: kept })) };
+  return {
+    entries,
+    ...planHarmlessStep(snapshot, withheld, (kept) => planStep({ snapshot, applier, target, entries, withheld: kept })),
+  };
 }
 
 /** Withholding one field can reveal the harm of another. */
@@ -137,13 +163,19 @@ export function planHarmlessStep(
   planStep: (withheld: readonly WithheldField[]) => RetirementStep | undefined,
 ): Omit<Retirement, "entries"> {
   const withheld = [...knownWithheld];
-  const giveUp = (obstacle: string): Omit<Retirement, "entries"> => ({ withheld: knownWithheld, step: undefined, obstacle });
+  const giveUp = (obstacle: string): Omit<Retirement, "entries"> => ({
+    withheld: knownWithheld,
+    step: undefined,
+    obstacle,
+  });
   for (let round = 0; round < maxPlanningRounds; round++) {
     const step = planStep(withheld);
     if (step === undefined) return { withheld, step };
-    if (step.method === "merge" && step.ofNextApply === undefined) return giveUp("what the next apply deletes cannot be predicted");
+    if (step.method === "merge" && step.ofNextApply === undefined)
+      return giveUp("what the next apply deletes cannot be predicted");
     const harmful = findHarmfulFields(snapshot, step);
-    if (harmful.length === 0) return step.refusedPaths.length === 0 ? { withheld, step } : giveUp("the API server would refuse the patch");
+    if (harmful.length === 0)
+      return step.refusedPaths.length === 0 ? { withheld, step } : giveUp("the API server would refuse the patch");
     const isNew = ({ path }: WithheldField): boolean => !withheld.some((other) => equalPaths(other.path, path));
     if (!harmful.some(isNew)) return giveUp(`it would ${harmful[0]?.harm}`);
     for (const candidate of harmful) if (isNew(candidate)) withheld.push(candidate);
@@ -156,12 +188,19 @@ export function planHarmlessStep(
  * the server refuse the patch or the next apply. A change to a setting that the file states is the user's choice, and
  * is only shown in the preview.
  */
-function findHarmfulFields(snapshot: Snapshot, { after, caused, removed, refusedPaths }: RetirementStep): readonly WithheldField[] {
+function findHarmfulFields(
+  snapshot: Snapshot,
+  { after, caused, removed, refusedPaths }: RetirementStep,
+): readonly WithheldField[] {
   const isRemoved = (path: FieldPath): boolean => removed.some((other) => equalPaths(other.path, path));
-  const losses = caused.filter(({ category, isDestructive, path }) => isDestructive || (category === "data" && isRemoved(path)));
+  const losses = caused.filter(
+    ({ category, isDestructive, path }) => isDestructive || (category === "data" && isRemoved(path)),
+  );
   const knownRefusals = new Set(listRefusedFields(snapshot).map(printPath));
   const blameRemovals = (paths: readonly FieldPath[], harm: string): readonly WithheldField[] =>
-    removed.filter((removal) => paths.some((path) => pathsOverlap(removal.path, path))).map(({ path }) => ({ path, harm }));
+    removed
+      .filter((removal) => paths.some((path) => pathsOverlap(removal.path, path)))
+      .map(({ path }) => ({ path, harm }));
   return [
     ...blameRemovals(refusedPaths, "be refused by the API server"),
     ...blameRemovals(
@@ -174,7 +213,8 @@ function findHarmfulFields(snapshot: Snapshot, { after, caused, removed, refused
 
 function describeLoss(snapshot: Snapshot, { path, change, text, isDestructive }: Consequence): string {
   if (!isDestructive) return "change how its data is stored or kept";
-  if (isSecretData(snapshot, path) && change?.after !== undefined) return "overwrite a Secret's value, which may have no other copy";
+  if (isSecretData(snapshot, path) && change?.after !== undefined)
+    return "overwrite a Secret's value, which may have no other copy";
   // Turn "deletes …" into "delete …", to follow "would".
   return text.replace(/^(\w+)s\b/, "$1");
 }
@@ -232,8 +272,16 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
   }
   if (changes.length === 0) return undefined;
   if (!isEmpty(passedFields)) {
-    const identity = { manager: applier.manager, operation: "Apply", apiVersion: object.apiVersion, subresource: "" } as const;
-    const fields = union(union(ownEntry?.fields ?? emptySet, passedFields), findAliasesToDelete(snapshot, passedFields));
+    const identity = {
+      manager: applier.manager,
+      operation: "Apply",
+      apiVersion: object.apiVersion,
+      subresource: "",
+    } as const;
+    const fields = union(
+      union(ownEntry?.fields ?? emptySet, passedFields),
+      findAliasesToDelete(snapshot, passedFields),
+    );
     changes.push({ before: ownEntry, after: { ...identity, time: (ownEntry ?? entries[0])?.time, fields } });
   }
   const patch = buildEntryPatch(snapshot, target.live, changes);
@@ -263,7 +311,9 @@ function listOwnedSpellings(snapshot: Snapshot, path: FieldPath): readonly Field
  */
 function findAliasesToDelete(snapshot: Snapshot, passedFields: FieldSet): FieldSet {
   const leftovers = findDeployerLeftovers(snapshot).filter(({ path }) => has(passedFields, path));
-  return fieldSetFromPaths(leftovers.map(({ path }) => findDeprecatedAlias(snapshot, path)).filter((alias) => alias !== undefined));
+  return fieldSetFromPaths(
+    leftovers.map(({ path }) => findDeprecatedAlias(snapshot, path)).filter((alias) => alias !== undefined),
+  );
 }
 
 function planRemoval({ snapshot, target, entries, withheld }: StepRequest): RetirementStep | undefined {
@@ -278,11 +328,24 @@ export function planValueRemoval(
   fields: readonly Pick<RemovedField, "path">[],
   withheld: readonly WithheldField[],
 ): RetirementStep | undefined {
-  const paths = fields.map(({ path }) => path).filter((path) => !withheld.some((kept) => pathsOverlap(kept.path, path)));
-  const outermostPaths = paths.filter((path) => !paths.some((other) => other.length < path.length && isAtOrBelow(path, other)));
-  const aliases = outermostPaths.map((path) => findDeprecatedAlias(snapshot, path)).filter((alias) => alias !== undefined);
+  const paths = fields
+    .map(({ path }) => path)
+    .filter((path) => !withheld.some((kept) => pathsOverlap(kept.path, path)));
+  const outermostPaths = paths.filter(
+    (path) => !paths.some((other) => other.length < path.length && isAtOrBelow(path, other)),
+  );
+  const aliases = outermostPaths
+    .map((path) => findDeprecatedAlias(snapshot, path))
+    .filter((alias) => alias !== undefined);
   const patch = buildRemovalPatch(snapshot, target.live, [...outermostPaths, ...aliases]);
   const outcome = patch && simulatePatch(snapshot, { kind: "jsonPatch", operations: patch.operations });
   if (patch === undefined || outcome === undefined) return undefined;
-  return { ...patch, ...outcome, ...predictStepEffects(snapshot, outcome.after), target, method: "remove", passedPaths: [] };
+  return {
+    ...patch,
+    ...outcome,
+    ...predictStepEffects(snapshot, outcome.after),
+    target,
+    method: "remove",
+    passedPaths: [],
+  };
 }

@@ -17,7 +17,10 @@ export function describeRemovalHarm(snapshot: Snapshot, path: FieldPath): string
   if (isAtOrBelow(path, fieldPath("metadata", "finalizers"))) return "drop a finalizer";
   if (isAtOrBelow(path, fieldPath("metadata", "ownerReferences"))) return "detach the object from its owner";
   if (isDeletionProtection(path)) return "end its protection from deletion";
-  if (snapshot.object.kind === "PersistentVolume" && /^\.spec\.(?:claimRef|persistentVolumeReclaimPolicy)/.test(printPath(path)))
+  if (
+    snapshot.object.kind === "PersistentVolume" &&
+    /^\.spec\.(?:claimRef|persistentVolumeReclaimPolicy)/.test(printPath(path))
+  )
     return "put the volume's data at risk";
   return printPath(path) === ".spec.replicas" ? describeReplicaReset(snapshot, path) : undefined;
 }
@@ -28,7 +31,8 @@ function describeReplicaReset(snapshot: Snapshot, path: FieldPath): string | und
   const liveDefault = findDefaultOfLiveField(snapshot, path);
   const defaultCount = typeof liveDefault === "string" ? undefined : liveDefault.value;
   if (typeof liveCount !== "number") return undefined;
-  if (typeof defaultCount !== "number") return liveCount > 1 ? `let its operator cut replicas from ${liveCount}` : undefined;
+  if (typeof defaultCount !== "number")
+    return liveCount > 1 ? `let its operator cut replicas from ${liveCount}` : undefined;
   if (defaultCount >= liveCount) return undefined;
   const losesClaims = [liveObject, snapshot.object.value].some((object) => deletesClaims(object, "whenScaled"));
   return `cut replicas from ${liveCount} to ${defaultCount}${losesClaims ? " and delete claims" : ""}`;

@@ -1,4 +1,7 @@
-/** Words a retirement: as the advice and command of a finding, and as the preview that the editor and `migrate --retire` show. */
+/**
+ * Words a retirement: as the advice and command of a finding, and as the preview that the editor and `migrate --retire`
+ * show.
+ */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import type { Advice, AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
@@ -33,7 +36,9 @@ export function nameRetiredDeployers(snapshot: Snapshot, retirement: Retirement)
 }
 
 function listRetiredDeployers(snapshot: Snapshot, { entries }: Retirement): readonly string[] {
-  const names = entries.flatMap((entry) => (getManagerRole(snapshot, entry) === "deployer" ? nameFormerDeployer(snapshot, entry) : []));
+  const names = entries.flatMap((entry) =>
+    getManagerRole(snapshot, entry) === "deployer" ? nameFormerDeployer(snapshot, entry) : [],
+  );
   return [...new Set(names)];
 }
 
@@ -52,7 +57,9 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
   );
   const deployerCount = listRetiredDeployers(snapshot, retirement).length;
   const handOver =
-    deployerCount === 0 ? "merge the old entry into the current one" : `take over ${pluralize(deployerCount, "its", "their")} fields`;
+    deployerCount === 0
+      ? "merge the old entry into the current one"
+      : `take over ${pluralize(deployerCount, "its", "their")} fields`;
   const restartsPods = step.immediate.some(({ category }) => category === "restart");
   const action =
     step.method === "remove"
@@ -82,7 +89,8 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
   memoize((retirement: Retirement): AdvisedCommand | undefined => {
     const { step } = retirement;
     const command =
-      step && buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
+      step &&
+      buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
     if (command === undefined || command.line.length > maxCommandLength) return undefined;
     const prerequisites = listOtherUnits(snapshot, retirement).map(describeFirstStep);
     return {
@@ -97,7 +105,10 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
 /** The value of `--retire` that selects every former deployer. */
 export const allManagers = "all";
 
-/** The `migrate --retire` command for these entries, without its inputs. A name that is unsafe on a command line is left out. */
+/**
+ * The `migrate --retire` command for these entries, without its inputs. A name that is unsafe on a command line is left
+ * out.
+ */
 export function composeRetireCommand(entries: readonly Pick<ManagedFieldsEntry, "manager">[]): string {
   const [manager = allManagers, otherManager] = new Set(entries.map((entry) => entry.manager));
   const isNameUsable = otherManager === undefined && /^[^-`][^`]*$/.test(manager);
@@ -143,7 +154,9 @@ export function previewRetirement(snapshot: Snapshot, retirement: Retirement): R
       ),
       ...(conflicts.length === 0
         ? []
-        : [`The next apply still conflicts on ${formatFieldPaths(conflicts)}, and changes nothing until that is resolved`]),
+        : [
+            `The next apply still conflicts on ${formatFieldPaths(conflicts)}, and changes nothing until that is resolved`,
+          ]),
       ...(step !== undefined && step.ofNextApply === undefined ? ["What the next apply changes is not known"] : []),
     ],
   };
@@ -152,9 +165,17 @@ export function previewRetirement(snapshot: Snapshot, retirement: Retirement): R
 /** The whole preview, as sentences: what to do first, what passes, what then changes, gravest first, and what stays. */
 export function describeRetirement(snapshot: Snapshot, retirement: Retirement): readonly string[] {
   const { firstSteps, handOver, immediate, ofNextApply, caveats } = previewRetirement(snapshot, retirement);
-  const changes = [...describeConsequences("The command", immediate), ...describeConsequences("The next apply then", ofNextApply)];
+  const changes = [
+    ...describeConsequences("The command", immediate),
+    ...describeConsequences("The next apply then", ofNextApply),
+  ];
   const changesNothing = changes.length === 0 && retirement.step?.ofNextApply !== undefined;
-  return [...firstSteps, ...(handOver === undefined ? [] : [handOver]), ...(changesNothing ? ["No value changes"] : changes), ...caveats];
+  return [
+    ...firstSteps,
+    ...(handOver === undefined ? [] : [handOver]),
+    ...(changesNothing ? ["No value changes"] : changes),
+    ...caveats,
+  ];
 }
 
 function describeConsequences(subject: string, consequences: readonly Consequence[]): readonly string[] {
@@ -172,11 +193,17 @@ function describeConsequences(subject: string, consequences: readonly Consequenc
  */
 function listOtherUnits(snapshot: Snapshot, { entries }: Retirement): readonly RetirableUnit[] {
   const managers = entries.filter((entry) => getManagerRole(snapshot, entry) === "deployer");
-  const knownUnits = (snapshot.otherUnits ?? []).filter((unit) => managers.some(({ manager }) => unit.managers.includes(manager)));
-  const statefulTools = [...new Set(managers.map((entry) => getManagerDisplayName(entry, { aliases: {} })))].flatMap((tool) => {
-    const retirementStep = retirementStepsByTool.get(tool);
-    return retirementStep === undefined ? [] : { name: `${tool}'s state`, managers: [], presence: "unknown" as const, retirementStep };
-  });
+  const knownUnits = (snapshot.otherUnits ?? []).filter((unit) =>
+    managers.some(({ manager }) => unit.managers.includes(manager)),
+  );
+  const statefulTools = [...new Set(managers.map((entry) => getManagerDisplayName(entry, { aliases: {} })))].flatMap(
+    (tool) => {
+      const retirementStep = retirementStepsByTool.get(tool);
+      return retirementStep === undefined
+        ? []
+        : { name: `${tool}'s state`, managers: [], presence: "unknown" as const, retirementStep };
+    },
+  );
   return [...knownUnits, ...statefulTools];
 }
 

@@ -50,13 +50,16 @@ function listDifferences(snapshot: Snapshot, objectAfter: Value | undefined): re
   if (objectAfter === undefined) return undefined;
   const consequences = listConsequences(snapshot, objectAfter);
   const aliases = new Set(
-    consequences.map(({ path }) => findDeprecatedAlias(snapshot, path)).flatMap((path) => (path ? printPath(path) : [])),
+    consequences
+      .map(({ path }) => findDeprecatedAlias(snapshot, path))
+      .flatMap((path) => (path ? printPath(path) : [])),
   );
   return consequences.filter(({ path }) => !aliases.has(printPath(path)));
 }
 
 const getKeysWithoutPatch = memoize(
-  (snapshot: Snapshot) => new Set(listDifferences(snapshot, predictStateAfter(withoutFailures(snapshot))?.object)?.map(toKey)),
+  (snapshot: Snapshot) =>
+    new Set(listDifferences(snapshot, predictStateAfter(withoutFailures(snapshot))?.object)?.map(toKey)),
 );
 
 function toKey({ path, text }: Consequence): string {
@@ -73,7 +76,8 @@ function listBlockingConflicts(snapshot: Snapshot): ReturnType<typeof predict>["
  * field its live value.
  */
 function withoutFailures(givenSnapshot: Snapshot): Snapshot {
-  const snapshot = (predict(givenSnapshot).verdict === "refused" ? dropRefusedFields(givenSnapshot) : undefined) ?? givenSnapshot;
+  const snapshot =
+    (predict(givenSnapshot).verdict === "refused" ? dropRefusedFields(givenSnapshot) : undefined) ?? givenSnapshot;
   const { object, kind } = snapshot;
   const conflicts = listBlockingConflicts(snapshot);
   if (conflicts.length === 0) return snapshot;
@@ -87,14 +91,24 @@ function withoutFailures(givenSnapshot: Snapshot): Snapshot {
   return { ...snapshot, object: { ...object, value } };
 }
 
-function listRemovals(before: Snapshot, { applier, live }: Snapshot, consequences: readonly Consequence[]): readonly RemovedField[] {
+function listRemovals(
+  before: Snapshot,
+  { applier, live }: Snapshot,
+  consequences: readonly Consequence[],
+): readonly RemovedField[] {
   const manifest = mergeStringDataIntoData(before.object.value);
   const otherEntries =
-    live.state === "live" && applier.decided ? live.live.managedFields.filter((entry) => !isCurrentEntry(applier, entry)) : [];
+    live.state === "live" && applier.decided
+      ? live.live.managedFields.filter((entry) => !isCurrentEntry(applier, entry))
+      : [];
   return consequences.flatMap(({ path, change }): readonly RemovedField[] => {
     if (change?.before === undefined || valueAtPath(manifest, path, before.kind.type) !== undefined) return [];
-    if (change.after !== undefined) return [{ path, live: change.before, becomes: { value: change.after }, others: [] }];
-    const becomes = path.at(-1)?.kind === "field" && findDefaultOfLiveField(before, path) === "unknown" ? "unknown" : "none";
-    return [{ path, live: change.before, becomes, others: otherEntries.filter(({ fields }) => hasAtOrBelow(fields, path)) }];
+    if (change.after !== undefined)
+      return [{ path, live: change.before, becomes: { value: change.after }, others: [] }];
+    const becomes =
+      path.at(-1)?.kind === "field" && findDefaultOfLiveField(before, path) === "unknown" ? "unknown" : "none";
+    return [
+      { path, live: change.before, becomes, others: otherEntries.filter(({ fields }) => hasAtOrBelow(fields, path)) },
+    ];
   });
 }

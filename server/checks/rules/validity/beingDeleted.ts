@@ -6,7 +6,8 @@ import { formatAge, formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The live object is being deleted. Anything you apply is lost when its last finalizer is removed, and new finalizers are rejected.
+ * The live object is being deleted. Anything you apply is lost when its last finalizer is removed, and new finalizers
+ * are rejected.
  *
  * What to do: wait until the object is gone, then apply. A claim that comes back is empty, so retain its volume first.
  */

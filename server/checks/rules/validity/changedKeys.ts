@@ -1,6 +1,6 @@
 /**
- * Finds the list items whose merge key was changed in the cluster by hand, such as a port's number. The API server sees another item, so
- * the apply adds the file's beside it.
+ * Finds the list items whose merge key was changed in the cluster by hand, such as a port's number. The API server sees
+ * another item, so the apply adds the file's beside it.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -11,7 +11,10 @@ import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholder
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
-import { findRekeyedItems, listItemsOnlyInManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import {
+  findRekeyedItems,
+  listItemsOnlyInManifest,
+} from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
@@ -21,7 +24,11 @@ import {
   createPatchOperation,
   toKubectlObjectTarget,
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
@@ -47,10 +54,13 @@ export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = me
     ({ role, fate, path }) => role === "hand" && fate === "stays" && path.at(-1)?.kind === "key",
   );
   const pairs = liveItems.flatMap((liveItem) =>
-    listItemsOnlyInManifest(snapshot, liveItem.path.slice(0, -1)).flatMap((fileItem) => pairItems(snapshot, liveItem, fileItem) ?? []),
+    listItemsOnlyInManifest(snapshot, liveItem.path.slice(0, -1)).flatMap(
+      (fileItem) => pairItems(snapshot, liveItem, fileItem) ?? [],
+    ),
   );
   return pairs.filter(
-    (pair) => !pairs.some((other) => other !== pair && (other.liveItem === pair.liveItem || equalPaths(other.path, pair.path))),
+    (pair) =>
+      !pairs.some((other) => other !== pair && (other.liveItem === pair.liveItem || equalPaths(other.path, pair.path))),
   );
 });
 
@@ -69,9 +79,11 @@ type FileItem = ReturnType<typeof listItemsOnlyInManifest>[number];
  * if the file's item has a name and differs only in its merge key.
  */
 function pairItems(snapshot: Snapshot, liveItem: Leftover, { path, value, keys }: FileItem): ChangedKey | undefined {
-  if (isNewInFile(snapshot, path) || hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type)) return undefined;
+  if (isNewInFile(snapshot, path) || hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type))
+    return undefined;
   const failsApply = findInvalidFields(snapshot).some(
-    ({ path: invalidPath, problem }) => "other" in problem && isAtOrBelow(invalidPath, path) && isAtOrBelow(problem.other, liveItem.path),
+    ({ path: invalidPath, problem }) =>
+      "other" in problem && isAtOrBelow(invalidPath, path) && isAtOrBelow(problem.other, liveItem.path),
   );
   const otherFields = [...asMap(value)].filter(([name]) => !keys.includes(name));
   const isSameOtherwise =
@@ -94,8 +106,8 @@ function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /**
- * The command that gives the item at `path` the file's key again. Its other fields, such as a node port, stay. Undefined if no key was
- * changed there, or if the API server would refuse the command.
+ * The command that gives the item at `path` the file's key again. Its other fields, such as a node port, stay.
+ * Undefined if no key was changed there, or if the API server would refuse the command.
  */
 export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): AdvisedCommand | undefined {
   const change = findChangedKey(snapshot, path);
@@ -116,10 +128,14 @@ export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): Advised
 }
 
 /** The one finding for a changed key. */
-export function describeChangedKey(snapshot: Snapshot, { liveItem, path, fields, failsApply }: ChangedKey): RuleFinding {
+export function describeChangedKey(
+  snapshot: Snapshot,
+  { liveItem, path, fields, failsApply }: ChangedKey,
+): RuleFinding {
   const keyNames = formatList(fields.map(({ name }) => (/^(?:containerP|p)ort$/.test(name) ? "number" : name)));
   const name = stringAt(liveItem.live, "name");
-  const itemName = name === undefined ? formatShortFieldPath(path) : `${formatShortFieldPath(path.slice(0, -1))}[${name}]`;
+  const itemName =
+    name === undefined ? formatShortFieldPath(path) : `${formatShortFieldPath(path.slice(0, -1))}[${name}]`;
   const formatSide = (side: "live" | "sent"): string => fields.map((field) => formatShortValue(field[side])).join("/");
   const edit = `the ${keyNames} of ${itemName} was changed in the cluster with ${formatOwnerNames(snapshot, [liveItem.owner])} (live ${formatSide("live")}, file ${formatSide("sent")})`;
   return {

@@ -9,13 +9,13 @@ import {
 import type { Rule } from "../rule.ts";
 
 /**
- * A PersistentVolumeClaim grows, but its StorageClass lacks `allowVolumeExpansion: true`, does not exist, or the claim has none. The API
- * server forbids the change, and force does not help.
+ * A PersistentVolumeClaim grows, but its StorageClass lacks `allowVolumeExpansion: true`, does not exist, or the claim
+ * has none. The API server forbids the change, and force does not help.
  *
  * It is only a note if the class was not read, or if the repository has a version of it that allows expansion.
  *
- * What to do: if the class's driver can expand volumes, allow it in the class first. Otherwise keep the size, or copy the data to a new
- * claim. Deleting the claim loses its data.
+ * What to do: if the class's driver can expand volumes, allow it in the class first. Otherwise keep the size, or copy
+ * the data to a new claim. Deleting the claim loses its data.
  */
 export const claimCannotGrow: Rule = {
   code: "claim-cannot-grow",
@@ -28,7 +28,12 @@ export const claimCannotGrow: Rule = {
     if (!isGrowthRefused(growth)) {
       // A field has only one finding, so skip this note if `pod-resources` reports a quota on the same field.
       if (findQuotaRefusals(getDecisiveSnapshot(snapshot)).length > 0) return;
-      report({ path: claimSizePath, severity: "information", verdict: "note", detail: `The claim can grow only if ${reason}` });
+      report({
+        path: claimSizePath,
+        severity: "information",
+        verdict: "note",
+        detail: `The claim can grow only if ${reason}`,
+      });
       return;
     }
     report({

@@ -5,8 +5,15 @@ import { mayResolveToLiveValue } from "../../../../shared/manifest/placeholders.
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { hasUnmodelledDeployerOptions } from "../../../../shared/ownership/refusals/outcome.ts";
-import { findImmutableFieldChanges, type ImmutableFieldChange } from "../../../../shared/ownership/refusals/validation/immutable.ts";
-import { compareCollections, describeValueChange, formatLiveAndFileValues } from "../../../../shared/ownership/wording/changeText.ts";
+import {
+  findImmutableFieldChanges,
+  type ImmutableFieldChange,
+} from "../../../../shared/ownership/refusals/validation/immutable.ts";
+import {
+  compareCollections,
+  describeValueChange,
+  formatLiveAndFileValues,
+} from "../../../../shared/ownership/wording/changeText.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { describeDataLostByRecreation } from "../advice/dataLoss.ts";
@@ -14,21 +21,24 @@ import { adviseOnImmutableChange, findNewSelectorLabel } from "../advice/immutab
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * The manifest changes or removes a field that cannot change once the object exists. The API server refuses the whole apply, with and
- * without force.
+ * The manifest changes or removes a field that cannot change once the object exists. The API server refuses the whole
+ * apply, with and without force.
  *
- * For built-in kinds this was verified on a real server: selectors, `volumeClaimTemplates`, a Job's template, `roleRef`, a Pod's
- * containers, a StorageClass, a Secret's type, and the data of objects marked immutable. For custom kinds it comes from validation rules of
- * their CRD, such as `self == oldSelf`. Defaults and equivalent quantities don't count as a change.
+ * For built-in kinds this was verified on a real server: selectors, `volumeClaimTemplates`, a Job's template,
+ * `roleRef`, a Pod's containers, a StorageClass, a Secret's type, and the data of objects marked immutable. For custom
+ * kinds it comes from validation rules of their CRD, such as `self == oldSelf`. Defaults and equivalent quantities
+ * don't count as a change.
  *
  * The severity is only information where an annotation tells the deployer to delete the object and create it again:
- * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for Argo CD, which also
- * recreates a binding whose `roleRef` changes. It is a warning where that loses data, or depends on the version of the controller. With `--base` it is
- * also a warning for a Job that kubectl applies or that has a TTL, since that may be gone.
+ * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for
+ * Argo CD, which also recreates a binding whose `roleRef` changes. It is a warning where that loses data, or depends on
+ * the version of the controller. With `--base` it is also a warning for a Job that kubectl applies or that has a TTL,
+ * since that may be gone.
  *
- * What to do: write the live value, or recreate the object as the message says. `kubectl delete --cascade=orphan` keeps the pods of a
- * workload running. Never delete a claim, a volume or a CRD for this. After a claim template is renamed or removed, a recreated
- * StatefulSet no longer mounts the old claims: the finding then says "Data loss" and gives no command.
+ * What to do: write the live value, or recreate the object as the message says. `kubectl delete --cascade=orphan` keeps
+ * the pods of a workload running. Never delete a claim, a volume or a CRD for this. After a claim template is renamed
+ * or removed, a recreated StatefulSet no longer mounts the old claims: the finding then says "Data loss" and gives no
+ * command.
  */
 export const immutableField: Rule = {
   code: "immutable-field",
@@ -41,7 +51,9 @@ export const immutableField: Rule = {
       const newSelectorLabel = findNewSelectorLabel(snapshot, change);
       report({
         path: change.path,
-        ...(newSelectorLabel !== undefined && { causePath: fieldPath("spec", "selector", "matchLabels", newSelectorLabel) }),
+        ...(newSelectorLabel !== undefined && {
+          causePath: fieldPath("spec", "selector", "matchLabels", newSelectorLabel),
+        }),
         ...(change.isFromCrd && getSchemaErrorCertainty(snapshot)),
         ...describeImmutableChangeOutcome(snapshot, change),
       });
@@ -63,9 +75,19 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
   const lostData = describeDataLostByRecreation(snapshot);
   const detail = `delete the object${lostData ?? ""} and create it again: ${reason}. ${recreation.because}`;
   if (lostData !== undefined)
-    return { verdict: "losesData", detail, severity: "warning", advice: "Keep the live value, or back up the data first" };
+    return {
+      verdict: "losesData",
+      detail,
+      severity: "warning",
+      advice: "Keep the live value, or back up the data first",
+    };
   if (!recreation.dependsOnDeployerVersion) return { verdict: "changes", detail, severity: "information" };
-  return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
+  return {
+    verdict: "changes",
+    detail,
+    severity: "warning",
+    advice: "If your version fails instead, delete the object first",
+  };
 }
 
 /** Begins the `detail` of a failure that `mayBeDeletedJob` puts in doubt. */
@@ -83,10 +105,15 @@ function mayBeDeletedJob({ live, object, policy }: Snapshot): boolean {
   );
 }
 
-/** Describes the change, such as "image can't change once the object exists (live a, file b)". A CRD rule may add its own message. */
+/**
+ * Describes the change, such as "image can't change once the object exists (live a, file b)". A CRD rule may add its
+ * own message.
+ */
 function describeImmutableChange(snapshot: Snapshot, change: ImmutableFieldChange): string {
   const { path, reason, immutablePath, isFromCrd } = change;
-  const partOfClause = changesImmutableFieldItself(change) ? "" : ` is part of ${immutablePath.replace(/^\.(?:spec\.)?/, "")}, which`;
+  const partOfClause = changesImmutableFieldItself(change)
+    ? ""
+    : ` is part of ${immutablePath.replace(/^\.(?:spec\.)?/, "")}, which`;
   const reasonClause = isFromCrd ? `: ${reason}` : "";
   return `${formatShortFieldPath(path)}${partOfClause} can't change once the object exists (${describeLiveVersusFile(snapshot, change)})${reasonClause}`;
 }
@@ -103,8 +130,13 @@ function describeLiveVersusFile(snapshot: Snapshot, { path, live, sent }: Immuta
     : describeValueChange(snapshot, { path, live, sent });
 }
 
-/** Whether the immutable field itself changes, rather than a field below it. List keys and indexes in the paths are ignored. */
+/**
+ * Whether the immutable field itself changes, rather than a field below it. List keys and indexes in the paths are
+ * ignored.
+ */
 function changesImmutableFieldItself({ path, immutablePath }: ImmutableFieldChange): boolean {
-  const [changedPattern, immutablePattern] = [printPath(path), immutablePath].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
+  const [changedPattern, immutablePattern] = [printPath(path), immutablePath].map((text) =>
+    text.replaceAll(/\[[^[\]]*\]/g, "[]"),
+  );
   return changedPattern === immutablePattern;
 }

@@ -8,7 +8,11 @@ import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import type { InvalidField } from "../../../../shared/ownership/refusals/validation/model.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
 import type { ConstraintViolation } from "../../../../shared/schema/bounds.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -20,16 +24,18 @@ import type { Rule, RuleFinding } from "../rule.ts";
 import { describeChangedKey, findChangedKey, findChangedKeys } from "./changedKeys.ts";
 
 /**
- * The API server's validation rejects the resulting object: a required field is missing, a value is not allowed, or two items have the same
- * name.
+ * The API server's validation rejects the resulting object: a required field is missing, a value is not allowed, or two
+ * items have the same name.
  *
- * Custom kinds are checked against their CRD (`required`, `enum`, `minimum`, …), built-in kinds against what a real server refused. That
- * includes object and port names, label and data keys, Ingress hosts, port ranges, negative counts and resources, `maxSurge` with
- * `maxUnavailable`, and fields that exclude each other. Only what the apply would change is checked, and only a dry run finds
- * everything: CEL rules, admission webhooks, quotas and the rest of the validation.
+ * Custom kinds are checked against their CRD (`required`, `enum`, `minimum`, …), built-in kinds against what a real
+ * server refused. That includes object and port names, label and data keys, Ingress hosts, port ranges, negative counts
+ * and resources, `maxSurge` with `maxUnavailable`, and fields that exclude each other. Only what the apply would change
+ * is checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the
+ * validation.
  *
- * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there. If you removed a whole item
- * and another manager keeps a half of it, or if a port's number was changed in the cluster, run the finding's command first.
+ * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there. If you
+ * removed a whole item and another manager keeps a half of it, or if a port's number was changed in the cluster, run
+ * the finding's command first.
  */
 export const invalidField: Rule = {
   code: "invalid-field",
@@ -38,15 +44,27 @@ export const invalidField: Rule = {
     if (forbiddenNullPath !== undefined) {
       const detail = `${formatShortFieldPath(forbiddenNullPath)} would be null, which its CRD does not allow`;
       const { certainty } = getSchemaErrorCertainty(snapshot);
-      report({ path: forbiddenNullPath, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
+      report({
+        path: forbiddenNullPath,
+        verdict: "fails",
+        detail,
+        advice: "Leave the field out, or give it a value",
+        certainty,
+      });
     }
     for (const change of findChangedKeys(snapshot)) if (change.failsApply) report(describeChangedKey(snapshot, change));
     for (const violation of findInvalidFields(snapshot)) {
       // The moved-item rule reports validation errors that a changed merge key causes.
-      if (!isValueInvalidInIsolation(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
+      if (
+        !isValueInvalidInIsolation(violation) &&
+        findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))
+      )
+        continue;
       const changedKey = "other" in violation.problem ? findChangedKey(snapshot, violation.path) : undefined;
       if (changedKey?.failsApply) continue;
-      const certaintyOverride = !isBuiltInKind(snapshot.object) && { certainty: getSchemaErrorCertainty(snapshot).certainty };
+      const certaintyOverride = !isBuiltInKind(snapshot.object) && {
+        certainty: getSchemaErrorCertainty(snapshot).certainty,
+      };
       const explanation = explainHalfRemovedItem(snapshot, violation) ?? explainInvalidField(snapshot, violation);
       report({ path: violation.path, verdict: "fails", ...explanation, ...certaintyOverride });
     }
@@ -82,7 +100,10 @@ export function isValueInvalidInIsolation({ problem }: InvalidField): boolean {
 }
 
 /** Says in one sentence why the API server rejects the field, and what to do. */
-export function explainInvalidField(snapshot: Snapshot, { path, problem }: InvalidField): Pick<FindingStatement, "detail" | "advice"> {
+export function explainInvalidField(
+  snapshot: Snapshot,
+  { path, problem }: InvalidField,
+): Pick<FindingStatement, "detail" | "advice"> {
   const { live, kind, object } = snapshot;
   const fieldName = formatShortFieldPath(path);
   const value = "value" in problem ? formatShortValue(problem.value) : "";
@@ -97,13 +118,17 @@ export function explainInvalidField(snapshot: Snapshot, { path, problem }: Inval
       return { detail: `${fieldName} is required${isInLiveObject ? " and no longer in the file" : ""}`, advice };
     }
     case "notAllowed": {
-      const constraintText = constraintTextByKeyword[problem.keyword]?.(formatShortValue(problem.bound, 200)) ?? ", which is not allowed";
+      const constraintText =
+        constraintTextByKeyword[problem.keyword]?.(formatShortValue(problem.bound, 200)) ?? ", which is not allowed";
       return { detail: `${fieldName} is ${value}${constraintText}`, advice: adviseOnConstraintViolation(problem) };
     }
     case "sameName": {
       const clash = describeClashWithLiveItem(snapshot, problem.other, value);
       return clash === undefined
-        ? { detail: `${fieldName} and ${formatShortFieldPath(problem.other)} are both ${value}`, advice: "Rename one of them" }
+        ? {
+            detail: `${fieldName} and ${formatShortFieldPath(problem.other)} are both ${value}`,
+            advice: "Rename one of them",
+          }
         : { detail: clash, advice: "Use another name, or change the old item with kubectl edit first" };
     }
     case "unnamedPort": {
@@ -111,7 +136,10 @@ export function explainInvalidField(snapshot: Snapshot, { path, problem }: Inval
       return { detail: `${fieldName} is required beside ${otherPort}`, advice: "Give every port a name" };
     }
     case "noSuchVolume":
-      return { detail: `${fieldName} is ${value}, and there is no such volume`, advice: "Add the volume, or correct the name" };
+      return {
+        detail: `${fieldName} is ${value}, and there is no such volume`,
+        advice: "Add the volume, or correct the name",
+      };
     case "noneOf":
       return { detail: `${fieldName} needs one of ${problem.fields.join(", ")}`, advice: "Add one of them" };
     case "excluded":

@@ -6,8 +6,9 @@ import { describeNamespaceOrigin } from "../../../../shared/ownership/wording/wo
 import type { Rule } from "../rule.ts";
 
 /**
- * The manifest's namespace differs from the `-n` flag, so kubectl refuses to apply it. A namespace from `.field-ownership.yaml`, a setting
- * or the context applies only to objects without one. Cluster-scoped kinds are not checked.
+ * The manifest's namespace differs from the `-n` flag, so kubectl refuses to apply it. A namespace from
+ * `.field-ownership.yaml`, a setting or the context applies only to objects without one. Cluster-scoped kinds are not
+ * checked.
  *
  * What to do: leave out the flag, give it the manifest's namespace, or take the namespace out of the manifest.
  */
@@ -27,11 +28,11 @@ export const namespaceMismatch: Rule = {
 };
 
 /**
- * Flux and Argo CD have no default namespace, so they fail on a namespaced object that gets none: "namespace not specified", or "Namespace
- * for … is missing".
+ * Flux and Argo CD have no default namespace, so they fail on a namespaced object that gets none: "namespace not
+ * specified", or "Namespace for … is missing".
  *
- * What to do: set `metadata.namespace`, `namespace` in the kustomization, `targetNamespace` in the Flux Kustomization, or
- * `destination.namespace` in the Application.
+ * What to do: set `metadata.namespace`, `namespace` in the kustomization, `targetNamespace` in the Flux Kustomization,
+ * or `destination.namespace` in the Application.
  */
 export const namespaceRequired: Rule = {
   code: "namespace-required",
@@ -48,13 +49,13 @@ export const namespaceRequired: Rule = {
 };
 
 /**
- * The cluster has no namespace of this name, so the API server answers 404 and creates nothing in it. Not reported offline, where you may
- * not read namespaces, or where the Namespace is in the same file, workspace or check.
+ * The cluster has no namespace of this name, so the API server answers 404 and creates nothing in it. Not reported
+ * offline, where you may not read namespaces, or where the Namespace is in the same file, workspace or check.
  *
  * Also reported if a Flux or Argo CD commit deletes the Namespace and keeps objects in it.
  *
- * A warning if plain kubectl reaches the Namespace only after the object, later in the file or in a later file of the command. The first
- * apply then fails, and a second one succeeds.
+ * A warning if plain kubectl reaches the Namespace only after the object, later in the file or in a later file of the
+ * command. The first apply then fails, and a second one succeeds.
  *
  * What to do: create the namespace first, or correct the name. Not reported either where the deployer creates it: pass
  * `--create-namespace` to the check if your Helm upgrade has it.
@@ -85,8 +86,8 @@ export const namespaceMissing: Rule = {
 };
 
 /**
- * The namespace is being deleted, so the API server answers 403 to every new object in it. Objects that are there can still be changed. Not
- * reported offline, nor where you may not read namespaces.
+ * The namespace is being deleted, so the API server answers 403 to every new object in it. Objects that are there can
+ * still be changed. Not reported offline, nor where you may not read namespaces.
  *
  * What to do: wait until the namespace is gone and create it again, or find out which finalizer holds it.
  */
@@ -107,5 +108,7 @@ export const namespaceTerminating: Rule = {
 
 /** Names the namespace and, if the file has none, its origin: "shop (from context prod)". */
 function describeNamespace(source: Extract<LiveSource, { readonly from: "cluster" }>): string {
-  return source.namespaceAssumed ? `${source.namespace ?? "default"} (${describeNamespaceOrigin(source)})` : (source.namespace ?? "");
+  return source.namespaceAssumed
+    ? `${source.namespace ?? "default"} (${describeNamespaceOrigin(source)})`
+    : (source.namespace ?? "");
 }

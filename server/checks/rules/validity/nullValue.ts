@@ -7,18 +7,28 @@ import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholder
 import { findServerDefault } from "../../../../shared/ownership/model/defaults.ts";
 import type { FindingVerdict } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findAppliersManagedFieldsEntry, findFieldOwners, isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import {
+  findAppliersManagedFieldsEntry,
+  findFieldOwners,
+  isApplyEntryOf,
+} from "../../../../shared/ownership/owners/owners.ts";
 import { isNormalizedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * A field is written as null, `{}` or `[]` but does not become empty. For null the server fills in the default. An empty map or list, or
- * null in its place, leaves what others have put there. With Helm 3 and client-side apply, null deletes the whole field instead.
+ * A field is written as null, `{}` or `[]` but does not become empty. For null the server fills in the default. An
+ * empty map or list, or null in its place, leaves what others have put there. With Helm 3 and client-side apply, null
+ * deletes the whole field instead.
  *
- * In the `valuesObject` of an Argo CD Application, null is meant to remove a default of the chart. A client-side apply drops that null.
+ * In the `valuesObject` of an Argo CD Application, null is meant to remove a default of the chart. A client-side apply
+ * drops that null.
  *
  * What to do: remove the field, or write what you want.
  */
@@ -52,17 +62,31 @@ export const nullValue: Rule = {
       const defaultValue = written === null ? findFieldDefault(snapshot, predictedObject, path) : undefined;
       if (defaultValue !== undefined) {
         if (!isAlreadyDefaulted(snapshot, path, defaultValue))
-          reportField("changes", `set ${fieldName} to ${formatShortValue(defaultValue, 40)}, the default: null does not empty it`, []);
+          reportField(
+            "changes",
+            `set ${fieldName} to ${formatShortValue(defaultValue, 40)}, the default: null does not empty it`,
+            [],
+          );
         continue;
       }
       const otherOwners = listOtherOwnersOfSubfields(snapshot, path);
       const predictedValue = valueAtPath(predictedObject, path, kind.type);
       if (otherOwners.length > 0 && written === null && predictedValue === undefined) {
         const detail = `delete ${fieldName}, including fields owned by ${formatOwnerNames(snapshot, otherOwners)}: in a patch, null deletes the whole field`;
-        report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: otherOwners });
+        report({
+          path,
+          verdict: "changes",
+          detail,
+          advice: "Leave the key out where it has no value",
+          managers: otherOwners,
+        });
       }
       if (otherOwners.length === 0 || !hasChildren(predictedValue)) continue;
-      reportField("keeps", `empty ${fieldName}: what ${formatOwnerNames(snapshot, otherOwners)} set in it stays`, otherOwners);
+      reportField(
+        "keeps",
+        `empty ${fieldName}: what ${formatOwnerNames(snapshot, otherOwners)} set in it stays`,
+        otherOwners,
+      );
     }
   },
 };
@@ -99,16 +123,24 @@ function isAlreadyDefaulted({ live, applier, kind, object }: Snapshot, path: Fie
   return (
     liveValue !== undefined &&
     equalValues(liveValue, value) &&
-    live.live.managedFields.some((entry) => (entry === applierEntry || isApplyEntryOf(applier.manager, entry)) && has(entry.fields, path))
+    live.live.managedFields.some(
+      (entry) => (entry === applierEntry || isApplyEntryOf(applier.manager, entry)) && has(entry.fields, path),
+    )
   );
 }
 
-function listOtherOwnersOfSubfields({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
+function listOtherOwnersOfSubfields(
+  { live, applier, kind, object }: Snapshot,
+  path: FieldPath,
+): readonly ManagedFieldsEntry[] {
   if (live.state !== "live" || !applier.decided) return [];
-  // Exclude the applier's entry: after a client-side apply, it also owns the defaults that the server put into an empty map.
+  // Exclude the applier's entry: after a client-side apply, it also owns the defaults that the server put into an empty
+  // map.
   const applierEntry = findAppliersManagedFieldsEntry({ live, applier, object });
   const { descendantOwners } = findFieldOwners(live.live, path, kind.type);
-  return descendantOwners.map(({ entry }) => entry).filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
+  return descendantOwners
+    .map(({ entry }) => entry)
+    .filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
 }
 
 /**
@@ -122,7 +154,11 @@ function hasEmptyValue(value: Value): boolean {
 }
 
 /** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */
-function findEmptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
+function findEmptyFields(
+  value: Value,
+  type: SchemaType | undefined,
+  path: FieldPath,
+): { path: FieldPath; written: Value }[] {
   if (type === undefined || pathsExemptFromNullCheck.some((skippedPath) => isAtOrBelow(path, skippedPath))) return [];
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
   if (isCollection(value) && !hasChildren(value)) return path.length === 0 ? [] : [{ path, written: value }];
@@ -131,5 +167,8 @@ function findEmptyFields(value: Value, type: SchemaType | undefined, path: Field
   );
 }
 
-/** Metadata is skipped because templates often emit empty labels and annotations, and other managers routinely add to them. */
+/**
+ * Metadata is skipped because templates often emit empty labels and annotations, and other managers routinely add to
+ * them.
+ */
 const pathsExemptFromNullCheck = [fieldPath("status"), fieldPath("metadata")];

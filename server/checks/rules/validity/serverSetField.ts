@@ -2,7 +2,11 @@ import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldp
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { adviseFieldRemoval, type FindingStatement, type Severity } from "../../../../shared/ownership/model/finding.ts";
+import {
+  adviseFieldRemoval,
+  type FindingStatement,
+  type Severity,
+} from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
 import { findNullTemplateTimestamps } from "../../../../shared/ownership/prediction/fields/exportLeftovers.ts";
@@ -13,9 +17,9 @@ import type { Rule } from "../rule.ts";
 /**
  * Only the server sets this field. An export from a cluster has left it here.
  *
- * `managedFields` and the `uid` of a different or missing object are errors, because server-side apply rejects them. `creationTimestamp: null` in a
- * pod template, as generators write it, is a warning: it counts as set, so another manager that applies the same text conflicts. The other
- * fields are hints, because the server ignores them.
+ * `managedFields` and the `uid` of a different or missing object are errors, because server-side apply rejects them.
+ * `creationTimestamp: null` in a pod template, as generators write it, is a warning: it counts as set, so another
+ * manager that applies the same text conflicts. The other fields are hints, because the server ignores them.
  *
  * What to do: use the quick fix, which removes all server-set fields at once.
  */
@@ -38,23 +42,37 @@ export const serverSetField: Rule = {
         });
       else reportField(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }
-    const [uid, liveUid] = [object.value, getUpToDateLiveObject(live)].map((value) => stringAt(value, "metadata", "uid"));
+    const [uid, liveUid] = [object.value, getUpToDateLiveObject(live)].map((value) =>
+      stringAt(value, "metadata", "uid"),
+    );
     const hasUidMismatch = uid !== undefined && liveUid !== undefined && uid !== liveUid;
     const rejectUid = (detail: string): void =>
       reportField(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail, ...adviseFieldRemoval() });
     if (hasUidMismatch && !has(kind.resetFields, fieldPath("metadata"))) rejectUid("uid belongs to another object");
-    else if (uid && live.state === "absent" && prediction.verdict === "refused" && isServerSideOrUnknownApplier(snapshot))
+    else if (
+      uid &&
+      live.state === "absent" &&
+      prediction.verdict === "refused" &&
+      isServerSideOrUnknownApplier(snapshot)
+    )
       rejectUid("uid belongs to an object that does not exist here");
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {
       const value = valueAt(object.value, "metadata", name) ?? null;
       if (value !== null)
-        reportField(fieldPath("metadata", name), "hint", { verdict: "ignores", detail: `${name}: only the server sets it` });
+        reportField(fieldPath("metadata", name), "hint", {
+          verdict: "ignores",
+          detail: `${name}: only the server sets it`,
+        });
     }
     if (!applier.decided || applier.with !== "server-side" || kind.schemaSource === "deduced") return;
     for (const path of findNullTemplateTimestamps(snapshot)) {
       const isConflict = prediction.conflicts.some((conflict) => equalPaths(conflict.path, path));
       if (!isConflict && !isOwnedByApplyingManager(snapshot, path))
-        reportField(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseFieldRemoval() });
+        reportField(path, "warning", {
+          verdict: "failsLater",
+          detail: "creationTimestamp null counts as set",
+          ...adviseFieldRemoval(),
+        });
     }
   },
 };

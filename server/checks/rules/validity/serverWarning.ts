@@ -3,9 +3,9 @@ import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapsh
 import type { Rule } from "../rule.ts";
 
 /**
- * The API server accepted a dry run, and sent a warning with its answer: for example about a deprecated field, a Pod Security level that the
- * pods would violate, or an admission policy. It appears only after `--verify` or "Try a dry run". A Secret's warnings are counted, and not
- * shown, because they may quote its values.
+ * The API server accepted a dry run, and sent a warning with its answer: for example about a deprecated field, a Pod
+ * Security level that the pods would violate, or an admission policy. It appears only after `--verify` or "Try a dry
+ * run". A Secret's warnings are counted, and not shown, because they may quote its values.
  *
  * What to do: follow the warning. If it names a Pod Security level that the cluster enforces, no pod will start.
  */

@@ -11,11 +11,12 @@ import { buildLastAppliedRemoval, buildOverdueRemoval, lastAppliedRemovalInstruc
 import type { Rule } from "../rule.ts";
 
 /**
- * The manifest has an outdated `resourceVersion`, so the API server refuses it with "the object has been modified". Force does not help,
- * although kubectl advises it.
+ * The manifest has an outdated `resourceVersion`, so the API server refuses it with "the object has been modified".
+ * Force does not help, although kubectl advises it.
  *
- * After a client-side apply of an export, the last-applied annotation has a `resourceVersion` too. Without it in the file, the next patch clears
- * it, and custom resources and some built-in kinds fail with "must be specified for an update".
+ * After a client-side apply of an export, the last-applied annotation has a `resourceVersion` too. Without it in the
+ * file, the next patch clears it, and custom resources and some built-in kinds fail with "must be specified for an
+ * update".
  *
  * What to do: remove `resourceVersion` from the file, and from the annotation if the message says so.
  */
@@ -29,7 +30,8 @@ export const staleResourceVersion: Rule = {
       report({
         path,
         verdict: "fails",
-        detail: "the last apply sent a resourceVersion, so this one clears it, and this kind can't be updated without one",
+        detail:
+          "the last apply sent a resourceVersion, so this one clears it, and this kind can't be updated without one",
         advice: `First ${lastAppliedRemovalInstruction}`,
         command: buildOverdueRemoval(snapshot),
       });
@@ -48,7 +50,10 @@ export const staleResourceVersion: Rule = {
       verdict: "failsEvenForced",
       detail: "resourceVersion is out of date",
       ...(lastAppliedPinsResourceVersion(snapshot)
-        ? { ...adviseFieldRemoval(`, and ${lastAppliedRemovalInstruction}`), command: buildLastAppliedRemoval(snapshot, path) }
+        ? {
+            ...adviseFieldRemoval(`, and ${lastAppliedRemovalInstruction}`),
+            command: buildLastAppliedRemoval(snapshot, path),
+          }
         : adviseFieldRemoval()),
     });
   },

@@ -6,8 +6,8 @@ import { ignoredStatusStatement } from "../../../../shared/ownership/wording/wor
 import type { Rule } from "../rule.ts";
 
 /**
- * An apply ignores the status of this object: controllers write it separately. Nothing conflicts and nothing changes. Exports contain a
- * status. An empty one, as generators write it, is not reported.
+ * An apply ignores the status of this object: controllers write it separately. Nothing conflicts and nothing changes.
+ * Exports contain a status. An empty one, as generators write it, is not reported.
  *
  * What to do: remove it.
  */
@@ -18,7 +18,13 @@ export const statusIgnored: Rule = {
     const { object, kind } = snapshot;
     const status = valueAt(object.value, "status");
     const path = fieldPath("status");
-    if (status === undefined || isZeroValue(status, object) || kind.schemaSource === "deduced" || !has(kind.resetFields, path)) return;
+    if (
+      status === undefined ||
+      isZeroValue(status, object) ||
+      kind.schemaSource === "deduced" ||
+      !has(kind.resetFields, path)
+    )
+      return;
     report({
       path,
       ...ignoredStatusStatement,
@@ -26,7 +32,10 @@ export const statusIgnored: Rule = {
   },
 };
 
-/** Whether a value holds only empty maps and Go zero values. Empty lists count only in a CRD, where controller-gen emits them. */
+/**
+ * Whether a value holds only empty maps and Go zero values. Empty lists count only in a CRD, where controller-gen emits
+ * them.
+ */
 function isZeroValue(value: Value, object: Snapshot["object"]): boolean {
   if (isMap(value)) return [...value.values()].every((child) => isZeroValue(child, object));
   return isList(value) ? value.length === 0 && object.kind === "CustomResourceDefinition" : !value;

@@ -10,8 +10,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
 /**
  * The object's `metadata` is malformed, so kubectl cannot decode it and refuses the object, whatever its kind.
  *
- * Usually it is a label or an annotation that YAML reads as a number or a boolean. Where the kind's schema is known, `wrong-type` reports
- * it, with a fix.
+ * Usually it is a label or an annotation that YAML reads as a number or a boolean. Where the kind's schema is known,
+ * `wrong-type` reports it, with a fix.
  *
  * What to do: quote the value.
  */
@@ -19,13 +19,14 @@ export const yamlProblem: Rule = {
   code: "yaml-problem",
   severity: "error",
   check(snapshot, _prediction, report) {
-    for (const problem of listYamlProblemFindings(snapshot, "bad-object")) report({ ...problem, advice: "Correct the value" });
+    for (const problem of listYamlProblemFindings(snapshot, "bad-object"))
+      report({ ...problem, advice: "Correct the value" });
   },
 };
 
 /**
- * A key is written twice in one map, and kubectl silently sends the last one. The one that is lost is marked. Other tools refuse such a
- * text.
+ * A key is written twice in one map, and kubectl silently sends the last one. The one that is lost is marked. Other
+ * tools refuse such a text.
  *
  * What to do: remove the one that you don't want.
  */
@@ -55,7 +56,9 @@ export const textAfterDocumentEnd: Rule = {
 /** Lists the YAML problems with this code that lie in the snapshot's object, in text order. */
 function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
   const { document, object, kind } = snapshot;
-  const problems = (groupProblemsByObject(document).get(String(object.range.start)) ?? []).filter((problem) => problem.code === code);
+  const problems = (groupProblemsByObject(document).get(String(object.range.start)) ?? []).filter(
+    (problem) => problem.code === code,
+  );
   return problems.map(({ message, range }) => {
     const { path, ordinal } = fieldPathAtOffset(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
     return { path, ordinal, range, verdict: code === "bad-object" ? "fails" : "note", detail: message };
@@ -64,6 +67,7 @@ function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code
 
 /** Groups a document's problems by the offset of the object that contains them, falling back to the first object. */
 const groupProblemsByObject = memoize(({ objects, problems }: ManifestDocument) => {
-  const findObject = ({ range: { start } }: ManifestProblem) => objects.find(({ range }) => range.start <= start && start <= range.end);
+  const findObject = ({ range: { start } }: ManifestProblem) =>
+    objects.find(({ range }) => range.start <= start && start <= range.end);
   return groupBy(problems, (problem) => String((findObject(problem) ?? objects[0])?.range.start));
 });

@@ -14,12 +14,12 @@ import { adviseApplyingChartCrds } from "../advice/charts.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The kind has no field of this name, so the API server refuses the whole object. With Helm 3, and with Argo CD unless it applies
- * server-side, the server drops the field and the apply succeeds. A Flux Kustomization drops it from a built-in kind before it sends the
- * object. Usually the name is misspelled, or the field is indented wrongly.
+ * The kind has no field of this name, so the API server refuses the whole object. With Helm 3, and with Argo CD unless
+ * it applies server-side, the server drops the field and the apply succeeds. A Flux Kustomization drops it from a
+ * built-in kind before it sends the object. Usually the name is misspelled, or the field is indented wrongly.
  *
- * An error if the cluster's own schema lacks the field. A warning if only the built-in schema or a CustomResourceDefinition in the
- * workspace does, since the cluster may be newer.
+ * An error if the cluster's own schema lacks the field. A warning if only the built-in schema or a
+ * CustomResourceDefinition in the workspace does, since the cluster may be newer.
  *
  * Of a kind without a schema, only `metadata` is checked, and its keys are looked for at the top level.
  *
@@ -43,7 +43,9 @@ export const unknownField: Rule = {
       if (kind !== "undeclared") continue;
       const suggestion = suggestFieldName(snapshot, path);
       const isDroppedByServer = dropsUnknownFields(snapshot) || isDroppedByGoType(snapshot, problem);
-      const effect = isDroppedByServer ? `${getClientSideToolName(snapshot.applier, snapshot.names)} will leave this out: ` : "";
+      const effect = isDroppedByServer
+        ? `${getClientSideToolName(snapshot.applier, snapshot.names)} will leave this out: `
+        : "";
       report({
         path,
         verdict: isDroppedByServer ? "note" : "fails",
@@ -62,10 +64,13 @@ export const unknownField: Rule = {
  * as OpenShift's Template, so a key that the live object also has is not listed.
  */
 function listStrayMetadataKeys({ kind, object, live }: Snapshot): readonly string[] {
-  if (kind.schemaSource !== "deduced" || object.kind === "Template" || valueAt(object.value, "metadata") === undefined) return [];
+  if (kind.schemaSource !== "deduced" || object.kind === "Template" || valueAt(object.value, "metadata") === undefined)
+    return [];
   const isStray = (key: string): boolean =>
     valueAt(object.value, key) != null && !("live" in live && valueAt(live.live.object, key) != null);
-  return ["name", "namespace", "labels", "annotations"].filter((key) => !object.apiVersion.startsWith("kustomize.config.") && isStray(key));
+  return ["name", "namespace", "labels", "annotations"].filter(
+    (key) => !object.apiVersion.startsWith("kustomize.config.") && isStray(key),
+  );
 }
 
 function describeUnknownField({ object }: Snapshot, path: FieldPath): string {

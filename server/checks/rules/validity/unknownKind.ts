@@ -4,10 +4,11 @@ import { adviseApplyingChartCrds } from "../advice/charts.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The cluster does not serve this kind at this `apiVersion`, so kubectl finds "no matches for kind" and applies nothing of it. Not reported
- * offline, nor where a CustomResourceDefinition of the same file, the workspace or the same check defines the kind.
- * With `--base`, a changed `apiVersion` is an error if the repository's CRD lacks it, and a warning if current Kubernetes does.
- * Also reported if a Flux or Argo CD commit deletes the CRD and keeps objects of its kind.
+ * The cluster does not serve this kind at this `apiVersion`, so kubectl finds "no matches for kind" and applies nothing
+ * of it. Not reported offline, nor where a CustomResourceDefinition of the same file, the workspace or the same check
+ * defines the kind.
+ * With `--base`, a changed `apiVersion` is an error if the repository's CRD lacks it, and a warning if current
+ * Kubernetes does. Also reported if a Flux or Argo CD commit deletes the CRD and keeps objects of its kind.
  *
  * What to do: apply the CRD first, or correct `apiVersion` and `kind`.
  */

@@ -4,16 +4,20 @@ import { findMetadataTypeError } from "../../../../shared/manifest/kubectlValues
 import { hasSecretValues, readWrittenScalar } from "../../../../shared/manifest/writtenText.ts";
 import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findValidationErrors, qualifyBySchema, selectTypedPart } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import {
+  findValidationErrors,
+  qualifyBySchema,
+  selectTypedPart,
+} from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { resolveSchemaType, selectTypeMatchingValue } from "../../../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * The value does not have the type that the schema requires, so the API server refuses the whole object. Often YAML is the cause: kubectl
- * reads YAML 1.1, where `yes`, `no`, `on`, `off`, `y` and `n` are booleans, `1.10` is the number 1.1 and `012` is ten. Quantities and
- * timestamps that Kubernetes can't parse, such as `1GiB`, are rejected too.
+ * The value does not have the type that the schema requires, so the API server refuses the whole object. Often YAML is
+ * the cause: kubectl reads YAML 1.1, where `yes`, `no`, `on`, `off`, `y` and `n` are booleans, `1.10` is the number 1.1
+ * and `012` is ten. Quantities and timestamps that Kubernetes can't parse, such as `1GiB`, are rejected too.
  *
  * What to do: quote the value, or remove its quotes. A quantity ends in `Mi` or `Gi`, not in `MB` or `GiB`.
  */
@@ -37,11 +41,17 @@ export const wrongType: Rule = {
 function describeUnparsableValue({ object, kind }: Snapshot, path: FieldPath): FindingStatement {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const typeName = typeAtPath(kind.type, path)?.type.named ?? "";
-  const expectedFormat = [...formatDescriptionsByType].find(([type]) => typeName.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
+  const expectedFormat =
+    [...formatDescriptionsByType].find(([type]) => typeName.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
   const suggestion = typeof value === "string" && typeName.endsWith("Quantity") ? suggestQuantity(value) : undefined;
   const actualValueClause = hasSecretValues(object) ? "" : `, not ${formatShortValue(value, 40)}`;
-  const advice = suggestion === undefined || hasSecretValues(object) ? "Write it in that form" : `Did you mean ${suggestion}?`;
-  return { verdict: "fails", detail: `${formatShortFieldPath(path)} must be ${expectedFormat}${actualValueClause}`, advice };
+  const advice =
+    suggestion === undefined || hasSecretValues(object) ? "Write it in that form" : `Did you mean ${suggestion}?`;
+  return {
+    verdict: "fails",
+    detail: `${formatShortFieldPath(path)} must be ${expectedFormat}${actualValueClause}`,
+    advice,
+  };
 }
 
 const formatDescriptionsByType: ReadonlyMap<string, string> = new Map([
@@ -69,11 +79,15 @@ const typeDescriptions = {
 function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path: FieldPath): string {
   const schemaType = typeAtPath(selectTypedPart({ kind }, null).type, path);
   const atom = schemaType === undefined ? undefined : resolveSchemaType(schemaType);
-  const shape = atom === undefined ? undefined : selectTypeMatchingValue(atom, valueAtPath(object.value, path, kind.type));
+  const shape =
+    atom === undefined ? undefined : selectTypeMatchingValue(atom, valueAtPath(object.value, path, kind.type));
   return typeDescriptions[shape?.kind === "scalar" ? shape.scalar : shape?.kind === "list" ? "list" : "map"];
 }
 
-/** Describes the manifest's mistyped value as kubectl sends it, such as "not a list". For a Secret, only the type is named. */
+/**
+ * Describes the manifest's mistyped value as kubectl sends it, such as "not a list". For a Secret, only the type is
+ * named.
+ */
 function describeActualValue({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   if (isList(value) || isMap(value)) return `not ${typeDescriptions[isList(value) ? "list" : "map"]}`;
@@ -88,7 +102,12 @@ function describeActualValue({ object, kind }: Snapshot, path: FieldPath): strin
 function adviseOnWrongType({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type);
   const expectedType = describeExpectedType({ object, kind }, path);
-  if (value === undefined || isCollection(value) || expectedType === typeDescriptions.list || expectedType === typeDescriptions.map)
+  if (
+    value === undefined ||
+    isCollection(value) ||
+    expectedType === typeDescriptions.list ||
+    expectedType === typeDescriptions.map
+  )
     return "Check its dashes and indentation";
   if (expectedType !== typeDescriptions.string) return `Write ${expectedType}, without quotes`;
   const sourceText = readWrittenScalar(object, path, kind.type);

@@ -4,8 +4,9 @@ import { formatShortFieldPath, formatShortValue } from "../../../../shared/owner
 import type { Rule } from "../rule.ts";
 
 /**
- * This value does not mean what it appears to, because kubectl parses YAML 1.1: `yes`, `no`, `on`, `off`, `y` and `n` are booleans, and
- * `012` is ten. Reported where the schema accepts any type. Otherwise `wrong-type` reports a mismatch.
+ * This value does not mean what it appears to, because kubectl parses YAML 1.1: `yes`, `no`, `on`, `off`, `y` and `n`
+ * are booleans, and `012` is ten. Reported where the schema accepts any type. Otherwise `wrong-type` reports a
+ * mismatch.
  *
  * What to do: quote the value, or write what you mean.
  */

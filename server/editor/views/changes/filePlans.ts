@@ -9,7 +9,9 @@ export function listChangePlans({ comparisons }: Changes): readonly Plan[] {
   return listComparedPlans(comparisons);
 }
 
-const listComparedPlans = memoize((comparisons: Changes["comparisons"]): readonly Plan[] => comparisons.flatMap(({ plans }) => plans));
+const listComparedPlans = memoize((comparisons: Changes["comparisons"]): readonly Plan[] =>
+  comparisons.flatMap(({ plans }) => plans),
+);
 
 /** Whether a finding is a failure or a loss of data. */
 export function isHarm(finding: PlanFinding): boolean {

@@ -22,13 +22,20 @@ export function addPlannedFixes(
     const shown = toShownFinding(finding, plan);
     const common = { version, preferred: false, findings: shown.object === undefined ? [] : [shown] };
     for (const { id, title, edits, file: editedFile, text } of finding.fixes ?? []) {
-      const otherFile = editedFile === file || text === undefined ? undefined : { path: editedFile, uri: undefined, text };
+      const otherFile =
+        editedFile === file || text === undefined ? undefined : { path: editedFile, uri: undefined, text };
       if ((editedFile === file || otherFile) && !fixes.some((fix) => fix.title === title))
         fixes.push({ ...common, id, title, edits, ...(otherFile && { otherFile }) });
     }
     const command = getStandaloneCommand(finding);
     if (command !== undefined && !fixes.some(({ copies }) => copies?.includes(command.line)))
-      fixes.push({ ...common, id: "copy-command", title: `Copy command to ${command.purpose}`, edits: [], copies: command.line });
+      fixes.push({
+        ...common,
+        id: "copy-command",
+        title: `Copy command to ${command.purpose}`,
+        edits: [],
+        copies: command.line,
+      });
   }
   return fixes;
 }

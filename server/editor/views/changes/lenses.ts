@@ -1,4 +1,7 @@
-/** The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows from it. */
+/**
+ * The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows
+ * from it.
+ */
 
 import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
 import { binarySearch, groupBy } from "../../../../shared/util/collections.ts";
@@ -70,10 +73,18 @@ export function listChangeLenses(
     return ownLensesByDocument.get(document)?.find(isOfPlan)?.steps ?? [];
   }
   /** Adds a document's lens unless it has one already, so callers add the most urgent verdict first. */
-  function add({ range }: Pick<SourceLocation, "range">, plan: Plan | undefined, title: string, planned?: PlannedObject): void {
+  function add(
+    { range }: Pick<SourceLocation, "range">,
+    plan: Plan | undefined,
+    title: string,
+    planned?: PlannedObject,
+  ): void {
     const document = findDocument(range.start);
     const start = objectStarts.get(document) ?? documentStarts[document] ?? 0;
-    const target = { ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }), ...(planned && { object: planned.object }) };
+    const target = {
+      ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }),
+      ...(planned && { object: planned.object }),
+    };
     if (lensesByDocument.has(document)) return;
     const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
     const outcome = planned?.action ?? (plan && summarize([plan]).outcome);
@@ -81,16 +92,28 @@ export function listChangeLenses(
     // A loss of data gets no failure icon, since its title starts with a warning sign.
     const isFailure = outcome === "fail" && !isLoss;
     const isDestructive = isLoss || outcome === "delete" || outcome === "replace";
-    const caveat = !isLoss && (planned ? [planned] : (plan?.objects ?? [])).some(isComparedWithBase) ? " · no cluster" : "";
+    const caveat =
+      !isLoss && (planned ? [planned] : (plan?.objects ?? [])).some(isComparedWithBase) ? " · no cluster" : "";
     const marks = { ...(isFailure && { isFailure }), ...(isDestructive && { isDestructive }) };
-    lensesByDocument.set(document, { range: { start, end: start }, title: title + caveat, opens: "preview", ...target, steps, ...marks });
+    lensesByDocument.set(document, {
+      range: { start, end: start },
+      title: title + caveat,
+      opens: "preview",
+      ...target,
+      steps,
+      ...marks,
+    });
   }
-  const describeUnit = (plan: Plan): string => prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
-  const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));
+  const describeUnit = (plan: Plan): string =>
+    prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
+  const sortedPlans = [...plans].sort(
+    (a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome),
+  );
 
   const ownLosses = losses.filter((finding) => finding.file === file);
   // If all losses of this file's units are located in other files, show them at the top of this one.
-  const lossGroups = ownLosses.length > 0 ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
+  const lossGroups =
+    ownLosses.length > 0 ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
   for (const [document, group] of lossGroups) {
     const loss = findDataLoss(plans, group);
     const start = documentStarts[document] ?? 0;
@@ -104,14 +127,20 @@ export function listChangeLenses(
   );
   const describeObject = ({ plan, planned }: (typeof entries)[number]): string =>
     describeObjectVerdict(planned, [plan, ...sortedPlans.filter((other) => other !== plan)], getUnitName(plan));
-  for (const entry of entries) if (entry.planned.action === "fail") add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  for (const entry of entries)
+    if (entry.planned.action === "fail") add(entry.planned, entry.plan, describeObject(entry), entry.planned);
   for (const plan of sortedPlans)
-    for (const finding of listFindings([plan])) if (finding.file === file && isHarm(finding)) add(finding, plan, describeUnit(plan));
+    for (const finding of listFindings([plan]))
+      if (finding.file === file && isHarm(finding)) add(finding, plan, describeUnit(plan));
   for (const plan of sortedPlans) {
     const { declaredAt, declaration } = plan.unit;
     const [gap] = plan.gaps;
     if (declaration !== undefined && declaredAt.file === file && summarize([plan]).outcome !== "unchanged")
-      add(declaredAt, plan, describeUnit(plan) + (plan.objects.length === 0 && gap ? ` (${gap.shortReason ?? gap.reason})` : ""));
+      add(
+        declaredAt,
+        plan,
+        describeUnit(plan) + (plan.objects.length === 0 && gap ? ` (${gap.shortReason ?? gap.reason})` : ""),
+      );
   }
   const deletingPlans = plans.filter((plan) => summarize([plan]).outcome === "delete");
   for (const { plan, planned } of entries) {
@@ -121,7 +150,8 @@ export function listChangeLenses(
   }
   const [entry] = entries;
   const [urgentPlan] = sortedPlans;
-  if (lensesByDocument.size === 0 && entry !== undefined) add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  if (lensesByDocument.size === 0 && entry !== undefined)
+    add(entry.planned, entry.plan, describeObject(entry), entry.planned);
   if (lensesByDocument.size === 0 && urgentPlan !== undefined)
     add({ range: { start: 0, end: 0 } }, urgentPlan, `Preview ${describeUnit(urgentPlan)}`);
   return [...lensesByDocument.values()].sort((a, b) => a.range.start - b.range.start);
@@ -131,7 +161,11 @@ export function listChangeLenses(
  * Replaces the lenses' verdicts with "Checking…", and keeps the lenses in place so that lines do not jump. A failure in
  * the file's own plans is still shown.
  */
-export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses: LensesByDocument, text: string): readonly LocatedLens[] {
+export function listOutdatedLenses(
+  ownLenses: readonly LocatedLens[],
+  lastLenses: LensesByDocument,
+  text: string,
+): readonly LocatedLens[] {
   const ownByDocument = groupByDocument(ownLenses, text);
   const starts = findDocumentStarts(text);
   const keptLenses = [...lastLenses].flatMap(([document, [lens]]) => {
@@ -141,5 +175,8 @@ export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses
     const { isFailure: _, ...withoutVerdict } = lens;
     return { ...withoutVerdict, range: { start: offset, end: offset }, title: checkingTitle, steps: [] };
   });
-  return [...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle, steps: [] })), ...keptLenses];
+  return [
+    ...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle, steps: [] })),
+    ...keptLenses,
+  ];
 }

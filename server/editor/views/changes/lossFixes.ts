@@ -21,7 +21,10 @@ import { toShownFinding } from "../../store/standingFindings.ts";
 /** The steps are limited, because each parses its file, and the editor asks for fixes whenever the cursor moves. */
 const maxSteps = 40;
 
-/** `plans` must be current, and not folded. The losses at one place are one problem, so a fix covers all of them or is not offered. */
+/**
+ * `plans` must be current, and not folded. The losses at one place are one problem, so a fix covers all of them or is
+ * not offered.
+ */
 export function listLossFixes(
   plans: readonly Plan[],
   { file, version }: { readonly file: string; readonly version: number },
@@ -34,7 +37,9 @@ export function listLossFixes(
   if (problem === undefined) return [];
   const restated = findRestatedLosses(plans);
   const losses = problem.map(({ finding }) => finding);
-  const findings = problem.map(({ finding, plan }) => toShownFinding(finding, plan)).filter((shown) => shown.object !== undefined);
+  const findings = problem
+    .map(({ finding, plan }) => toShownFinding(finding, plan))
+    .filter((shown) => shown.object !== undefined);
   const undoSteps = [...new Set(losses.flatMap(({ remedies }) => remedies?.undo ?? []))];
   const toFix = (id: string, title: string, steps: readonly FixStep[]): readonly FileFix[] => {
     const changes = runSteps(steps);
@@ -44,7 +49,10 @@ export function listLossFixes(
     losses.filter((loss) => !restated.has(loss)),
     undoSteps,
   );
-  return [...toFix("undo-change", "Undo this change", undoSteps), ...(keep ? toFix("keep-data", keep.title, keep.steps) : [])];
+  return [
+    ...toFix("undo-change", "Undo this change", undoSteps),
+    ...(keep ? toFix("keep-data", keep.title, keep.steps) : []),
+  ];
 }
 
 /** Links the fixes of a loss in its hover, unless that has fixes of its own. */
@@ -54,7 +62,10 @@ export function linkLossFixes(
   openFile: { readonly file: string; readonly version: number },
   offset: number,
 ): LocatedHover | undefined {
-  const links = listLossFixes(plans, openFile, { start: offset, end: offset }).map(({ title }) => ({ title, link: title }));
+  const links = listLossFixes(plans, openFile, { start: offset, end: offset }).map(({ title }) => ({
+    title,
+    link: title,
+  }));
   if (links.length === 0) return hover;
   // "Not checked: not connected" would contradict the loss above it, which the base revision has shown.
   if (hover === undefined || hover.actions.includes("connect"))
@@ -92,7 +103,9 @@ function combineKeepRemedies(
   const [first] = remedies;
   const needsUndo = remedies.some((remedy) => remedy.needsUndo);
   if (first === undefined || remedies.length < losses.length || (needsUndo && undoSteps.length === 0)) return undefined;
-  const title = remedies.every((remedy) => remedy.title === first.title) ? first.title : "Undo, and first protect the data";
+  const title = remedies.every((remedy) => remedy.title === first.title)
+    ? first.title
+    : "Undo, and first protect the data";
   return { title, steps: [...(needsUndo ? undoSteps : []), ...remedies.flatMap(({ steps }) => steps)] };
 }
 

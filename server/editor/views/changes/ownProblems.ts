@@ -26,7 +26,13 @@ function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean)
     const errors = findings.filter(({ severity }) => severity === "error");
     if (errors.length === 0 && planned.action === "fail" && !findings.some(({ dataLoss }) => dataLoss)) return [];
     const conflicts = errors.filter(({ code }) => code === applyConflict.code).length;
-    return [{ ...planned, findings, extent: { conflicts, errors: errors.length - conflicts, fields: planned.extent?.fields ?? 0 } }];
+    return [
+      {
+        ...planned,
+        findings,
+        extent: { conflicts, errors: errors.length - conflicts, fields: planned.extent?.fields ?? 0 },
+      },
+    ];
   }
   return { ...plan, findings: plan.findings.filter(isKept), objects: plan.objects.flatMap(omitFrom) };
 }

@@ -1,4 +1,7 @@
-/** The Changes view: data loss and failures, then what each unit deletes, replaces, updates and creates. Each fact has one row. */
+/**
+ * The Changes view: data loss and failures, then what each unit deletes, replaces, updates and creates. Each fact has
+ * one row.
+ */
 
 import path from "node:path";
 import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/model/finding.ts";
@@ -48,14 +51,16 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   const causedPlans = plans.map((plan) => selectCausedByChanges(plan));
   const clusterProblem = comparisons.find((comparison) => comparison.clusterProblem !== undefined)?.clusterProblem;
   const isSimulated =
-    clusterProblem !== undefined || comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
+    clusterProblem !== undefined ||
+    comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
   const harms = [
     ...buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting),
     ...plans.flatMap(buildRejectionNodes),
   ];
   const warnings = buildFindingNodes(
     foldProblems(plans),
-    (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting && !isPlainDeletion(finding),
+    (finding) =>
+      finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting && !isPlainDeletion(finding),
   );
   const blockedUnits = causedPlans.flatMap(buildBlockedNode);
   const blockers = new Set(causedPlans.flatMap(listBlockers));
@@ -65,7 +70,9 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   );
   const uncheckedFiles = comparisons.flatMap((comparison) => comparison.uncheckedFiles ?? []);
   const acceptedFiles = uncheckedFiles.filter(({ status }) => status === "outOfScope").map(buildFileNode);
-  const notes = [...new Set(plans.flatMap(({ comparisonNotes = [] }) => comparisonNotes))].map((note) => createNote("note", note));
+  const notes = [...new Set(plans.flatMap(({ comparisonNotes = [] }) => comparisonNotes))].map((note) =>
+    createNote("note", note),
+  );
   const notChecked = [
     ...comparisons.flatMap(({ problem }) =>
       problem === undefined ? [] : createNote("problem", "Changes", { description: problem, outcome: "notChecked" }),
@@ -83,7 +90,10 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   const base = `since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`;
   // Show "Checking…" in the header if there is no verdict row: a row that appears with each keystroke would move the
   // others.
-  const header = [base, ...(isOutdated && isStatedElsewhere ? [checkingNode.label] : listPlaces(plans, isSimulated))].join(" · ");
+  const header = [
+    base,
+    ...(isOutdated && isStatedElsewhere ? [checkingNode.label] : listPlaces(plans, isSimulated)),
+  ].join(" · ");
   const nodes = [
     ...harms,
     ...blockedUnits,
@@ -100,7 +110,12 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
         : { outcome: "notChecked", description: notChecked[0]?.description ?? "", isExpanded: false },
       notChecked,
     ),
-    ...createGroup("outOfScope", "Out of scope", { description: formatList(acceptedFiles.map(({ label }) => label)) }, acceptedFiles),
+    ...createGroup(
+      "outOfScope",
+      "Out of scope",
+      { description: formatList(acceptedFiles.map(({ label }) => label)) },
+      acceptedFiles,
+    ),
     ...createGroup("notes", formatCount(notes.length, "note"), { description: notes[0]?.label ?? "" }, notes),
     ...buildOldProblemsNode(oldProblems),
     ...(isSimulated ? [buildClusterNode(plans[0], clusterProblem)] : []),
@@ -125,10 +140,17 @@ function isPlainDeletion({ code, verdict, isDeferred: isLater }: PlanFinding): b
 /**
  * Adds "once you save …" to an all-clear that depends on unsaved files, since it may not hold for the files on disk.
  */
-function noteUnsavedFiles(verdict: OwnershipTreeNode, { comparisons }: Changes, unsavedFiles: readonly string[]): OwnershipTreeNode {
+function noteUnsavedFiles(
+  verdict: OwnershipTreeNode,
+  { comparisons }: Changes,
+  unsavedFiles: readonly string[],
+): OwnershipTreeNode {
   const files = unsavedFiles.filter((file) => comparisons.some(({ changedFiles }) => changedFiles.includes(file)));
   if (files.length === 0 || verdict.outcome !== undefined) return verdict;
-  return { ...verdict, description: toSanitizedLine(`once you save ${formatList(files.map((file) => path.basename(file)))}`) };
+  return {
+    ...verdict,
+    description: toSanitizedLine(`once you save ${formatList(files.map((file) => path.basename(file)))}`),
+  };
 }
 
 /**
@@ -138,10 +160,14 @@ function noteUnsavedFiles(verdict: OwnershipTreeNode, { comparisons }: Changes, 
 function listPlaces(plans: readonly Plan[], isSimulated: boolean): readonly string[] {
   const isOfBase = ({ live }: PlannedObject): boolean =>
     live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
-  const objects = plans.flatMap((plan) => plan.objects.filter((one) => !isSimulated || (one.action !== "notChecked" && !isOfBase(one))));
+  const objects = plans.flatMap((plan) =>
+    plan.objects.filter((one) => !isSimulated || (one.action !== "notChecked" && !isOfBase(one))),
+  );
   const places = [...new Set(objects.flatMap((planned) => getPlaceName(planned) ?? []))].slice(0, 2);
   if (!isSimulated) return places;
-  return places.length === 0 ? ["no cluster"] : ["no cluster for some objects", `the others as last read from ${formatList(places)}`];
+  return places.length === 0
+    ? ["no cluster"]
+    : ["no cluster for some objects", `the others as last read from ${formatList(places)}`];
 }
 
 /**
@@ -160,7 +186,12 @@ function buildClusterNode(plan: Plan | undefined, clusterProblem: string | undef
   const caveat = "Compared with what the base revision deploys, so other managers' fields were not seen";
   if (clusterProblem !== undefined) {
     const tooltip = `${toSanitizedLine(clusterProblem)}\n${caveat}`;
-    return createNote("connect", "Cluster not read: Retry", { description: clusterProblem, tooltip, icon: "connect", runs: "refresh" });
+    return createNote("connect", "Cluster not read: Retry", {
+      description: clusterProblem,
+      tooltip,
+      icon: "connect",
+      runs: "refresh",
+    });
   }
   return createNote("connect", "Connect to Cluster…", {
     description: "other managers' fields were not seen",
@@ -235,7 +266,10 @@ function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
 }
 
 /** One node for each cause, which is one place in a file. */
-function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFinding) => boolean): readonly OwnershipTreeNode[] {
+function buildFindingNodes(
+  plans: readonly Plan[],
+  isWanted: (finding: PlanFinding) => boolean,
+): readonly OwnershipTreeNode[] {
   const entries = listOccurrences(plans).filter(({ finding }) => isWanted(finding));
   const causes = groupBy(entries, ({ finding }) => `${finding.file} ${finding.range.start} ${losesData(finding)}`);
   const nodes = [...causes.values()].map((group) => {
@@ -245,7 +279,8 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
     const loss = findDataLoss(plans, findings);
     const isFailure = isHarm(finding) && finding.verdict === "fails";
     const headline = composeHeadlineWithField(finding, isFailure);
-    const place = describeDeletedFile(finding.remedies) ?? `${path.basename(finding.file)}:${source.range.start.line + 1}`;
+    const place =
+      describeDeletedFile(finding.remedies) ?? `${path.basename(finding.file)}:${source.range.start.line + 1}`;
     // Name the unit here, since a unit that does not build has no row of its own.
     const unitName = isFailure && finding.object === undefined ? getUnitName(plan) : undefined;
     return createNote(`${finding.code} ${finding.file}`, loss === undefined ? headline : describeDataLoss(loss), {
@@ -276,12 +311,16 @@ function buildRejectionNodes(plan: Plan): readonly OwnershipTreeNode[] {
     const { object, verified, findings, file } = planned;
     if (verified?.accepted !== false || findings.some(({ severity }) => severity === "error")) return [];
     const source = toFileLocation(plan, planned);
-    return createNote(`rejected ${getViewObjectId(object)}`, `Apply will fail: the cluster rejected ${object.kind} ${object.name}`, {
-      description: `${path.basename(file)}:${source.range.start.line + 1}`,
-      tooltip: toSanitizedLine(verified.summary),
-      source,
-      outcome: "fail",
-    });
+    return createNote(
+      `rejected ${getViewObjectId(object)}`,
+      `Apply will fail: the cluster rejected ${object.kind} ${object.name}`,
+      {
+        description: `${path.basename(file)}:${source.range.start.line + 1}`,
+        tooltip: toSanitizedLine(verified.summary),
+        source,
+        outcome: "fail",
+      },
+    );
   });
 }
 
@@ -290,13 +329,18 @@ const maxUncountedRows = 3;
 
 function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
   const { unit, objects } = plan;
-  const changing = objects.filter(({ action, hook }) => rankByUrgency(action) < rankByUrgency("notChecked") && hook?.isCounted !== false);
+  const changing = objects.filter(
+    ({ action, hook }) => rankByUrgency(action) < rankByUrgency("notChecked") && hook?.isCounted !== false,
+  );
   if (changing.length === 0) return [];
   const children = changing
     .sort((a, b) => rankByUrgency(a.action) - rankByUrgency(b.action))
     .map((planned) => buildObjectNode(plan, planned));
   const { outcome, counts } = summarize([plan]);
-  const summary = appendVerdict(children.length > maxUncountedRows ? formatActionCounts({ ...counts, unchanged: 0 }) : "", [plan]);
+  const summary = appendVerdict(
+    children.length > maxUncountedRows ? formatActionCounts({ ...counts, unchanged: 0 }) : "",
+    [plan],
+  );
   return [
     {
       id: unit.id,
@@ -323,7 +367,9 @@ function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode 
     kind: "object",
     label,
     description: toSanitizedLine([object.kind, notChecked?.reason ?? when].filter(Boolean).join(" · ")),
-    tooltip: toSanitizedLine(`${object.kind} ${label}: ${[actionLabels[action], notChecked?.reason ?? when].filter(Boolean).join(", ")}`),
+    tooltip: toSanitizedLine(
+      `${object.kind} ${label}: ${[actionLabels[action], notChecked?.reason ?? when].filter(Boolean).join(", ")}`,
+    ),
     outcome: action,
     source: toFileLocation(plan, planned),
     target: { uri: toUri(plan.unit.declaredAt.file), unit: plan.unit.id, object: id },
@@ -379,7 +425,10 @@ function listUncheckedRows(plan: Plan): readonly UncheckedRow[] {
 function nestCountedFiles(rows: readonly UncheckedRow[], files: readonly ChangedFile[]): readonly OwnershipTreeNode[] {
   const manifestUris = new Set(rows.flatMap(({ node }) => (node.kind === "object" ? node.source?.uri : [])));
   const filesByReason = groupBy(
-    files.filter(({ file, status, isCountedInPlan }) => isCountedInPlan && status !== "outOfScope" && !manifestUris.has(toUri(file))),
+    files.filter(
+      ({ file, status, isCountedInPlan }) =>
+        isCountedInPlan && status !== "outOfScope" && !manifestUris.has(toUri(file)),
+    ),
     ({ reason }) => reason,
   );
   const rowsByReason = groupBy(rows, ({ reason }) => reason);

@@ -1,6 +1,6 @@
 /**
- * Builds a request's credentials: authorization and impersonation headers, and an agent with the client certificate. They can
- * change at run time, as files rotate and plugins issue new tokens.
+ * Builds a request's credentials: authorization and impersonation headers, and an agent with the client certificate.
+ * They can change at run time, as files rotate and plugins issue new tokens.
  * Counterpart in Go: client-go rest.LoadTLSFiles, transport.NewCachedFileTokenSource, transport.HTTPWrappersForConfig.
  */
 import type http from "node:http";
@@ -25,10 +25,15 @@ export interface RawCredentials extends TlsCertificates {
 export function createCredentials(data: RawCredentials, route: ApiServerRoute): RequestCredentials {
   const { user } = route;
   // Basic authentication takes precedence over a plugin's token.
-  const basicAuthHeader = user?.username ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}` : undefined;
+  const basicAuthHeader = user?.username
+    ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}`
+    : undefined;
   const authorization = basicAuthHeader ?? (data.token && `Bearer ${data.token}`);
   return {
-    headers: { ...(authorization && { Authorization: authorization }), ...(user?.as && buildImpersonationHeaders(user)) },
+    headers: {
+      ...(authorization && { Authorization: authorization }),
+      ...(user?.as && buildImpersonationHeaders(user)),
+    },
     agent: createAgent(route, data),
   };
 }
@@ -48,14 +53,16 @@ function escapeHeaderKey(key: string): string {
   return [...Buffer.from(key)]
     .map((byte) => {
       const character = String.fromCharCode(byte);
-      return /[!#$&'*+.^_`|~0-9A-Za-z-]/.test(character) ? character : `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
+      return /[!#$&'*+.^_`|~0-9A-Za-z-]/.test(character)
+        ? character
+        : `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
     })
     .join("");
 }
 
 /**
- * Loads the certificates and token from the kubeconfig, its files and the exec plugin's output. Rejects if a file is unreadable or the
- * token cannot be obtained.
+ * Loads the certificates and token from the kubeconfig, its files and the exec plugin's output. Rejects if a file is
+ * unreadable or the token cannot be obtained.
  */
 export async function readRawCredentials(
   { server, cluster, user }: ApiServerRoute,
@@ -65,7 +72,8 @@ export async function readRawCredentials(
   if (server.protocol === "http:") return { certificateAuthority: "", clientCertificate: "", key: "", token: "" };
   return {
     certificateAuthority: await readPem(cluster.authorityData, cluster.authorityFile, files),
-    clientCertificate: pluginCredentials?.certificate || (await readPem(user?.certificateData, user?.certificateFile, files)),
+    clientCertificate:
+      pluginCredentials?.certificate || (await readPem(user?.certificateData, user?.certificateFile, files)),
     key: pluginCredentials?.key || (await readPem(user?.keyData, user?.keyFile, files)),
     token: (user && (await readToken(user, files))) || pluginCredentials?.token || "",
   };
@@ -92,17 +100,19 @@ async function readToken(user: UserEntry, files: CachedFileReader): Promise<stri
 }
 
 /**
- * Returns the id-token of the "oidc" auth-provider, and throws if it is missing or invalid. The token is not renewed here: many issuers
- * replace the refresh token at each use, and since we never write the kubeconfig, kubectl would be left with a token that no longer works.
- * Counterpart in Go: client-go plugin/pkg/client/auth/oidc.
+ * Returns the id-token of the "oidc" auth-provider, and throws if it is missing or invalid. The token is not renewed
+ * here: many issuers replace the refresh token at each use, and since we never write the kubeconfig, kubectl would be
+ * left with a token that no longer works. Counterpart in Go: client-go plugin/pkg/client/auth/oidc.
  */
 function readOidcToken(userName: string, config: ReadonlyMap<string, string>): string {
   const token = config.get("id-token") ?? "";
   const renewalAdvice = "run any kubectl command with this context, which renews it and saves it in the kubeconfig";
   if (token === "") throw new Error(`user "${userName}" has no id-token yet (auth-provider oidc): ${renewalAdvice}`);
   const expiresAt = readJwtExpiry(token);
-  if (expiresAt === undefined) throw new Error(`the id-token of user "${userName}" (auth-provider oidc) is no JSON web token`);
-  if (expiresAt <= Date.now()) throw new Error(`the id-token of user "${userName}" (auth-provider oidc) ran out: ${renewalAdvice}`);
+  if (expiresAt === undefined)
+    throw new Error(`the id-token of user "${userName}" (auth-provider oidc) is no JSON web token`);
+  if (expiresAt <= Date.now())
+    throw new Error(`the id-token of user "${userName}" (auth-provider oidc) ran out: ${renewalAdvice}`);
   return token;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Runs exec credential plugins. Credentials are cached until they expire or are rejected. Concurrent callers share one run, which
- * has no terminal and a time limit. Failures back off, so that a sign-in page doesn't open repeatedly.
+ * Runs exec credential plugins. Credentials are cached until they expire or are rejected. Concurrent callers share one
+ * run, which has no terminal and a time limit. Failures back off, so that a sign-in page doesn't open repeatedly.
  * Counterpart in Go: client-go plugin/pkg/client/auth/exec.
  */
 
@@ -37,7 +37,10 @@ export interface ExecPluginCredentials {
 
 export interface ExecCredentialCache {
   get(): Promise<ExecPluginCredentials | RequestFailure>;
-  /** Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another rejection. */
+  /**
+   * Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another
+   * rejection.
+   */
   invalidate(rejectedCredentials: ExecPluginCredentials): void;
   /** Clears the cached failure. */
   clearFailure(): void;
@@ -48,7 +51,11 @@ export interface ExecCredentialCache {
 const minPluginRerunMs = 5_000;
 
 /** Creates the credential cache of one exec plugin. `messagePrefix` names the program and user in error messages. */
-export function createExecCredentialCache(plugin: ExecPlugin, messagePrefix: string, limits: RequestLimits): ExecCredentialCache {
+export function createExecCredentialCache(
+  plugin: ExecPlugin,
+  messagePrefix: string,
+  limits: RequestLimits,
+): ExecCredentialCache {
   const backoff = createBackoff(limits.pluginBackoffMs, limits.maxPluginBackoffMs);
   const stopController = new AbortController();
   let cachedCredentials: ExecPluginCredentials | undefined;
@@ -73,7 +80,10 @@ export function createExecCredentialCache(plugin: ExecPlugin, messagePrefix: str
 
   return {
     async get() {
-      if (cachedCredentials !== undefined && (cachedCredentials.expiresAt === undefined || cachedCredentials.expiresAt > Date.now()))
+      if (
+        cachedCredentials !== undefined &&
+        (cachedCredentials.expiresAt === undefined || cachedCredentials.expiresAt > Date.now())
+      )
         return cachedCredentials;
       const remainingMs = backoff.remainingMs();
       if (lastFailure !== undefined && remainingMs > 0) return { ...lastFailure, retryAfterMs: remainingMs };
@@ -94,7 +104,9 @@ export function createExecCredentialCache(plugin: ExecPlugin, messagePrefix: str
 const maxOutputBytes = 1024 * 1024;
 const maxShownCharacters = 300;
 
-/** Runs the plugin. Error messages include none of its output except the end of stderr, with likely secrets redacted. */
+/**
+ * Runs the plugin. Error messages include none of its output except the end of stderr, with likely secrets redacted.
+ */
 async function runPlugin(
   { spec, program: resolvedProgram, cluster, env }: ExecPlugin,
   timeoutMs: number,
@@ -103,25 +115,40 @@ async function runPlugin(
   const program = "value" in resolvedProgram ? findProgram(resolvedProgram.value, env) : resolvedProgram;
   if ("problem" in program)
     return {
-      problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${redactAndTruncateOutput(spec.installHint)}`),
+      problem:
+        program.problem +
+        (spec.installHint === "" ? "" : `. Its install hint: ${redactAndTruncateOutput(spec.installHint)}`),
     };
   const policyRefusal = checkPluginPolicy(program.value, env);
   if (policyRefusal !== undefined) return { problem: policyRefusal };
-  const execCredential = { apiVersion: spec.apiVersion, kind: "ExecCredential", spec: new Map<string, Value>([["interactive", false]]) };
+  const execCredential = {
+    apiVersion: spec.apiVersion,
+    kind: "ExecCredential",
+    spec: new Map<string, Value>([["interactive", false]]),
+  };
   if (cluster !== undefined) execCredential.spec.set("cluster", cluster);
   const execInfoEnv = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(execCredential))) };
   const pluginEnv = { ...env, ...Object.fromEntries(spec.env), ...execInfoEnv };
-  // Run the plugin in its own folder. In the language server's working directory, the workspace, a Python plugin would import the
-  // repository's modules.
-  const options = { cwd: path.dirname(program.value), env: pluginEnv, maxMs: timeoutMs, maxBytes: maxOutputBytes, signal };
+  // Run the plugin in its own folder. In the language server's working directory, the workspace, a Python plugin would
+  // import the repository's modules.
+  const options = {
+    cwd: path.dirname(program.value),
+    env: pluginEnv,
+    maxMs: timeoutMs,
+    maxBytes: maxOutputBytes,
+    signal,
+  };
   const { output, stderr, exitCode, failureCode } = await runProgram(program.value, spec.args, options);
   if (failureCode === "ETIMEDOUT") return { problem: describeTimeout(timeoutMs) };
   if (failureCode === "ABORT_ERR") return { problem: "was stopped" };
   if (failureCode === "EFBIG") return { problem: "printed more than 1 MB" };
-  if (failureCode !== undefined && !failureCode.startsWith("SIG")) return { problem: `cannot be started (${failureCode})` };
+  if (failureCode !== undefined && !failureCode.startsWith("SIG"))
+    return { problem: `cannot be started (${failureCode})` };
   if (exitCode === 0) return parseExecCredential(output.toString("utf8"), spec.apiVersion);
   const stderrSummary = redactAndTruncateOutput(stderr);
-  return { problem: `ended with ${failureCode ?? `code ${exitCode}`}${stderrSummary === "" ? ", saying nothing" : `: ${stderrSummary}`}` };
+  return {
+    problem: `ended with ${failureCode ?? `code ${exitCode}`}${stderrSummary === "" ? ", saying nothing" : `: ${stderrSummary}`}`,
+  };
 }
 
 function describeTimeout(timeoutMs: number): string {
@@ -133,7 +160,8 @@ function parseExecCredential(text: string, apiVersion: string): ValueOrErrorMess
   const { value, problem } = parseJson(text);
   if (problem !== undefined) return { problem: "printed no JSON: an ExecCredential was expected" };
   const kind = stringAt(value, "kind") ?? "";
-  if (kind !== "ExecCredential") return { problem: `printed ${kind === "" ? "no ExecCredential" : "another kind than ExecCredential"}` };
+  if (kind !== "ExecCredential")
+    return { problem: `printed ${kind === "" ? "no ExecCredential" : "another kind than ExecCredential"}` };
   const printedApiVersion = stringAt(value, "apiVersion") ?? "";
   if (printedApiVersion !== apiVersion)
     return { problem: `printed version ${printedApiVersion.slice(0, 60)}, but the kubeconfig asks for ${apiVersion}` };
@@ -149,7 +177,10 @@ function parseExecCredential(text: string, apiVersion: string): ValueOrErrorMess
   return { value: { token, certificate, key, expiresAt } };
 }
 
-/** Reduces a program's output to one short line for display: keeps the end, strips control characters and redacts likely secrets. */
+/**
+ * Reduces a program's output to one short line for display: keeps the end, strips control characters and redacts likely
+ * secrets.
+ */
 function redactAndTruncateOutput(text: string): string {
   const line = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, " ")

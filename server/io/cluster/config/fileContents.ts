@@ -1,6 +1,6 @@
 /**
- * Reads files named by settings or a kubeconfig, refusing devices, pipes and oversized files. Certificates and tokens are reread
- * when they change.
+ * Reads files named by settings or a kubeconfig, refusing devices, pipes and oversized files. Certificates and tokens
+ * are reread when they change.
  * Counterpart in Go: client-go's CachedFileTokenSource, which polls once a minute.
  */
 
@@ -26,7 +26,9 @@ export function createCachedFileReader(): CachedFileReader {
     async text(file) {
       const cachedFile = contentsByPath.get(file);
       // This runs for each request, and the thread pool costs more than the call.
-      const fingerprint = fingerprintFile(await (cachedFile && allowsBlocking() ? statSync : stat)(file, { bigint: true }));
+      const fingerprint = fingerprintFile(
+        await (cachedFile && allowsBlocking() ? statSync : stat)(file, { bigint: true }),
+      );
       if (cachedFile?.fingerprint === fingerprint) return cachedFile.text;
       const content = await readRegularFile(file, maxBytes).catch((error: Error) => {
         throw Object.assign(error, { path: file });
@@ -39,7 +41,10 @@ export function createCachedFileReader(): CachedFileReader {
   };
 }
 
-/** Reads a kubeconfig or similar file synchronously. The value is undefined if it is missing, and a problem is an error code. */
+/**
+ * Reads a kubeconfig or similar file synchronously. The value is undefined if it is missing, and a problem is an error
+ * code.
+ */
 export function readTextSync(file: string): ValueOrErrorMessage<string | undefined> {
   try {
     const stats = statSync(file);

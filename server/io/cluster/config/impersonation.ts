@@ -22,5 +22,12 @@ export function impersonate(
   const signedInUser = entry ?? parseUserEntry("", new Map(), kubeconfigFile, []);
   const as = user || signedInUser.as;
   if (as === "") return { problem: "--as-group and --as-uid need a user to impersonate: add --as USER" };
-  return { value: { ...signedInUser, as, asUid: uid || signedInUser.asUid, asGroups: groups.length > 0 ? groups : signedInUser.asGroups } };
+  return {
+    value: {
+      ...signedInUser,
+      as,
+      asUid: uid || signedInUser.asUid,
+      asGroups: groups.length > 0 ? groups : signedInUser.asGroups,
+    },
+  };
 }

@@ -1,7 +1,7 @@
 /**
- * Resolves a target to a cluster, user and namespace by kubectl's rules: the first definition of a name wins entirely, and
- * missing files and empty KUBECONFIG elements are ignored. Files are reread on change and never written. Without a kubeconfig,
- * the in-cluster configuration is used.
+ * Resolves a target to a cluster, user and namespace by kubectl's rules: the first definition of a name wins entirely,
+ * and missing files and empty KUBECONFIG elements are ignored. Files are reread on change and never written. Without a
+ * kubeconfig, the in-cluster configuration is used.
  * Counterpart in Go: client-go tools/clientcmd ClientConfigLoadingRules, rest.InClusterConfig.
  */
 import { statSync } from "node:fs";
@@ -64,7 +64,9 @@ export interface KubeconfigEnvironment {
   /** The folder in which a pod's service account is mounted. */
   readonly serviceAccount: string;
   readonly impersonation?: Impersonation | undefined;
-  /** How long a resolved target is used without another look at the files. By default they are checked for each request. */
+  /**
+   * How long a resolved target is used without another look at the files. By default they are checked for each request.
+   */
   readonly recheckIntervalMs?: number;
 }
 
@@ -120,14 +122,16 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
     // Merely accessing a network path would send the user's Windows credentials to that host.
     if (target.chosenBy?.of === "kubeconfig" && files.some(isUncPath)) return { problem: remoteKubeconfigProblem };
     const loadResult = readKubeconfigIfChanged(files);
-    const hasNoKubeconfig = target.kubeconfig === undefined && "value" in loadResult && isEmptyKubeconfig(loadResult.value);
+    const hasNoKubeconfig =
+      target.kubeconfig === undefined && "value" in loadResult && isEmptyKubeconfig(loadResult.value);
     const config = (hasNoKubeconfig ? buildInClusterConfig(environment, target.context) : undefined) ?? loadResult;
     if ("problem" in config) return config;
     const resolvedTarget = resolveTarget(config.value, target, files);
     if ("problem" in resolvedTarget) return resolvedTarget;
     const { impersonation } = environment;
     const { user: ownUser, contextEntry } = resolvedTarget.value;
-    const user = impersonation === undefined ? { value: ownUser } : impersonate(ownUser, impersonation, contextEntry.file);
+    const user =
+      impersonation === undefined ? { value: ownUser } : impersonate(ownUser, impersonation, contextEntry.file);
     if ("problem" in user) return user;
     const finalTarget = { ...resolvedTarget.value, user: user.value };
     return { value: { ...finalTarget, ...getConsentTerms(finalTarget), contextCount: config.value.contexts.size } };
@@ -139,7 +143,16 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
       const resolution = resolve(target);
       if ("problem" in resolution) return resolution;
       const { context, namespace, namespaceFrom, cluster, contextCount, identity, reach } = resolution.value;
-      return { context, cluster: cluster.name, server: cluster.server, namespace, namespaceFrom, contexts: contextCount, identity, reach };
+      return {
+        context,
+        cluster: cluster.name,
+        server: cluster.server,
+        namespace,
+        namespaceFrom,
+        contexts: contextCount,
+        identity,
+        reach,
+      };
     },
     listContexts(kubeconfig) {
       const loadResult = readKubeconfigIfChanged(listKubeconfigFiles(kubeconfig, environment.env));
@@ -169,10 +182,14 @@ function fingerprintPath(file: string): string {
 }
 
 /** Lists the kubeconfig files to load: the one from the setting, else those in KUBECONFIG, else ~/.kube/config. */
-export function listKubeconfigFiles(setting: string | undefined, env: NodeJS.ProcessEnv = process.env): readonly string[] {
+export function listKubeconfigFiles(
+  setting: string | undefined,
+  env: NodeJS.ProcessEnv = process.env,
+): readonly string[] {
   if (setting) return [/^~[\\/]/.test(setting) ? path.join(findHomeFolder(env), setting.slice(2)) : setting];
   const kubeconfigVariable = env.KUBECONFIG ?? "";
-  if (kubeconfigVariable !== "") return [...new Set(kubeconfigVariable.split(path.delimiter).filter((file) => file !== ""))];
+  if (kubeconfigVariable !== "")
+    return [...new Set(kubeconfigVariable.split(path.delimiter).filter((file) => file !== ""))];
   return [path.join(findHomeFolder(env), ".kube", "config")];
 }
 
@@ -196,7 +213,10 @@ export function readKubeconfig(files: readonly string[]): ValueOrErrorMessage<Ku
   return { value: { clusters, users, contexts, currentContext, files: existingFiles, namespaceFrom: "context" } };
 }
 
-function addEntriesIfAbsent<T extends { readonly name: string }>(entriesByName: Map<string, T>, entries: readonly T[]): void {
+function addEntriesIfAbsent<T extends { readonly name: string }>(
+  entriesByName: Map<string, T>,
+  entries: readonly T[],
+): void {
   for (const entry of entries) if (!entriesByName.has(entry.name)) entriesByName.set(entry.name, entry);
 }
 
@@ -218,9 +238,19 @@ export function resolveTarget(
   const user = config.users.get(context.user);
   if (cluster === undefined || (user === undefined && context.user !== "")) {
     const entry = cluster === undefined ? `cluster "${context.cluster}"` : `user "${context.user}"`;
-    return { problem: `Context "${contextName}" needs ${entry}, and the ${kubeconfigLabel} lacks it: add it, or choose another context` };
+    return {
+      problem: `Context "${contextName}" needs ${entry}, and the ${kubeconfigLabel} lacks it: add it, or choose another context`,
+    };
   }
-  return { value: { context: contextName, contextEntry: context, ...resolveDefaultNamespace(target, context, config), cluster, user } };
+  return {
+    value: {
+      context: contextName,
+      contextEntry: context,
+      ...resolveDefaultNamespace(target, context, config),
+      cluster,
+      user,
+    },
+  };
 }
 
 function resolveDefaultNamespace(
@@ -270,7 +300,10 @@ function buildInClusterConfig(
       clusters: new Map([[inClusterName, cluster]]),
       users: new Map([[inClusterName, user]]),
       contexts: new Map([
-        [inClusterName, { name: inClusterName, file: tokenFile, cluster: inClusterName, user: inClusterName, namespace }],
+        [
+          inClusterName,
+          { name: inClusterName, file: tokenFile, cluster: inClusterName, user: inClusterName, namespace },
+        ],
       ]),
       currentContext: inClusterName,
       files: [tokenFile],

@@ -1,6 +1,6 @@
 /**
- * Parses one kubeconfig file as kubectl does. Only the first document counts; duplicate names and wrong types are errors; unknown
- * fields are ignored; null means absent; relative paths resolve against the kubeconfig's folder.
+ * Parses one kubeconfig file as kubectl does. Only the first document counts; duplicate names and wrong types are
+ * errors; unknown fields are ignored; null means absent; relative paths resolve against the kubeconfig's folder.
  * Counterpart in Go: client-go clientcmd.LoadFromFile, clientcmd/api/v1, ResolveLocalPaths.
  */
 import path from "node:path";
@@ -86,7 +86,10 @@ export function readKubeconfigFile(file: string): ValueOrErrorMessage<Kubeconfig
   return "problem" in config ? config : parseEntries(config.value, path.resolve(file));
 }
 
-/** Parses the first YAML document of a kubeconfig. The parser's error message is dropped, since it may quote tokens from the file. */
+/**
+ * Parses the first YAML document of a kubeconfig. The parser's error message is dropped, since it may quote tokens from
+ * the file.
+ */
 function parseFirstDocument(text: string): ValueOrErrorMessage<ValueMap> {
   const [firstDocument] = splitDocuments(text);
   const { documents, error } = readDocumentsAsKubectl(firstDocument?.text ?? "");
@@ -96,14 +99,22 @@ function parseFirstDocument(text: string): ValueOrErrorMessage<ValueMap> {
   if (!isMap(config)) return { problem: "is not a map" };
   const kind = stringAt(config, "kind") || "Config";
   const version = stringAt(config, "apiVersion") || "v1";
-  return kind === "Config" && version === "v1" ? { value: config } : { problem: `is a ${kind} of ${version}, not a Config of v1` };
+  return kind === "Config" && version === "v1"
+    ? { value: config }
+    : { problem: `is a ${kind} of ${version}, not a Config of v1` };
 }
 
 function parseEntries(config: ValueMap, file: string): ValueOrErrorMessage<KubeconfigFile> {
   const problems: string[] = [];
-  const clusters = readNamedEntries(config, "cluster", problems).map(([name, body]) => parseClusterEntry(name, body, file, problems));
-  const users = readNamedEntries(config, "user", problems).map(([name, body]) => parseUserEntry(name, body, file, problems));
-  const contexts = readNamedEntries(config, "context", problems).map(([name, body]) => parseContextEntry(name, body, file, problems));
+  const clusters = readNamedEntries(config, "cluster", problems).map(([name, body]) =>
+    parseClusterEntry(name, body, file, problems),
+  );
+  const users = readNamedEntries(config, "user", problems).map(([name, body]) =>
+    parseUserEntry(name, body, file, problems),
+  );
+  const contexts = readNamedEntries(config, "context", problems).map(([name, body]) =>
+    parseContextEntry(name, body, file, problems),
+  );
   const currentContext = valueAt(config, "current-context") ?? "";
   if (typeof currentContext !== "string") return { problem: "is malformed: current-context is not a string" };
   const [problem] = problems;
@@ -112,7 +123,11 @@ function parseEntries(config: ValueMap, file: string): ValueOrErrorMessage<Kubec
 }
 
 /** Returns the name and body of each entry in a kubeconfig list such as `clusters`. */
-function readNamedEntries(config: Value, key: string, problems: string[]): readonly (readonly [name: string, body: ValueMap])[] {
+function readNamedEntries(
+  config: Value,
+  key: string,
+  problems: string[],
+): readonly (readonly [name: string, body: ValueMap])[] {
   const list = valueAt(config, `${key}s`) ?? [];
   if (!isList(list)) {
     problems.push(`${key}s is not a list`);
@@ -136,7 +151,9 @@ function readNamedEntries(config: Value, key: string, problems: string[]): reado
 export function parseClusterEntry(name: string, body: ValueMap, file: string, problems: string[]): ClusterEntry {
   const folder = path.dirname(file);
   const readers = createFieldReaders(body, folder, `cluster "${name}"`, problems);
-  const execExtension = readers.readList("extensions").find((item) => stringAt(item, "name") === "client.authentication.k8s.io/exec");
+  const execExtension = readers
+    .readList("extensions")
+    .find((item) => stringAt(item, "name") === "client.authentication.k8s.io/exec");
   return {
     name,
     file,
@@ -156,7 +173,8 @@ export function parseUserEntry(name: string, body: ValueMap, file: string, probl
   const folder = path.dirname(file);
   const readers = createFieldReaders(body, folder, `user "${name}"`, problems);
   const authProviderBody = readers.readMap("auth-provider");
-  const providerReaders = authProviderBody && createFieldReaders(authProviderBody, folder, `auth-provider of user "${name}"`, problems);
+  const providerReaders =
+    authProviderBody && createFieldReaders(authProviderBody, folder, `auth-provider of user "${name}"`, problems);
   const providerConfig = providerReaders?.readMap("config") ?? new Map<string, Value>();
   const configReaders = createFieldReaders(providerConfig, folder, `auth-provider of user "${name}"`, problems);
   const execBody = readers.readMap("exec");
@@ -203,7 +221,12 @@ function parseExecSpec(body: ValueMap, folder: string, userName: string, problem
   const readers = createFieldReaders(body, folder, `exec of user "${userName}"`, problems);
   const command = readers.readString("command");
   const env = readers.readList("env").map((item) => {
-    const variableReaders = createFieldReaders(isMap(item) ? item : new Map(), folder, `exec env of user "${userName}"`, problems);
+    const variableReaders = createFieldReaders(
+      isMap(item) ? item : new Map(),
+      folder,
+      `exec env of user "${userName}"`,
+      problems,
+    );
     return [variableReaders.readString("name"), variableReaders.readString("value")] as const;
   });
   return {
@@ -217,13 +240,19 @@ function parseExecSpec(body: ValueMap, folder: string, userName: string, problem
   };
 }
 
-function parseImpersonationExtra(body: ValueMap | undefined, userName: string, problems: string[]): UserEntry["asExtra"] {
+function parseImpersonationExtra(
+  body: ValueMap | undefined,
+  userName: string,
+  problems: string[],
+): UserEntry["asExtra"] {
   if (body === undefined) return [];
   const readers = createFieldReaders(body, "", `as-user-extra of user "${userName}"`, problems);
   return [...body.keys()].map((key) => [key, readers.readStrings(key)]);
 }
 
-/** Creates typed field readers. A field of the wrong type reads as absent and adds an error that never quotes the value. */
+/**
+ * Creates typed field readers. A field of the wrong type reads as absent and adds an error that never quotes the value.
+ */
 function createFieldReaders(
   body: ValueMap,
   folder: string,
@@ -257,7 +286,8 @@ function createFieldReaders(
     readMap: (key) => readFieldOfType(key, isMap, "a map"),
     readStrings: (key) =>
       readList(key).map((item) => {
-        if (typeof item !== "string" && item !== null) problems.push(`${key} of ${entryLabel} holds something else than strings`);
+        if (typeof item !== "string" && item !== null)
+          problems.push(`${key} of ${entryLabel} holds something else than strings`);
         return typeof item === "string" ? item : "";
       }),
     readPath: (key) => {
@@ -266,7 +296,8 @@ function createFieldReaders(
     },
     readBase64: (key) => {
       const base64Text = readString(key).replace(/[\r\n]/g, "");
-      if (base64Text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64Text)) problems.push(`${key} of ${entryLabel} is not base64`);
+      if (base64Text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64Text))
+        problems.push(`${key} of ${entryLabel} is not base64`);
       return base64Text;
     },
   };

@@ -28,13 +28,16 @@ export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): stri
 }
 
 /**
- * Reads the Preference document of a kuberc file. Returns undefined if there is none, and "broken" if the file is unreadable or invalid.
+ * Reads the Preference document of a kuberc file. Returns undefined if there is none, and "broken" if the file is
+ * unreadable or invalid.
  */
 function readKubercPreference(file: string): Value | undefined | "broken" {
   const text = readTextSync(file);
   if ("problem" in text) return "broken";
   const { documents, error } = readDocumentsAsKubectl(text.value ?? "");
   const version = "kubectl.config.k8s.io/v1beta1";
-  const preference = documents.find((item) => stringAt(item, "kind") === "Preference" && stringAt(item, "apiVersion") === version);
+  const preference = documents.find(
+    (item) => stringAt(item, "kind") === "Preference" && stringAt(item, "apiVersion") === version,
+  );
   return preference === undefined && error !== undefined ? "broken" : preference;
 }

@@ -17,10 +17,14 @@ export async function readStoredRelease(
   signal: AbortSignal,
 ): Promise<StoredReleaseResult> {
   const { name, namespace } = release;
-  if (!isValidRelease(release)) return { problem: "the object is marked with a release whose name Helm does not allow" };
+  if (!isValidRelease(release))
+    return { problem: "the object is marked with a release whose name Helm does not allow" };
   for (const status of releaseStatuses) {
     const labelSelector = encodeURIComponent(`owner=helm,name=${name},status=${status}`);
-    const response = await connection.get(`/api/v1/namespaces/${namespace}/secrets?labelSelector=${labelSelector}`, signal);
+    const response = await connection.get(
+      `/api/v1/namespaces/${namespace}/secrets?labelSelector=${labelSelector}`,
+      signal,
+    );
     if (response.state !== "ok") return { problem: describeSecretListFailure(response, release) };
     const newestSecret = findNewestRevision(listAt(response.body, "items"));
     if (newestSecret === undefined) continue;
@@ -30,7 +34,9 @@ export async function readStoredRelease(
       }
     );
   }
-  return { problem: `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)` };
+  return {
+    problem: `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)`,
+  };
 }
 
 /** Whether the release's name and namespace are safe in a request. They come from untrusted annotations and files. */

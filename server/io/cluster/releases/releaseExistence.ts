@@ -1,6 +1,6 @@
 /**
- * Finds out whether a Helm release exists, and which revisions it has. Only metadata is requested, so that no server sends the data of a
- * release Secret.
+ * Finds out whether a Helm release exists, and which revisions it has. Only metadata is requested, so that no server
+ * sends the data of a release Secret.
  */
 import { listAt } from "../../../../shared/fieldpath/value.ts";
 import { type HelmRelease, toReleaseRevisions } from "../../../../shared/manifest/helmMetadata.ts";
@@ -29,7 +29,10 @@ export function createReleaseExistenceReader(
   connection: Pick<ApiServerConnection, "send">,
   releaseObjects: Pick<ReleaseObjectFinder, "find">,
 ): ReleaseExistenceReader {
-  const cache = createSingleFlightCache<boolean | undefined>((exists) => (exists ? existingTtlMs : otherTtlMs), maxCachedReleases);
+  const cache = createSingleFlightCache<boolean | undefined>(
+    (exists) => (exists ? existingTtlMs : otherTtlMs),
+    maxCachedReleases,
+  );
   const revisionCache = createSingleFlightCache<RevisionListing>(() => otherTtlMs, maxCachedReleases);
 
   async function readRevisions({ name, namespace }: HelmRelease, signal: AbortSignal): Promise<RevisionListing> {
@@ -40,13 +43,16 @@ export function createReleaseExistenceReader(
   }
 
   const getRevisions = (release: HelmRelease, signal: AbortSignal): Promise<RevisionListing> =>
-    revisionCache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) => readRevisions(release, flightSignal));
+    revisionCache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) =>
+      readRevisions(release, flightSignal),
+    );
 
   async function readExistence(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined> {
     const revisions = await getRevisions(release, signal);
     if (revisions === undefined) return undefined;
     // After `helm uninstall --keep-history`, the older revisions are superseded, and `helm upgrade --install` installs.
-    if (revisions !== "denied" && revisions.some(({ status }) => status !== "uninstalled" && status !== "superseded")) return true;
+    if (revisions !== "denied" && revisions.some(({ status }) => status !== "uninstalled" && status !== "superseded"))
+      return true;
     // Helm may keep the release elsewhere (HELM_DRIVER, or Flux's storageNamespace), so its objects count too.
     const search = await releaseObjects.find(release, { purpose: "existence" }, signal);
     if ("problem" in search || signal.aborted) return undefined;
@@ -65,7 +71,9 @@ export function createReleaseExistenceReader(
     },
     exists: async (release, signal) =>
       isValidRelease(release)
-        ? cache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) => readExistence(release, flightSignal))
+        ? cache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) =>
+            readExistence(release, flightSignal),
+          )
         : undefined,
   };
 }

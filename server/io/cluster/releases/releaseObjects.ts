@@ -1,6 +1,7 @@
 /**
  * Finds the live objects that carry a Helm release's annotations, for when its Secret may not be read.
- * Only metadata is requested, and only object names and chart labels leave this file. All releases of a cluster share the same lists.
+ * Only metadata is requested, and only object names and chart labels leave this file. All releases of a cluster share
+ * the same lists.
  */
 
 import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -23,9 +24,15 @@ import type { DiscoveryClient, ListableKind } from "../schemas/discovery.ts";
 import { createSingleFlightCache } from "../singleFlightCache.ts";
 
 export interface ReleaseObjectFinder {
-  /** Finds a release's live objects. Kinds that are not listed cluster-wide are searched for in the namespaces that it deploys to. */
+  /**
+   * Finds a release's live objects. Kinds that are not listed cluster-wide are searched for in the namespaces that it
+   * deploys to.
+   */
   find(release: HelmRelease, search: ReleaseSearch, signal: AbortSignal): Promise<ReleaseObjects>;
-  /** Lists the releases that have objects of the common kinds. A kind that is not listed cluster-wide is listed in `namespace`. */
+  /**
+   * Lists the releases that have objects of the common kinds. A kind that is not listed cluster-wide is listed in
+   * `namespace`.
+   */
   listReleases(namespace: string, signal: AbortSignal): Promise<readonly InstalledRelease[]>;
   clear(): void;
 }
@@ -39,10 +46,28 @@ type ReleaseObjectListing = readonly HelmReleaseObject[] | "denied" | "failed";
 /** Kinds whose objects are too numerous or too sensitive to list across all namespaces. */
 const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "Endpoints", "EndpointSlice"]);
 /** Kinds that no Helm chart creates. */
-const skippedKinds = new Set(["Event", "Node", "CSINode", "VolumeAttachment", "IPAddress", "ControllerRevision", "CSIStorageCapacity"]);
+const skippedKinds = new Set([
+  "Event",
+  "Node",
+  "CSINode",
+  "VolumeAttachment",
+  "IPAddress",
+  "ControllerRevision",
+  "CSIStorageCapacity",
+]);
 /** The kinds that charts create most, all of which the built-in role `view` may list. */
 const commonKinds = [
-  ...["Deployment", "Service", "ConfigMap", "ServiceAccount", "StatefulSet", "DaemonSet", "PersistentVolumeClaim", "Job", "CronJob"],
+  ...[
+    "Deployment",
+    "Service",
+    "ConfigMap",
+    "ServiceAccount",
+    "StatefulSet",
+    "DaemonSet",
+    "PersistentVolumeClaim",
+    "Job",
+    "CronJob",
+  ],
   ...["Ingress", "NetworkPolicy", "HorizontalPodAutoscaler", "PodDisruptionBudget"],
 ];
 /** The kinds that charts often create, but that a limited role often may not list. */
@@ -60,7 +85,10 @@ export function createReleaseObjectFinder(
   connection: Pick<ApiServerConnection, "send" | "get">,
   discovery: Pick<DiscoveryClient, "listableKinds">,
 ): ReleaseObjectFinder {
-  const listingCache = createSingleFlightCache<ReleaseObjectListing>((listing) => (listing === "failed" ? 0 : cacheTtlMs), 2 * maxKinds);
+  const listingCache = createSingleFlightCache<ReleaseObjectListing>(
+    (listing) => (listing === "failed" ? 0 : cacheTtlMs),
+    2 * maxKinds,
+  );
   const requestSlots = createSemaphore(maxConcurrentLists);
   let gate = createListGate(connection);
   let gateCreatedAt = performance.now();
@@ -91,13 +119,18 @@ export function createReleaseObjectFinder(
     return "failed";
   }
 
-  async function listCollection(kind: ListableKind, namespace: string | undefined, signal: AbortSignal): Promise<ReleaseObjectListing> {
+  async function listCollection(
+    kind: ListableKind,
+    namespace: string | undefined,
+    signal: AbortSignal,
+  ): Promise<ReleaseObjectListing> {
     if (namespace !== undefined && !isValidPathSegment(namespace)) return [];
     const namespacePath = namespace === undefined ? "" : `/namespaces/${encodeURIComponent(namespace)}`;
     const path = `${toGroupVersionPath(kind.apiVersion)}${namespacePath}/${encodeURIComponent(kind.resource)}`;
     return (
-      (await listingCache.get(path, signal, (flightSignal) => requestSlots.run(() => readPages(kind, namespace, path, flightSignal)))) ??
-      "failed"
+      (await listingCache.get(path, signal, (flightSignal) =>
+        requestSlots.run(() => readPages(kind, namespace, path, flightSignal)),
+      )) ?? "failed"
     );
   }
 
@@ -109,7 +142,9 @@ export function createReleaseObjectFinder(
   ): Promise<readonly ReleaseObjectListing[]> {
     // The few refusals that are allowed are kept for the search that knows the chart's kinds.
     const list = async (namespace: string | undefined): Promise<ReleaseObjectListing> =>
-      purpose !== "deletions" && gate.hasRefusal() && !isCommonKind(kind) ? "denied" : listCollection(kind, namespace, signal);
+      purpose !== "deletions" && gate.hasRefusal() && !isCommonKind(kind)
+        ? "denied"
+        : listCollection(kind, namespace, signal);
     if (!kind.namespaced || !perNamespaceKinds.has(kind.kind)) {
       const clusterWideListing = await list(undefined);
       if (clusterWideListing !== "denied" || !kind.namespaced) return [clusterWideListing];
@@ -143,15 +178,23 @@ export function createReleaseObjectFinder(
       const keysById = new Map<string | ObjectKey, ObjectKey>();
       const unlistedKinds: string[] = [];
       let hasFailedRequest = false;
-      const listKind = async (kind: ListableKind) => ({ kind, listings: await listObjectsOfKind(kind, namespaces, search, signal) });
+      const listKind = async (kind: ListableKind) => ({
+        kind,
+        listings: await listObjectsOfKind(kind, namespaces, search, signal),
+      });
       // Enough kinds are queued to keep the request slots busy behind a slow list.
       const queueLength = search.purpose === "existence" ? maxConcurrentLists : 2 * maxConcurrentLists;
-      for await (const { kind, listings } of mapConcurrently(sortByLikelihood(kinds, renderedKeys), queueLength, listKind)) {
+      for await (const { kind, listings } of mapConcurrently(
+        sortByLikelihood(kinds, renderedKeys),
+        queueLength,
+        listKind,
+      )) {
         if (listings.some((listing) => typeof listing === "string")) unlistedKinds.push(kind.kind);
         hasFailedRequest ||= listings.includes("failed");
         // Two API groups may serve the same object, as OpenShift does with roles. The likelier kind comes first.
         for (const { release, uid, key } of listings.flatMap((listing) => (typeof listing === "string" ? [] : listing)))
-          if (release.name === name && release.namespace === namespace && !keysById.has(uid ?? key)) keysById.set(uid ?? key, key);
+          if (release.name === name && release.namespace === namespace && !keysById.has(uid ?? key))
+            keysById.set(uid ?? key, key);
         if (search.purpose === "existence" && keysById.size > 0) break;
       }
       const getDiscoveryIndex = (key: ObjectKey): number => indexesByKind.get(getGroupKind(key)) ?? 0;
@@ -165,7 +208,10 @@ function isCommonKind({ apiVersion, kind }: ListableKind): boolean {
   return commonKinds.includes(kind) && findBundledKind(apiVersion, kind) !== undefined;
 }
 
-/** Puts first the kinds that a release most likely has and a limited role may most likely list, since refusals can end the search. */
+/**
+ * Puts first the kinds that a release most likely has and a limited role may most likely list, since refusals can end
+ * the search.
+ */
 function sortByLikelihood(kinds: readonly ListableKind[], renderedKeys: readonly ObjectKey[]): readonly ListableKind[] {
   const renderedKinds = new Set(renderedKeys.map(getGroupKind));
   function getRank(kind: ListableKind): number {

@@ -1,6 +1,6 @@
 /**
- * API discovery: maps a kind to its resource, scope, verbs and subresources. Takes two requests with aggregated discovery
- * (Kubernetes 1.26+), otherwise one per group-version.
+ * API discovery: maps a kind to its resource, scope, verbs and subresources. Takes two requests with aggregated
+ * discovery (Kubernetes 1.26+), otherwise one per group-version.
  * Invariant: a kind is reported missing only from a fresh response, since it may just have been installed.
  * Counterpart in Go: client-go discovery, RESTMapper.
  */
@@ -26,15 +26,23 @@ export interface DiscoveryClient {
   findResource(apiVersion: string, kind: string, signal: AbortSignal): Promise<ResourceLookup | undefined>;
   /** Resolves a resource name as typed by a user; undefined if there is no match or discovery is incomplete. */
   findKindByName(name: string, signal: AbortSignal): Promise<ApiVersionKind | undefined>;
-  /** Returns every kind that supports list and delete, at its preferred version. Undefined if the server has no aggregated discovery. */
+  /**
+   * Returns every kind that supports list and delete, at its preferred version. Undefined if the server has no
+   * aggregated discovery.
+   */
   listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
-  /** Lists all group-versions and their kinds, such as "apps/v1" and "apps/v1/Deployment". Undefined if discovery is incomplete. */
+  /**
+   * Lists all group-versions and their kinds, such as "apps/v1" and "apps/v1/Deployment". Undefined if discovery is
+   * incomplete.
+   */
   listApiVersions(signal: AbortSignal): Promise<readonly string[] | undefined>;
   /** Invalidates the cache. */
   invalidate(): void;
 }
 
-/** The resources of one group-version by kind, or "stale" if its aggregated API server (APIService) is not responding. */
+/**
+ * The resources of one group-version by kind, or "stale" if its aggregated API server (APIService) is not responding.
+ */
 export type ResourcesByKind = ReadonlyMap<string, ApiResource> | "stale";
 
 /** A discovery result, with kinds keyed by apiVersion. */
@@ -42,7 +50,10 @@ type DiscoveryResult =
   | { readonly state: "ok"; readonly versions: ReadonlyMap<string, ResourcesByKind>; readonly readAt: number }
   | UnsuccessfulAnswer;
 
-/** A long TTL is safe because a change in the OpenAPI index, which is reread much more often, invalidates the discovery cache. */
+/**
+ * A long TTL is safe because a change in the OpenAPI index, which is reread much more often, invalidates the discovery
+ * cache.
+ */
 const ttlMs = 600_000;
 const failureTtlMs = 5_000;
 /** The maximum age of a response from which a kind may be reported missing. */
@@ -72,14 +83,21 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
   async function discoverKinds(apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> {
     const aggregatedResult = await discoverRoot(apiVersion.includes("/") ? "/apis" : "/api", signal);
     // If aggregated discovery is unsupported or forbidden, fall back to the single group-version.
-    if (aggregatedResult === undefined || !["denied", "notFound"].includes(aggregatedResult.state)) return aggregatedResult;
-    return discoveryCache.get(apiVersion, signal, (flightSignal) => fetchLegacyDiscovery(connection, apiVersion, flightSignal));
+    if (aggregatedResult === undefined || !["denied", "notFound"].includes(aggregatedResult.state))
+      return aggregatedResult;
+    return discoveryCache.get(apiVersion, signal, (flightSignal) =>
+      fetchLegacyDiscovery(connection, apiVersion, flightSignal),
+    );
   }
 
   return {
     async findResource(apiVersion, kind, signal) {
       if (!isGroupVersion(apiVersion)) {
-        return { state: "notFound", name: undefined, message: `${JSON.stringify(apiVersion.slice(0, 60))} is no GROUP/VERSION` };
+        return {
+          state: "notFound",
+          name: undefined,
+          message: `${JSON.stringify(apiVersion.slice(0, 60))} is no GROUP/VERSION`,
+        };
       }
       for (;;) {
         const discoveryResult = await discoverKinds(apiVersion, signal);
@@ -90,40 +108,58 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
         if (resource !== undefined) {
           const servedVersions =
             discoveryResult.state === "ok" ? listServedVersions(discoveryResult.versions, apiVersion, kind) : undefined;
-          return { state: "found", resource: servedVersions === undefined ? resource : { ...resource, served: servedVersions } };
+          return {
+            state: "found",
+            resource: servedVersions === undefined ? resource : { ...resource, served: servedVersions },
+          };
         }
         if (discoveryResult.state === "ok" && performance.now() - discoveryResult.readAt > maxAgeToReportMissingMs)
           discoveryCache.evict(discoveryResult);
         else if (resourcesByKind === "stale")
           return { state: "unreachable", message: `the server behind ${apiVersion} does not answer the API server` };
-        else return { state: "notFound", name: undefined, message: describeMissingKind(discoveryResult, apiVersion, kind) };
+        else
+          return {
+            state: "notFound",
+            name: undefined,
+            message: describeMissingKind(discoveryResult, apiVersion, kind),
+          };
       }
     },
     async findKindByName(name, signal) {
       for (const root of apiRoots) {
         for (const [apiVersion, kinds] of listFreshVersions(await discoverRoot(root, signal)))
-          for (const [kind, resource] of kinds) if (isNameOfKind(name, { apiVersion, kind, ...resource })) return { apiVersion, kind };
+          for (const [kind, resource] of kinds)
+            if (isNameOfKind(name, { apiVersion, kind, ...resource })) return { apiVersion, kind };
       }
       return undefined;
     },
     async listableKinds(signal) {
       const versions = await discoverAllVersions(signal);
       if (versions === undefined) return undefined;
-      const allKinds = versions.flatMap(([apiVersion, kinds]) => [...kinds].map(([kind, resource]) => ({ apiVersion, kind, ...resource })));
+      const allKinds = versions.flatMap(([apiVersion, kinds]) =>
+        [...kinds].map(([kind, resource]) => ({ apiVersion, kind, ...resource })),
+      );
       const versionsByKind = groupBy(allKinds, ({ apiVersion, kind }) => `${getApiGroup(apiVersion)}/${kind}`);
       const preferredKinds = [...versionsByKind.values()].map(([preferredKind]) => preferredKind);
       return preferredKinds.filter(({ verbs }) => verbs.includes("list") && verbs.includes("delete"));
     },
     async listApiVersions(signal) {
       const versions = await discoverAllVersions(signal);
-      return versions?.flatMap(([version, kinds]) => [version, ...[...kinds.keys()].map((kind) => `${version}/${kind}`)]);
+      return versions?.flatMap(([version, kinds]) => [
+        version,
+        ...[...kinds.keys()].map((kind) => `${version}/${kind}`),
+      ]);
     },
     invalidate: discoveryCache.evictAll,
   };
 }
 
-function listFreshVersions(result: DiscoveryResult | undefined): readonly (readonly [string, ReadonlyMap<string, ApiResource>])[] {
-  return [...(result?.state === "ok" ? result.versions : [])].flatMap(([version, kinds]) => (kinds === "stale" ? [] : [[version, kinds]]));
+function listFreshVersions(
+  result: DiscoveryResult | undefined,
+): readonly (readonly [string, ReadonlyMap<string, ApiResource>])[] {
+  return [...(result?.state === "ok" ? result.versions : [])].flatMap(([version, kinds]) =>
+    kinds === "stale" ? [] : [[version, kinds]],
+  );
 }
 
 export async function fetchAggregatedDiscovery(
@@ -133,7 +169,8 @@ export async function fetchAggregatedDiscovery(
 ): Promise<DiscoveryResult> {
   const response = await connection.send({ path: apiRoot, accept: acceptHeader }, signal);
   if (response.state !== "ok") return response;
-  if (stringAt(response.body, "kind") !== "APIGroupDiscoveryList") return { state: "notFound", name: undefined, message: "not aggregated" };
+  if (stringAt(response.body, "kind") !== "APIGroupDiscoveryList")
+    return { state: "notFound", name: undefined, message: "not aggregated" };
   const kindsByApiVersion = new Map<string, ResourcesByKind>();
   for (const group of listAt(response.body, "items")) {
     const groupName = stringAt(group, "metadata", "name") ?? "";
@@ -152,7 +189,10 @@ function parseAggregatedResource(item: Value): readonly [kind: string, ApiResour
   const subresources = listAt(item, "subresources").map((subresource) => stringAt(subresource, "subresource") ?? "");
   const resource = stringAt(item, "resource") ?? "";
   const namespaced = stringAt(item, "scope") === "Namespaced";
-  return [stringAt(item, "responseKind", "kind") ?? "", { resource, ...readResourceFields(item), namespaced, subresources }];
+  return [
+    stringAt(item, "responseKind", "kind") ?? "",
+    { resource, ...readResourceFields(item), namespaced, subresources },
+  ];
 }
 
 /** Reads the fields common to aggregated and legacy discovery. */
@@ -173,7 +213,9 @@ export async function fetchLegacyDiscovery(
   const resources = items.flatMap((item): (readonly [string, ApiResource])[] => {
     const resource = stringAt(item, "name") ?? "";
     if (resource.includes("/")) return [];
-    const subresources = resourceNames.filter((name) => name.startsWith(`${resource}/`)).map((name) => name.slice(resource.length + 1));
+    const subresources = resourceNames
+      .filter((name) => name.startsWith(`${resource}/`))
+      .map((name) => name.slice(resource.length + 1));
     const namespaced = valueAt(item, "namespaced") === true;
     return [[stringAt(item, "kind") ?? "", { resource, ...readResourceFields(item), namespaced, subresources }]];
   });
@@ -181,12 +223,14 @@ export async function fetchLegacyDiscovery(
 }
 
 /**
- * Indexes resources by kind. If several share a kind, the first wins, since the others are views of it. Resources without verbs only have
- * subresources and are skipped.
+ * Indexes resources by kind. If several share a kind, the first wins, since the others are views of it. Resources
+ * without verbs only have subresources and are skipped.
  */
 function indexByKind(resources: readonly (readonly [kind: string, ApiResource])[]): ReadonlyMap<string, ApiResource> {
   return new Map(
-    resources.filter(([kind, { resource, verbs }]) => kind !== "" && isValidPathSegment(resource) && verbs.length > 0).toReversed(),
+    resources
+      .filter(([kind, { resource, verbs }]) => kind !== "" && isValidPathSegment(resource) && verbs.length > 0)
+      .toReversed(),
   );
 }
 
@@ -195,11 +239,14 @@ function describeMissingKind(discoveryResult: DiscoveryResult, apiVersion: strin
   const groupVersions = [...(discoveryResult.state === "ok" ? discoveryResult.versions : [])].filter(
     ([version]) => getApiGroup(version) === group,
   );
-  const versionsWithKind = groupVersions.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([version]) => version);
+  const versionsWithKind = groupVersions
+    .filter(([, kinds]) => kinds !== "stale" && kinds.has(kind))
+    .map(([version]) => version);
   const otherVersions = groupVersions.map(([version]) => version).filter((version) => version !== apiVersion);
   if (versionsWithKind.length > 0)
     return `the server knows no kind ${kind} in ${apiVersion}, only in ${formatFirstVersions(versionsWithKind)}`;
-  const servedVersionsHint = otherVersions.length > 0 ? ` (of this group it serves ${formatFirstVersions(otherVersions)})` : "";
+  const servedVersionsHint =
+    otherVersions.length > 0 ? ` (of this group it serves ${formatFirstVersions(otherVersions)})` : "";
   return `the server knows no kind ${kind} in ${apiVersion}${servedVersionsHint}`;
 }
 
@@ -207,7 +254,10 @@ function formatFirstVersions(versions: readonly string[]): string {
   return versions.slice(0, 5).join(", ");
 }
 
-/** Lists the apiVersions that serve a kind. Undefined if only part of its API group was discovered, or a version is stale. */
+/**
+ * Lists the apiVersions that serve a kind. Undefined if only part of its API group was discovered, or a version is
+ * stale.
+ */
 function listServedVersions(
   kindsByApiVersion: ReadonlyMap<string, ResourcesByKind>,
   apiVersion: string,

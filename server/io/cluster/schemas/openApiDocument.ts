@@ -1,6 +1,6 @@
 /**
- * Reads one kind's schema from an OpenAPI document. Only the definitions that the kind refers to are parsed: half of a document describes
- * paths, and a ConfigMap needs four of the core group's 250 definitions.
+ * Reads one kind's schema from an OpenAPI document. Only the definitions that the kind refers to are parsed: half of a
+ * document describes paths, and a ConfigMap needs four of the core group's 250 definitions.
  */
 import { parseJson, readJson } from "../../../../shared/fieldpath/json.ts";
 import { JsonReader } from "../../../../shared/fieldpath/jsonReader.ts";
@@ -19,7 +19,9 @@ export const splitOpenApiDefinitions: BodyParser = (text, maxValues) =>
     };
     const readOnlyKey = (name: string, readValue: () => void): void =>
       readObject((key) => (key === name ? readValue() : reader.skipValue()));
-    readOnlyKey("components", () => readOnlyKey("schemas", () => readObject((name) => definitions.set(name, reader.skipValue()))));
+    readOnlyKey("components", () =>
+      readOnlyKey("schemas", () => readObject((name) => definitions.set(name, reader.skipValue()))),
+    );
     return definitions;
   });
 
@@ -29,8 +31,8 @@ export function joinOpenApiDefinitions(definitions: Value): string {
 }
 
 /**
- * Builds a schema from the definitions that may describe `kind` and all that they reference. Undefined if those are invalid JSON or too
- * large.
+ * Builds a schema from the definitions that may describe `kind` and all that they reference. Undefined if those are
+ * invalid JSON or too large.
  */
 export function buildKindSchema(kind: string, definitions: Value, maxValues: number): OpenApiSchema | undefined {
   const jsonByName = new Map(listDefinitionTexts(definitions));
@@ -45,7 +47,11 @@ export function buildKindSchema(kind: string, definitions: Value, maxValues: num
       if (referencedName !== undefined && jsonByName.has(referencedName)) neededNames.add(referencedName);
     }
   }
-  const { value, problem } = parseJson(printJsonObject([...jsonByName].filter(([name]) => neededNames.has(name))), "copies", maxValues);
+  const { value, problem } = parseJson(
+    printJsonObject([...jsonByName].filter(([name]) => neededNames.has(name))),
+    "copies",
+    maxValues,
+  );
   return problem === undefined ? schemaFromDefinitions(value, false) : undefined;
 }
 

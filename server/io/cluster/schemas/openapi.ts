@@ -1,8 +1,8 @@
 /**
- * Fetches schemas from the `/openapi/v3` index and the kind's group-version document. Documents are cached in memory and on disk
- * by their content-hashed URL.
- * Invariant: an unchanged type keeps its identity, and is shared with the bundled type if equal. So unrelated changes invalidate
- * nothing, and a server of the bundled version costs no memory.
+ * Fetches schemas from the `/openapi/v3` index and the kind's group-version document. Documents are cached in memory
+ * and on disk by their content-hashed URL.
+ * Invariant: an unchanged type keeps its identity, and is shared with the bundled type if equal. So unrelated changes
+ * invalidate nothing, and a server of the bundled version costs no memory.
  */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { asMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -19,11 +19,14 @@ import { buildKindSchema, joinOpenApiDefinitions, splitOpenApiDefinitions } from
 import type { SchemaDiskCache } from "./schemaFiles.ts";
 
 export interface OpenApiClient {
-  /** Returns a kind's schema; undefined if none is published. If the server is unavailable, returns the last result or "unknown". */
+  /**
+   * Returns a kind's schema; undefined if none is published. If the server is unavailable, returns the last result or
+   * "unknown".
+   */
   getSchemaType(apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup>;
   /**
-   * Returns whether the server declares dry-run support for a PATCH of `path`, such as `/api/v1/nodes/{name}`, or the failure that
-   * prevented the check.
+   * Returns whether the server declares dry-run support for a PATCH of `path`, such as `/api/v1/nodes/{name}`, or the
+   * failure that prevented the check.
    */
   supportsDryRun(apiVersion: string, path: string, signal: AbortSignal): Promise<boolean | UnsuccessfulAnswer>;
   /** Invalidates the cached index. */
@@ -33,7 +36,9 @@ export interface OpenApiClient {
 export interface OpenApiOptions {
   /** The on-disk document cache. */
   readonly files: SchemaDiskCache | undefined;
-  /** The target's identity digest (`reach.ts`), so that a server that imitates another's address can't poison its cache. */
+  /**
+   * The target's identity digest (`reach.ts`), so that a server that imitates another's address can't poison its cache.
+   */
   readonly identity: string;
   /** Called when the index changes, since kinds may have been added, removed or modified. */
   readonly onIndexChange: () => void;
@@ -57,7 +62,10 @@ export function createOpenApiClient(
   connection: ApiServerConnection,
   { files, identity, onIndexChange, log }: OpenApiOptions,
 ): OpenApiClient {
-  const indexCache = createSingleFlightCache<OpenApiIndex>(({ response }) => (response.state === "ok" ? indexTtlMs : failureTtlMs), 1);
+  const indexCache = createSingleFlightCache<OpenApiIndex>(
+    ({ response }) => (response.state === "ok" ? indexTtlMs : failureTtlMs),
+    1,
+  );
   const documentCache = createSingleFlightCache<OpenApiDocument>(
     ({ definitions, documentUrl }) => (definitions === undefined ? failureTtlMs : getCacheTtl(documentUrl)),
     maxDocuments,
@@ -66,7 +74,10 @@ export function createOpenApiClient(
     ({ response, documentUrl }) => (response.state === "ok" ? getCacheTtl(documentUrl) : 0),
     maxDocuments,
   );
-  const typesByKindKey = new Map<string, { readonly documentUrl: string | undefined; readonly type: SchemaType | undefined }>();
+  const typesByKindKey = new Map<
+    string,
+    { readonly documentUrl: string | undefined; readonly type: SchemaType | undefined }
+  >();
   let lastIndexJson: string | undefined;
 
   async function readIndex(signal: AbortSignal): Promise<OpenApiIndex> {
@@ -82,7 +93,10 @@ export function createOpenApiClient(
   async function readDocument(documentUrl: string, signal: AbortSignal): Promise<OpenApiDocument> {
     const cacheKey = `${identity}\n${documentUrl}`;
     const isHashed = hasContentHash(documentUrl);
-    const cachedDefinitions = splitOpenApiDefinitions((isHashed ? await files?.read(cacheKey) : undefined) ?? "", maxValues);
+    const cachedDefinitions = splitOpenApiDefinitions(
+      (isHashed ? await files?.read(cacheKey) : undefined) ?? "",
+      maxValues,
+    );
     if (cachedDefinitions.problem === undefined) return { documentUrl, definitions: cachedDefinitions.value };
     const response = await connection.send({ path: documentUrl, parse: splitOpenApiDefinitions }, signal);
     if (response.state !== "ok") return { documentUrl, definitions: undefined };
@@ -91,7 +105,12 @@ export function createOpenApiClient(
   }
 
   /** Looks up a kind's schema through the given index. */
-  async function lookUpSchemaType(indexResponse: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup> {
+  async function lookUpSchemaType(
+    indexResponse: ApiAnswer,
+    apiVersion: string,
+    kind: string,
+    signal: AbortSignal,
+  ): Promise<SchemaLookup> {
     const key = toKindKey(apiVersion, kind);
     const previousEntry = typesByKindKey.get(key);
     const fallbackType = previousEntry === undefined ? "unknown" : previousEntry.type;
@@ -99,16 +118,21 @@ export function createOpenApiClient(
     if (indexResponse.state === "notFound" || indexResponse.state === "denied") return previousEntry?.type;
     if (indexResponse.state !== "ok") return fallbackType;
     const documentUrl = readDocumentUrl(indexResponse, apiVersion);
-    const isUnchanged = previousEntry?.documentUrl === documentUrl && (documentUrl === undefined || hasContentHash(documentUrl));
+    const isUnchanged =
+      previousEntry?.documentUrl === documentUrl && (documentUrl === undefined || hasContentHash(documentUrl));
     if (previousEntry !== undefined && isUnchanged) return previousEntry.type;
     let type: SchemaType | undefined;
     if (documentUrl !== undefined) {
-      const document = await documentCache.get(documentUrl, signal, (flightSignal) => readDocument(documentUrl, flightSignal));
-      const schema = document?.definitions === undefined ? undefined : buildKindSchema(kind, document.definitions, maxValues);
+      const document = await documentCache.get(documentUrl, signal, (flightSignal) =>
+        readDocument(documentUrl, flightSignal),
+      );
+      const schema =
+        document?.definitions === undefined ? undefined : buildKindSchema(kind, document.definitions, maxValues);
       if (schema === undefined) return fallbackType;
       const fetchedType = discardUnusableSchema(schema, key, log);
       const knownTypes = [previousEntry?.type, findBundledKind(apiVersion, kind)?.type];
-      type = fetchedType && (knownTypes.find((knownType) => knownType && equalTypes(knownType, fetchedType)) ?? fetchedType);
+      type =
+        fetchedType && (knownTypes.find((knownType) => knownType && equalTypes(knownType, fetchedType)) ?? fetchedType);
     }
     typesByKindKey.set(key, { documentUrl, type });
     return type;
@@ -119,7 +143,11 @@ export function createOpenApiClient(
       const index = await indexCache.get(indexPath, signal, readIndex);
       const schemaType = await lookUpSchemaType(index?.response ?? abortedFailure, apiVersion, kind, signal);
       // The kind's CRD may be newer than the cached index.
-      if (schemaType !== undefined || index?.response.state !== "ok" || performance.now() - index.readAt < maxAgeToReportMissingMs)
+      if (
+        schemaType !== undefined ||
+        index?.response.state !== "ok" ||
+        performance.now() - index.readAt < maxAgeToReportMissingMs
+      )
         return schemaType;
       indexCache.evict(index);
       const refreshedIndex = await indexCache.get(indexPath, signal, readIndex);
@@ -134,7 +162,10 @@ export function createOpenApiClient(
       // Fetch from the server, since the disk cache holds only schemas, not paths.
       const dryRunPaths = await dryRunPathsCache.get(documentUrl, signal, async (flightSignal) => {
         const response = await connection.get(documentUrl, flightSignal);
-        return { documentUrl, response: response.state === "ok" ? { state: "ok", paths: listDryRunPaths(response.body) } : response };
+        return {
+          documentUrl,
+          response: response.state === "ok" ? { state: "ok", paths: listDryRunPaths(response.body) } : response,
+        };
       });
       if (dryRunPaths === undefined) return abortedFailure;
       return dryRunPaths.response.state === "ok" ? dryRunPaths.response.paths.has(path) : dryRunPaths.response;
@@ -150,9 +181,12 @@ interface DryRunPaths {
 
 /** The paths whose PATCH has the parameter `dryRun`. */
 function listDryRunPaths(document: Value): ReadonlySet<string> {
-  const isDryRun = (parameter: Value): boolean => stringAt(parameter, "name") === "dryRun" && stringAt(parameter, "in") === "query";
+  const isDryRun = (parameter: Value): boolean =>
+    stringAt(parameter, "name") === "dryRun" && stringAt(parameter, "in") === "query";
   const pathItems = [...asMap(valueAt(document, "paths"))];
-  return new Set(pathItems.flatMap(([path, pathItem]) => (listAt(pathItem, "patch", "parameters").some(isDryRun) ? path : [])));
+  return new Set(
+    pathItems.flatMap(([path, pathItem]) => (listAt(pathItem, "patch", "parameters").some(isDryRun) ? path : [])),
+  );
 }
 
 type SchemaLookup = SchemaType | undefined | "unknown";
@@ -169,8 +203,8 @@ interface OpenApiDocument {
 }
 
 /**
- * Returns the URL of a group-version's OpenAPI document, accepting only paths under /openapi/v3 on this server. A proxy's path prefix is
- * trimmed, since the connection adds it again.
+ * Returns the URL of a group-version's OpenAPI document, accepting only paths under /openapi/v3 on this server. A
+ * proxy's path prefix is trimmed, since the connection adds it again.
  */
 function readDocumentUrl(index: Extract<ApiAnswer, { readonly state: "ok" }>, apiVersion: string): string | undefined {
   const documentUrl = stringAt(index.body, "paths", toGroupVersionPath(apiVersion).slice(1), "serverRelativeURL");
@@ -189,7 +223,11 @@ function getCacheTtl(documentUrl: string): number {
 }
 
 /** Discards a schema that the server can't use either, since the server then deduces the kind's types. */
-function discardUnusableSchema({ kinds, problems }: OpenApiSchema, key: string, log: Log | undefined): SchemaType | undefined {
+function discardUnusableSchema(
+  { kinds, problems }: OpenApiSchema,
+  key: string,
+  log: Log | undefined,
+): SchemaType | undefined {
   const type = kinds.get(key);
   const problem = problems.find(({ definitionName }) => definitionName === type?.type.named);
   if (problem === undefined) return type;

@@ -1,7 +1,7 @@
 /**
  * A content-addressed disk cache of OpenAPI documents, so that a warm start fetches only the server's index.
- * Invariants: a truncated file is a cache miss; errors never reach the caller; size and age are bounded; only schemas are stored,
- * never objects.
+ * Invariants: a truncated file is a cache miss; errors never reach the caller; size and age are bounded; only schemas
+ * are stored, never objects.
  */
 
 import { createHash, randomUUID } from "node:crypto";
@@ -28,7 +28,11 @@ const maxUnusedAgeMs = 30 * dayMs;
 /** Change this suffix when the file format changes. */
 const cacheFileSuffix = ".schema1.json";
 
-export function createSchemaDiskCache({ folder, maxBytes = 64 * 1024 * 1024, log }: SchemaDiskCacheOptions): SchemaDiskCache {
+export function createSchemaDiskCache({
+  folder,
+  maxBytes = 64 * 1024 * 1024,
+  log,
+}: SchemaDiskCacheOptions): SchemaDiskCache {
   const getCachePath = (key: string): string => path.join(folder, `${computeSha256(key)}${cacheFileSuffix}`);
   let pendingEviction: Promise<void> | undefined;
   let hasWarned = false;
@@ -88,7 +92,8 @@ async function evictFiles(folder: string, maxBytes: number): Promise<void> {
     totalBytes += size;
     // Temporary files left by interrupted writes expire after a day.
     const fileMaxAgeMs = name.endsWith(cacheFileSuffix) ? maxUnusedAgeMs : dayMs;
-    if (totalBytes > maxBytes || Date.now() - mtimeMs > fileMaxAgeMs) await rm(path.join(folder, name), { force: true });
+    if (totalBytes > maxBytes || Date.now() - mtimeMs > fileMaxAgeMs)
+      await rm(path.join(folder, name), { force: true });
   }
 }
 

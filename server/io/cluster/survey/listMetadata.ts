@@ -1,10 +1,19 @@
 /**
  * Lists the metadata of all objects of a kind, page by page.
- * Invariants: no annotation's value leaves this file, since last-applied holds a whole Secret. A list counts as complete only if its last
- * page says so.
+ * Invariants: no annotation's value leaves this file, since last-applied holds a whole Secret. A list counts as
+ * complete only if its last page says so.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { asMap, isList, listAt, mapValues, stringAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  isList,
+  listAt,
+  mapValues,
+  stringAt,
+  type Value,
+  valueAt,
+  withEntry,
+} from "../../../../shared/fieldpath/value.ts";
 import { isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { type ApiAnswer, describeSecretFailure, type UnsuccessfulAnswer } from "../model.ts";
@@ -48,7 +57,11 @@ export async function listMetadata(
   return { cause: "too-large", message: `the list has more than ${maxRequests} pages` };
 }
 
-function toPagePath({ kind, namespace, labelSelector }: MetadataQuery, pageSize: number, continueToken: string): string {
+function toPagePath(
+  { kind, namespace, labelSelector }: MetadataQuery,
+  pageSize: number,
+  continueToken: string,
+): string {
   const namespacePath = namespace === undefined ? "" : `/namespaces/${encodeURIComponent(namespace)}`;
   const parameters = new URLSearchParams({
     limit: String(pageSize),
@@ -58,7 +71,10 @@ function toPagePath({ kind, namespace, labelSelector }: MetadataQuery, pageSize:
   return `${toGroupVersionPath(kind.apiVersion)}${namespacePath}/${encodeURIComponent(kind.resource)}?${parameters}`;
 }
 
-/** One kind that is throttled or times out makes the connection fail fast for all, so a page waits out a short backoff once. */
+/**
+ * One kind that is throttled or times out makes the connection fail fast for all, so a page waits out a short backoff
+ * once.
+ */
 async function requestPage(connection: Connection, path: string, signal: AbortSignal): Promise<ApiAnswer> {
   const request = { path, accept: metadataOnlyAccept };
   const answer = await connection.send(request, signal);
@@ -75,8 +91,8 @@ function mayBeTooLarge(answer: ApiAnswer): boolean {
 }
 
 /**
- * The server refuses an expired token with 410 and a new one, which goes on after the same object in a newer snapshot. That misses only
- * objects that were created meanwhile.
+ * The server refuses an expired token with 410 and a new one, which goes on after the same object in a newer snapshot.
+ * That misses only objects that were created meanwhile.
  */
 function readContinueToken(answer: ApiAnswer): string {
   const hasToken = answer.state === "ok" || (answer.state === "unreachable" && answer.status === 410);
@@ -102,9 +118,14 @@ function toMetadataObject({ apiVersion, kind }: ServedKind, item: Value): Value 
   ]);
 }
 
-function toListFailure(answer: UnsuccessfulAnswer, { labelSelector }: MetadataQuery, isFirstPage: boolean): MetadataListFailure {
+function toListFailure(
+  answer: UnsuccessfulAnswer,
+  { labelSelector }: MetadataQuery,
+  isFirstPage: boolean,
+): MetadataListFailure {
   if (answer.state === "denied") return { cause: "not-permitted", message: "no permission to list" };
-  if (answer.state === "notFound") return { cause: "unreachable", message: "the server announces the kind, but does not serve it" };
+  if (answer.state === "notFound")
+    return { cause: "unreachable", message: "the server announces the kind, but does not serve it" };
   if (answer.status === 400 && isFirstPage && labelSelector !== undefined)
     return { cause: "invalid-selector", message: stringAt(answer.body, "message") ?? answer.message };
   if (answer.status === 406) return { cause: "unreachable", message: "the server cannot list metadata alone" };

@@ -45,7 +45,8 @@ async function discoverRoot(
   if (index.state !== "ok") return { problem: describeSecretFailure(index) };
   const apiVersions = listLegacyVersions(index.body);
   if (apiVersions.length === 0) return { problem: `the server names no API version at ${root}` };
-  if (apiVersions.length > maxLegacyVersions) return { problem: `the server has more than ${maxLegacyVersions} API versions` };
+  if (apiVersions.length > maxLegacyVersions)
+    return { problem: `the server has more than ${maxLegacyVersions} API versions` };
   const discoverVersion = async (apiVersion: string): Promise<DiscoveredVersion> => {
     const result = await fetchLegacyDiscovery(connection, apiVersion, signal);
     return [apiVersion, (result.state === "ok" ? result.versions.get(apiVersion) : undefined) ?? "stale"];
@@ -62,13 +63,19 @@ function listLegacyVersions(index: Value): readonly string[] {
 }
 
 function toServedApis(versions: readonly DiscoveredVersion[]): ServedApis {
-  const freshVersions = versions.flatMap(([apiVersion, resources]) => (resources === "stale" ? [] : { apiVersion, resources }));
+  const freshVersions = versions.flatMap(([apiVersion, resources]) =>
+    resources === "stale" ? [] : { apiVersion, resources },
+  );
   const listableKinds = freshVersions
-    .flatMap(({ apiVersion, resources }) => [...resources].map(([kind, resource]) => ({ apiVersion, kind, ...resource })))
+    .flatMap(({ apiVersion, resources }) =>
+      [...resources].map(([kind, resource]) => ({ apiVersion, kind, ...resource })),
+    )
     .filter(({ verbs }) => verbs.includes("list"));
   return {
     kinds: [...groupBy(listableKinds, getGroupKind).values()].map(([preferredKind]) => preferredKind),
-    kindNamesByApiVersion: new Map(freshVersions.map(({ apiVersion, resources }) => [apiVersion, new Set(resources.keys())])),
+    kindNamesByApiVersion: new Map(
+      freshVersions.map(({ apiVersion, resources }) => [apiVersion, new Set(resources.keys())]),
+    ),
     undiscoveredVersions: versions.flatMap(([apiVersion, resources]) => (resources === "stale" ? apiVersion : [])),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Creates the HTTP agent for one server and certificate set, with keep-alive, kubectl's TLS verification and proxy support.
- * Counterpart in Go: net/http.Transport, client-go transport.TLSConfigFor.
+ * Creates the HTTP agent for one server and certificate set, with keep-alive, kubectl's TLS verification and proxy
+ * support. Counterpart in Go: net/http.Transport, client-go transport.TLSConfigFor.
  */
 import http from "node:http";
 import https from "node:https";
@@ -31,14 +31,20 @@ type TlsTrustOptions = Pick<https.AgentOptions, "secureContext" | "rejectUnautho
 export function createAgent(route: ApiServerRoute, certificates: TlsCertificates): http.Agent {
   const { server, proxy, cluster } = route;
   const isHttps = server.protocol === "https:";
-  const trustOptions = isHttps ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure } : {};
+  const trustOptions = isHttps
+    ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure }
+    : {};
   const servername = cluster.tlsServerName || getSniServerName(server);
-  const agent = isHttps ? new https.Agent({ ...keepAliveOptions, ...trustOptions, servername }) : new http.Agent(keepAliveOptions);
+  const agent = isHttps
+    ? new https.Agent({ ...keepAliveOptions, ...trustOptions, servername })
+    : new http.Agent(keepAliveOptions);
   if (proxy === undefined) return agent;
   // Node calls `agent.createConnection` for each new connection, so override it to tunnel through the proxy.
   const connect = callbackify(async (): Promise<Duplex> => {
     const socket = await openTunnel(proxy, server, trustOptions);
-    return isHttps ? tls.connect({ socket, host: getHostWithoutBrackets(server), servername, ...trustOptions }) : socket;
+    return isHttps
+      ? tls.connect({ socket, host: getHostWithoutBrackets(server), servername, ...trustOptions })
+      : socket;
   });
   agent.createConnection = (_, callback = () => undefined) => void connect(callback);
   return agent;
@@ -87,7 +93,10 @@ async function openTunnel(proxy: URL, server: URL, trustOptions: TlsTrustOptions
     const request = (proxy.protocol === "https:" ? https : http).request(proxy, {
       method: "CONNECT",
       path: destination,
-      headers: { host: destination, ...(proxy.username + proxy.password !== "" && { "proxy-authorization": `Basic ${basicAuth}` }) },
+      headers: {
+        host: destination,
+        ...(proxy.username + proxy.password !== "" && { "proxy-authorization": `Basic ${basicAuth}` }),
+      },
       auth: null,
       agent: false,
       signal: AbortSignal.timeout(maxTunnelMs),
@@ -115,7 +124,8 @@ function buildSecureContext(
   }
   const ca = certificateAuthority === "" ? listSystemCaCertificates() : certificateAuthority;
   try {
-    // Go trusts every certificate in the CA file, also an intermediate or the server's own. OpenSSL wants a root by default.
+    // Go trusts every certificate in the CA file, also an intermediate or the server's own. OpenSSL wants a root by
+    // default.
     return tls.createSecureContext({
       ...(ca === undefined ? {} : { ca, allowPartialTrustChain: certificateAuthority !== "" }),
       ...(clientCertificate === "" ? {} : { cert: clientCertificate, key }),
@@ -129,7 +139,10 @@ function buildSecureContext(
   }
 }
 
-/** Like kubectl, also trusts the operating system's CAs if Node exposes them. By default Node trusts only its bundled list. */
+/**
+ * Like kubectl, also trusts the operating system's CAs if Node exposes them. By default Node trusts only its bundled
+ * list.
+ */
 function listSystemCaCertificates(): string[] | undefined {
   if (typeof tls.getCACertificates !== "function") return undefined;
   return [...tls.getCACertificates("default"), ...tls.getCACertificates("system")];

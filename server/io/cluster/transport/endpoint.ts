@@ -1,6 +1,6 @@
 /**
- * Resolves a kubeconfig's cluster and user to an address and credentials. Certificate and token files are reread when they
- * change; plugins rerun when their credentials expire or are rejected.
+ * Resolves a kubeconfig's cluster and user to an address and credentials. Certificate and token files are reread when
+ * they change; plugins rerun when their credentials expire or are rejected.
  * Counterpart in Go: client-go clientcmd.ClientConfig.
  */
 
@@ -26,7 +26,10 @@ export interface ApiServerEndpoint extends ApiServerRoute {
   readonly signInAdvice: string;
   /** Explains in a timeout message why the credentials are not ready yet. */
   readonly signInDelayReason: string;
-  /** Returns the current credentials, running the exec plugin if needed. Never rejects. Returns the same object until they change. */
+  /**
+   * Returns the current credentials, running the exec plugin if needed. Never rejects. Returns the same object until
+   * they change.
+   */
   getCredentials(): Promise<RequestCredentials | RequestFailure>;
   /** Tries to replace rejected credentials. Returns whether different ones are now available. */
   renewCredentials(rejectedCredentials: RequestCredentials): Promise<boolean>;
@@ -51,7 +54,11 @@ export function resolveEndpoint(
   let pluginCredentials: ExecCredentialCache | undefined;
   /** The current credentials and the plugin output that they include. */
   let credentialCache:
-    | { readonly fingerprint: string; readonly credentials: RequestCredentials; issuedCredentials: ExecPluginCredentials | undefined }
+    | {
+        readonly fingerprint: string;
+        readonly credentials: RequestCredentials;
+        issuedCredentials: ExecPluginCredentials | undefined;
+      }
     | undefined;
   const serverName = `${server.host} (cluster "${cluster.name}")`;
 
@@ -93,7 +100,10 @@ export function resolveEndpoint(
     value: {
       ...route,
       serverName,
-      signInAdvice: user === undefined ? "the kubeconfig names no user" : buildSignInAdvice(user.name, user.exec?.command, user.tokenFile),
+      signInAdvice:
+        user === undefined
+          ? "the kubeconfig names no user"
+          : buildSignInAdvice(user.name, user.exec?.command, user.tokenFile),
       signInDelayReason:
         user?.exec === undefined
           ? "reading its credentials takes long"
@@ -142,7 +152,8 @@ function validateKubeconfigEntries(cluster: ClusterEntry, user: UserEntry | unde
 function validateClusterEntry({ authorityData, authorityFile, insecure }: ClusterEntry): string | undefined {
   const hasAuthority = authorityData !== "" || authorityFile !== "";
   if (insecure && hasAuthority) return "has insecure-skip-tls-verify and a certificate authority: keep one of both";
-  if (authorityData !== "" && authorityFile !== "") return "has certificate-authority and certificate-authority-data: keep one of both";
+  if (authorityData !== "" && authorityFile !== "")
+    return "has certificate-authority and certificate-authority-data: keep one of both";
   return undefined;
 }
 
@@ -168,7 +179,8 @@ function validateAuthProvider(name: string, exec: ExecSpec | undefined): string 
   if (name === "oidc") return undefined;
   if (name === "azure")
     return 'uses the auth-provider "azure", which kubectl removed: use the exec plugin kubelogin instead (https://github.com/Azure/kubelogin)';
-  if (name === "gcp") return 'uses the auth-provider "gcp", which kubectl removed: use the exec plugin gke-gcloud-auth-plugin instead';
+  if (name === "gcp")
+    return 'uses the auth-provider "gcp", which kubectl removed: use the exec plugin gke-gcloud-auth-plugin instead';
   return `uses the auth-provider "${name}", which kubectl does not know`;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Sends one HTTP request and reads its decompressed body, with size limits on bodies and stream lines. Rejects with raw errors,
- * which the caller turns into messages.
+ * Sends one HTTP request and reads its decompressed body, with size limits on bodies and stream lines. Rejects with raw
+ * errors, which the caller turns into messages.
  */
 import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
@@ -36,7 +36,9 @@ function sendOnce({ url, body, ...options }: HttpRequest, signal: AbortSignal): 
     const request = httpModule.request(url, { ...options, signal }, resolve);
     request.on("error", (error) => {
       const isStaleConnection =
-        request.reusedSocket && !signal.aborted && ["ECONNRESET", "EPIPE"].includes((error as NodeJS.ErrnoException).code ?? "");
+        request.reusedSocket &&
+        !signal.aborted &&
+        ["ECONNRESET", "EPIPE"].includes((error as NodeJS.ErrnoException).code ?? "");
       reject(isStaleConnection ? new StaleConnectionError("the connection was closed", { cause: error }) : error);
     });
     request.end(body);
@@ -50,14 +52,19 @@ export async function readBody(response: IncomingMessage, maxBytes: number): Pro
   let receivedBytes = 0;
   await readChunks(response, (chunk) => {
     receivedBytes += chunk.length;
-    if (receivedBytes > maxBytes) throw new ResponseTooLargeError(`the answer is larger than ${Math.round(maxBytes / 1024 / 1024)} MB`);
+    if (receivedBytes > maxBytes)
+      throw new ResponseTooLargeError(`the answer is larger than ${Math.round(maxBytes / 1024 / 1024)} MB`);
     text += decoder.write(chunk);
   });
   return text + decoder.end();
 }
 
 /** Streams the body line by line, dropping an incomplete last line. */
-export async function readLines(response: IncomingMessage, maxBytes: number, onLine: (line: string) => void): Promise<void> {
+export async function readLines(
+  response: IncomingMessage,
+  maxBytes: number,
+  onLine: (line: string) => void,
+): Promise<void> {
   const decoder = new StringDecoder("utf8");
   let lineFragments: string[] = [];
   let lineLength = 0;

@@ -10,17 +10,25 @@ import type { Log } from "../ports.ts";
 /** Warnings are deduplicated so that polling doesn't repeat them. */
 const maxRememberedWarnings = 100;
 
-/** Wraps a connection so that its requests are logged. `serverName` names the server and its kubeconfig cluster entry. */
+/**
+ * Wraps a connection so that its requests are logged. `serverName` names the server and its kubeconfig cluster entry.
+ */
 export function withRequestLog(connection: ApiServerConnection, serverName: string, log: Log): ApiServerConnection {
   const loggedWarnings = new LRUCache<string, true>({ max: maxRememberedWarnings });
 
-  async function logRequest(method: string, path: string, signal: AbortSignal, pendingResponse: Promise<ApiAnswer>): Promise<ApiAnswer> {
+  async function logRequest(
+    method: string,
+    path: string,
+    signal: AbortSignal,
+    pendingResponse: Promise<ApiAnswer>,
+  ): Promise<ApiAnswer> {
     const startedAt = performance.now();
     const response = await pendingResponse;
     // An aborted request says nothing about the cluster, so don't log it.
     if (signal.aborted) return response;
     const outcome = describeOutcome(response, method, serverName);
-    const isNewFailure = response.state !== "ok" && response.state !== "notFound" && loggedWarnings.get(outcome) === undefined;
+    const isNewFailure =
+      response.state !== "ok" && response.state !== "notFound" && loggedWarnings.get(outcome) === undefined;
     if (isNewFailure) loggedWarnings.set(outcome, true);
     // Omit the query string, since the path identifies the resource.
     log(
@@ -36,7 +44,8 @@ export function withRequestLog(connection: ApiServerConnection, serverName: stri
     ...connection,
     send,
     get: (path, signal, answers) => logRequest("GET", path, signal, connection.get(path, signal, answers)),
-    streamWatch: (path, onLine, signal) => logRequest("WATCH", path, signal, connection.streamWatch(path, onLine, signal)),
+    streamWatch: (path, onLine, signal) =>
+      logRequest("WATCH", path, signal, connection.streamWatch(path, onLine, signal)),
     resetBackoff() {
       loggedWarnings.clear();
       connection.resetBackoff();

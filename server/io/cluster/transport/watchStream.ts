@@ -33,29 +33,42 @@ interface WatchInterruption {
 }
 
 /**
- * Starts a watch from the state in the server's watch cache, as a reflector's first request does. Without a resourceVersion the server
- * waits for that cache to catch up with etcd, and answers 504 where etcd sends no progress notifications. The object's own version is
- * usually too old to start from.
+ * Starts a watch from the state in the server's watch cache, as a reflector's first request does. Without a
+ * resourceVersion the server waits for that cache to catch up with etcd, and answers 504 where etcd sends no progress
+ * notifications. The object's own version is usually too old to start from.
  */
 export const cachedStateVersion = "0";
-/** Without bookmarks a quiet watch looks like a dead connection, so the server is asked to end it before the idle timeout. */
+/**
+ * Without bookmarks a quiet watch looks like a dead connection, so the server is asked to end it before the idle
+ * timeout.
+ */
 const watchSecondsWithoutBookmarks = 60;
 /** A watch that ends sooner than this counts as failed, even if it closed normally. */
 const minHealthyWatchMs = 1_000;
-/** A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps growing. */
+/**
+ * A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps
+ * growing.
+ */
 const resetFailuresAfterMs = 10_000;
 /**
- * The event budget per ten-second window. A skipped event costs 1 and a parsed one costs `parsedEventCost`. Even a busy collection stays
- * below it.
+ * The event budget per ten-second window. A skipped event costs 1 and a parsed one costs `parsedEventCost`. Even a busy
+ * collection stays below it.
  */
 const eventBudget = 5_000;
 const parsedEventCost = 10;
 const budgetWindowMs = 10_000;
-/** How often a refused watch that worked before is retried. An API server that is starting up briefly denies what it allowed before. */
+/**
+ * How often a refused watch that worked before is retried. An API server that is starting up briefly denies what it
+ * allowed before.
+ */
 const maxRefusedWatchRetries = 5;
 
 /** Runs until `signal` aborts or the watch fails permanently. */
-export async function keepWatching(connection: ApiServerConnection, stream: WatchStream, signal: AbortSignal): Promise<void> {
+export async function keepWatching(
+  connection: ApiServerConnection,
+  stream: WatchStream,
+  signal: AbortSignal,
+): Promise<void> {
   let resourceVersion: string | undefined;
   let hasReceivedEvent = false;
   let usesBookmarks = true;
@@ -63,14 +76,17 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
   let refusalCount = 0;
   while (!signal.aborted) {
     resourceVersion ??= await stream.getStartResourceVersion();
-    if (resourceVersion === undefined) return stream.onInterrupted({ isPermanent: true, reason: "listing them again failed" });
+    if (resourceVersion === undefined)
+      return stream.onInterrupted({ isPermanent: true, reason: "listing them again failed" });
     const attemptController = new AbortController();
     const stopSignal = AbortSignal.any([signal, attemptController.signal]);
     let streamFailure: string | undefined;
     const startedAt = performance.now();
     let spentBudget = 0;
     let windowStart = startedAt;
-    const keepAliveOption = usesBookmarks ? "allowWatchBookmarks=true" : `timeoutSeconds=${watchSecondsWithoutBookmarks}`;
+    const keepAliveOption = usesBookmarks
+      ? "allowWatchBookmarks=true"
+      : `timeoutSeconds=${watchSecondsWithoutBookmarks}`;
     const path = `${stream.path}&${keepAliveOption}&resourceVersion=${encodeURIComponent(resourceVersion)}`;
     const response = await connection.streamWatch(
       path,
@@ -78,7 +94,8 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
         if (stopSignal.aborted) return;
         const now = performance.now();
         if (now - windowStart > budgetWindowMs) [spentBudget, windowStart] = [0, now];
-        const shouldParseLine = !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.shouldParse(line);
+        const shouldParseLine =
+          !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.shouldParse(line);
         spentBudget += shouldParseLine ? parsedEventCost : 1;
         const event =
           spentBudget > eventBudget
@@ -96,7 +113,8 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
       stopSignal,
     );
     if (signal.aborted) return;
-    // A server takes initial events plus bookmarks for a streaming list, which it refuses if its etcd sends no progress notifications.
+    // A server takes initial events plus bookmarks for a streaming list, which it refuses if its etcd sends no progress
+    // notifications.
     if (usesBookmarks && !hasReceivedEvent && streamFailure !== undefined && resourceVersion === cachedStateVersion) {
       usesBookmarks = false;
       continue;
@@ -106,7 +124,8 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
     else if (isWatchRefused(response) && ++refusalCount > (hasReceivedEvent ? maxRefusedWatchRetries : 0))
       return stream.onInterrupted({ isPermanent: true, reason });
     // The server ends every watch after some minutes; that is no failure.
-    const endedNormally = response.state === "ok" && streamFailure === undefined && performance.now() - startedAt > minHealthyWatchMs;
+    const endedNormally =
+      response.state === "ok" && streamFailure === undefined && performance.now() - startedAt > minHealthyWatchMs;
     if (performance.now() - startedAt > resetFailuresAfterMs) failureCount = 0;
     // Only bookmarks keep the last resourceVersion recent enough to resume from.
     if (!usesBookmarks && endedNormally) resourceVersion = undefined;
@@ -134,7 +153,9 @@ function describeWatchEnd(response: ApiAnswer): string {
   if (response.state === "denied") return "you may not watch them";
   if (response.state === "signedOut") return "you are not signed in";
   if (response.state === "notFound") return "the server offers no watch for them";
-  return response.status === undefined ? "the connection was lost" : `the server answered the watch with HTTP ${response.status}`;
+  return response.status === undefined
+    ? "the connection was lost"
+    : `the server answered the watch with HTTP ${response.status}`;
 }
 
 /** Dispatches one watch event. Returns its resourceVersion, or why the watch can't continue. */
@@ -142,7 +163,8 @@ function dispatchWatchEvent(
   stream: WatchStream,
   line: string | undefined,
 ): { readonly resourceVersion: string | undefined } | { readonly failure: string } {
-  const { value, problem } = line === undefined ? { value: undefined } : parseJson(line, "copies", defaultLimits.object.values);
+  const { value, problem } =
+    line === undefined ? { value: undefined } : parseJson(line, "copies", defaultLimits.object.values);
   const eventType = stringAt(value, "type");
   if (problem !== undefined) return { failure: "the server sent an unreadable event" };
   const object = valueAt(value, "object");
@@ -151,7 +173,8 @@ function dispatchWatchEvent(
     return { failure: `the server ended the watch with ${typeof code === "number" ? `error ${code}` : "an error"}` };
   }
   const name = stringAt(object, "metadata", "name");
-  if (object !== undefined && name !== undefined && eventType !== "BOOKMARK") stream.onObject(name, object, eventType === "DELETED");
+  if (object !== undefined && name !== undefined && eventType !== "BOOKMARK")
+    stream.onObject(name, object, eventType === "DELETED");
   stream.onAnyEvent();
   return { resourceVersion: stringAt(object, "metadata", "resourceVersion") };
 }

@@ -14,8 +14,18 @@ export async function findBaseOfRepository(root: string, request: Request): Prom
 }
 
 /** Lists the files of a commit, as paths in the working tree. */
-export async function listCommittedFiles(root: string, commit: string, request: Request): Promise<readonly string[] | undefined> {
-  const output = await findLocalGit(root, { ...request, ...gitLimits })?.(["ls-tree", "-r", "--name-only", "-z", commit]);
+export async function listCommittedFiles(
+  root: string,
+  commit: string,
+  request: Request,
+): Promise<readonly string[] | undefined> {
+  const output = await findLocalGit(root, { ...request, ...gitLimits })?.([
+    "ls-tree",
+    "-r",
+    "--name-only",
+    "-z",
+    commit,
+  ]);
   const names = output?.toString().split("\0").filter(Boolean);
   return names?.map((name) => path.join(root, name));
 }

@@ -1,4 +1,7 @@
-/** Lists the commits that changed some files. Many files share two processes, since starting git costs more than its work. */
+/**
+ * Lists the commits that changed some files. Many files share two processes, since starting git costs more than its
+ * work.
+ */
 import type { LocalGit } from "./git.ts";
 
 export interface ListedCommit {
@@ -11,7 +14,11 @@ export interface ListedCommit {
 }
 
 /** The newest commits that changed any of the files, by their names in the repository. Undefined if git fails. */
-export async function listCommits(git: LocalGit, names: readonly string[], maxCount: number): Promise<readonly ListedCommit[] | undefined> {
+export async function listCommits(
+  git: LocalGit,
+  names: readonly string[],
+  maxCount: number,
+): Promise<readonly ListedCommit[] | undefined> {
   // Along first parents, a branch's change counts from its merge, before which it was not deployed.
   const args = ["rev-list", "--first-parent", `--max-count=${maxCount}`, "--format=%at %ct %P;%D", "--stdin"];
   const output = await git(args, `${["HEAD", "--", ...names].join("\n")}\n`);
@@ -30,7 +37,10 @@ export async function listCommits(git: LocalGit, names: readonly string[], maxCo
 /** Windows allows about 32,000 characters in a command line. */
 const maxArgumentsLength = 24_000;
 
-/** What `listCommits` gives for each group of names. Undefined if git fails, or the names are too many for one command line. */
+/**
+ * What `listCommits` gives for each group of names. Undefined if git fails, or the names are too many for one command
+ * line.
+ */
 export async function listCommitsOfEach(
   git: LocalGit,
   groups: readonly (readonly string[])[],
@@ -58,7 +68,9 @@ async function listChangedNames(
   commits: readonly ListedCommit[],
   names: readonly string[],
 ): Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined> {
-  const pairs = commits.map(({ id, firstParent }) => (firstParent === undefined ? `${id}\n` : `${id} ${firstParent}\n`));
+  const pairs = commits.map(({ id, firstParent }) =>
+    firstParent === undefined ? `${id}\n` : `${id} ${firstParent}\n`,
+  );
   const args = ["diff-tree", "--stdin", "--root", "-r", "-z", "--name-only", "--no-renames", "--", ...names];
   const output = await git(args, pairs.join(""));
   if (output === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Runs the user's git to read a local repository. Callers use plumbing commands only. No hook, file system monitor or transport that the
- * repository configures is started, and nothing is written.
+ * Runs the user's git to read a local repository. Callers use plumbing commands only. No hook, file system monitor or
+ * transport that the repository configures is started, and nothing is written.
  */
 import os from "node:os";
 import { findWorkingTree } from "../mounts.ts";
@@ -33,7 +33,10 @@ export function toGitConfigArgs(settings: readonly string[]): readonly string[] 
 }
 
 /** Returns the runner for the repository at `repositoryRoot`; undefined if git is not installed. */
-export function findLocalGit(repositoryRoot: string, { roots, env, maxMs, maxBytes, onFailure }: GitOptions): LocalGit | undefined {
+export function findLocalGit(
+  repositoryRoot: string,
+  { roots, env, maxMs, maxBytes, onFailure }: GitOptions,
+): LocalGit | undefined {
   const root = findWorkingTree(repositoryRoot);
   const program = findProgramOutsideRoots("git", [root, ...roots], env);
   if (program === undefined) return undefined;
@@ -59,8 +62,14 @@ interface GitObject {
   readonly content: Buffer;
 }
 
-/** Reads objects, keyed by the given names: ids, or `COMMIT:PATH`. Those that Git lacks are left out. Undefined if git fails. */
-export async function readGitObjects(git: LocalGit, names: ReadonlySet<string>): Promise<ReadonlyMap<string, GitObject> | undefined> {
+/**
+ * Reads objects, keyed by the given names: ids, or `COMMIT:PATH`. Those that Git lacks are left out. Undefined if git
+ * fails.
+ */
+export async function readGitObjects(
+  git: LocalGit,
+  names: ReadonlySet<string>,
+): Promise<ReadonlyMap<string, GitObject> | undefined> {
   const objectsByName = new Map<string, GitObject>();
   if (names.size === 0) return objectsByName;
   const output = await git(["cat-file", "--batch"], `${[...names].join("\n")}\n`);
@@ -78,7 +87,10 @@ export async function readGitObjects(git: LocalGit, names: ReadonlySet<string>):
 }
 
 /** Like `readGitObjects`, but returns undefined unless all are blobs. */
-export async function readBlobs(git: LocalGit, names: ReadonlySet<string>): Promise<ReadonlyMap<string, Buffer> | undefined> {
+export async function readBlobs(
+  git: LocalGit,
+  names: ReadonlySet<string>,
+): Promise<ReadonlyMap<string, Buffer> | undefined> {
   const blobs = [...((await readGitObjects(git, names)) ?? [])].filter(([, { type }]) => type === "blob");
   return blobs.length === names.size ? new Map(blobs.map(([name, { content }]) => [name, content])) : undefined;
 }

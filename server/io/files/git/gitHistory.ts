@@ -19,7 +19,9 @@ export interface GitHistory extends Pick<CommitHistory, "commits" | "isComplete"
 
 /** Reads the histories of one repository. All files of a run share it, so that their requests can share processes. */
 export interface HistoryReader {
-  /** Lists the commits that changed any of the files. Undefined if there are none, or git cannot read the repository. */
+  /**
+   * Lists the commits that changed any of the files. Undefined if there are none, or git cannot read the repository.
+   */
   open(files: readonly string[]): Promise<GitHistory | undefined>;
 }
 
@@ -87,7 +89,14 @@ async function readMergeCheck(git: LocalGit): Promise<MergeCheck> {
   const base = await findChangeBase(async (args) => (await git(args))?.toString());
   if (base === undefined || base.coversOnlyUnpushed) return () => false;
   if (base.ref === "HEAD") return () => true;
-  const output = await git(["rev-list", "--first-parent", `--max-count=${maxUnmergedCommits}`, "HEAD", `^${base.ref}`, "--"]);
+  const output = await git([
+    "rev-list",
+    "--first-parent",
+    `--max-count=${maxUnmergedCommits}`,
+    "HEAD",
+    `^${base.ref}`,
+    "--",
+  ]);
   const unmergedIds = new Set(output?.toString().split("\n").filter(Boolean));
   return (commitId) => output !== undefined && unmergedIds.size < maxUnmergedCommits && !unmergedIds.has(commitId);
 }
@@ -112,7 +121,8 @@ async function readTexts(
       if (object?.type === "blob") texts.set(file, decodeText(object.content));
       else missingNames.push(name);
     }
-    if (missingNames.length === 0 || (texts.size > 0 && (await lacksFiles(git, id, missingNames)))) textsByCommit.set(id, texts);
+    if (missingNames.length === 0 || (texts.size > 0 && (await lacksFiles(git, id, missingNames))))
+      textsByCommit.set(id, texts);
   }
   return textsByCommit;
 }

@@ -1,8 +1,8 @@
 /** Compares the URLs of Git repositories. */
 
 /**
- * Whether two URLs name one repository. On another host, the same name is taken for a mirror. On the same host the owner must match too,
- * apart from a prefix that a protocol adds, such as Bitbucket's `scm`.
+ * Whether two URLs name one repository. On another host, the same name is taken for a mirror. On the same host the
+ * owner must match too, apart from a prefix that a protocol adds, such as Bitbucket's `scm`.
  */
 export function isSameRepository(url: string, otherUrl: string): boolean {
   const a = parseGitUrl(url);
@@ -22,5 +22,9 @@ function parseGitUrl(url: string): Record<"host" | "owner" | "name", string> {
     .replace(/^([^/:]*):\d+\//, "$1/")
     .split(/[/:]/)
     .filter(Boolean);
-  return { host: segments[0] ?? "", owner: ["", ...segments.slice(1, -1)].join("/"), name: segments.at(-1)?.replace(/\.git$/, "") ?? "" };
+  return {
+    host: segments[0] ?? "",
+    owner: ["", ...segments.slice(1, -1)].join("/"),
+    name: segments.at(-1)?.replace(/\.git$/, "") ?? "",
+  };
 }

@@ -1,4 +1,7 @@
-/** Asks Git which files it ignores, once for each repository and submodule in which a file is looked up. A tracked file is never ignored. */
+/**
+ * Asks Git which files it ignores, once for each repository and submodule in which a file is looked up. A tracked file
+ * is never ignored.
+ */
 import path from "node:path";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { listFolderAndAncestors, toSlashes } from "../findFiles.ts";
@@ -18,8 +21,8 @@ const gitLimits = { maxMs: 60_000, maxBytes: 64 * 1024 * 1024 };
 const listIgnoredArgs = ["ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "-z"];
 
 /**
- * Answers are cached, so create a new lookup when the disk changes. With `base`, a file also counts if that revision's rules ignore it,
- * since the change may have edited them, and every file counts if git fails.
+ * Answers are cached, so create a new lookup when the disk changes. With `base`, a file also counts if that revision's
+ * rules ignore it, since the change may have edited them, and every file counts if git fails.
  */
 export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, base?: BaseRevision): IsIgnored {
   const listings = new Map<string, Promise<Listing>>();
@@ -28,7 +31,8 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
     const git = findLocalGit(repository, { ...options, ...gitLimits });
     const formerRules = base && (await listFormerRules(base, repository));
     const outputs = [await git?.(listIgnoredArgs)];
-    if (formerRules !== undefined) outputs.push(await git?.([...listIgnoredArgs, "--no-exclude-per-directory", ...formerRules]));
+    if (formerRules !== undefined)
+      outputs.push(await git?.([...listIgnoredArgs, "--no-exclude-per-directory", ...formerRules]));
     if (outputs.includes(undefined)) return () => base !== undefined;
     // On macOS, Git composes the characters of a name, and the disk may not.
     const names = outputs.join("").split("\0").filter(Boolean);
@@ -54,14 +58,16 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
 }
 
 /**
- * Turns the base's `.gitignore` files above the changed files into arguments for git; undefined if the change edits no `.gitignore`. A file
- * that is no longer ignored is untracked, and so among the changed ones.
+ * Turns the base's `.gitignore` files above the changed files into arguments for git; undefined if the change edits no
+ * `.gitignore`. A file that is no longer ignored is untracked, and so among the changed ones.
  */
 async function listFormerRules(base: BaseRevision, repository: string): Promise<readonly string[] | undefined> {
   const isInRepository = (folder: string): boolean => `${folder}${path.sep}`.startsWith(`${repository}${path.sep}`);
   const changedFiles = base.changedFiles.filter(isInRepository);
   if (!changedFiles.some((file) => path.basename(file).toLowerCase() === ".gitignore")) return undefined;
-  const folders = new Set(changedFiles.flatMap((file) => listFolderAndAncestors(path.dirname(file))).filter(isInRepository));
+  const folders = new Set(
+    changedFiles.flatMap((file) => listFolderAndAncestors(path.dirname(file))).filter(isInRepository),
+  );
   const rules: string[] = [];
   // The last matching rule wins, so the deeper files come later.
   for (const folder of [...folders].sort()) {

@@ -1,10 +1,16 @@
-/** Asks Git which files have CRLF only in the working tree, because of `core.autocrlf` or an attribute. It asks once for each folder. */
+/**
+ * Asks Git which files have CRLF only in the working tree, because of `core.autocrlf` or an attribute. It asks once for
+ * each folder.
+ */
 import path from "node:path";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { findWorkingTree } from "../mounts.ts";
 import { findLocalGit, type GitOptions } from "./git.ts";
 
-/** How Git treats a file that has CRLF. `attribute`: it commits LF, but each checkout gets CRLF again, because of `eol=crlf`. */
+/**
+ * How Git treats a file that has CRLF. `attribute`: it commits LF, but each checkout gets CRLF again, because of
+ * `eol=crlf`.
+ */
 export type CrlfHandling = "kept" | "converted" | "attribute";
 
 export type FindCrlfHandling = (file: string) => Promise<CrlfHandling>;
@@ -40,7 +46,9 @@ export function createLineEndLookup(options: Pick<GitOptions, "roots" | "env">):
   };
 }
 
-/** `info` is what `git ls-files --eol` prints, such as "i/lf w/crlf attr/text=auto". Counterpart in Git: `crlf_to_git`. */
+/**
+ * `info` is what `git ls-files --eol` prints, such as "i/lf w/crlf attr/text=auto". Counterpart in Git: `crlf_to_git`.
+ */
 function readHandling(info: string, convertsAll: boolean): CrlfHandling {
   const [contents = "", attributes = ""] = info.split("attr/").map((part) => part.trim());
   if (attributes === "-text" || (attributes === "" && !convertsAll)) return "kept";

@@ -8,24 +8,36 @@ import { joinWithin, pathExists, readTextWithin } from "./repository.ts";
 const maxIgnorePatterns = 2_000;
 const maxSubmodules = 200;
 
-/** Whether a path is in a submodule that is not checked out, may be left out by a sparse checkout, or is ignored by Git. */
+/**
+ * Whether a path is in a submodule that is not checked out, may be left out by a sparse checkout, or is ignored by Git.
+ */
 export async function mayBeMissingOnlyHere(missingPath: string, root: string): Promise<boolean> {
   if (!isWithin(missingPath, root)) return false;
   if (await pathExists(path.join(root, ".git/info/sparse-checkout"))) return true;
   if ((await listMissingSubmodules(root)).some((submodule) => isWithin(missingPath, submodule))) return true;
   for (const folder of listFolderAndAncestors(path.dirname(missingPath)).filter((ancestor) => isWithin(ancestor, root)))
-    if (mayBeIgnored(toSlashes(path.relative(folder, missingPath)), await readTextOrEmpty(path.join(folder, ".gitignore"), root)))
+    if (
+      mayBeIgnored(
+        toSlashes(path.relative(folder, missingPath)),
+        await readTextOrEmpty(path.join(folder, ".gitignore"), root),
+      )
+    )
       return true;
   return false;
 }
 
-/** Lists the folders of the submodules that are not checked out, also those of other submodules. `root` may be a fetched repository. */
+/**
+ * Lists the folders of the submodules that are not checked out, also those of other submodules. `root` may be a fetched
+ * repository.
+ */
 export async function listMissingSubmodules(root: string): Promise<readonly string[]> {
   return (await listSubmodules(root)).missingFolders;
 }
 
 /** `repositories` are the root and the submodules that are checked out. */
-export async function listSubmodules(root: string): Promise<{ repositories: ReadonlySet<string>; missingFolders: readonly string[] }> {
+export async function listSubmodules(
+  root: string,
+): Promise<{ repositories: ReadonlySet<string>; missingFolders: readonly string[] }> {
   const repositories = new Set([root]);
   const missingFolders = [] as string[];
   for (const repository of repositories) {

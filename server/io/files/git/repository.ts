@@ -1,5 +1,6 @@
 /**
- * Finds the repository that contains a file. Deployers' paths are relative to the repository root, which may be above the workspace folder.
+ * Finds the repository that contains a file. Deployers' paths are relative to the repository root, which may be above
+ * the workspace folder.
  */
 
 import path from "node:path";
@@ -14,8 +15,9 @@ type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting
 const maxBytes = 1024 * 1024;
 
 /**
- * Creates a function that finds a file's repository. Results are cached, so create a new finder when the disk changes. `allowedRoots` are
- * the folders to which an untrusted workspace is confined. `listFiles` lists the files below a folder that match a glob.
+ * Creates a function that finds a file's repository. Results are cached, so create a new finder when the disk changes.
+ * `allowedRoots` are the folders to which an untrusted workspace is confined. `listFiles` lists the files below a
+ * folder that match a glob.
  */
 export function createRepositoryFinder(
   repositoryRoots: readonly string[],
@@ -28,8 +30,8 @@ export function createRepositoryFinder(
   const exists = (file: string): Promise<boolean> => getOrCompute(existenceByPath, file, () => pathExists(file));
 
   /**
-   * `baseFolders` are the folders that a relative path is resolved against. Without a `.git`, the real root may be any ancestor of the
-   * workspace folder.
+   * `baseFolders` are the folders that a relative path is resolved against. Without a `.git`, the real root may be any
+   * ancestor of the workspace folder.
    */
   async function openRepository(repositoryRoot: string, baseFolders: readonly string[]): Promise<RepositoryOnDisk> {
     const namesByGlob = new Map<string, Promise<readonly string[]>>();
@@ -45,7 +47,8 @@ export function createRepositoryFinder(
         const candidatePaths = baseFolders
           .map((baseFolder) => joinWithin(baseFolder, relative))
           .filter((candidate) => isWithin(candidate, repositoryRoot));
-        for (const candidate of candidatePaths) if (candidatePaths.length === 1 || (await exists(candidate))) return candidate;
+        for (const candidate of candidatePaths)
+          if (candidatePaths.length === 1 || (await exists(candidate))) return candidate;
         return candidatePaths[0];
       },
       listFiles: () => listNames("**/*.{yaml,yml,json}"),
@@ -56,31 +59,50 @@ export function createRepositoryFinder(
 
   return async (file) => {
     // A document that is not on disk is treated as belonging to the first repository root.
-    const ancestorFolders = listFolderAndAncestors(path.isAbsolute(file) ? path.dirname(file) : (repositoryRoots[0] ?? path.resolve()));
+    const ancestorFolders = listFolderAndAncestors(
+      path.isAbsolute(file) ? path.dirname(file) : (repositoryRoots[0] ?? path.resolve()),
+    );
     const rootIndex = Math.max(
       0,
       ancestorFolders.findIndex((folder) => roots.has(folder)),
     );
     for (const folder of ancestorFolders.slice(0, rootIndex + 1)) {
-      if (await exists(path.join(folder, ".git"))) return getOrCompute(repositoriesByRoot, folder, () => openRepository(folder, [folder]));
+      if (await exists(path.join(folder, ".git")))
+        return getOrCompute(repositoriesByRoot, folder, () => openRepository(folder, [folder]));
     }
     const root = ancestorFolders[rootIndex] ?? "";
     return getOrCompute(repositoriesByRoot, root, () => openRepository(root, ancestorFolders.slice(rootIndex)));
   };
 }
 
-/** Reads the remote URLs from the Git config. In a worktree or submodule, `.git` is a file that points to the folder with the config. */
-async function readRemotes(repositoryRoot: string, allowedRoots: readonly string[] | undefined): Promise<readonly string[]> {
+/**
+ * Reads the remote URLs from the Git config. In a worktree or submodule, `.git` is a file that points to the folder
+ * with the config.
+ */
+async function readRemotes(
+  repositoryRoot: string,
+  allowedRoots: readonly string[] | undefined,
+): Promise<readonly string[]> {
   const readGitFile = async (folder: string, name: string): Promise<string> => {
     const isAllowed =
-      !toSlashes(path.relative(repositoryRoot, folder)).startsWith("//") && (allowedRoots?.some((root) => isWithin(folder, root)) ?? true);
+      !toSlashes(path.relative(repositoryRoot, folder)).startsWith("//") &&
+      (allowedRoots?.some((root) => isWithin(folder, root)) ?? true);
     return isAllowed ? readRegularFile(path.join(folder, name), maxBytes).then(String, () => "") : "";
   };
-  const gitFolder = path.resolve(repositoryRoot, /^gitdir: (.*)/.exec(await readGitFile(repositoryRoot, ".git"))?.[1]?.trim() ?? ".git");
-  const config = await readGitFile(path.resolve(gitFolder, (await readGitFile(gitFolder, "commondir")).trim()), "config");
+  const gitFolder = path.resolve(
+    repositoryRoot,
+    /^gitdir: (.*)/.exec(await readGitFile(repositoryRoot, ".git"))?.[1]?.trim() ?? ".git",
+  );
+  const config = await readGitFile(
+    path.resolve(gitFolder, (await readGitFile(gitFolder, "commondir")).trim()),
+    "config",
+  );
   const sections = config.split(/^[ \t]*\[/m).filter((section) => !section.startsWith("submodule"));
-  const urls = sections.flatMap((section) => [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()));
-  // A clone of a local folder may be of any repository. With that folder as its address, every deployer would seem to read another one.
+  const urls = sections.flatMap((section) =>
+    [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()),
+  );
+  // A clone of a local folder may be of any repository. With that folder as its address, every deployer would seem to
+  // read another one.
   return urls.filter((url) => !/^(?:[./\\~]|[A-Za-z]:[/\\])/.test(url));
 }
 

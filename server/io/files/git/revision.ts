@@ -1,6 +1,7 @@
 /**
- * Opens a Git revision as a read-only folder, without a checkout. The folder is a mount: the working tree, with each path that differs
- * replaced from Git's objects. Files that Git ignores, such as downloaded subcharts, are therefore the same in both.
+ * Opens a Git revision as a read-only folder, without a checkout. The folder is a mount: the working tree, with each
+ * path that differs replaced from Git's objects. Files that Git ignores, such as downloaded subcharts, are therefore
+ * the same in both.
  */
 import { createHash } from "node:crypto";
 import { lstat, readlink } from "node:fs/promises";
@@ -17,8 +18,8 @@ import { pathExists } from "./repository.ts";
 export interface Revision extends Omit<Mount, "entries"> {
   readonly commit: string;
   /**
-   * The paths in the working tree that were added, edited or deleted since the revision. A folder, such as a new submodule, stands for
-   * everything in it.
+   * The paths in the working tree that were added, edited or deleted since the revision. A folder, such as a new
+   * submodule, stands for everything in it.
    */
   readonly changedFiles: readonly string[];
   /** The revision's symbolic links, as paths in the working tree. */
@@ -29,7 +30,9 @@ export interface Revision extends Omit<Mount, "entries"> {
   readonly isComplete: boolean;
   /** The changed files whose content Git's objects do not show, although a deployer may get it. */
   readonly unreadableFiles: readonly UnreadableFile[];
-  /** Opens the first parent. Undefined if there is none or it cannot be read, and "shallow" if the clone ends before it. */
+  /**
+   * Opens the first parent. Undefined if there is none or it cannot be read, and "shallow" if the clone ends before it.
+   */
   openParent(): Promise<Revision | "shallow" | undefined>;
   close(): void;
 }
@@ -67,8 +70,8 @@ const maxSubmodules = 200;
 const missingBlobCode = "ENODATA";
 
 /**
- * Opens the revision `ref` of the repository at `repositoryRoot`. The folder's path depends only on the commit. It shows the revision as long as the
- * working tree does not change: open it again after that.
+ * Opens the revision `ref` of the repository at `repositoryRoot`. The folder's path depends only on the commit. It
+ * shows the revision as long as the working tree does not change: open it again after that.
  */
 export async function openRevision(
   repositoryRoot: string,
@@ -128,7 +131,10 @@ function findContentProblem(content: Buffer | string): UnreadableFile["problem"]
   return isLockedByGitCrypt(start) || /^\t?"?kind"?: "?ENC\[/m.test(start) ? "encrypted" : undefined;
 }
 
-/** Lists the paths that differ between a commit and the working tree, relative to it. Undefined if the clone lacks the commit. */
+/**
+ * Lists the paths that differ between a commit and the working tree, relative to it. Undefined if the clone lacks the
+ * commit.
+ */
 export async function listChangedNames(
   repositoryRoot: string,
   commit: string,
@@ -183,7 +189,8 @@ async function findDifferences(
   for (const name of namesByMode.get(submoduleMode) ?? []) {
     const { id = "" } = tree.get(name) ?? {};
     if (!(await pathExists(path.join(root, name, ".git")))) continue;
-    const inner = budget.submodules-- > 0 ? await findDifferences(path.join(root, name), id, options, budget) : undefined;
+    const inner =
+      budget.submodules-- > 0 ? await findDifferences(path.join(root, name), id, options, budget) : undefined;
     if (inner === undefined) changedNames.add(name);
     else changedNames.delete(name);
     for (const [innerName, entry] of inner?.entries ?? []) entries.set(`${name}/${innerName}`, entry);
@@ -191,15 +198,20 @@ async function findDifferences(
   }
 
   const replacedNames = new Set(namesByMode.get(linkMode));
-  for (const name of changedNames) for (let part = name; part !== "."; part = path.posix.dirname(part)) replacedNames.add(part);
-  const blobIds = [...replacedNames].flatMap((name) => (tree.get(name)?.mode.match(/^1[02]0/) ? (tree.get(name)?.id ?? []) : []));
+  for (const name of changedNames)
+    for (let part = name; part !== "."; part = path.posix.dirname(part)) replacedNames.add(part);
+  const blobIds = [...replacedNames].flatMap((name) =>
+    tree.get(name)?.mode.match(/^1[02]0/) ? (tree.get(name)?.id ?? []) : [],
+  );
   const contentsById = await readBlobsWithinBudget(git, new Set(blobIds), budget);
   for (const name of replacedNames) {
     const { mode, id = "" } = tree.get(name) ?? {};
     const content = contentsById.get(id) ?? missingBlobCode;
     if (mode === undefined) entries.set(name, { kind: "absent" });
-    else if (mode === folderMode || mode === submoduleMode) entries.set(name, { kind: "folder", isOnDisk: !changedNames.has(name) });
-    else if (mode === linkMode && typeof content !== "string") entries.set(name, { kind: "link", target: content.toString() });
+    else if (mode === folderMode || mode === submoduleMode)
+      entries.set(name, { kind: "folder", isOnDisk: !changedNames.has(name) });
+    else if (mode === linkMode && typeof content !== "string")
+      entries.set(name, { kind: "link", target: content.toString() });
     else
       entries.set(name, {
         kind: "file",
@@ -220,7 +232,8 @@ async function readTree(git: LocalGit, commit: string): Promise<ReadonlyMap<stri
   for (const line of lines) {
     const tab = line.indexOf("\t");
     const name = line.slice(tab + 1);
-    if (isSafeName(name)) tree.set(name, { mode: line.slice(0, 6), id: line.slice(line.lastIndexOf(" ", tab) + 1, tab) });
+    if (isSafeName(name))
+      tree.set(name, { mode: line.slice(0, 6), id: line.slice(line.lastIndexOf(" ", tab) + 1, tab) });
   }
   return tree;
 }
@@ -230,30 +243,49 @@ function isSafeName(name: string): boolean {
   return !/(?:^|\/)(?:\.{0,2}|\.git)(?:\/|$)/.test(toSlashes(name));
 }
 
-/** Lists the paths that may differ from the commit. Git judges by timestamps, because refreshing its index would be a write. */
+/**
+ * Lists the paths that may differ from the commit. Git judges by timestamps, because refreshing its index would be a
+ * write.
+ */
 async function listSuspectNames(git: LocalGit, commit: string): Promise<ReadonlySet<string> | undefined> {
   // Git runs a file's clean filter if its timestamp is too close to that of the index, so all filters are switched off.
-  const filterKeys = (await readList(git, ["config", "--name-only", "-z", "--list"]))?.filter((key) => key.startsWith("filter."));
+  const filterKeys = (await readList(git, ["config", "--name-only", "-z", "--list"]))?.filter((key) =>
+    key.startsWith("filter."),
+  );
   if (filterKeys === undefined || filterKeys.some((key) => key.includes("="))) return undefined;
   const noFilters = toGitConfigArgs(filterKeys.map((key) => `${key}=`));
   const [trackedNames, untrackedNames] = await Promise.all([
     // With "dirty", git starts no process in a submodule, and ignores an `ignore` setting in .gitmodules.
-    readList(git, [...noFilters, "diff-index", "--ignore-submodules=dirty", "--name-only", "--no-renames", "-z", commit, "--"]),
+    readList(git, [
+      ...noFilters,
+      "diff-index",
+      "--ignore-submodules=dirty",
+      "--name-only",
+      "--no-renames",
+      "-z",
+      commit,
+      "--",
+    ]),
     readList(git, ["ls-files", "--others", "--exclude-standard", "-z"]),
   ]);
   if (trackedNames === undefined || untrackedNames === undefined) return undefined;
   return new Set([...trackedNames, ...untrackedNames.map((name) => name.replace(/\/$/, ""))].filter(isSafeName));
 }
 
-/** Selects the files that have CRLF only in the working tree, because of `core.autocrlf` or an attribute. Git commits them with LF. */
+/**
+ * Selects the files that have CRLF only in the working tree, because of `core.autocrlf` or an attribute. Git commits
+ * them with LF.
+ */
 async function selectCrlfNames(git: LocalGit, root: string, names: readonly string[]): Promise<ReadonlySet<string>> {
   const crlfNames: string[] = [];
   for (const name of names)
-    if ((await readRegularFile(path.join(root, name), maxFileBytes).catch(() => undefined))?.includes("\r\n")) crlfNames.push(name);
+    if ((await readRegularFile(path.join(root, name), maxFileBytes).catch(() => undefined))?.includes("\r\n"))
+      crlfNames.push(name);
   if (crlfNames.length === 0) return new Set();
   const convertsAll = /^(?:true|input|yes|on|1)$/i.test((await readLine(git, ["config", "core.autocrlf"])) ?? "");
   // Each file gets a triple of name, attribute and value for `text`, and one for `eol`.
-  const fields = (await git(["check-attr", "--stdin", "-z", "text", "eol"], crlfNames.join("\0")))?.toString().split("\0") ?? [];
+  const fields =
+    (await git(["check-attr", "--stdin", "-z", "text", "eol"], crlfNames.join("\0")))?.toString().split("\0") ?? [];
   const isConverted = (text = "unset", eol?: string): boolean =>
     text !== "unset" && (convertsAll || text !== "unspecified" || eol !== "unspecified");
   return new Set(crlfNames.filter((_, index) => isConverted(fields[6 * index + 2], fields[6 * index + 5])));
@@ -268,9 +300,12 @@ async function hasSameContent(file: string, entry: TreeEntry | undefined, isCrlf
   try {
     const isLink = (await withDiskTimeout(() => lstat(file))).isSymbolicLink();
     if (isLink !== (entry.mode === linkMode)) return false;
-    const content = await (isLink ? withDiskTimeout(() => readlink(file, "buffer")) : readRegularFile(file, maxFileBytes));
+    const content = await (isLink
+      ? withDiskTimeout(() => readlink(file, "buffer"))
+      : readRegularFile(file, maxFileBytes));
     const algorithm = entry.id.length === 40 ? "sha1" : "sha256";
-    const isBlob = (blob: Buffer): boolean => createHash(algorithm).update(`blob ${blob.length}\0`).update(blob).digest("hex") === entry.id;
+    const isBlob = (blob: Buffer): boolean =>
+      createHash(algorithm).update(`blob ${blob.length}\0`).update(blob).digest("hex") === entry.id;
     return isBlob(content) || (isCrlf && isBlob(withLineEnds(content, "\n")));
   } catch {
     return false;
@@ -284,7 +319,10 @@ async function readBlobsWithinBudget(
   budget: { bytes: number },
 ): Promise<ReadonlyMap<string, Buffer | string>> {
   const listing = ids.size === 0 ? undefined : await git(["cat-file", "--batch-check"], `${[...ids].join("\n")}\n`);
-  const blobs = [...(listing?.toString() ?? "").matchAll(/^(\w+) blob (\d+)$/gm)].map(([, id = "", size]) => ({ id, size: Number(size) }));
+  const blobs = [...(listing?.toString() ?? "").matchAll(/^(\w+) blob (\d+)$/gm)].map(([, id = "", size]) => ({
+    id,
+    size: Number(size),
+  }));
   const fittingIds = new Set<string>();
   const tooLarge = new Map<string, Buffer | string>();
   for (const { id, size } of blobs.sort((a, b) => a.size - b.size)) {

@@ -1,4 +1,7 @@
-/** Finds the folders through which a file is applied: a folder with a kustomization, or a folder or chart that a deployer applies. */
+/**
+ * Finds the folders through which a file is applied: a folder with a kustomization, or a folder or chart that a
+ * deployer applies.
+ */
 import path from "node:path";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { listFolderAndAncestors } from "../findFiles.ts";
@@ -16,8 +19,9 @@ export interface AppliedFolder {
 }
 
 /**
- * Creates a function that lists the folders through which a file is applied: first those that a deployer applies, then the outermost
- * kustomizations that include the file and that no deployer applies. Answers are cached, so create a new one when the index changes.
+ * Creates a function that lists the folders through which a file is applied: first those that a deployer applies, then
+ * the outermost kustomizations that include the file and that no deployer applies. Answers are cached, so create a new
+ * one when the index changes.
  */
 export function createAppliedFolderFinder(index: Index): (file: string) => readonly AppliedFolder[] {
   const { listIncludingFolders, isOutermost, existsIn } = index;
@@ -26,7 +30,10 @@ export function createAppliedFolderFinder(index: Index): (file: string) => reado
   const findRecursiveDeployments = cacheByPath((parent) => {
     const ancestorFolders = listFolderAndAncestors(parent);
     const kustomizationIndex = ancestorFolders.findIndex(existsIn);
-    return findFoldersByReadMode(kustomizationIndex < 0 ? ancestorFolders : ancestorFolders.slice(0, kustomizationIndex), "nested");
+    return findFoldersByReadMode(
+      kustomizationIndex < 0 ? ancestorFolders : ancestorFolders.slice(0, kustomizationIndex),
+      "nested",
+    );
   });
   const findDeploymentsOfFolder = cacheByPath((folder) => [
     ...findFoldersByReadMode([folder], "directory", "tree", "nested", "opaque"),
@@ -43,7 +50,9 @@ export function createAppliedFolderFinder(index: Index): (file: string) => reado
       ...includingFolders.flatMap(findDeploymentsOfFolder),
       ...(/\.(?:ya?ml|json)$/.test(file) ? findPlainDeployments(path.dirname(file)) : []),
     ];
-    const undeployedFolders = includingFolders.filter((folder) => isOutermost(folder) && findDeploymentsOfFolder(folder).length === 0);
+    const undeployedFolders = includingFolders.filter(
+      (folder) => isOutermost(folder) && findDeploymentsOfFolder(folder).length === 0,
+    );
     return [
       ...new Map(deployedFolders.map((deployedFolder) => [deployedFolder.declaration, deployedFolder])).values(),
       ...undeployedFolders.map((folder) => ({ folder })),
@@ -57,10 +66,16 @@ function cacheByPath(find: (target: string) => readonly AppliedFolder[]): (targe
 }
 
 /** Finds the deployments that read a folder or an input in one of these modes. */
-function findReaders(target: string, readModes: readonly DeclaredSource["readMode"][], index: Index): readonly AppliedFolder[] {
+function findReaders(
+  target: string,
+  readModes: readonly DeclaredSource["readMode"][],
+  index: Index,
+): readonly AppliedFolder[] {
   return index.findNaming(target).flatMap((declaration) => {
     const { sources, deployer } = declaration;
-    const source = sources.find(({ readMode, folder, inputs }) => readModes.includes(readMode) && [folder, ...inputs].includes(target));
+    const source = sources.find(
+      ({ readMode, folder, inputs }) => readModes.includes(readMode) && [folder, ...inputs].includes(target),
+    );
     return source === undefined ? [] : { folder: source.folder ?? target, declaration, ...(deployer && { deployer }) };
   });
 }
@@ -73,8 +88,11 @@ export function findChartDeclarations(file: string, index: Index): readonly Appl
   const declarationsUsingValues = findChartsReferencing(file);
   // A file such as values-prod.yaml is inside the chart, but belongs only to the releases that list it.
   const isOptionalValuesFile =
-    /^values.+\.ya?ml$/.test(path.basename(file)) || (declarationsUsingValues.length > 0 && path.basename(file) !== "values.yaml");
+    /^values.+\.ya?ml$/.test(path.basename(file)) ||
+    (declarationsUsingValues.length > 0 && path.basename(file) !== "values.yaml");
   if (isOptionalValuesFile || index.findDeclaredIn(file).length > 0) return declarationsUsingValues;
-  const namedFolders = listFolderAndAncestors(path.dirname(file)).filter((folder) => index.findNaming(folder).length > 0);
+  const namedFolders = listFolderAndAncestors(path.dirname(file)).filter(
+    (folder) => index.findNaming(folder).length > 0,
+  );
   return [...new Set([...declarationsUsingValues, ...namedFolders.flatMap(findChartsReferencing)])];
 }

@@ -1,8 +1,8 @@
 /**
- * Indexes the workspace's CRDs and Namespaces. Files are only searched for kind names; a CRD is parsed on demand and no text is
- * cached.
- * If several CRDs define a kind, their fields are merged, so that an old copy or a stub cannot reject what the real one allows.
- * CRDs among tests and examples are a last resort and never reject a field.
+ * Indexes the workspace's CRDs and Namespaces. Files are only searched for kind names; a CRD is parsed on demand and no
+ * text is cached.
+ * If several CRDs define a kind, their fields are merged, so that an old copy or a stub cannot reject what the real one
+ * allows. CRDs among tests and examples are a last resort and never reject a field.
  * Invariant: results don't depend on directory order.
  */
 
@@ -30,9 +30,16 @@ type ListNewNames = (file: string) => readonly string[];
 
 export interface WorkspaceCrdIndex {
   /** Rescans all files, or only `changedFiles`. Returns true if a CRD may have changed. */
-  refresh(roots: readonly string[], allowedRoots?: readonly string[], changedFiles?: readonly string[]): Promise<boolean>;
+  refresh(
+    roots: readonly string[],
+    allowedRoots?: readonly string[],
+    changedFiles?: readonly string[],
+  ): Promise<boolean>;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
-  /** Whether any scanned file defines a Namespace with this name, as it is written or as `listNewNames` says a build renames it. */
+  /**
+   * Whether any scanned file defines a Namespace with this name, as it is written or as `listNewNames` says a build
+   * renames it.
+   */
   hasNamespace(name: string, listNewNames: ListNewNames): boolean;
   /** Returns that Namespace, unless its copies have different labels, or a patch may change its Pod Security level. */
   findNamespace(name: string, listNewNames: ListNewNames, isElsewhere?: (file: string) => boolean): Value | undefined;
@@ -57,7 +64,10 @@ export function parseCrds(
   return { definitions, problem: parseResults.find(({ error }) => error !== undefined)?.error };
 }
 
-/** Like `parseCrds`, but a document that is one CRD is parsed only if its kind is asked for. Few of a repository's CRDs are. */
+/**
+ * Like `parseCrds`, but a document that is one CRD is parsed only if its kind is asked for. Few of a repository's CRDs
+ * are.
+ */
 export function listCrdsLazily(text: string, file: string): readonly CrdWithFile[] {
   return selectMatchingDocuments(text, crdPattern).flatMap((document) => {
     if (!/^kind: CustomResourceDefinition\r?$/m.test(document)) return parseCrds(document, file).definitions;
@@ -72,10 +82,16 @@ export function listCrdsLazily(text: string, file: string): readonly CrdWithFile
 }
 
 /** Merges the CRDs' schemas for one kind. */
-export function findKindInCrds(definitions: readonly CrdWithFile[], apiVersion: string, kind: string): CustomKind | undefined {
+export function findKindInCrds(
+  definitions: readonly CrdWithFile[],
+  apiVersion: string,
+  kind: string,
+): CustomKind | undefined {
   const candidates = definitions.filter(({ mentionedKinds }) => mentionedKinds?.has(kind) ?? true);
   const matchingCrds = candidates.flatMap(({ crd, file }) => {
-    const version = readCrdKindNames(crd).find((kindName) => kindName.apiVersion === apiVersion && kindName.kind === kind)?.version;
+    const version = readCrdKindNames(crd).find(
+      (kindName) => kindName.apiVersion === apiVersion && kindName.kind === kind,
+    )?.version;
     return isMap(crd) && isMap(version) ? [{ crd, version, rank: rankCrdFile(file) }] : [];
   });
   const bestRank = matchingCrds.reduce((min, { rank }) => Math.min(min, rank), exampleCrdRank);
@@ -86,7 +102,8 @@ export function findKindInCrds(definitions: readonly CrdWithFile[], apiVersion: 
     valueAt(firstCrd.version, "schema", schemaKey),
   );
   const schema = bestRank === exampleCrdRank ? relaxSchema(mergedSchema, 0) : mergedSchema;
-  const version = schema === undefined ? firstCrd.version : new Map(firstCrd.version).set("schema", new Map([[schemaKey, schema]]));
+  const version =
+    schema === undefined ? firstCrd.version : new Map(firstCrd.version).set("schema", new Map([[schemaKey, schema]]));
   const [customKind] = readCrdKinds(
     new Map(firstCrd.crd).set("spec", new Map(firstCrd.crd.get("spec") as ValueMap).set("versions", [version])),
   );
@@ -102,7 +119,9 @@ const exampleCrdRank = 2;
 /** Ranks a CRD by its location. Lower ranks take precedence. */
 function rankCrdFile(file: string | undefined): number {
   if (file === undefined) return 0;
-  return /(?:^|[\\/])(?:testdata|tests?|e2e|fixtures|examples?|samples?|demos?|vendor|third_party)[\\/]/i.test(file) ? exampleCrdRank : 1;
+  return /(?:^|[\\/])(?:testdata|tests?|e2e|fixtures|examples?|samples?|demos?|vendor|third_party)[\\/]/i.test(file)
+    ? exampleCrdRank
+    : 1;
 }
 
 /** Returns the union of two schemas' fields. A field is required only if both require it. */
@@ -117,7 +136,8 @@ function mergeSchemas(schema: Value | undefined, otherSchema: Value | undefined,
   const otherProperties = otherSchema.get("properties");
   if (isMap(otherProperties)) {
     const properties = new Map(isMap(baseProperties) ? baseProperties : []);
-    for (const [name, field] of otherProperties) properties.set(name, mergeSchemas(properties.get(name), field, depth + 1) ?? field);
+    for (const [name, field] of otherProperties)
+      properties.set(name, mergeSchemas(properties.get(name), field, depth + 1) ?? field);
     mergedSchema.set("properties", properties);
   }
   const otherRequiredNames = new Set(listAt(otherSchema, "required"));
@@ -137,7 +157,10 @@ function relaxSchema(schema: Value | undefined, depth: number): Value | undefine
   }
   const properties = schema.get("properties");
   if (!isMap(properties)) return relaxedSchema;
-  relaxedSchema.set("properties", new Map([...properties].map(([name, field]) => [name, relaxSchema(field, depth + 1) ?? field])));
+  relaxedSchema.set(
+    "properties",
+    new Map([...properties].map(([name, field]) => [name, relaxSchema(field, depth + 1) ?? field])),
+  );
   return relaxedSchema.set(preserveUnknownFieldsKey, true);
 }
 
@@ -159,7 +182,10 @@ const crdKind = "CustomResourceDefinition";
 const crdPattern = new RegExp(crdKind);
 const maxCachedKinds = 64;
 
-export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsavedText?: GetUnsavedText): WorkspaceCrdIndex {
+export function createWorkspaceCrdIndex(
+  onUnread: UnreadableFileHandler,
+  getUnsavedText?: GetUnsavedText,
+): WorkspaceCrdIndex {
   const scannedFiles = createParsedFileCache({ parse: scanFile, maxBytes, maxTotalBytes, onUnread, getUnsavedText });
   let roots: readonly string[] = [];
 
@@ -173,7 +199,9 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
     // Skip the lowest-ranked CRDs if better ones define the kind.
     for (const rank of [1, exampleCrdRank]) {
       const definitions: CrdWithFile[] = [];
-      for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxMergedCrds)) {
+      for (const { file, name } of candidateFiles
+        .filter((candidate) => rankCrdFile(candidate.name) === rank)
+        .slice(0, maxMergedCrds)) {
         // If the file was deleted meanwhile, the next scan will notice.
         const text = getUnsavedText?.(file) ?? (await readTextFile(file, maxBytes).catch(() => ""));
         definitions.push(...listCrdsLazily(text, name));
@@ -199,13 +227,19 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
       if (hasChanged || changedFiles === undefined) kindsById.clear();
       return hasChanged;
     },
-    findCustomKind: (apiVersion, kind) => getOrCompute(kindsById, `${apiVersion} ${kind}`, () => readCustomKind(apiVersion, kind)),
+    findCustomKind: (apiVersion, kind) =>
+      getOrCompute(kindsById, `${apiVersion} ${kind}`, () => readCustomKind(apiVersion, kind)),
     hasNamespace: (name, listNewNames) => listNamespaces(name, listNewNames).length > 0,
     findNamespace(name, listNewNames, isElsewhere) {
-      const [first, ...others] = listNamespaces(name, listNewNames).flatMap(({ file, value }) => (isElsewhere?.(file) ? [] : [value]));
+      const [first, ...others] = listNamespaces(name, listNewNames).flatMap(({ file, value }) =>
+        isElsewhere?.(file) ? [] : [value],
+      );
       const getLabels = (namespace: Value | undefined): Value => valueAt(namespace, "metadata", "labels") ?? null;
-      if (getLabels(first) === null || others.some((other) => !equalValues(getLabels(other), getLabels(first)))) return undefined;
-      return [...scannedFiles.all()].some(([, { parsedContent }]) => parsedContent?.patchesPodSecurity) ? undefined : first;
+      if (getLabels(first) === null || others.some((other) => !equalValues(getLabels(other), getLabels(first))))
+        return undefined;
+      return [...scannedFiles.all()].some(([, { parsedContent }]) => parsedContent?.patchesPodSecurity)
+        ? undefined
+        : first;
     },
   };
 }
@@ -213,7 +247,8 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
 function scanFile(text: string): CrdFileScan | undefined {
   const mentions: ReadonlySet<string> = text.includes(crdKind) ? findMentionedKinds(text) : new Set();
   const namespaces = findNamespaces(text);
-  const patchesPodSecurity = text.includes("pod-security.kubernetes.io") && /\bpatch:|^(?:labels|commonLabels):/m.test(text);
+  const patchesPodSecurity =
+    text.includes("pod-security.kubernetes.io") && /\bpatch:|^(?:labels|commonLabels):/m.test(text);
   return mentions.size + namespaces.length > 0 || patchesPodSecurity
     ? { mentionedKinds: mentions, namespaces, patchesPodSecurity }
     : undefined;
@@ -225,8 +260,12 @@ function findMentionedKinds(text: string): ReadonlySet<string> {
 
 function findNamespaces(text: string): readonly Value[] {
   if (!namespacePattern.test(text)) return [];
-  const objects = selectMatchingDocuments(text, namespacePattern).flatMap((documentText) => readDocumentsAsKubectl(documentText).documents);
-  return objects.filter((object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1");
+  const objects = selectMatchingDocuments(text, namespacePattern).flatMap(
+    (documentText) => readDocumentsAsKubectl(documentText).documents,
+  );
+  return objects.filter(
+    (object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1",
+  );
 }
 
 export const namespacePattern: RegExp = /\bkind["']?\s*:\s*["']?Namespace\b/;

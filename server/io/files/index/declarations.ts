@@ -1,4 +1,7 @@
-/** Tool-independent types that describe what deployers (Flux, Argo CD, helmfile) apply, as stored in the repository index. */
+/**
+ * Tool-independent types that describe what deployers (Flux, Argo CD, helmfile) apply, as stored in the repository
+ * index.
+ */
 
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../../shared/manifest/gapCause.ts";
@@ -10,15 +13,18 @@ export interface ApplyDeclarationReader {
   /** A cheap pre-filter on the text of a file or YAML document: only text for which it returns true is parsed. */
   mayDeclareApplies(text: string, file: string): boolean;
   /**
-   * Whether the text must be rendered to know what it declares: it patches the folder that a deployer's object points to, or uses a chart
-   * that generates such objects.
+   * Whether the text must be rendered to know what it declares: it patches the folder that a deployer's object points
+   * to, or uses a chart that generates such objects.
    */
   needsBuild?(text: string): boolean;
   /** Whether a file makes the deployer read other files, which no declaration names. */
   readsOtherFiles?(text: string, file: string): boolean;
   /** Extracts the deployer's own settings that affect rendering, if the text contains any. */
   readSettings?(text: string): readonly DeployerSetting[];
-  /** Returns the applies that an object declares; empty for other tools' objects. Never runs a program or fetches anything. */
+  /**
+   * Returns the applies that an object declares; empty for other tools' objects. Never runs a program or fetches
+   * anything.
+   */
   readDeclaredApplies(object: Value, file: string, repository: Repository): Promise<readonly DeclaredApply[]>;
 }
 
@@ -38,13 +44,19 @@ export interface DeclaredApply {
   readonly sources: readonly DeclaredSource[];
   /** The objects that supply Helm values or the version for this apply, such as "ConfigMap web". */
   readonly references?: readonly string[];
-  /** Further paths that it may read, relative to the repository and as they are written: with templates, variables and wildcards. */
+  /**
+   * Further paths that it may read, relative to the repository and as they are written: with templates, variables and
+   * wildcards.
+   */
   readonly pathPatterns?: readonly string[];
   /** What the deployer changes in the manifests before it applies them. */
   readonly changes: "nothing" | "namespace" | "fields";
   /** The deployer may substitute `${…}` variables in the files that it applies. */
   readonly substitutesVariables?: boolean;
-  /** The declaration's folder comes from a default or a variable, so it is known only after the declaring object is rendered. */
+  /**
+   * The declaration's folder comes from a default or a variable, so it is known only after the declaring object is
+   * rendered.
+   */
   readonly isIncomplete?: boolean;
   /** Set if the apply cannot be rendered even after fetching remote sources. */
   readonly renderBlocker?: { readonly cause: GapCause; readonly reason: string; readonly nextStep: string };
@@ -54,8 +66,9 @@ export interface DeclaredSource {
   /** The source's folder; undefined if the source is not in this repository. */
   readonly folder: string | undefined;
   /**
-   * How the deployer reads the folder. Without a kustomization, `directory` takes the folder's own files and `tree` also those of its
-   * subfolders. `nested` is like `tree`, but builds any kustomization it finds. With `opaque`, an external program decides.
+   * How the deployer reads the folder. Without a kustomization, `directory` takes the folder's own files and `tree`
+   * also those of its subfolders. `nested` is like `tree`, but builds any kustomization it finds. With `opaque`, an
+   * external program decides.
    */
   readonly readMode: "chart" | "directory" | "tree" | "nested" | "opaque";
   /** The values files and component folders in this repository that the source uses. */

@@ -23,7 +23,10 @@ export interface DeployerObject {
   readonly writtenProjects?: readonly Value[];
 }
 
-/** What the rest of a commit has done when a unit starts, as far as that changes its prediction. An empty view changes nothing. */
+/**
+ * What the rest of a commit has done when a unit starts, as far as that changes its prediction. An empty view changes
+ * nothing.
+ */
 export interface CommitView {
   /** The `spec` that the cluster holds for the unit's object, if that is not the written one. */
   readonly spec?: Value | undefined;
@@ -37,9 +40,14 @@ export interface CommitView {
   readonly storedData?: ReadonlyMap<string, Value>;
   /** The `spec` of its project. */
   readonly projectSpec?: Value | undefined;
-  /** Set if the commit points the live object at this folder, so that another path there does not mean another cluster. */
+  /**
+   * Set if the commit points the live object at this folder, so that another path there does not mean another cluster.
+   */
   readonly changesFolder?: true;
-  /** The CRDs that are created or changed first. They take the place of the cluster's schemas. `isOwn`: the unit applies it itself. */
+  /**
+   * The CRDs that are created or changed first. They take the place of the cluster's schemas. `isOwn`: the unit applies
+   * it itself.
+   */
   readonly crds?: readonly { readonly crd: Value; readonly isNew: boolean; readonly isOwn: boolean }[];
   /** The Namespaces that are created first. */
   readonly namespaces?: readonly string[];
@@ -47,14 +55,19 @@ export interface CommitView {
   readonly podPolicies?: readonly (Omit<ObjectKey, "apiVersion"> & { readonly value: Value | undefined })[];
   /** The objects that the unit no longer has and does not delete, and that another unit of the commit takes over. */
   readonly adoptedObjects?: readonly ObjectKey[];
-  /** Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that it changes all the same. */
+  /**
+   * Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that it changes all
+   * the same.
+   */
   readonly unwatchedEdits?: readonly string[];
   /** Set if the prediction only answers a question, and is not the unit's plan. Nothing is sent as a dry run for it. */
   readonly isProbe?: true;
 }
 
 export interface GitOpsObject extends DeployerObject {
-  /** The first folder in this repository that the object refers to, whether or not it exists; empty if there is none. */
+  /**
+   * The first folder in this repository that the object refers to, whether or not it exists; empty if there is none.
+   */
   readonly folder: string;
   /** The object that generates this one, if the file contains the generator instead of the object itself. */
   readonly generatedBy?: Value;

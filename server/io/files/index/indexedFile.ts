@@ -13,7 +13,10 @@ import { findProvidedNames } from "./providedNames.ts";
 
 export interface IndexedFile {
   readonly objects: readonly IndexedObject[];
-  /** "ConfigMap cluster-settings" for each object that a deployer may refer to. The values of ConfigMaps and Secrets are not kept. */
+  /**
+   * "ConfigMap cluster-settings" for each object that a deployer may refer to. The values of ConfigMaps and Secrets are
+   * not kept.
+   */
   readonly objectKindsAndNames: readonly string[];
   readonly needsBuild: boolean;
   readonly settings: readonly DeployerSetting[];
@@ -34,18 +37,27 @@ export interface IndexedObject {
 }
 
 /**
- * The index entry for a Chart.yaml or kustomization file with nothing else to index. Its existence alone decides how its folder is read.
+ * The index entry for a Chart.yaml or kustomization file with nothing else to index. Its existence alone decides how
+ * its folder is read.
  */
 const emptyIndexedFile: IndexedFile = { objects: [], objectKindsAndNames: [], needsBuild: false, settings: [] };
 /** ConfigMaps are many and large, so they are only searched. A file is parsed before one of them is used. */
 const configMapOrSecretPattern = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
-/** Limits the text that is parsed for one file, because parsing blocks the server. Other documents are only searched. */
+/**
+ * Limits the text that is parsed for one file, because parsing blocks the server. Other documents are only searched.
+ */
 const maxParsedLength = 2 * 1024 * 1024;
 
-export function indexFile(text: string, file: string, readers: readonly ApplyDeclarationReader[]): IndexedFile | undefined {
+export function indexFile(
+  text: string,
+  file: string,
+  readers: readonly ApplyDeclarationReader[],
+): IndexedFile | undefined {
   if (file.endsWith(".jsonnet")) return { ...emptyIndexedFile, readsOtherFiles: true };
-  const sumParsedLengths = (): number => listDeployerDocuments(text, file, readers).reduce((sum, { text }) => sum + text.length, 0);
-  if (text.length > maxParsedLength && sumParsedLengths() > maxParsedLength) return { ...emptyIndexedFile, isTooLarge: true };
+  const sumParsedLengths = (): number =>
+    listDeployerDocuments(text, file, readers).reduce((sum, { text }) => sum + text.length, 0);
+  if (text.length > maxParsedLength && sumParsedLengths() > maxParsedLength)
+    return { ...emptyIndexedFile, isTooLarge: true };
   const objects = findIndexedObjects(text, file, readers);
   const names = [
     ...objects.map(({ value }) => formatKindAndName(value)),
@@ -62,10 +74,16 @@ export function indexFile(text: string, file: string, readers: readonly ApplyDec
 }
 
 /** Lists the documents that indexing parses. */
-function listDeployerDocuments(text: string, file: string, readers: readonly ApplyDeclarationReader[]): ReturnType<typeof splitDocuments> {
+function listDeployerDocuments(
+  text: string,
+  file: string,
+  readers: readonly ApplyDeclarationReader[],
+): ReturnType<typeof splitDocuments> {
   const matchingReaders = readers.filter((reader) => reader.mayDeclareApplies(text, file));
   const documents = matchingReaders.length === 0 ? [] : splitDocuments(text);
-  return documents.filter((document) => matchingReaders.some((reader) => reader.mayDeclareApplies(document.text, file)));
+  return documents.filter((document) =>
+    matchingReaders.some((reader) => reader.mayDeclareApplies(document.text, file)),
+  );
 }
 
 interface Parse {
@@ -75,9 +93,16 @@ interface Parse {
 }
 
 /** The last parse of each file. The working tree and its base have mostly the same texts, and each has an index. */
-const parsesByFile = new LRUCache<string, Parse>({ maxSize: maxParsedLength, sizeCalculation: ({ text }) => text.length || 1 });
+const parsesByFile = new LRUCache<string, Parse>({
+  maxSize: maxParsedLength,
+  sizeCalculation: ({ text }) => text.length || 1,
+});
 
-export function findIndexedObjects(text: string, file: string, readers: readonly ApplyDeclarationReader[]): readonly IndexedObject[] {
+export function findIndexedObjects(
+  text: string,
+  file: string,
+  readers: readonly ApplyDeclarationReader[],
+): readonly IndexedObject[] {
   const last = parsesByFile.get(findWorkingTree(file));
   if (last?.text === text && last.readers === readers) return last.objects;
   const objects = parseIndexedObjects(text, file, readers);
@@ -85,7 +110,11 @@ export function findIndexedObjects(text: string, file: string, readers: readonly
   return objects;
 }
 
-function parseIndexedObjects(text: string, file: string, readers: readonly ApplyDeclarationReader[]): readonly IndexedObject[] {
+function parseIndexedObjects(
+  text: string,
+  file: string,
+  readers: readonly ApplyDeclarationReader[],
+): readonly IndexedObject[] {
   const makeUnique = createNameDeduplicator();
   return listDeployerDocuments(text, file, readers).flatMap(({ text: document, start }) => {
     const { documents } = readDocumentsAsKubectl(copyText(document));
@@ -112,8 +141,8 @@ export function formatKindNamespaceName(object: Value): string {
 }
 
 /**
- * Lists "Deployment web" for each document whose kind `kindPattern` captures. It searches by regex, because parsing is slow. A false match
- * must be harmless to the caller.
+ * Lists "Deployment web" for each document whose kind `kindPattern` captures. It searches by regex, because parsing is
+ * slow. A false match must be harmless to the caller.
  */
 export function searchObjectNames(text: string, kindPattern: RegExp): readonly string[] {
   return splitDocuments(text).flatMap(({ text: document }) => {

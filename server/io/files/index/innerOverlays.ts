@@ -1,6 +1,7 @@
 /**
- * Tells a base from an overlay that others include, such as a `prod` that `staging` copies into another namespace. The kustomizations alone
- * cannot settle that, so this only picks the candidates, and keeps plain bases from being rendered at all.
+ * Tells a base from an overlay that others include, such as a `prod` that `staging` copies into another namespace. The
+ * kustomizations alone cannot settle that, so this only picks the candidates, and keeps plain bases from being rendered
+ * at all.
  */
 import { collectReachable } from "../../../../shared/util/collections.ts";
 
@@ -20,7 +21,10 @@ export interface KustomizationGraph {
 
 export interface InnerOverlay {
   readonly folder: string;
-  /** Whether those who include it give its objects other namespaces or names, so that the cluster can show who applied what. */
+  /**
+   * Whether those who include it give its objects other namespaces or names, so that the cluster can show who applied
+   * what.
+   */
   readonly isRenamed: boolean;
   /** Whether it sets a namespace or a name affix. */
   readonly choosesIdentity: boolean;
@@ -42,7 +46,9 @@ export function findInnerOverlay(folder: string, graph: KustomizationGraph): Inn
   const isPassedOn = modifiers.length === 0;
   const isRenamed = (choosesIdentity || hasBase) && !isPassedOn && modifiers.every(renames);
   const isEnvironment = choosesIdentity && hasBase;
-  return isRenamed || isEnvironment || isPassedOn ? { folder, isRenamed, choosesIdentity, isEnvironment, isPassedOn } : undefined;
+  return isRenamed || isEnvironment || isPassedOn
+    ? { folder, isRenamed, choosesIdentity, isEnvironment, isPassedOn }
+    : undefined;
 }
 
 /** Lists the first kustomization that modifies the folder's objects on each way outwards. */
@@ -50,5 +56,7 @@ function listNearestModifiers(folder: string, graph: KustomizationGraph): readon
   const includers = collectReachable(graph.listDirectIncluders(folder), (includer) =>
     graph.getSummary(includer)?.modifiesResources ? [] : graph.listDirectIncluders(includer),
   );
-  return [...includers].flatMap((includer) => graph.getSummary(includer) ?? []).filter(({ modifiesResources }) => modifiesResources);
+  return [...includers]
+    .flatMap((includer) => graph.getSummary(includer) ?? [])
+    .filter(({ modifiesResources }) => modifiesResources);
 }

@@ -1,6 +1,6 @@
 /**
- * Determines how kustomizations use the files that they reference. If one only lists resources, its files are applied unmodified,
- * unless an overlay that includes it changes names, namespaces, labels or images.
+ * Determines how kustomizations use the files that they reference. If one only lists resources, its files are applied
+ * unmodified, unless an overlay that includes it changes names, namespaces, labels or images.
  * Invariant: a file referenced as a patch, transformer or similar input is never applied itself.
  */
 
@@ -13,14 +13,19 @@ import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFile
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
 import { joinName } from "../paths.ts";
 import { limitExceededCode, listPossiblePaths, type UnreadableFileHandler } from "../regularFile.ts";
-import { findInnerOverlay, type InnerOverlay, type KustomizationGraph, type KustomizationSummary } from "./innerOverlays.ts";
+import {
+  findInnerOverlay,
+  type InnerOverlay,
+  type KustomizationGraph,
+  type KustomizationSummary,
+} from "./innerOverlays.ts";
 
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 export interface KustomizationIndex {
   /**
-   * Reads the kustomizations in these folders and their ancestors. If one is found, or `searchesAllRoots` is set, also reads all
-   * kustomizations below the repository roots. Resolves to false if nothing had to be read.
+   * Reads the kustomizations in these folders and their ancestors. If one is found, or `searchesAllRoots` is set, also
+   * reads all kustomizations below the repository roots. Resolves to false if nothing had to be read.
    */
   refresh(
     folders: Iterable<string>,
@@ -36,15 +41,27 @@ export interface KustomizationIndex {
   listIncludingFolders(file: string): readonly string[];
   /** Whether no kustomization references this folder, or it is part of a cycle, which has no outermost member. */
   isOutermost(folder: string): boolean;
-  /** Lists the kustomizations that include a file and are included themselves, but may also be applied alone. Nearest first. */
+  /**
+   * Lists the kustomizations that include a file and are included themselves, but may also be applied alone. Nearest
+   * first.
+   */
   listInnerOverlays(file: string): readonly InnerOverlay[];
-  /** Returns the kustomization in which the entry for a file, or for a kustomization's folder, is commented out, unless another lists it. */
+  /**
+   * Returns the kustomization in which the entry for a file, or for a kustomization's folder, is commented out, unless
+   * another lists it.
+   */
   findDisablingKustomization(file: string): string | undefined;
-  /** Whether no kustomization references the file, although its folder has one, or one further up takes its patches from there. */
+  /**
+   * Whether no kustomization references the file, although its folder has one, or one further up takes its patches from
+   * there.
+   */
   isUnlistedBesideKustomization(file: string): boolean;
   /** Lists the values of `namespace` in the kustomizations that include a file. */
   listImposedNamespaces(file: string): readonly string[];
-  /** Lists the kustomizations that may read files which the index does not list, such as those that a plugin's configuration names. */
+  /**
+   * Lists the kustomizations that may read files which the index does not list, such as those that a plugin's
+   * configuration names.
+   */
   listOpenKustomizations(): readonly string[];
   /** Lists the paths of the generators, transformers and validators of the kustomization in a folder. */
   listPluginConfigs(folder: string): readonly string[];
@@ -85,7 +102,13 @@ export function createKustomizationIndex(
   isDiskUnchanged: () => boolean,
   getUnsavedText?: GetUnsavedText,
 ): KustomizationIndex {
-  const kustomizations = createParsedFileCache({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread, getUnsavedText });
+  const kustomizations = createParsedFileCache({
+    parse: parseKustomization,
+    maxBytes,
+    maxTotalBytes,
+    onUnread,
+    getUnsavedText,
+  });
   let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
   let kustomizationsByFolder: ReadonlyMap<string, ParsedKustomization | undefined> = new Map();
   let disablersByPath: ReadonlyMap<string, string> = new Map();
@@ -100,17 +123,23 @@ export function createKustomizationIndex(
 
   const withIncluders = (paths: readonly string[]): ReadonlySet<string> => collectReachable(paths, listDirectIncluders);
   const listIncludingFolders: KustomizationIndex["listIncludingFolders"] = (file) => [
-    ...withIncluders(kustomizationNames.includes(path.basename(file)) ? [path.dirname(file)] : listDirectIncluders(file)),
+    ...withIncluders(
+      kustomizationNames.includes(path.basename(file)) ? [path.dirname(file)] : listDirectIncluders(file),
+    ),
   ];
   const isOutermost: KustomizationIndex["isOutermost"] = (folder) =>
-    !usagesByPath.has(folder) || getOrCompute(cycleFlagsByFolder, folder, () => withIncluders(listDirectIncluders(folder)).has(folder));
+    !usagesByPath.has(folder) ||
+    getOrCompute(cycleFlagsByFolder, folder, () => withIncluders(listDirectIncluders(folder)).has(folder));
 
   return {
     async refresh(folders, repositoryRoots, allowedRoots, searchesAllRoots) {
       if (isDiskUnchanged() && allKustomizationFiles.length > 0) return false;
-      const ancestorFolders = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxAncestorFolders)));
+      const ancestorFolders = new Set(
+        [...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxAncestorFolders)),
+      );
       const nearbyCandidates = [...ancestorFolders].flatMap((folder) => listPossiblePaths(folder, kustomizationNames));
-      if (!searchesAllRoots && allKustomizationFiles.length === 0) await kustomizations.refresh(nearbyCandidates, allowedRoots);
+      if (!searchesAllRoots && allKustomizationFiles.length === 0)
+        await kustomizations.refresh(nearbyCandidates, allowedRoots);
       // An overlay anywhere in the workspace may modify a listed file.
       if (
         searchesAllRoots ||
@@ -121,13 +150,21 @@ export function createKustomizationIndex(
         allKustomizationFiles = await findMatchingFiles({ globs, roots: repositoryRoots, allowedRoots }, onUnread);
         const firstSkipped = allKustomizationFiles[maxFiles];
         if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
-        await kustomizations.refresh(new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]), allowedRoots);
+        await kustomizations.refresh(
+          new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]),
+          allowedRoots,
+        );
       }
-      const parsedFiles = Array.from(kustomizations.all(), ([file, { parsedContent }]) => ({ file, parsed: parsedContent }));
+      const parsedFiles = Array.from(kustomizations.all(), ([file, { parsedContent }]) => ({
+        file,
+        parsed: parsedContent,
+      }));
       const usages = parsedFiles.flatMap(({ parsed }) => parsed?.references ?? []);
       usagesByPath = groupBy(usages, (usage) => usage.path);
       kustomizationsByFolder = new Map(parsedFiles.map(({ file, parsed }) => [path.dirname(file), parsed]));
-      disablersByPath = new Map(parsedFiles.flatMap(({ file, parsed }) => parsed?.disabledPaths.map((target) => [target, file]) ?? []));
+      disablersByPath = new Map(
+        parsedFiles.flatMap(({ file, parsed }) => parsed?.disabledPaths.map((target) => [target, file]) ?? []),
+      );
       patchFolders = new Set(usages.filter(isOwnPatchFile).map((usage) => path.dirname(usage.path)));
       cycleFlagsByFolder.clear();
       innerOverlaysByFolder.clear();
@@ -151,24 +188,32 @@ export function createKustomizationIndex(
     isOutermost,
     listInnerOverlays: (file) =>
       listIncludingFolders(file).flatMap((folder) =>
-        getOrCompute(innerOverlaysByFolder, folder, () => (isOutermost(folder) ? [] : [findInnerOverlay(folder, graph) ?? []].flat())),
+        getOrCompute(innerOverlaysByFolder, folder, () =>
+          isOutermost(folder) ? [] : [findInnerOverlay(folder, graph) ?? []].flat(),
+        ),
       ),
     isFragment: (file) => usagesByPath.get(file)?.every(({ isResource }) => !isResource) === true,
     findDisablingKustomization(file) {
       if (disablersByPath.size === 0) return undefined;
       const outermostFolders = listIncludingFolders(file).filter(isOutermost);
-      const disablers = (outermostFolders.length > 0 ? outermostFolders : [file]).map((target) => disablersByPath.get(target));
+      const disablers = (outermostFolders.length > 0 ? outermostFolders : [file]).map((target) =>
+        disablersByPath.get(target),
+      );
       return disablers.includes(undefined) ? undefined : disablers[0];
     },
     isUnlistedBesideKustomization(file) {
       const folder = path.dirname(file);
-      const owningFolder = path.basename(folder) === "patches" && !kustomizationsByFolder.has(folder) ? path.dirname(folder) : folder;
+      const owningFolder =
+        path.basename(folder) === "patches" && !kustomizationsByFolder.has(folder) ? path.dirname(folder) : folder;
       return (
-        !usagesByPath.has(file) && (patchFolders.has(folder) || (kustomizationsByFolder.get(owningFolder)?.references.length ?? 0) > 0)
+        !usagesByPath.has(file) &&
+        (patchFolders.has(folder) || (kustomizationsByFolder.get(owningFolder)?.references.length ?? 0) > 0)
       );
     },
-    listImposedNamespaces: (file) => listIncludingFolders(file).flatMap((folder) => kustomizationsByFolder.get(folder)?.namespace ?? []),
-    listOpenKustomizations: () => [...kustomizations.all()].flatMap(([file, { parsedContent }]) => (parsedContent?.isOpen ? file : [])),
+    listImposedNamespaces: (file) =>
+      listIncludingFolders(file).flatMap((folder) => kustomizationsByFolder.get(folder)?.namespace ?? []),
+    listOpenKustomizations: () =>
+      [...kustomizations.all()].flatMap(([file, { parsedContent }]) => (parsedContent?.isOpen ? file : [])),
     listPluginConfigs: (folder) => kustomizationsByFolder.get(folder)?.pluginConfigs ?? [],
     mayBePatched: (file) => listIncludingFolders(file).some((folder) => kustomizationsByFolder.get(folder)?.hasPatches),
     existsIn: (folder) => kustomizationsByFolder.has(folder),
@@ -205,14 +250,40 @@ const nonResourcePathFields: readonly string[] = [
 const pluginFields: readonly string[] = ["generators", "transformers", "validators"];
 /** The fields whose files are all in the index, or that name none. A kustomization with any other is open. */
 const closedFields: ReadonlySet<string> = new Set([
-  ...["apiVersion", "kind", "metadata", "resources", "bases", "sortOptions", "buildMetadata", "namespace", "namePrefix", "nameSuffix"],
-  ...["labels", "commonLabels", "commonAnnotations", "images", "imageTags", "replicas", "vars", "helmCharts", "helmGlobals"],
+  ...[
+    "apiVersion",
+    "kind",
+    "metadata",
+    "resources",
+    "bases",
+    "sortOptions",
+    "buildMetadata",
+    "namespace",
+    "namePrefix",
+    "nameSuffix",
+  ],
+  ...[
+    "labels",
+    "commonLabels",
+    "commonAnnotations",
+    "images",
+    "imageTags",
+    "replicas",
+    "vars",
+    "helmCharts",
+    "helmGlobals",
+  ],
   ...["configMapGenerator", "secretGenerator", "generatorOptions"],
   ...nonResourcePathFields.filter((name) => !pluginFields.includes(name)),
 ]);
 
-/** The working tree and its base have mostly the same kustomizations, and the folders of one repository often do too. */
-const documentsByText = new LRUCache<string, readonly Value[]>({ maxSize: maxBytes, sizeCalculation: (_, text) => text.length || 1 });
+/**
+ * The working tree and its base have mostly the same kustomizations, and the folders of one repository often do too.
+ */
+const documentsByText = new LRUCache<string, readonly Value[]>({
+  maxSize: maxBytes,
+  sizeCalculation: (_, text) => text.length || 1,
+});
 
 function parseKustomization(text: string, file: string): ParsedKustomization | undefined {
   const [kustomization] = getOrCompute(documentsByText, text, () => readDocumentsAsKubectl(text).documents);
@@ -223,7 +294,9 @@ function parseKustomization(text: string, file: string): ParsedKustomization | u
   return {
     references,
     disabledPaths: listDisabledPaths(text, path.dirname(file)),
-    pluginConfigs: pluginFields.flatMap((name) => listPathEntries(kustomization.get(name))).map((name) => path.resolve(file, "..", name)),
+    pluginConfigs: pluginFields
+      .flatMap((name) => listPathEntries(kustomization.get(name)))
+      .map((name) => path.resolve(file, "..", name)),
     isOpen: [...kustomization].some(([name, value]) => !closedFields.has(name) && isSet(value)),
     hasPatches: nonResourcePathFields.some((name) => listAt(kustomization, name).length > 0),
     modifiesResources,
@@ -236,16 +309,25 @@ function parseKustomization(text: string, file: string): ParsedKustomization | u
 
 function listDisabledPaths(text: string, folder: string): readonly string[] {
   if (!text.includes("#")) return [];
-  const entries = text.split("\n").flatMap((line) => /^#[# ]*- +(?:path: +)?["']?([\w./-]+)/.exec(line.trim())?.[1] ?? []);
-  return entries.map((name) => path.resolve(folder, name)).filter((target) => target !== folder && isWithin(target, folder));
+  const entries = text
+    .split("\n")
+    .flatMap((line) => /^#[# ]*- +(?:path: +)?["']?([\w./-]+)/.exec(line.trim())?.[1] ?? []);
+  return entries
+    .map((name) => path.resolve(folder, name))
+    .filter((target) => target !== folder && isWithin(target, folder));
 }
 
 function listReferences(kustomization: Value, file: string, modifiesResources: boolean): readonly KustomizationUsage[] {
   const folder = path.dirname(file);
-  const resolveEntry = (name: string): string => (/^\w[\w.-]*$/.test(name) ? joinName(folder, name) : path.resolve(folder, name));
+  const resolveEntry = (name: string): string =>
+    /^\w[\w.-]*$/.test(name) ? joinName(folder, name) : path.resolve(folder, name);
   const listEntries = (fields: readonly string[], parent = kustomization): readonly string[] =>
     fields.flatMap((field) => listPathEntries(valueAt(parent, field)));
-  const toReferences = (names: readonly string[], changes: boolean, isResource: boolean): readonly KustomizationUsage[] =>
+  const toReferences = (
+    names: readonly string[],
+    changes: boolean,
+    isResource: boolean,
+  ): readonly KustomizationUsage[] =>
     names.map((name) => ({ kustomization: file, path: resolveEntry(name), changes, isResource }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
   // A generator's source is either "key=path" or just the path.
@@ -254,7 +336,11 @@ function listReferences(kustomization: Value, file: string, modifiesResources: b
     .map((source) => source.replace(/^[^=]*=/, ""));
   return [
     ...toReferences(listEntries(["resources", "bases"]), modifiesResources, true),
-    ...toReferences([...listEntries(nonResourcePathFields), ...listChartInputs(kustomization), ...generatorFiles], true, false),
+    ...toReferences(
+      [...listEntries(nonResourcePathFields), ...listChartInputs(kustomization), ...generatorFiles],
+      true,
+      false,
+    ),
   ];
 }
 
@@ -263,14 +349,17 @@ function listChartInputs(kustomization: Value): readonly string[] {
   const chartHome = stringAt(kustomization, "helmGlobals", "chartHome") || "charts";
   return listAt(kustomization, "helmCharts").flatMap((chart) => {
     const [name = "", version] = [stringAt(chart, "name"), stringAt(chart, "repo") && stringAt(chart, "version")];
-    const valuesFiles = listPathEntries([valueAt(chart, "valuesFile") ?? null, ...listAt(chart, "additionalValuesFiles")]);
+    const valuesFiles = listPathEntries([
+      valueAt(chart, "valuesFile") ?? null,
+      ...listAt(chart, "additionalValuesFiles"),
+    ]);
     return [...valuesFiles, path.join(chartHome, version ? `${name}-${version}` : "", name, "Chart.yaml")];
   });
 }
 
 /**
- * Lists the file paths in a kustomization list: string entries and the `path` of patch entries. Multi-line strings are inline patches and
- * are skipped.
+ * Lists the file paths in a kustomization list: string entries and the `path` of patch entries. Multi-line strings are
+ * inline patches and are skipped.
  */
 function listPathEntries(list: Value | undefined): readonly string[] {
   return listAt(list)

@@ -1,12 +1,18 @@
 /**
- * Finds the objects that a file may bring into the cluster without being their manifest. It searches by regex and errs towards a match,
- * since a match only keeps a missing object from being an error.
+ * Finds the objects that a file may bring into the cluster without being their manifest. It searches by regex and errs
+ * towards a match, since a match only keeps a missing object from being an error.
  */
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 
-/** Stands for a kind in the repository index: a ConfigMap or Secret that kustomize or a controller makes, such as from an ExternalSecret. */
+/**
+ * Stands for a kind in the repository index: a ConfigMap or Secret that kustomize or a controller makes, such as from
+ * an ExternalSecret.
+ */
 export const generatedSourceKind = "GeneratedSource";
-/** Stands for a kind in the repository index: a StorageClass that a manifest, a patch or a chart's values allow to expand. */
+/**
+ * Stands for a kind in the repository index: a StorageClass that a manifest, a patch or a chart's values allow to
+ * expand.
+ */
 export const expandableClassKind = "ExpandableClass";
 
 const sourceKindPattern = /kind["']?: ?["']?\w{0,40}(?:Secret|ConfigMap|Certificate|Bundle|Password)/;
@@ -19,10 +25,16 @@ const expansionPattern = /allowVolumeExpansion(?!["']?: ?false)/;
 export function findProvidedNames(text: string): readonly string[] {
   if (![sourceKindPattern, generatorPattern, expansionPattern].some((pattern) => pattern.test(text))) return [];
   return splitDocuments(text).flatMap(({ text: document }) => {
-    const makesSource = generatorPattern.test(document) || (sourceKindPattern.test(document) && !noProviderPattern.test(document));
-    const kinds = [...(makesSource ? [generatedSourceKind] : []), ...(expansionPattern.test(document) ? [expandableClassKind] : [])];
+    const makesSource =
+      generatorPattern.test(document) || (sourceKindPattern.test(document) && !noProviderPattern.test(document));
+    const kinds = [
+      ...(makesSource ? [generatedSourceKind] : []),
+      ...(expansionPattern.test(document) ? [expandableClassKind] : []),
+    ];
     if (kinds.length === 0) return [];
-    const names = new Set([...document.matchAll(/\b(?:name|secretName)["']?: ?["']?([\w.-]{1,253})/g)].map(([, name]) => name));
+    const names = new Set(
+      [...document.matchAll(/\b(?:name|secretName)["']?: ?["']?([\w.-]{1,253})/g)].map(([, name]) => name),
+    );
     return kinds.flatMap((kind) => [...names].map((name) => `${kind} ${name}`));
   });
 }

@@ -30,7 +30,10 @@ export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   listUnrenderedDeclarations(): readonly ApplyDeclaration[];
   /** Lists the written declarations, and those added with `setBuilt`. */
   listDeclarations(): readonly ApplyDeclaration[];
-  /** Lists the files that make a deployer read other files, which no declaration names: Jsonnet, and some templates and overrides. */
+  /**
+   * Lists the files that make a deployer read other files, which no declaration names: Jsonnet, and some templates and
+   * overrides.
+   */
   listFilesReadingOthers(): readonly string[];
   /** Lists all deployer objects in the workspace's files, including those that declare no apply. */
   listUnrenderedObjects(): readonly (IndexedObject & { readonly file: string })[];
@@ -50,7 +53,8 @@ export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
   listFilesNeedingRendering(): readonly string[];
   /**
-   * Stores the declarations found by rendering or in the cluster, and the written declarations that they replace by correcting the folder.
+   * Stores the declarations found by rendering or in the cluster, and the written declarations that they replace by
+   * correcting the folder.
    */
   setBuilt(builtDeclarations: readonly ApplyDeclaration[], replacedDeclarations: ReadonlySet<ApplyDeclaration>): void;
   getRepository(file: string): Promise<Repository>;
@@ -69,7 +73,9 @@ export interface RepositoryIndexOptions {
   readonly getUnsavedText?: GetUnsavedText;
 }
 
-/** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
+/**
+ * The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps.
+ */
 const maxBytes = 32 * 1024 * 1024;
 const maxTotalBytes = 512 * 1024 * 1024;
 const maxFiles = 50_000;
@@ -78,7 +84,9 @@ const maxDeclarations = 20_000;
 const maxSameNameObjects = 200;
 
 /** Base and head have almost all files in common, so each is indexed once. */
-const getIndexedFiles = memoize((_readers: readonly ApplyDeclarationReader[]): SharedParses<IndexedFile> => new WeakMap());
+const getIndexedFiles = memoize(
+  (_readers: readonly ApplyDeclarationReader[]): SharedParses<IndexedFile> => new WeakMap(),
+);
 
 export function createRepositoryIndex({
   getDeclarationReaders,
@@ -108,8 +116,8 @@ export function createRepositoryIndex({
   let settings: readonly (DeployerSetting & { readonly file: string })[] = [];
   let objectsByToolAndName = new Map<string, Set<Value>>();
   /**
-   * Set once a generator, such as an ApplicationSet's, has listed the repository's files. Any change on disk may then affect the
-   * declarations.
+   * Set once a generator, such as an ApplicationSet's, has listed the repository's files. Any change on disk may then
+   * affect the declarations.
    */
   let hasListedFiles = false;
   let hasWrittenCharts = false;
@@ -121,7 +129,9 @@ export function createRepositoryIndex({
   const isTemplate = (file: string): boolean =>
     file.includes("templates") &&
     listFolderAndAncestors(file).some(
-      (ancestor) => path.basename(ancestor) === "templates" && parsedFiles.get(path.join(ancestor, "..", "Chart.yaml")) !== undefined,
+      (ancestor) =>
+        path.basename(ancestor) === "templates" &&
+        parsedFiles.get(path.join(ancestor, "..", "Chart.yaml")) !== undefined,
     );
   const needsBuild = ({ file, isIncomplete }: ApplyDeclaration): boolean =>
     isIncomplete === true && kustomizations.findUsage(file)?.changes === true;
@@ -133,10 +143,15 @@ export function createRepositoryIndex({
         .map((other) => ({ other, distance: other === file ? -1 : countLevelsToCommonFolder(file, other) }))
         .sort((a, b) => a.distance - b.distance)
         .flatMap(({ other }) => listObjectsIn(other).map(({ value }) => value))
-        .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
+        .filter(
+          (value) =>
+            stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name),
+        );
     const repository = await findRepository(file);
     const findSetting = (name: string): readonly string[] =>
-      settings.flatMap((setting) => (setting.name === name && isWithin(setting.file, repository.top) ? setting.value : []));
+      settings.flatMap((setting) =>
+        setting.name === name && isWithin(setting.file, repository.top) ? setting.value : [],
+      );
     const readText: Repository["readText"] = async (name) => getUnsavedText?.(name) ?? repository.readText(name);
     return { ...repository, folder: path.dirname(file), findObjects, findSetting, readText };
   }
@@ -158,7 +173,8 @@ export function createRepositoryIndex({
         deployer: {
           ...deployer,
           file,
-          sameName: objectsByToolAndName.get(`${declaredApply.tool} ${declaredApply.name}`) ?? new Set([declaredApply.value]),
+          sameName:
+            objectsByToolAndName.get(`${declaredApply.tool} ${declaredApply.name}`) ?? new Set([declaredApply.value]),
         },
       }),
     }));
@@ -170,7 +186,9 @@ export function createRepositoryIndex({
     for (const file of declaringFiles) {
       for (const object of listObjectsIn(file)) {
         if (declarations.length >= maxDeclarations) onUnread(file, limitExceededCode);
-        else for (const declaration of await declare(object, file)) declarations.push(addToSameNameGroup(declaration, sameNameGroups));
+        else
+          for (const declaration of await declare(object, file))
+            declarations.push(addToSameNameGroup(declaration, sameNameGroups));
       }
     }
     objectsByToolAndName = sameNameGroups;
@@ -191,13 +209,16 @@ export function createRepositoryIndex({
         parsedContent?.objectKindsAndNames.length && !holdsSavedLiveObjects(file) && !isTemplate(file) ? file : [],
       );
       const filesKey = [...roots, ...filesWithObjects].join();
-      if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey) return false;
+      if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey)
+        return false;
       [indexedFilesKey, hasListedFiles] = [filesKey, false];
       findRepository = createRepositoryFinder(roots, allowedRoots, async (folder, glob) => {
         hasListedFiles = true;
         const files = await findMatchingFiles({ globs: [glob], roots: [folder], allowedRoots }, onUnread);
         // A deployer's patterns match only what is in Git. In an untrusted workspace git is not run.
-        return allowedRoots === undefined ? omitIgnored(files, folder, createIgnoreLookup({ roots, env: process.env })) : files;
+        return allowedRoots === undefined
+          ? omitIgnored(files, folder, createIgnoreLookup({ roots, env: process.env }))
+          : files;
       });
       filesByName = groupByEachKey(filesWithObjects, (file) =>
         (parsedFiles.get(file)?.objectKindsAndNames ?? []).flatMap((name) => [name, ...name.split(" ", 1)]),
@@ -221,7 +242,9 @@ export function createRepositoryIndex({
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => (parsedContent?.readsOtherFiles ? file : [])),
     listUnrenderedObjects: () =>
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
-        parsedContent?.objects.length && !holdsSavedLiveObjects(file) ? parsedContent.objects.map((object) => ({ ...object, file })) : [],
+        parsedContent?.objects.length && !holdsSavedLiveObjects(file)
+          ? parsedContent.objects.map((object) => ({ ...object, file }))
+          : [],
       ),
     findDeclaredIn: (file) =>
       declarationsByFile.has(file) && !kustomizations.isFragment(file) ? (declarationsByFile.get(file) ?? []) : [],
@@ -229,7 +252,10 @@ export function createRepositoryIndex({
     findNaming(target) {
       if (!declarationsByPath.has(target)) return renderedDeclarationsByPath.get(target) ?? [];
       const writtenMatches = (declarationsByPath.get(target) ?? []).filter(
-        (declaration) => !replacedDeclarations.has(declaration) && !kustomizations.isFragment(declaration.file) && !needsBuild(declaration),
+        (declaration) =>
+          !replacedDeclarations.has(declaration) &&
+          !kustomizations.isFragment(declaration.file) &&
+          !needsBuild(declaration),
       );
       return [...writtenMatches, ...(renderedDeclarationsByPath.get(target) ?? [])];
     },
@@ -239,16 +265,23 @@ export function createRepositoryIndex({
         .filter((declaration) => !kustomizations.isFragment(declaration.file)),
     findDeclarationsRenderedFrom: (file) => renderedDeclarationsByFile.get(file) ?? [],
     findRepresentativeFile: (target) =>
-      [...kustomizationNames, "Chart.yaml"].map((name) => path.join(target, name)).find((file) => parsedFiles.get(file) !== undefined) ??
+      [...kustomizationNames, "Chart.yaml"]
+        .map((name) => path.join(target, name))
+        .find((file) => parsedFiles.get(file) !== undefined) ??
       [...parsedFiles.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
     findFilesWithObject: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
     listFilesNeedingRendering: () =>
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => {
         if (parsedContent === undefined) return [];
         const declarations = declarationsByFile.get(file) ?? [];
-        const isPatch = declarations.some((declaration) => listDeclaredPaths(declaration).length > 0) && kustomizations.isFragment(file);
+        const isPatch =
+          declarations.some((declaration) => listDeclaredPaths(declaration).length > 0) &&
+          kustomizations.isFragment(file);
         const isDeployerTemplate = parsedContent.objects.length > 0 && isTemplate(file);
-        return parsedContent.needsBuild || isPatch || isDeployerTemplate || declarations.some((declaration) => declaration.isIncomplete)
+        return parsedContent.needsBuild ||
+          isPatch ||
+          isDeployerTemplate ||
+          declarations.some((declaration) => declaration.isIncomplete)
           ? file
           : [];
       }),
@@ -269,7 +302,9 @@ export function listDeclaredPaths({ sources }: ApplyDeclaration): readonly strin
 }
 
 function hasLocalChartInput({ sources }: ApplyDeclaration): boolean {
-  return sources.some(({ readMode, folder, inputs }) => readMode === "chart" && (folder !== undefined || inputs.length > 0));
+  return sources.some(
+    ({ readMode, folder, inputs }) => readMode === "chart" && (folder !== undefined || inputs.length > 0),
+  );
 }
 
 function indexByPath(declarations: readonly ApplyDeclaration[]): ReadonlyMap<string, readonly ApplyDeclaration[]> {

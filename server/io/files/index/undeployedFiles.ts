@@ -1,6 +1,6 @@
 /**
- * Finds the manifests that lie where a GitOps controller deploys from, but that none reads. A file elsewhere in the repository may be
- * applied with kubectl, so nothing is said of it.
+ * Finds the manifests that lie where a GitOps controller deploys from, but that none reads. A file elsewhere in the
+ * repository may be applied with kubectl, so nothing is said of it.
  */
 import path from "node:path";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
@@ -14,7 +14,10 @@ import type { RepositoryIndex } from "./repositoryIndex.ts";
 const manualFolderPattern =
   /^(?:\..*|(?:.*[-_])?(?:bootstrap|install|setup|init|manual|kubectl|argo-?cd|flux-system|examples?|samples?|tests?|docs?|hack|scripts|local|dev|archived?|disabled)(?:[-_].*)?)$/i;
 
-/** `file` must be a manifest that no deployer applies. `isListed`: a kustomization lists it, as one for a cluster without GitOps may. */
+/**
+ * `file` must be a manifest that no deployer applies. `isListed`: a kustomization lists it, as one for a cluster
+ * without GitOps may.
+ */
 export function explainUndeployedFile(
   file: string,
   isListed: boolean,
@@ -24,7 +27,9 @@ export function explainUndeployedFile(
   const root = repositoryRoots.find((candidate) => isWithin(file, candidate));
   const { hasUnknownSources, bySourceParent } = indexSources(index.listUnrenderedDeclarations());
   if (root === undefined || bySourceParent.size === 0 || hasUnknownSources) return undefined;
-  const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => folder !== root && isWithin(folder, root));
+  const folders = listFolderAndAncestors(path.dirname(file)).filter(
+    (folder) => folder !== root && isWithin(folder, root),
+  );
   const declared = index.findDeclaredIn(file);
   for (const [depth, folder] of folders.entries()) {
     const name = toSlashes(getDisplayName(folder, repositoryRoots));
@@ -33,7 +38,9 @@ export function explainUndeployedFile(
       // An object that points at the folder around it is the one that is applied by hand.
       const isBootstrap = declared.some(({ sources }) => sources.some((source) => source.folder === folder));
       const hasKustomization = index.existsIn(folder);
-      return isBootstrap || (depth === 0 && !hasKustomization) ? undefined : explainUnreadSubfolder(reader, name, hasKustomization);
+      return isBootstrap || (depth === 0 && !hasKustomization)
+        ? undefined
+        : explainUnreadSubfolder(reader, name, hasKustomization);
     }
     if (manualFolderPattern.test(path.basename(folder))) return undefined;
   }
@@ -43,10 +50,18 @@ export function explainUndeployedFile(
   const neighbour = bySourceParent.get(parent)?.[0];
   if (neighbour === undefined || folders.some((ancestor) => index.findNaming(ancestor).length > 0)) return undefined;
   const kind = stringAt(neighbour.value, "kind");
-  return { reason: `no ${kind} has its folder as a source`, advice: `Add one, like ${kind} ${neighbour.name}`, isInSource: false };
+  return {
+    reason: `no ${kind} has its folder as a source`,
+    advice: `Add one, like ${kind} ${neighbour.name}`,
+    isInSource: false,
+  };
 }
 
-function explainUnreadSubfolder({ value, name, tool }: ApplyDeclaration, folderName: string, hasKustomization: boolean): UndeployedFile {
+function explainUnreadSubfolder(
+  { value, name, tool }: ApplyDeclaration,
+  folderName: string,
+  hasKustomization: boolean,
+): UndeployedFile {
   const reader = `${stringAt(value, "kind")} ${name}`;
   const [reason, advice] =
     tool === "argo" && !hasKustomization
@@ -56,7 +71,10 @@ function explainUnreadSubfolder({ value, name, tool }: ApplyDeclaration, folderN
 }
 
 function readsManifests({ deployer, sources }: ApplyDeclaration, folder: string): boolean {
-  return deployer !== undefined && sources.some((source) => source.folder === folder && !["chart", "opaque"].includes(source.readMode));
+  return (
+    deployer !== undefined &&
+    sources.some((source) => source.folder === folder && !["chart", "opaque"].includes(source.readMode))
+  );
 }
 
 const indexSources = memoize((declarations: readonly ApplyDeclaration[]) => ({
@@ -64,6 +82,8 @@ const indexSources = memoize((declarations: readonly ApplyDeclaration[]) => ({
     ({ sources, isIncomplete, renderBlocker }) => isIncomplete || (renderBlocker && sources.length === 0),
   ),
   bySourceParent: groupByEachKey(declarations, (declaration) =>
-    declaration.sources.flatMap(({ folder }) => (folder !== undefined && readsManifests(declaration, folder) ? path.dirname(folder) : [])),
+    declaration.sources.flatMap(({ folder }) =>
+      folder !== undefined && readsManifests(declaration, folder) ? path.dirname(folder) : [],
+    ),
   ),
 }));

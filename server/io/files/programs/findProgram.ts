@@ -1,4 +1,7 @@
-/** Locates an executable: an absolute path is used as given, and a bare name is searched on PATH. Counterpart in Go: os/exec.LookPath. */
+/**
+ * Locates an executable: an absolute path is used as given, and a bare name is searched on PATH. Counterpart in Go:
+ * os/exec.LookPath.
+ */
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../findFiles.ts";
@@ -21,10 +24,16 @@ export function findProgram(
   if (platformPath.isAbsolute(command)) {
     const value = candidateNames.find(host.isExecutable);
     if (value !== undefined) return { value };
-    return { problem: existsSync(command) ? "is not executable" : "does not exist: install it, or correct exec.command in the kubeconfig" };
+    return {
+      problem: existsSync(command)
+        ? "is not executable"
+        : "does not exist: install it, or correct exec.command in the kubeconfig",
+    };
   }
   const folders = listSearchPath(env, host.platform);
-  const value = folders.flatMap((folder) => candidateNames.map((name) => platformPath.join(folder, name))).find(host.isExecutable);
+  const value = folders
+    .flatMap((folder) => candidateNames.map((name) => platformPath.join(folder, name)))
+    .find(host.isExecutable);
   if (value !== undefined) return { value };
   const searchPathText = folders.join(platformPath.delimiter);
   return {
@@ -33,7 +42,11 @@ export function findProgram(
 }
 
 /** Like `findProgram`, but never returns an executable inside the workspace `roots`. */
-export function findProgramOutsideRoots(command: string, roots: readonly string[], env: NodeJS.ProcessEnv): string | undefined {
+export function findProgramOutsideRoots(
+  command: string,
+  roots: readonly string[],
+  env: NodeJS.ProcessEnv,
+): string | undefined {
   const lookup = findProgram(command, { ...env, PATH: removeWorkspaceFromPath(roots, env) });
   return "problem" in lookup || roots.some((root) => isWithin(lookup.value, root)) ? undefined : lookup.value;
 }
@@ -42,11 +55,15 @@ export function findProgramOutsideRoots(command: string, roots: readonly string[
 export function removeWorkspaceFromPath(roots: readonly string[], env: NodeJS.ProcessEnv, keptFolder?: string): string {
   const folders = listSearchPath(env, process.platform);
   return folders
-    .filter((folder) => path.resolve(folder) === keptFolder || !roots.some((root) => isWithin(path.resolve(folder), root)))
+    .filter(
+      (folder) => path.resolve(folder) === keptFolder || !roots.some((root) => isWithin(path.resolve(folder), root)),
+    )
     .join(path.delimiter);
 }
 
-/** Lists the folders of PATH. As in Go, relative entries are ignored, because they would search the working directory. */
+/**
+ * Lists the folders of PATH. As in Go, relative entries are ignored, because they would search the working directory.
+ */
 function listSearchPath(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): readonly string[] {
   const pathVariable = env.PATH ?? env.Path ?? "";
   return platform === "win32"
@@ -55,8 +72,8 @@ function listSearchPath(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): read
 }
 
 /**
- * Lists the command with each PATHEXT extension. A name without an extension is left out, as it cannot run on Windows: `az` and `gcloud`
- * install such a shell script beside their `.cmd`.
+ * Lists the command with each PATHEXT extension. A name without an extension is left out, as it cannot run on Windows:
+ * `az` and `gcloud` install such a shell script beside their `.cmd`.
  */
 function addPathextExtensions(command: string, env: NodeJS.ProcessEnv): readonly string[] {
   const extensions = (env.PATHEXT || ".com;.exe;.bat;.cmd").toLowerCase().split(";");

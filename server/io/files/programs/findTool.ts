@@ -1,6 +1,6 @@
 /**
- * Finds the user's kubectl, kustomize or helm: the configured program, otherwise the one on PATH. Version-manager shims are resolved to the
- * real binary.
+ * Finds the user's kubectl, kustomize or helm: the configured program, otherwise the one on PATH. Version-manager shims
+ * are resolved to the real binary.
  */
 import os from "node:os";
 import path from "node:path";
@@ -32,7 +32,10 @@ export interface MissingTool {
   readonly isConfigured: boolean;
 }
 
-/** The environment variables that override each tool's path. The editor's settings are passed through the same variables. */
+/**
+ * The environment variables that override each tool's path. The editor's settings are passed through the same
+ * variables.
+ */
 export const toolPathEnvVariables: Readonly<Record<ToolName, string>> = {
   kubectl: "KUBECTL_OWNERSHIP_KUBECTL",
   kustomize: "KUBECTL_OWNERSHIP_KUSTOMIZE",
@@ -42,8 +45,12 @@ export const toolPathEnvVariables: Readonly<Record<ToolName, string>> = {
 /** Caches resolved tools, because resolving a shim can start a process, which is too slow to do for every render. */
 const toolCache = new LRUCache<string, Promise<Tool>>({ max: 16, ttl: 30_000, ttlResolution: 0 });
 
-export async function findTool(name: ToolName, { roots, top, env = process.env }: ToolSearchOptions): Promise<Tool | MissingTool> {
-  const configuredCommand = env[toolPathEnvVariables[name]]?.replace(/^~(?=[\\/])/, () => env.HOME || os.homedir()) || undefined;
+export async function findTool(
+  name: ToolName,
+  { roots, top, env = process.env }: ToolSearchOptions,
+): Promise<Tool | MissingTool> {
+  const configuredCommand =
+    env[toolPathEnvVariables[name]]?.replace(/^~(?=[\\/])/, () => env.HOME || os.homedir()) || undefined;
   const command = configuredCommand ?? name;
   const program = findProgramOutsideRoots(command, path.isAbsolute(command) ? [] : roots, env);
   if (program === undefined) {

@@ -19,20 +19,30 @@ export interface ProgramResult {
   /** The last 4,000 characters of stderr. */
   readonly stderr: string;
   readonly exitCode: number | null;
-  /** Why the program did not finish: `ETIMEDOUT`, `EFBIG`, `ABORT_ERR`, a signal's name, or the error code of a failed start. */
+  /**
+   * Why the program did not finish: `ETIMEDOUT`, `EFBIG`, `ABORT_ERR`, a signal's name, or the error code of a failed
+   * start.
+   */
   readonly failureCode: string | undefined;
 }
 
 /** How long to wait for the pipes after the exit. A descendant, such as a browser for a sign-in, may keep them open. */
 const pipeDrainMs = 1_000;
 
-export async function runProgram(program: string, args: readonly string[], options: ProgramOptions): Promise<ProgramResult> {
+export async function runProgram(
+  program: string,
+  args: readonly string[],
+  options: ProgramOptions,
+): Promise<ProgramResult> {
   const { cwd, env, signal } = options;
   if (signal?.aborted) return createFailedStartResult("ABORT_ERR");
   try {
     const { file, args: spawnArgs, windowsVerbatimArguments } = toSpawnCommand(program, args);
     const detached = process.platform !== "win32";
-    return await superviseProcess(spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }), options);
+    return await superviseProcess(
+      spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }),
+      options,
+    );
   } catch (error) {
     return createFailedStartResult(getErrorCode(error));
   }

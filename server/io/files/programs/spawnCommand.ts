@@ -7,9 +7,17 @@ export interface SpawnCommand {
   readonly windowsVerbatimArguments: boolean;
 }
 
-/** What to spawn for a program. Node refuses to spawn Windows batch files, so they go through cmd.exe with every argument quoted. */
-export function toSpawnCommand(program: string, args: readonly string[], platform: NodeJS.Platform = process.platform): SpawnCommand {
-  if (platform !== "win32" || !/\.(?:cmd|bat)$/i.test(program)) return { file: program, args, windowsVerbatimArguments: false };
+/**
+ * What to spawn for a program. Node refuses to spawn Windows batch files, so they go through cmd.exe with every
+ * argument quoted.
+ */
+export function toSpawnCommand(
+  program: string,
+  args: readonly string[],
+  platform: NodeJS.Platform = process.platform,
+): SpawnCommand {
+  if (platform !== "win32" || !/\.(?:cmd|bat)$/i.test(program))
+    return { file: program, args, windowsVerbatimArguments: false };
   const commandLine = [program, ...args].map(quoteForCmd).join(" ");
   return {
     file: findSystemProgram("cmd.exe"),

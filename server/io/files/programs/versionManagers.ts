@@ -1,5 +1,6 @@
 /**
- * Finds the binary behind a mise or asdf shim. Their configuration can run commands, so neither is ever started in the workspace:
+ * Finds the binary behind a mise or asdf shim. Their configuration can run commands, so neither is ever started in the
+ * workspace:
  * a workspace's pinned version is read as text, and only chooses among the versions that the user has installed.
  */
 import { readdir } from "node:fs/promises";
@@ -32,8 +33,8 @@ export interface ShimContext {
 }
 
 /**
- * Returns the real binary behind a shim: the pinned version, else the user's default, else the newest. Undefined if `shim` is not a mise or
- * asdf shim.
+ * Returns the real binary behind a shim: the pinned version, else the user's default, else the newest. Undefined if
+ * `shim` is not a mise or asdf shim.
  */
 export async function resolveShim(shim: string, context: ShimContext): Promise<string | undefined> {
   const { dir, name } = path.parse(shim);
@@ -43,21 +44,30 @@ export async function resolveShim(shim: string, context: ShimContext): Promise<s
   const { env, projectFolder } = context;
   const versionVariable = `${name.toUpperCase()}_VERSION`;
   const pinnedVersion =
-    env[`MISE_${versionVariable}`] || env[`ASDF_${versionVariable}`] || (projectFolder && (await findPinnedVersion(projectFolder, name)));
+    env[`MISE_${versionVariable}`] ||
+    env[`ASDF_${versionVariable}`] ||
+    (projectFolder && (await findPinnedVersion(projectFolder, name)));
   const pinnedInstallation = installations.find(
     ({ version }) => pinnedVersion === "latest" || `${version}.`.startsWith(`${pinnedVersion}.`),
   );
-  return pinnedInstallation?.program ?? (await findDefaultProgram(dataFolder, name, context)) ?? installations[0]?.program;
+  return (
+    pinnedInstallation?.program ?? (await findDefaultProgram(dataFolder, name, context)) ?? installations[0]?.program
+  );
 }
 
-/** Lists a tool's installed versions, newest first. mise may prefix the tool's folder with its backend, as in `aqua-helm-helm`. */
+/**
+ * Lists a tool's installed versions, newest first. mise may prefix the tool's folder with its backend, as in
+ * `aqua-helm-helm`.
+ */
 async function listInstallations(
   installsFolder: string,
   name: string,
   { roots, env }: ShimContext,
 ): Promise<readonly InstalledToolVersion[]> {
   const installations: InstalledToolVersion[] = [];
-  const toolFolders = (await listFolders(installsFolder)).filter((folder) => path.basename(folder).split("-").at(-1) === name);
+  const toolFolders = (await listFolders(installsFolder)).filter(
+    (folder) => path.basename(folder).split("-").at(-1) === name,
+  );
   for (const folder of (await Promise.all(toolFolders.map(listFolders))).flat()) {
     const PATH = [folder, ...(await listFolders(folder))].join(path.delimiter);
     const program = findProgramOutsideRoots(name, roots, { ...env, PATH });
@@ -72,8 +82,8 @@ async function listFolders(parent: string): Promise<readonly string[]> {
 }
 
 /**
- * Reads a tool's pinned version from the nearest config file that has one. Accepts `helm 3.16.2`, `helm = "3.16"` and `"aqua:helm/helm" = {
- * version = "3" }`.
+ * Reads a tool's pinned version from the nearest config file that has one. Accepts `helm 3.16.2`, `helm = "3.16"` and
+ * `"aqua:helm/helm" = { version = "3" }`.
  */
 async function findPinnedVersion(folder: string, name: string): Promise<string | undefined> {
   for (const file of versionPinFileNames) {
@@ -86,14 +96,23 @@ async function findPinnedVersion(folder: string, name: string): Promise<string |
   return folder === path.dirname(folder) ? undefined : findPinnedVersion(path.dirname(folder), name);
 }
 
-async function findDefaultProgram(dataFolder: string, name: string, { roots, env }: ShimContext): Promise<string | undefined> {
+async function findDefaultProgram(
+  dataFolder: string,
+  name: string,
+  { roots, env }: ShimContext,
+): Promise<string | undefined> {
   const versionManager = findProgramOutsideRoots(
     path.basename(dataFolder).includes("asdf") || dataFolder === env.ASDF_DATA_DIR ? "asdf" : "mise",
     roots,
     env,
   );
   if (versionManager === undefined) return undefined;
-  const options = { cwd: dataFolder, env: { ...env, PWD: dataFolder, MISE_OFFLINE: "1" }, maxMs: 10_000, maxBytes: 64 * 1024 };
+  const options = {
+    cwd: dataFolder,
+    env: { ...env, PWD: dataFolder, MISE_OFFLINE: "1" },
+    maxMs: 10_000,
+    maxBytes: 64 * 1024,
+  };
   const result = await runProgram(versionManager, ["which", name], options);
   const program = result.output.toString().trim();
   return hasSucceeded(result) && path.isAbsolute(program) ? findProgramOutsideRoots(program, roots, env) : undefined;

@@ -10,14 +10,19 @@ export const generatePathsKey = "argocd.argoproj.io/manifest-generate-paths";
  * Reads an Application's annotation as it will be after the commit. An annotation that was added in the cluster
  * survives the apply, unless an ApplicationSet owns the Application and removes it.
  */
-export function readApplicationAnnotation({ controller, liveController }: DeployerConfig, key: string): string | undefined {
+export function readApplicationAnnotation(
+  { controller, liveController }: DeployerConfig,
+  key: string,
+): string | undefined {
   const wasApplied = stringAt(liveController, "metadata", "annotations", lastAppliedAnnotation)?.includes(key) === true;
   const isGenerated = listAt(liveController, "metadata", "ownerReferences").length > 0;
   const isOwnedByApply = listAt(liveController, "metadata", "managedFields").some(
     (entry) =>
-      stringAt(entry, "operation") === "Apply" && valueAt(entry, "fieldsV1", "f:metadata", "f:annotations", `f:${key}`) !== undefined,
+      stringAt(entry, "operation") === "Apply" &&
+      valueAt(entry, "fieldsV1", "f:metadata", "f:annotations", `f:${key}`) !== undefined,
   );
-  const liveText = wasApplied || isGenerated || isOwnedByApply ? undefined : stringAt(liveController, "metadata", "annotations", key);
+  const liveText =
+    wasApplied || isGenerated || isOwnedByApply ? undefined : stringAt(liveController, "metadata", "annotations", key);
   return stringAt(controller?.value, "metadata", "annotations", key) || liveText;
 }
 

@@ -80,11 +80,17 @@ export const argoApplicationDeployer: Deployer = {
   handOverField: handOverFromApplication,
   listSettlingEdits: listApplicationSettlingEdits,
   // A tracking id omits the Application's namespace if that is Argo CD's own, which is usually `argocd`.
-  getControllerKey: ({ name, namespace = "argocd" }) => ({ apiVersion: "argoproj.io/v1alpha1", kind: "Application", namespace, name }),
+  getControllerKey: ({ name, namespace = "argocd" }) => ({
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Application",
+    namespace,
+    name,
+  }),
   migrationAdvice: {
     retirementStep:
       'delete the Application with --cascade=false, or sync the object with "argocd.argoproj.io/sync-options: Prune=false,Delete=false" and then remove it from its files',
-    automaticMigrationNote: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
+    automaticMigrationNote:
+      "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",
   },
 };
@@ -125,9 +131,11 @@ function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | 
   if (hasSyncOption(request, "Replace=true") || readLiveSyncOptions(request).includes("Replace=true")) return "replace";
   if (readObjectSyncOptions(request.manifest).includes("ServerSideApply=false")) return "client-side";
   if (hasSyncOption(request, "ServerSideApply=true")) return "server-side";
-  // Argo CD renders charts itself, so treat an inferred "helm3" (from Helm's annotations in Argo CD's managedFields entry) as client-side
-  // apply.
-  return request.controller !== undefined || inferredMethod === undefined || inferredMethod === "helm3" ? "client-side" : inferredMethod;
+  // Argo CD renders charts itself, so treat an inferred "helm3" (from Helm's annotations in Argo CD's managedFields
+  // entry) as client-side apply.
+  return request.controller !== undefined || inferredMethod === undefined || inferredMethod === "helm3"
+    ? "client-side"
+    : inferredMethod;
 }
 
 function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
@@ -151,7 +159,8 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     replaceManager: argoDefaultManager,
     advice: {
       ignoreField: adviseOnIgnoring(request),
-      keepGeneratedValue: "use ignoreDifferences with RespectIgnoreDifferences=true. Under Argo CD, lookup finds nothing",
+      keepGeneratedValue:
+        "use ignoreDifferences with RespectIgnoreDifferences=true. Under Argo CD, lookup finds nothing",
       recreate: isCrdOrNamespace(request) ? undefined : recreateAdvice,
       setNamespace: "destination.namespace in the Application",
       createNamespace: "Add the sync option CreateNamespace=true to the Application",
@@ -163,49 +172,66 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       ...checkFailOnSharedResource(request),
       ...checkMigrationSize(request, method),
       ...checkHookType(request.manifest),
-      ...describeIgnoredSyncOptions(readObjectSyncOptions(request.manifest)).map((note) => ({ ...note, path: syncOptionsPath })),
+      ...describeIgnoredSyncOptions(readObjectSyncOptions(request.manifest)).map((note) => ({
+        ...note,
+        path: syncOptionsPath,
+      })),
     ],
     unmodelled: [
       ...unmodelled,
-      ...[findUnresolvedSyncOptions, listSettingsWarnings, listSyncWindowWarnings, listSkippedPatternWarnings].flatMap((list) =>
-        list(request),
+      ...[findUnresolvedSyncOptions, listSettingsWarnings, listSyncWindowWarnings, listSkippedPatternWarnings].flatMap(
+        (list) => list(request),
       ),
     ],
   };
 }
 
-/** The Argo CD versions that read the Replace and Force sync options from the live object as well as from the manifest. */
+/**
+ * The Argo CD versions that read the Replace and Force sync options from the live object as well as from the manifest.
+ */
 const versionsReadingLiveOptions = "Argo CD 3.3 and later";
 
-/** Whether the manifest or live object is annotated with Force=true. Force in the Application's sync options does not count. */
+/**
+ * Whether the manifest or live object is annotated with Force=true. Force in the Application's sync options does not
+ * count.
+ */
 function hasForceSyncOption(request: ApplyRequest): boolean {
   return [...readObjectSyncOptions(request.manifest), ...readLiveSyncOptions(request)].includes("Force=true");
 }
 
-/** Whether this is a CRD or Namespace. Replace=true never deletes those, since that would also delete their contents. */
+/**
+ * Whether this is a CRD or Namespace. Replace=true never deletes those, since that would also delete their contents.
+ */
 function isCrdOrNamespace(request: ApplyRequest): boolean {
   return ["CustomResourceDefinition", "Namespace"].includes(identifyObject(request).kind);
 }
 
 function findForcedRecreation(request: ApplyRequest, method: ApplyMethod): ObjectRecreationPolicy | undefined {
   const usesReplace = method === "replace" || hasSyncOption(request, "Replace=true");
-  if (!hasForceSyncOption(request) || (usesReplace ? isCrdOrNamespace(request) : method === "server-side")) return undefined;
+  if (!hasForceSyncOption(request) || (usesReplace ? isCrdOrNamespace(request) : method === "server-side"))
+    return undefined;
   const annotationText = `${syncOptionsKey}: Force=true${usesReplace ? ",Replace=true" : ""}`;
   const dependsOnVersion = !readObjectSyncOptions(request.manifest).includes("Force=true");
   const because = dependsOnVersion
     ? `${annotationText} on the live object tells ${versionsReadingLiveOptions} to do so`
     : `${annotationText} tells Argo CD to do so`;
-  return { because, recreatesOnEveryApply: usesReplace, dependsOnDeployerVersion: dependsOnVersion && !isVersionAtLeast(request, 3, 3) };
+  return {
+    because,
+    recreatesOnEveryApply: usesReplace,
+    dependsOnDeployerVersion: dependsOnVersion && !isVersionAtLeast(request, 3, 3),
+  };
 }
 
 /**
- * Predicts whether Argo CD recreates a role binding whose roleRef changed. It does so through `kubectl auth reconcile`, before the apply.
+ * Predicts whether Argo CD recreates a role binding whose roleRef changed. It does so through `kubectl auth reconcile`,
+ * before the apply.
  */
 function findRoleBindingRecreation(request: ApplyRequest, method: ApplyMethod): ObjectRecreationPolicy | undefined {
   const { group, kind } = identifyObject(request);
   if (group !== "rbac.authorization.k8s.io" || !kind.endsWith("RoleBinding")) return undefined;
   if (method === "client-side") return { because: "Argo CD does that for bindings" };
-  const [option, lastMinor] = method === "replace" ? (["Replace=true", 3] as const) : (["ServerSideApply=true", 4] as const);
+  const [option, lastMinor] =
+    method === "replace" ? (["Replace=true", 3] as const) : (["ServerSideApply=true", 4] as const);
   const isLaterVersion = isVersionAtLeast(request, 3, lastMinor + 1);
   if (isLaterVersion !== undefined) return isLaterVersion ? undefined : { because: "Argo CD does that for bindings" };
   return {
@@ -230,7 +256,12 @@ function checkReplaceOptionOnLiveObject(request: ApplyRequest, method: ApplyMeth
 
 function checkFailOnSharedResource(request: ApplyRequest): readonly FindingStatement[] {
   const { controller, live } = request;
-  if (controller === undefined || live === undefined || !readAppSyncOptions(request).includes("FailOnSharedResource=true")) return [];
+  if (
+    controller === undefined ||
+    live === undefined ||
+    !readAppSyncOptions(request).includes("FailOnSharedResource=true")
+  )
+    return [];
   const tracker = findTrackingApplication(live.object, request);
   if (tracker === undefined || isSameTrackingOwner(tracker, controller)) return [];
   const detail = `FailOnSharedResource=true is set, and Application ${tracker.name} tracks this object`;
@@ -244,7 +275,8 @@ function checkFailOnSharedResource(request: ApplyRequest): readonly FindingState
 }
 
 function readInventory(application: Value): readonly ObjectKey[] {
-  // Ignore the inventory of a plugin source, since the plugin may render different objects in the cluster than it does locally.
+  // Ignore the inventory of a plugin source, since the plugin may render different objects in the cluster than it does
+  // locally.
   return stringAt(application, "status", "sourceType") === "Plugin" ? [] : listStatusResources(application);
 }
 
@@ -253,7 +285,10 @@ function readInventory(application: Value): readonly ObjectKey[] {
  * successful syncs, while the last operation may have failed or synced only some objects.
  */
 function readAppliedRevisions(liveController: Value): AppliedRevisions {
-  const syncs = [listAt(liveController, "status", "history").at(-1), valueAt(liveController, "status", "operationState", "syncResult")];
+  const syncs = [
+    listAt(liveController, "status", "history").at(-1),
+    valueAt(liveController, "status", "operationState", "syncResult"),
+  ];
   const revisions = syncs.flatMap((sync) => [valueAt(sync, "revision"), ...listAt(sync, "revisions")]);
   return { tool: "Argo CD", commitIds: revisions.filter((revision) => typeof revision === "string") };
 }

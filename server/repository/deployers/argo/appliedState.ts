@@ -3,7 +3,10 @@ import { fromPlainJson, stringAt, type Value, valueAt } from "../../../../shared
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import type { ControllerObject } from "../deployer.ts";
 
-export function listArgoTrackingAnnotations({ value, name }: ControllerObject, key: ObjectKey): Readonly<Record<string, string>> {
+export function listArgoTrackingAnnotations(
+  { value, name }: ControllerObject,
+  key: ObjectKey,
+): Readonly<Record<string, string>> {
   if (key.kind === "CustomResourceDefinition") return {};
   const [, group = ""] = key.apiVersion.split("/").reverse();
   const namespace = key.namespace ?? stringAt(value, "spec", "destination", "namespace") ?? "";
@@ -16,7 +19,9 @@ export function createArgoStatus({ value }: Pick<ControllerObject, "value">, key
     const [version = "", group = ""] = apiVersion.split("/").reverse();
     return { group, version, kind, namespace, name, status: "Synced" };
   });
-  const syncResult = new Map([["managedNamespaceMetadata", valueAt(value, "spec", "syncPolicy", "managedNamespaceMetadata") ?? null]]);
+  const syncResult = new Map([
+    ["managedNamespaceMetadata", valueAt(value, "spec", "syncPolicy", "managedNamespaceMetadata") ?? null],
+  ]);
   return new Map<string, Value>([
     ["resources", fromPlainJson(resources)],
     ["sync", fromPlainJson({ status: "Synced" })],

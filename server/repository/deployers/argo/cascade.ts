@@ -26,7 +26,8 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
     /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/.test(name),
   );
   if (isApplicationSet(owner)) {
-    // Kubernetes garbage-collects the Applications, unless the finalizer gives the controller time to remove their owner references.
+    // Kubernetes garbage-collects the Applications, unless the finalizer gives the controller time to remove their
+    // owner references.
     if (hasFinalizer && findNoDeleteSyncPolicy(owner) !== undefined) return undefined;
     const namespace = stringAt(owner, "metadata", "namespace");
     const applicationKeys = listAt(owner, "status", "resources").flatMap((entry) => {
@@ -37,7 +38,8 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
     const managedCount = Number(valueAt(owner, "status", "resourcesCount") ?? 0);
     return {
       policy: { ...cascadingDeletionPolicy, preventPruneAdvice: keepGeneratedAdvice },
-      managedObjectKeys: applicationKeys.length > 0 && applicationKeys.length >= managedCount ? applicationKeys : undefined,
+      managedObjectKeys:
+        applicationKeys.length > 0 && applicationKeys.length >= managedCount ? applicationKeys : undefined,
       managedCount,
       // Applying an Application from another file does not remove its owner reference.
       ignoresTracking: true,
@@ -55,12 +57,21 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
         : undefined,
     deletesObject(liveObject) {
       const deleteOption = readObjectSyncOptions(liveObject).find((syncOption) => syncOption.startsWith("Delete="));
-      const isKept = deleteOption === "Delete=false" || readHelmResourcePolicy(liveObject).notPrunedReason !== undefined;
-      // Without argocd-cm a custom tracking label is not recognized, so assume that an untracked object belongs to this Application.
+      const isKept =
+        deleteOption === "Delete=false" || readHelmResourcePolicy(liveObject).notPrunedReason !== undefined;
+      // Without argocd-cm a custom tracking label is not recognized, so assume that an untracked object belongs to this
+      // Application.
       const tracker = findTrackingApplication(liveObject, { controller }) ?? controller;
-      if (isKept || stringAt(liveObject, "kind") === "CustomResourceDefinition" || !isSameTrackingOwner(tracker, controller)) return false;
+      if (
+        isKept ||
+        stringAt(liveObject, "kind") === "CustomResourceDefinition" ||
+        !isSameTrackingOwner(tracker, controller)
+      )
+        return false;
       // Only Argo CD 3.4 and later follow the option in an Application, and the version is not known here.
-      return deleteOption === undefined && readAppSyncOptions({ controller }).includes("Delete=false") ? undefined : true;
+      return deleteOption === undefined && readAppSyncOptions({ controller }).includes("Delete=false")
+        ? undefined
+        : true;
     },
   };
 }
@@ -71,7 +82,9 @@ export function awaitsDeletionConfirmation(application: Value | undefined): bool
 }
 
 function hasDeleteConfirmOption(application: Value | undefined): boolean {
-  return listAt(application, "status", "resources").some((entry) => valueAt(entry, "requiresDeletionConfirmation") === true);
+  return listAt(application, "status", "resources").some(
+    (entry) => valueAt(entry, "requiresDeletionConfirmation") === true,
+  );
 }
 
 /** The ApplicationSet's `applicationsSync`, if that forbids deleting Applications. */
@@ -82,7 +95,10 @@ export function findNoDeleteSyncPolicy(applicationSet: Value): string | undefine
 
 export function hasInClusterDestination(application: Value): boolean {
   const destination = valueAt(application, "spec", "destination");
-  return stringAt(destination, "name") === "in-cluster" || stringAt(destination, "server") === "https://kubernetes.default.svc";
+  return (
+    stringAt(destination, "name") === "in-cluster" ||
+    stringAt(destination, "server") === "https://kubernetes.default.svc"
+  );
 }
 
 export function listStatusResources(
@@ -90,7 +106,9 @@ export function listStatusResources(
   { includesHooks = false }: { readonly includesHooks?: boolean } = {},
 ): readonly ObjectKey[] {
   return listAt(application, "status", "resources").flatMap((entry) => {
-    const [group, version, kind, namespace, name] = ["group", "version", "kind", "namespace", "name"].map((key) => stringAt(entry, key));
+    const [group, version, kind, namespace, name] = ["group", "version", "kind", "namespace", "name"].map((key) =>
+      stringAt(entry, key),
+    );
     if ((valueAt(entry, "hook") === true && !includesHooks) || !version || !kind || !name) return [];
     return { apiVersion: group ? `${group}/${version}` : version, kind, namespace: namespace || undefined, name };
   });

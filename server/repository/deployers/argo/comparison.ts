@@ -1,13 +1,27 @@
 /** How Argo CD decides whether an object is Synced. Counterpart in Go: its `CompareAppState`. */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { isMap, listAt, stringAt, stringsAt, type Value, type ValueList, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  isMap,
+  listAt,
+  stringAt,
+  stringsAt,
+  type Value,
+  type ValueList,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import type { ComparisonPolicy } from "../../../../shared/ownership/model/comparison.ts";
 import type { FieldSelector } from "../../../../shared/ownership/model/fieldSelector.ts";
 import { argoManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import { findBundledType } from "../../../../shared/schema/bundled.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
-import { type ApplyRequest, type DeployerConfig, describeController, identifyObject, toControllerObject } from "../deployer.ts";
+import {
+  type ApplyRequest,
+  type DeployerConfig,
+  describeController,
+  identifyObject,
+  toControllerObject,
+} from "../deployer.ts";
 import { readApplicationAnnotation } from "./annotations.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
 import { listDiscardedFields } from "./sets/discardedFields.ts";
@@ -59,7 +73,8 @@ export function usesServerSideDiff(config: DeployerConfig): boolean {
   const options = splitOptions(readApplicationAnnotation(config, compareOptionsKey));
   if (options.includes("ServerSideDiff=false")) return false;
   return (
-    options.includes("ServerSideDiff=true") || stringAt(config.parameters, "data", "controller.diff.server.side")?.toLowerCase() === "true"
+    options.includes("ServerSideDiff=true") ||
+    stringAt(config.parameters, "data", "controller.diff.server.side")?.toLowerCase() === "true"
   );
 }
 
@@ -70,8 +85,14 @@ export function usesServerSideDiff(config: DeployerConfig): boolean {
 function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedState"] {
   const { controller, liveController, live } = request;
   if (liveController === undefined || live === undefined) return undefined;
-  const [rules = null, liveRules = null] = [controller?.value, liveController].map((value) => valueAt(value, "spec", "ignoreDifferences"));
-  const liveMethod = chooseMethod({ ...request, controller: toControllerObject(liveController), manifest: live.object });
+  const [rules = null, liveRules = null] = [controller?.value, liveController].map((value) =>
+    valueAt(value, "spec", "ignoreDifferences"),
+  );
+  const liveMethod = chooseMethod({
+    ...request,
+    controller: toControllerObject(liveController),
+    manifest: live.object,
+  });
   if (!equalValues(rules, liveRules) || liveMethod !== chooseMethod(request)) return undefined;
   const status = readLiveStatus(request);
   return status === "Synced" ? "same" : status === "OutOfSync" ? "differs" : undefined;
@@ -80,7 +101,9 @@ function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedSta
 function readLiveStatus(request: ApplyRequest): string | undefined {
   if (request.liveController === undefined || request.live === undefined) return undefined;
   const { group, kind, namespace, name } = identifyObject(request);
-  return indexResourceStatuses(listAt(request.liveController, "status", "resources")).get([group, kind, namespace, name].join("/"));
+  return indexResourceStatuses(listAt(request.liveController, "status", "resources")).get(
+    [group, kind, namespace, name].join("/"),
+  );
 }
 
 /** The last sync, if it applied the object from the sources that the Application is still compared with. */
@@ -89,11 +112,14 @@ function findUnsettledSync(request: ApplyRequest): ComparisonPolicy["unsettledAp
   const result = valueAt(status, "operationState", "syncResult");
   const isSame = (key: string, ...parents: readonly string[]): boolean =>
     equalValues(valueAt(result, key) ?? null, valueAt(status, "sync", ...parents, key) ?? null);
-  const hasSameInputs = isSame("revision") && isSame("revisions") && isSame("source", "comparedTo") && isSame("sources", "comparedTo");
+  const hasSameInputs =
+    isSame("revision") && isSame("revisions") && isSame("source", "comparedTo") && isSame("sources", "comparedTo");
   if (stringAt(status, "operationState", "phase") !== "Succeeded" || !hasSameInputs) return undefined;
   const identity = identifyObject(request);
   const resource = listAt(result, "resources").find((one) =>
-    (["group", "kind", "namespace", "name"] as const).every((key) => (stringAt(one, key) ?? "") === (identity[key] ?? "")),
+    (["group", "kind", "namespace", "name"] as const).every(
+      (key) => (stringAt(one, key) ?? "") === (identity[key] ?? ""),
+    ),
   );
   return resource === undefined ? undefined : { images: stringsAt(resource, "images") };
 }
@@ -123,14 +149,19 @@ export function readCompareOptions(object: Value | undefined): readonly string[]
   return splitOptions(stringAt(object, "metadata", "annotations", compareOptionsKey));
 }
 
-/** The fields that `resource.compareoptions` of argocd-cm hides. Its default changed in 3.0, from the status of CRDs to every status. */
+/**
+ * The fields that `resource.compareoptions` of argocd-cm hides. Its default changed in 3.0, from the status of CRDs to
+ * every status.
+ */
 function listFieldsIgnoredByOptions(request: ApplyRequest): readonly FieldSelector[] {
   const options = parseYaml(valueAt(request.settings, "data", "resource.compareoptions"));
   const isBefore3 = isVersionAtLeast(request, 3, 0) === false;
   const isCrd = identifyObject(request).kind === "CustomResourceDefinition";
   const statusOption = valueAt(options, "ignoreResourceStatusField") ?? (isBefore3 ? "crd" : "all");
-  const comparesStatus = statusOption === "crd" ? !isCrd : ["none", "off", "false", false].some((value) => value === statusOption);
-  const ignoresRules = valueAt(options, "ignoreAggregatedRoles") === true && isMap(valueAt(request.manifest, "aggregationRule"));
+  const comparesStatus =
+    statusOption === "crd" ? !isCrd : ["none", "off", "false", false].some((value) => value === statusOption);
+  const ignoresRules =
+    valueAt(options, "ignoreAggregatedRoles") === true && isMap(valueAt(request.manifest, "aggregationRule"));
   return [
     ...(comparesStatus ? [] : [["status"]]),
     ...(ignoresRules ? [["rules"]] : []),
@@ -145,10 +176,14 @@ function listKnownTypeFields(request: ApplyRequest): NonNullable<ComparisonPolic
   const configured =
     parseYaml(valueAt(data, `resource.customizations.knownTypeFields.${group}_${kind}`)) ??
     valueAt(parseYaml(valueAt(data, "resource.customizations")), `${group}/${kind}`, "knownTypeFields");
-  const fields = listAt(configured).map((entry) => [stringAt(entry, "field") ?? "", stringAt(entry, "type") ?? ""] as const);
+  const fields = listAt(configured).map(
+    (entry) => [stringAt(entry, "field") ?? "", stringAt(entry, "type") ?? ""] as const,
+  );
   const isRollout = group === "argoproj.io" && kind === "Rollout";
   return (
-    fields.length === 0 && isRollout ? [["spec.template.spec", "core/v1/PodSpec"] as const] : fields.slice(0, maxKnownTypeFields)
+    fields.length === 0 && isRollout
+      ? [["spec.template.spec", "core/v1/PodSpec"] as const]
+      : fields.slice(0, maxKnownTypeFields)
   ).map(([field, type]) => ({ keys: field.split("."), typeName: toSchemaTypeName(type) }));
 }
 

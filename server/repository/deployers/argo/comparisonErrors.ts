@@ -21,14 +21,20 @@ import { isVersionAtLeast } from "./version.ts";
 export function findComparisonError(config: DeployerConfig, unit: UnitSteps): SyncOutcome | undefined {
   const [reason, advice] = findMissingFeature(config, unit) ?? [];
   if (reason === undefined) return findFailingObject(config, unit.steps) ?? findUnservedVersion(config, unit.steps);
-  return { ...block("comparison-error", reason), findings: [{ rule: buildFails, verdict: "fails", detail: reason, advice }] };
+  return {
+    ...block("comparison-error", reason),
+    findings: [{ rule: buildFails, verdict: "fails", detail: reason, advice }],
+  };
 }
 
 /**
  * Finds a feature that the local rendering used and this Argo CD installation lacks, such as `--enable-helm` or a
  * kustomize version.
  */
-function findMissingFeature(config: DeployerConfig, unit: UnitSteps): readonly [reason: string, advice: string] | undefined {
+function findMissingFeature(
+  config: DeployerConfig,
+  unit: UnitSteps,
+): readonly [reason: string, advice: string] | undefined {
   const { controller, settings, liveController } = config;
   // A plugin that Argo CD selects by discovery has its own flags.
   if (settings === undefined || stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
@@ -39,10 +45,15 @@ function findMissingFeature(config: DeployerConfig, unit: UnitSteps): readonly [
     ];
   const sources = listSources(controller?.value ?? null);
   const isRegistered = (version: string): boolean =>
-    /^$|[{$]/.test(version) || ["path", "version"].some((key) => valueAt(settings, "data", `kustomize.${key}.${version}`) !== undefined);
+    /^$|[{$]/.test(version) ||
+    ["path", "version"].some((key) => valueAt(settings, "data", `kustomize.${key}.${version}`) !== undefined);
   if (!sources.every((source) => isRegistered(stringAt(source, "kustomize", "version") ?? "")))
-    return ["argocd-cm does not register its kustomize.version", "Add kustomize.path.VERSION there first, or remove the version"];
-  const needsPattern = (source: Value): boolean => hasValuesPattern(source) && valueAt(source, "helm", "ignoreMissingValueFiles") !== true;
+    return [
+      "argocd-cm does not register its kustomize.version",
+      "Add kustomize.path.VERSION there first, or remove the version",
+    ];
+  const needsPattern = (source: Value): boolean =>
+    hasValuesPattern(source) && valueAt(source, "helm", "ignoreMissingValueFiles") !== true;
   if (isVersionAtLeast(config, 3, 4) === false && sources.some(needsPattern))
     return ["Argo CD before 3.4 takes a pattern in valueFiles for a file name", "List the files"];
   return undefined;
@@ -53,8 +64,10 @@ function findMissingFeature(config: DeployerConfig, unit: UnitSteps): readonly [
  * skips the glob, and so uses other values than the local rendering.
  */
 export function listSkippedPatternWarnings(config: DeployerConfig): readonly string[] {
-  const skipsPattern = (source: Value): boolean => hasValuesPattern(source) && valueAt(source, "helm", "ignoreMissingValueFiles") === true;
-  const isSkipped = isVersionAtLeast(config, 3, 4) === false && listSources(config.controller?.value ?? null).some(skipsPattern);
+  const skipsPattern = (source: Value): boolean =>
+    hasValuesPattern(source) && valueAt(source, "helm", "ignoreMissingValueFiles") === true;
+  const isSkipped =
+    isVersionAtLeast(config, 3, 4) === false && listSources(config.controller?.value ?? null).some(skipsPattern);
   return isSkipped ? ["Argo CD before 3.4 skips a pattern in valueFiles"] : [];
 }
 
@@ -74,7 +87,10 @@ const cachedComparisonNote = "Argo CD may sync despite the error, since server-s
  */
 export function failsComparison(config: DeployerConfig, { role, facts, object }: ApplyStep): boolean {
   if (facts?.state !== "fails") return false;
-  return role === "member" || (comparesBySchema(config) && indexObjectKeys(listStatusResources(config.liveController ?? null)).has(object));
+  return (
+    role === "member" ||
+    (comparesBySchema(config) && indexObjectKeys(listStatusResources(config.liveController ?? null)).has(object))
+  );
 }
 
 function comparesBySchema(config: DeployerConfig): boolean {
@@ -93,7 +109,9 @@ function findFailingObject(config: DeployerConfig, steps: readonly ApplyStep[]):
  * for lack of a schema, unless it is the default three-way diff, which needs none.
  */
 function findUnservedVersion(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
-  const candidates = steps.filter(({ role, isKindMissing, action }) => role === "member" && isKindMissing && action === "notChecked");
+  const candidates = steps.filter(
+    ({ role, isKindMissing, action }) => role === "member" && isKindMissing && action === "notChecked",
+  );
   if (candidates.length === 0 || !comparesBySchema(config)) return undefined;
   const syncedKeys = indexObjectKeys(listStatusResources(config.liveController ?? null));
   const changedKinds = new Set(steps.map(({ action, facts }) => action === "update" && facts?.definedKind));
@@ -103,9 +121,13 @@ function findUnservedVersion(config: DeployerConfig, steps: readonly ApplyStep[]
   return blockAtObject(step, { reason, advice: "Push the change of the CRD first" });
 }
 
-function blockAtObject(step: ApplyStep, error: { readonly reason: string; readonly advice?: string | undefined } | undefined): SyncOutcome {
+function blockAtObject(
+  step: ApplyStep,
+  error: { readonly reason: string; readonly advice?: string | undefined } | undefined,
+): SyncOutcome {
   const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
   const finding = { rule: applyFails, severity: "error", verdict: "fails", step } as const;
-  const findings = error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
+  const findings =
+    error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
   return { ...block("comparison-error", reason), findings };
 }

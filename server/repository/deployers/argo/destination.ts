@@ -5,7 +5,10 @@ import type { Destination } from "../destination.ts";
 /** Undefined for the cluster in which Argo CD itself runs. */
 export function readApplicationDestination(application: Value): Destination | undefined {
   const [name, server] = ["name", "server"].map((key) => stringAt(application, "spec", "destination", key));
-  if (name === "in-cluster" || /^https:\/\/kubernetes\.default(?:\.svc(?:\.cluster\.local)?)?(?::443)?\/?$/.test(server ?? ""))
+  if (
+    name === "in-cluster" ||
+    /^https:\/\/kubernetes\.default(?:\.svc(?:\.cluster\.local)?)?(?::443)?\/?$/.test(server ?? "")
+  )
     return undefined;
   const id = name || server;
   // An address may hold credentials.

@@ -39,10 +39,12 @@ export const applicationDiscovery: UnitDiscovery = {
     if (!isApplicationSet(value)) return [];
     const { applications, gap, rejection } = await expandApplicationSet(value, repository);
     const declarations: DeclaredApply[] = [];
-    for (const application of applications) declarations.push(...(await declareApplication(application, repository, value)));
+    for (const application of applications)
+      declarations.push(...(await declareApplication(application, repository, value)));
     const name = stringAt(value, "metadata", "name") ?? "";
     // The set becomes a unit of its own, whose rendering fails at the cause.
-    if (rejection !== undefined) return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing" }];
+    if (rejection !== undefined)
+      return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing" }];
     if (gap === undefined) return declarations;
     const notCheckedReason = {
       cause: "unsupported" as const,
@@ -50,35 +52,55 @@ export const applicationDiscovery: UnitDiscovery = {
       nextStep: "Connect to the cluster that runs Argo CD, so that its Applications are used",
     };
     const pathPatterns = listSetPatterns(value, repository);
-    return [...declarations, { tool: "argo", name, value, sources: [], pathPatterns, changes: "nothing", renderBlocker: notCheckedReason }];
+    return [
+      ...declarations,
+      { tool: "argo", name, value, sources: [], pathPatterns, changes: "nothing", renderBlocker: notCheckedReason },
+    ];
   },
 
   async render({ value, deployer, name }, object, workspace) {
     const { rejection } = deployer === undefined ? await expandApplicationSet(object.value, workspace.repository) : {};
     if (rejection !== undefined) {
       if (workspace.hasUnknownVariables) workspace.markSourceUncertain();
-      throwFailureAt(locateRejection(object, rejection), `ApplicationSet ${name} ${rejection.reason}`, rejection.nextStep);
+      throwFailureAt(
+        locateRejection(object, rejection),
+        `ApplicationSet ${name} ${rejection.reason}`,
+        rejection.nextStep,
+      );
     }
     const template = deployer?.generatedBy && fieldAt(object, "spec", "template");
     return renderApplication(template ? attachTemplateLocations(template, value) : object, workspace);
   },
 };
 
-async function declareApplication(application: Value, repository: Repository, applicationSet?: Value): Promise<readonly DeclaredApply[]> {
+async function declareApplication(
+  application: Value,
+  repository: Repository,
+  applicationSet?: Value,
+): Promise<readonly DeclaredApply[]> {
   const name = stringAt(application, "metadata", "name");
   if (name === undefined || !isMap(valueAt(application, "spec"))) return [];
   const sourceSpecs = listSources(application);
-  const declaredSources = await Promise.all(sourceSpecs.map((source) => declareSource(source, application, repository)));
+  const declaredSources = await Promise.all(
+    sourceSpecs.map((source) => declareSource(source, application, repository)),
+  );
   const folder = declaredSources.find((source) => source.folder !== undefined)?.folder ?? "";
   const namespace = stringAt(applicationSet ?? application, "metadata", "namespace");
   // A path that Argo CD refuses, such as an absolute one, counts as an option, so that the Application is rendered and
   // the refusal is reported.
   const hasOptions = (source: Value): boolean =>
     findPathRefusal(valueAt(source, "path")) !== undefined ||
-    [["kustomize"], ["directory", "include"], ["directory", "exclude"]].some((keys) => hasNonZeroValue(valueAt(source, ...keys)));
+    [["kustomize"], ["directory", "include"], ["directory", "exclude"]].some((keys) =>
+      hasNonZeroValue(valueAt(source, ...keys)),
+    );
   const changesFields =
-    sourceSpecs.some(hasOptions) || declaredSources.some(({ readMode }) => readMode === "chart" || readMode === "opaque");
-  const changeScope = changesFields ? "fields" : stringAt(application, "spec", "destination", "namespace") ? "namespace" : "nothing";
+    sourceSpecs.some(hasOptions) ||
+    declaredSources.some(({ readMode }) => readMode === "chart" || readMode === "opaque");
+  const changeScope = changesFields
+    ? "fields"
+    : stringAt(application, "spec", "destination", "namespace")
+      ? "namespace"
+      : "nothing";
   const writtenProjects = repository.findObjects("AppProject", getProjectName(application));
   return [
     {
@@ -104,16 +126,21 @@ async function declareApplication(application: Value, repository: Repository, ap
 async function declareSource(source: Value, application: Value, repository: Repository): Promise<DeclaredSource> {
   const sourcePath = stringAt(source, "path");
   const isLocal =
-    sourcePath !== undefined && !isRegistrySource(source) && mayBeThisRepository(stringAt(source, "repoURL"), repository.remoteUrls);
+    sourcePath !== undefined &&
+    !isRegistrySource(source) &&
+    mayBeThisRepository(stringAt(source, "repoURL"), repository.remoteUrls);
   const folder = isLocal ? await repository.resolvePath(sourcePath) : undefined;
   const sourceType = await detectSourceType(source, folder, repository.exists);
   if (sourceType === "helm")
     return { folder, readMode: "chart", inputs: await findLocalValueFiles(source, folder, application, repository) };
   const componentFolders =
-    folder === undefined ? [] : stringsAt(source, "kustomize", "components").map((component) => path.resolve(folder, component));
+    folder === undefined
+      ? []
+      : stringsAt(source, "kustomize", "components").map((component) => path.resolve(folder, component));
   return {
     folder,
-    readMode: sourceType === "plugin" ? "opaque" : valueAt(source, "directory", "recurse") === true ? "tree" : "directory",
+    readMode:
+      sourceType === "plugin" ? "opaque" : valueAt(source, "directory", "recurse") === true ? "tree" : "directory",
     inputs: componentFolders,
   };
 }

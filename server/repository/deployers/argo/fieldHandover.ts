@@ -20,13 +20,22 @@ export function handOverFromApplication(application: Value, { object, keys }: Fi
   return {
     ignore: [
       { keys: ["spec", "ignoreDifferences"], item: rule },
-      ...(stringsAt(application, ...optionKeys).includes(respectOption) ? [] : [{ keys: optionKeys, item: respectOption }]),
+      ...(stringsAt(application, ...optionKeys).includes(respectOption)
+        ? []
+        : [{ keys: optionKeys, item: respectOption }]),
     ],
   };
 }
 
-/** An entry of ignoreDifferences. A field in a list gets the path that `selectItems` returns, or else one by the items' names. */
-export function createIgnoreRule(object: Value, fields: readonly KeyPath[], selectItems: typeof toJqPath = toJqPath): Value {
+/**
+ * An entry of ignoreDifferences. A field in a list gets the path that `selectItems` returns, or else one by the items'
+ * names.
+ */
+export function createIgnoreRule(
+  object: Value,
+  fields: readonly KeyPath[],
+  selectItems: typeof toJqPath = toJqPath,
+): Value {
   const group = getApiGroup(stringAt(object, "apiVersion") ?? "");
   const jqPaths = fields.map((keys) =>
     keys.some((key) => typeof key === "number") ? (selectItems(object, keys) ?? toJqPath(object, keys)) : undefined,
@@ -41,7 +50,10 @@ export function createIgnoreRule(object: Value, fields: readonly KeyPath[], sele
   });
 }
 
-/** Selects list items by name, which still holds after a reordering. Undefined if an item has no name, or a key would need quoting. */
+/**
+ * Selects list items by name, which still holds after a reordering. Undefined if an item has no name, or a key would
+ * need quoting.
+ */
 function toJqPath(object: Value, keys: KeyPath): string | undefined {
   const steps = keys.map((key, depth) => {
     if (typeof key === "string") return /^[A-Za-z_]\w*$/.test(key) ? `.${key}` : undefined;

@@ -27,7 +27,9 @@ export function readIgnoreDifferences(request: ApplyRequest): {
   const incompleteRuleSets = respectsIgnoreDifferences ? ruleSets.filter(({ isComplete }) => !isComplete) : [];
   return {
     ignore: { rules, liveValuePatchType: respectsIgnoreDifferences ? "merge-patch" : "none" },
-    unmodelled: incompleteRuleSets.map(({ source }) => `an expression in ignoreDifferences of ${source} is not modelled`),
+    unmodelled: incompleteRuleSets.map(
+      ({ source }) => `an expression in ignoreDifferences of ${source} is not modelled`,
+    ),
   };
 }
 
@@ -57,7 +59,8 @@ function parseIgnoreRules(sourceLabel: string, rules: readonly Value[], request:
     ...jqExpressions.slice(0, maxFieldSelectors).map(parseJqPath),
   ];
   const selectors = parsedSelectors.filter((selector) => selector !== undefined);
-  const isComplete = rules.length <= maxFieldSelectors && selectors.length === jsonPointers.length + jqExpressions.length;
+  const isComplete =
+    rules.length <= maxFieldSelectors && selectors.length === jsonPointers.length + jqExpressions.length;
   return { source: sourceLabel, selectors, managers: collectStrings("managedFieldsManagers"), isComplete };
 }
 
@@ -72,9 +75,12 @@ export const ignoreDifferences: IgnoreList = {
   listMismatches(rule, request) {
     const identity = identifyObject(request);
     // A new object gets the destination's namespace.
-    if (request.live === undefined) identity.namespace ||= stringAt(request.controller?.value, "spec", "destination", "namespace") ?? "";
+    if (request.live === undefined)
+      identity.namespace ||= stringAt(request.controller?.value, "spec", "destination", "namespace") ?? "";
     return [
-      ...(["group", "kind"] as const).filter((key) => matchesArgoGlob(stringAt(rule, key) ?? "", identity[key]) === false),
+      ...(["group", "kind"] as const).filter(
+        (key) => matchesArgoGlob(stringAt(rule, key) ?? "", identity[key]) === false,
+      ),
       ...(["name", "namespace"] as const).filter((key) => !["", identity[key]].includes(stringAt(rule, key) ?? "")),
     ];
   },
@@ -83,8 +89,14 @@ export const ignoreDifferences: IgnoreList = {
 /** Advises to correct the entry that the user seems to have meant for the object, or else to add one. */
 export function adviseOnIgnoring(request: ApplyRequest): string {
   const entries = listAt(request.controller?.value, ...ignoreDifferences.keys).slice(0, maxFieldSelectors);
-  const correction = entries.map((entry) => findCorrection(ignoreDifferences, entry, request)).find((found) => found?.isAlwaysWrong);
-  const option = readAppSyncOptions(request).includes("RespectIgnoreDifferences=true") ? "" : ", with RespectIgnoreDifferences=true";
-  const edit = correction ? `write ${correction.text} in its entry of ignoreDifferences` : "add it to ignoreDifferences of the Application";
+  const correction = entries
+    .map((entry) => findCorrection(ignoreDifferences, entry, request))
+    .find((found) => found?.isAlwaysWrong);
+  const option = readAppSyncOptions(request).includes("RespectIgnoreDifferences=true")
+    ? ""
+    : ", with RespectIgnoreDifferences=true";
+  const edit = correction
+    ? `write ${correction.text} in its entry of ignoreDifferences`
+    : "add it to ignoreDifferences of the Application";
   return `To keep the live value, ${edit}${option}`;
 }

@@ -41,7 +41,8 @@ export function refuseInvalidRefs(sources: readonly LocatedValue[]): void {
   for (const field of sources.length > 1 ? sources.flatMap((source) => fieldAt(source, "ref") ?? []) : []) {
     const name = String(field.value ?? "");
     if (name === "" || /\{\{|\$\{/.test(name)) continue;
-    if (/[^\w-]/.test(name)) throwFailureAt(field, "Argo CD refuses this ref", "Use only letters, digits, _ and - in it");
+    if (/[^\w-]/.test(name))
+      throwFailureAt(field, "Argo CD refuses this ref", "Use only letters, digits, _ and - in it");
     if (names.has(name)) throwFailureAt(field, "two of its sources have the same ref", "Rename one of them");
     names.add(name);
   }
@@ -57,7 +58,9 @@ export function findPathRefusal(text: Value | undefined): readonly [reason: stri
   if (text.startsWith("/"))
     return [`Argo CD refuses the absolute path ${text}`, `Drop the slash: write ${text.replace(/^\/+/, "") || '"."'}`];
   const leavesRoot = /^\.\.(?:\/|$)/.test(path.posix.normalize(text));
-  return leavesRoot ? [`the path ${text} leaves the repository`, "Write it relative to the repository's root"] : undefined;
+  return leavesRoot
+    ? [`the path ${text} leaves the repository`, "Write it relative to the repository's root"]
+    : undefined;
 }
 
 /**
@@ -69,15 +72,27 @@ export function refuseSeveralTypes(source: LocatedValue): void {
     (type === "plugin" ? isMap : hasNonZeroValue)(valueAt(source.value, type)),
   );
   if (second !== undefined)
-    throwFailureAt(fieldAt(source, second) ?? source, `its source has options for both ${first} and ${second}`, "Remove one of them");
+    throwFailureAt(
+      fieldAt(source, second) ?? source,
+      `its source has options for both ${first} and ${second}`,
+      "Remove one of them",
+    );
 }
 
 export async function refuseFileAsFolder({ folder }: SourceFolder, pathField: LocatedValue): Promise<void> {
   if ((await findStats(folder))?.isFile())
-    throwFailureAt(pathField, `${pathField.value} is a file, not a folder`, "Name its folder, and select the file with directory.include");
+    throwFailureAt(
+      pathField,
+      `${pathField.value} is a file, not a folder`,
+      "Name its folder, and select the file with directory.include",
+    );
 }
 
-export async function requireChart({ folder, remote }: SourceFolder, pathField: LocatedValue, workspace: UnitWorkspace): Promise<void> {
+export async function requireChart(
+  { folder, remote }: SourceFolder,
+  pathField: LocatedValue,
+  workspace: UnitWorkspace,
+): Promise<void> {
   const chartFile = path.join(folder, "Chart.yaml");
   if (workspace.unsavedTexts.has(chartFile) || (await pathExists(chartFile))) return;
   // Without a remote to compare the URL with, the folder is only assumed to be the source.
@@ -89,8 +104,13 @@ export async function requireChart({ folder, remote }: SourceFolder, pathField: 
 export function refuseIncompleteObject({ objects, files }: Rendering): void {
   for (const object of objects) {
     const hasName = ["name", "generateName"].some((key) => valueAt(object.value, "metadata", key));
-    const field = ["kind", "apiVersion"].find((key) => !stringAt(object.value, key)) ?? (hasName ? undefined : "metadata.name");
+    const field =
+      ["kind", "apiVersion"].find((key) => !stringAt(object.value, key)) ?? (hasName ? undefined : "metadata.name");
     if (field !== undefined && !stringAt(object.value, "kind")?.endsWith("List"))
-      throwFailureAt(toLocatedValue(object, files), `Argo CD rejects a document without ${field}`, `Add ${field}, or remove the document`);
+      throwFailureAt(
+        toLocatedValue(object, files),
+        `Argo CD rejects a document without ${field}`,
+        `Add ${field}, or remove the document`,
+      );
   }
 }

@@ -16,8 +16,8 @@ import { isVersionAtLeast } from "./version.ts";
 const optOut = "ClientSideApplyMigration=false";
 
 /**
- * Returns the field managers whose fields a server-side sync takes over. Argo CD migrates one manager itself; the kubectl code that it
- * applies with then migrates the owners of the last-applied annotation.
+ * Returns the field managers whose fields a server-side sync takes over. Argo CD migrates one manager itself; the
+ * kubectl code that it applies with then migrates the owners of the last-applied annotation.
  */
 export function findFieldAdoptionPolicy(request: ApplyRequest): ManagerAdoptionPolicy {
   const manager = findMigratedManager(request);
@@ -31,7 +31,10 @@ export function findFieldAdoptionPolicy(request: ApplyRequest): ManagerAdoptionP
   };
 }
 
-/** Before 3.3.2, the migration is a client-side apply, so it fails for a manifest that does not fit into the last-applied annotation. */
+/**
+ * Before 3.3.2, the migration is a client-side apply, so it fails for a manifest that does not fit into the
+ * last-applied annotation.
+ */
 export function checkMigrationSize(request: ApplyRequest, method: ApplyMethod): readonly FindingStatement[] {
   if (method !== "server-side" || isVersionAtLeast(request, 3, 3, 2)) return [];
   const manager = findMigratedManager(request);
@@ -53,5 +56,10 @@ function findMigratedManager(request: ApplyRequest): string | undefined {
 }
 
 function readCustomManager({ controller }: ApplyRequest): string | undefined {
-  return stringAt(controller?.value, "metadata", "annotations", "argocd.argoproj.io/client-side-apply-migration-manager");
+  return stringAt(
+    controller?.value,
+    "metadata",
+    "annotations",
+    "argocd.argoproj.io/client-side-apply-migration-manager",
+  );
 }

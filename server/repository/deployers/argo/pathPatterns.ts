@@ -1,4 +1,7 @@
-/** Lists the paths that an Application or an ApplicationSet may read, as they are written: with templates, variables and wildcards. */
+/**
+ * Lists the paths that an Application or an ApplicationSet may read, as they are written: with templates, variables and
+ * wildcards.
+ */
 import path from "node:path";
 import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../../io/files/public.ts";
@@ -16,7 +19,10 @@ const maxGeneratorPatterns = 100;
 export function listApplicationPatterns(application: Value, repository: Repository): readonly string[] {
   const listUndeclared = (source: Value): readonly string[] => [
     ...listSourcePaths(source).filter((name) => /\{\{|\$|\*/.test(name)),
-    ...resolveInSource(source, [...listPathsAt(source, "helm", "fileParameters"), ...listPathsAt(source, "kustomize", "patches")]),
+    ...resolveInSource(source, [
+      ...listPathsAt(source, "helm", "fileParameters"),
+      ...listPathsAt(source, "kustomize", "patches"),
+    ]),
   ];
   return listLocalSources(application, repository).flatMap(listUndeclared);
 }
@@ -42,8 +48,12 @@ export function listSetPatterns(applicationSet: Value, repository: Repository): 
   const sources = listNested(spec, "template").flatMap((template) => listLocalSources(template, repository));
   const sourcePaths = sources
     .flatMap(expandFolder)
-    .flatMap((source) => [...listSourcePaths(source), ...resolveInSource(source, listPathsAt(source, "helm", "fileParameters"))]);
-  const isBelowGeneratedFolder = (name: string): boolean => folders.length > 0 && generatedFolderPattern.test(name) && !name.includes("..");
+    .flatMap((source) => [
+      ...listSourcePaths(source),
+      ...resolveInSource(source, listPathsAt(source, "helm", "fileParameters")),
+    ]);
+  const isBelowGeneratedFolder = (name: string): boolean =>
+    folders.length > 0 && generatedFolderPattern.test(name) && !name.includes("..");
   const patterns = [...directories, ...files, ...sourcePaths.filter((name) => !isBelowGeneratedFolder(name))];
   return /\bpath\b["']?:|valueFiles/.test(stringAt(spec, "templatePatch") ?? "") ? [...patterns, "*"] : patterns;
 }
@@ -54,7 +64,9 @@ export function listSetPatterns(applicationSet: Value, repository: Repository): 
  */
 function listLocalSources(application: Value, repository: Repository): readonly Value[] {
   const sources = listSources(application);
-  const hasLocalValues = sources.some((source) => stringAt(source, "ref") !== undefined && mayBeLocal(source, repository));
+  const hasLocalValues = sources.some(
+    (source) => stringAt(source, "ref") !== undefined && mayBeLocal(source, repository),
+  );
   return sources.flatMap((source) => {
     if (mayBeLocal(source, repository) && !stringAt(source, "chart")) return [source];
     return hasLocalValues ? [new Map([["helm", valueAt(source, "helm") ?? null]])] : [];
@@ -83,7 +95,9 @@ function resolveInSource(source: Value, names: readonly string[]): readonly stri
 }
 
 function listPathsAt(value: Value, ...keys: readonly string[]): readonly string[] {
-  return listAt(value, ...keys).flatMap((entry) => (valueAt(entry, "exclude") === true ? [] : (stringAt(entry, "path") ?? [])));
+  return listAt(value, ...keys).flatMap((entry) =>
+    valueAt(entry, "exclude") === true ? [] : (stringAt(entry, "path") ?? []),
+  );
 }
 
 /** Lists the values of a key at any depth, since generators nest and may bring their own template. */

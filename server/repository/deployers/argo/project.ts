@@ -18,7 +18,9 @@ import { findInvalidWindow } from "./sync/syncWindows.ts";
 export interface ProjectRefusal {
   /** A clause such as "AppProject team does not allow namespace shop". */
   readonly reason: string;
-  /** False if the refusal holds only once the repository's AppProject is applied, or if unknown settings may lift it. */
+  /**
+   * False if the refusal holds only once the repository's AppProject is applied, or if unknown settings may lift it.
+   */
   readonly blocksSync: boolean;
   readonly finding: StepFinding;
   /** Says why objects may be pruned all the same. */
@@ -45,11 +47,15 @@ export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: 
     const reason = `AppProject ${getProjectName(application)} does not exist`;
     const condition = isFromChart ? "unless the same chart creates it" : undefined;
     const isGenerated = hasOwner(liveController) && getProjectName(liveController) !== getProjectName(application);
-    const race = isGenerated ? "Its ApplicationSet leaves the Application in its old project, where it goes on syncing" : undefined;
+    const race = isGenerated
+      ? "Its ApplicationSet leaves the Application in its old project, where it goes on syncing"
+      : undefined;
     return { ...createRefusal(reason, "Create it, or correct spec.project", condition, !isFromChart), race };
   }
   const namespace = stringAt(application, "spec", "destination", "namespace") ?? "";
-  return checkProject(config, (candidate) => checkNamespace(candidate, application, namespace)) ?? findSourceRefusal(config);
+  return (
+    checkProject(config, (candidate) => checkNamespace(candidate, application, namespace)) ?? findSourceRefusal(config)
+  );
 }
 
 /** The refusal of one object, which fails the sync before anything is applied. */
@@ -59,13 +65,17 @@ export function findObjectRefusal(config: DeployerConfig, step: ApplyStep): Proj
   if (isNamespaced === undefined) return undefined;
   const refusal = checkProject(config, (project) => {
     const scope = isNamespaced ? "namespace" : "cluster";
-    const [allowed, denied] = ["Whitelist", "Blacklist"].map((list) => valueAt(project, "spec", `${scope}Resource${list}`));
+    const [allowed, denied] = ["Whitelist", "Blacklist"].map((list) =>
+      valueAt(project, "spec", `${scope}Resource${list}`),
+    );
     const subject = formatObjectKey(object);
     if (isList(denied) && denied.some((entry) => matchesKind(entry, step, "denied")))
       return { subject, field: `${scope}ResourceBlacklist` };
     const isAllowed = isList(allowed) ? allowed.some((entry) => matchesKind(entry, step, "allowed")) : isNamespaced;
     if (!isAllowed) return { subject, field: `${scope}ResourceWhitelist` };
-    return isNamespaced && object.namespace ? checkNamespace(project, config.controller?.value ?? null, object.namespace) : undefined;
+    return isNamespaced && object.namespace
+      ? checkNamespace(project, config.controller?.value ?? null, object.namespace)
+      : undefined;
   });
   return refusal && { ...refusal, finding: { ...refusal.finding, step } };
 }
@@ -77,12 +87,16 @@ export function findObjectRefusal(config: DeployerConfig, step: ApplyStep): Proj
  */
 function findSourceRefusal(config: DeployerConfig): ProjectRefusal | undefined {
   const { controller, liveController } = config;
-  const isRefusedNow = listAt(liveController, "status", "conditions").some((entry) => stringAt(entry, "type") === "InvalidSpecError");
+  const isRefusedNow = listAt(liveController, "status", "conditions").some(
+    (entry) => stringAt(entry, "type") === "InvalidSpecError",
+  );
   const reconciledAt = stringAt(liveController, "status", "reconciledAt") ?? "";
   const isAcceptedNow =
     !isRefusedNow &&
     getProjectName(liveController) === getProjectName(controller?.value) &&
-    listAt(config.project, "metadata", "managedFields").every((entry) => (stringAt(entry, "time") ?? "") < reconciledAt);
+    listAt(config.project, "metadata", "managedFields").every(
+      (entry) => (stringAt(entry, "time") ?? "") < reconciledAt,
+    );
   const listUrls = (application: Value = null): readonly string[] =>
     listSources(application).flatMap((source) => stringAt(source, "repoURL") ?? []);
   // If Argo CD accepts a URL now although the project does not list it, a repository Secret must allow that URL.
@@ -93,19 +107,30 @@ function findSourceRefusal(config: DeployerConfig): ProjectRefusal | undefined {
   return checkProject(
     config,
     // The URL is left out of the message, since it may hold a token.
-    (project) => (urls.every((url) => allowsRepository(project, url)) ? undefined : { subject: "its repoURL", field: "sourceRepos" }),
+    (project) =>
+      urls.every((url) => allowsRepository(project, url))
+        ? undefined
+        : { subject: "its repoURL", field: "sourceRepos" },
     isRefusedNow ? undefined : "unless a repository Secret names the project",
   );
 }
 
-/** The refusal of every sync because of a window that Argo CD cannot parse. `isNew`: the cluster's AppProject does not have it yet. */
+/**
+ * The refusal of every sync because of a window that Argo CD cannot parse. `isNew`: the cluster's AppProject does not
+ * have it yet.
+ */
 export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { readonly isNew: boolean }) | undefined {
-  const [invalid, ...others] = listProjects(config).map((project) => findInvalidWindow(valueAt(project, "spec"), config));
+  const [invalid, ...others] = listProjects(config).map((project) =>
+    findInvalidWindow(valueAt(project, "spec"), config),
+  );
   if (invalid === undefined || others.includes(undefined)) return undefined;
   const isNew = findInvalidWindow(valueAt(config.project, "spec"), config) === undefined;
   const reason = `Argo CD cannot parse ${invalid.setting} of a sync window in AppProject ${getProjectName(config.controller?.value)}`;
   const blocksSync = !isNew || config.commit?.projectSpec !== undefined;
-  return { ...createRefusal(reason, invalid.advice, blocksSync ? undefined : "with the repository's AppProject", blocksSync), isNew };
+  return {
+    ...createRefusal(reason, invalid.advice, blocksSync ? undefined : "with the repository's AppProject", blocksSync),
+    isNew,
+  };
 }
 
 /**
@@ -132,7 +157,12 @@ function checkProject(config: DeployerConfig, check: ProjectCheck, exception?: s
   return createRefusal(reason, advice, condition, true);
 }
 
-function createRefusal(reason: string, advice: string, condition: string | undefined, blocksSync: boolean): ProjectRefusal {
+function createRefusal(
+  reason: string,
+  advice: string,
+  condition: string | undefined,
+  blocksSync: boolean,
+): ProjectRefusal {
   const statement =
     condition === undefined
       ? ({ verdict: "fails", detail: reason } as const)
@@ -146,7 +176,10 @@ function createRefusal(reason: string, advice: string, condition: string | undef
  */
 function checkNamespace(project: Value, application: Value, namespace: string): ReturnType<ProjectCheck> {
   if (!hasInClusterDestination(application) || /\{\{|\$\{/.test(namespace)) return undefined;
-  const refusal = { subject: namespace === "" ? "this destination" : `namespace ${namespace} in this cluster`, field: "destinations" };
+  const refusal = {
+    subject: namespace === "" ? "this destination" : `namespace ${namespace} in this cluster`,
+    field: "destinations",
+  };
   let isAllowed = false;
   for (const entry of listAt(project, "spec", "destinations")) {
     const [name = "", server = "", pattern = ""] = ["name", "server", "namespace"].map((key) => stringAt(entry, key));
@@ -188,5 +221,9 @@ function matchesPattern(pattern: string, text: string): boolean {
 function matchesKind(entry: Value, { object }: ApplyStep, list: "allowed" | "denied"): boolean {
   const group = object.apiVersion.slice(0, Math.max(0, object.apiVersion.indexOf("/")));
   const matchesName = list === "allowed" || matchesPattern(stringAt(entry, "name") || "*", object.name);
-  return matchesName && matchesPattern(stringAt(entry, "group") ?? "", group) && matchesPattern(stringAt(entry, "kind") ?? "", object.kind);
+  return (
+    matchesName &&
+    matchesPattern(stringAt(entry, "group") ?? "", group) &&
+    matchesPattern(stringAt(entry, "kind") ?? "", object.kind)
+  );
 }

@@ -23,7 +23,9 @@ const ignoreDifferencesPrefix = "resource.customizations.ignoreDifferences.";
 
 const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResourceSettings => {
   const legacyCustomizations = asMap(parseYaml(data.get("resource.customizations")));
-  const ruleYamlByGroupKind = new Map([...legacyCustomizations].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]));
+  const ruleYamlByGroupKind = new Map(
+    [...legacyCustomizations].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]),
+  );
   for (const [key, text] of data) {
     if (key.startsWith(ignoreDifferencesPrefix))
       ruleYamlByGroupKind.set(
@@ -48,24 +50,29 @@ export function parseYaml(text: Value | undefined): Value | undefined {
   return typeof text !== "string" || text.length > 1_048_576 ? undefined : parseFirstYamlValue(text);
 }
 
-/** Whether Argo CD can decode a setting. If it cannot, it compares and syncs no Application. Counterpart in Go: `getComparisonSettings`. */
+/**
+ * Whether Argo CD can decode a setting. If it cannot, it compares and syncs no Application. Counterpart in Go:
+ * `getComparisonSettings`.
+ */
 function isReadable(key: string, text: Value): boolean {
   const [, name, type, groupKind = ""] =
     /^resource\.(exclusions|inclusions|compareoptions|customizations)(?:\.(\w+)\.(.+))?$/.exec(key) ?? [];
   if (groupKind.split("_").length > 2) return false;
   if (name === undefined || ["health", "actions", "useOpenLibs"].includes(type ?? "")) return true;
-  if (type !== undefined && !["ignoreDifferences", "ignoreResourceUpdates", "knownTypeFields"].includes(type)) return false;
+  if (type !== undefined && !["ignoreDifferences", "ignoreResourceUpdates", "knownTypeFields"].includes(type))
+    return false;
   const value = parseYaml(text);
   const entries = name.endsWith("clusions") || type === "knownTypeFields" ? value : [value];
-  const hasLists = (entry: Value | undefined): boolean => listKeys.every((listKey) => isList(valueAt(entry, listKey) ?? []));
+  const hasLists = (entry: Value | undefined): boolean =>
+    listKeys.every((listKey) => isList(valueAt(entry, listKey) ?? []));
   return value === null || (Array.isArray(entries) && entries.every((entry) => isMap(entry) && hasLists(entry)));
 }
 
 const listKeys = ["apiGroups", "kinds", "clusters", "jsonPointers", "jqPathExpressions", "managedFieldsManagers"];
 
 /**
- * Warns if resource.exclusions or resource.inclusions may make Argo CD skip the object. This is uncertain, since a filter can be limited to
- * cluster addresses that only Argo CD knows. Also warns of a setting that cannot be read.
+ * Warns if resource.exclusions or resource.inclusions may make Argo CD skip the object. This is uncertain, since a
+ * filter can be limited to cluster addresses that only Argo CD knows. Also warns of a setting that cannot be read.
  */
 export function listSettingsWarnings(request: ApplyRequest): readonly string[] {
   const { exclusions, inclusions, unreadableKey } = readResourceSettings(request.settings);

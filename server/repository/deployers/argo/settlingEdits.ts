@@ -11,9 +11,16 @@ import type { SettlingEdits } from "../fieldHandover.ts";
 import { compareOptionsKey, readCompareOptions } from "./comparison.ts";
 import { createIgnoreRule, respectOption } from "./fieldHandover.ts";
 
-export function listApplicationSettlingEdits(application: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits {
+export function listApplicationSettlingEdits(
+  application: Value,
+  object: Value,
+  fields: readonly KeyPath[],
+): SettlingEdits {
   const otherOptions = readCompareOptions(application).filter((option) => !option.startsWith("ServerSideDiff="));
-  const dryRun = { keys: ["metadata", "annotations", compareOptionsKey], value: [...otherOptions, "ServerSideDiff=true"].join(",") };
+  const dryRun = {
+    keys: ["metadata", "annotations", compareOptionsKey],
+    value: [...otherOptions, "ServerSideDiff=true"].join(","),
+  };
   // With `RespectIgnoreDifferences`, ignoring a field in a list makes a sync keep the whole live list, and so discard
   // later edits of it.
   const freezesList =
@@ -28,7 +35,8 @@ export function listApplicationSettlingEdits(application: Value, object: Value, 
  * if that would also hide a value that the manifest sets.
  */
 function toEveryItemPath(object: Value, keys: KeyPath): string | undefined {
-  if (typeof keys.at(-1) === "number" || keys.some((key) => typeof key === "string" && !/^[A-Za-z_]\w*$/.test(key))) return undefined;
+  if (typeof keys.at(-1) === "number" || keys.some((key) => typeof key === "string" && !/^[A-Za-z_]\w*$/.test(key)))
+    return undefined;
   const selector = keys.map((key) => (typeof key === "number" ? { each: true as const } : key));
   const hidesWrittenValue = !equalValues(removeSelectedFields(object, selector), object);
   return hidesWrittenValue ? undefined : keys.map((key) => (typeof key === "number" ? "[]?" : `.${key}`)).join("");

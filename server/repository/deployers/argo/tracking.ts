@@ -1,6 +1,6 @@
 /**
- * How Argo CD recognizes its objects: by an annotation (the default since 3.0), a label (before), or both. Where argocd-cm does not name the
- * method, the live object shows it. Counterpart in Go: `ResourceTracking`.
+ * How Argo CD recognizes its objects: by an annotation (the default since 3.0), a label (before), or both. Where
+ * argocd-cm does not name the method, the live object shows it. Counterpart in Go: `ResourceTracking`.
  */
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -8,7 +8,13 @@ import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
-import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+import {
+  type ApplyRequest,
+  type DeployerConfig,
+  identifyObject,
+  isSameTrackingOwner,
+  type TrackingOwner,
+} from "../deployer.ts";
 import { isVersionAtLeast } from "./version.ts";
 
 const trackingAnnotation = "argocd.argoproj.io/tracking-id";
@@ -25,7 +31,10 @@ export function findTrackingApplication(liveObject: Value, config: DeployerConfi
   return instanceName === undefined ? undefined : parseInstanceName(instanceName);
 }
 
-/** Whether the tracking annotation names another object, as when a controller copies it. Argo CD then neither compares nor prunes this one. */
+/**
+ * Whether the tracking annotation names another object, as when a controller copies it. Argo CD then neither compares
+ * nor prunes this one.
+ */
 function hasCopiedTrackingId(liveObject: Value, { settings }: DeployerConfig): boolean {
   const objectId = /^[^:]*:(.*)$/.exec(readTrackingId(liveObject) ?? "")?.[1];
   if (objectId === undefined || readTrackingMethod(settings) === "label") return false;
@@ -40,7 +49,9 @@ export function findLabelCopier(liveObject: Value, config: DeployerConfig): stri
   if (key === undefined || readTrackingId(liveObject) !== undefined) return undefined;
   const live = decodeLiveObject(liveObject);
   const owner = live.managedFields.find(({ fields }) => has(fields, fieldPath("metadata", "labels", key)));
-  return owner === undefined || hasArgoFieldManager({ live }) ? undefined : getManagerDisplayName(owner, { aliases: {} });
+  return owner === undefined || hasArgoFieldManager({ live })
+    ? undefined
+    : getManagerDisplayName(owner, { aliases: {} });
 }
 
 /** Returns the tracking labels that the next sync sets; undefined if they cannot be determined. */
@@ -53,7 +64,8 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
   if (trackingMethod?.includes("label"))
     return new Map([applicationLabel ?? [readTrackingLabelKey(settings), controller.name.slice(0, 63)]]);
   if (readTrackingId(live.object) !== undefined) {
-    // The object is tracked by annotation, so a matching label that the manifest also sets probably comes from the manifest, not Argo CD.
+    // The object is tracked by annotation, so a matching label that the manifest also sets probably comes from the
+    // manifest, not Argo CD.
     return applicationLabel === undefined || valueAt(manifest, "metadata", "labels", applicationLabel[0]) !== undefined
       ? undefined
       : new Map([applicationLabel]);
@@ -62,10 +74,17 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
   return trackingLabel && new Map([trackingLabel]);
 }
 
-/** The tracking annotation for an existing object that this Application syncs for the first time, or that has lost it. */
+/**
+ * The tracking annotation for an existing object that this Application syncs for the first time, or that has lost it.
+ */
 export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
   const { controller, settings, live } = request;
-  if (controller === undefined || live === undefined || readTrackingMethod(settings) === "label" || isUntrackedKind(request))
+  if (
+    controller === undefined ||
+    live === undefined ||
+    readTrackingMethod(settings) === "label" ||
+    isUntrackedKind(request)
+  )
     return undefined;
   const trackingId = readTrackingId(live.object);
   if (trackingId !== undefined) {
@@ -73,32 +92,40 @@ export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<str
     const tracker = parseInstanceName(instance);
     // The new id needs a namespace prefix only for an Application outside Argo CD's namespace. The old id shows that
     // only if it has this Application's namespace or none, so predict nothing otherwise.
-    if (tracker.name === controller.name || (tracker.namespace ?? controller.namespace) !== controller.namespace) return undefined;
+    if (tracker.name === controller.name || (tracker.namespace ?? controller.namespace) !== controller.namespace)
+      return undefined;
     const newInstance = instance.slice(0, -tracker.name.length) + controller.name;
     return new Map([[trackingAnnotation, [newInstance, ...objectId].join(":")]]);
   }
-  if ((hasArgoFieldManager(request) && !hasLostTrackingId(request)) || live.managedFields.length === 0) return undefined;
+  if ((hasArgoFieldManager(request) && !hasLostTrackingId(request)) || live.managedFields.length === 0)
+    return undefined;
   const { group, kind, namespace, name } = identifyObject(request);
   const recordedNamespace = namespace || (stringAt(controller.value, "spec", "destination", "namespace") ?? "");
   return new Map([[trackingAnnotation, `${controller.name}:${group}/${kind}:${recordedNamespace}/${name}`]]);
 }
 
 /**
- * Returns the live object's tracking label if its value names this Application. The key alone proves nothing, since Helm charts set the
- * default label too.
+ * Returns the live object's tracking label if its value names this Application. The key alone proves nothing, since
+ * Helm charts set the default label too.
  */
-function findApplicationLabel(liveObject: Value, { controller, settings }: DeployerConfig): readonly [string, string] | undefined {
+function findApplicationLabel(
+  liveObject: Value,
+  { controller, settings }: DeployerConfig,
+): readonly [string, string] | undefined {
   if (readTrackingMethod(settings) === "annotation") return undefined;
-  for (const key of settings === undefined ? [chartTrackingLabel, defaultTrackingLabel] : [readTrackingLabelKey(settings)]) {
+  for (const key of settings === undefined
+    ? [chartTrackingLabel, defaultTrackingLabel]
+    : [readTrackingLabelKey(settings)]) {
     const value = stringAt(liveObject, "metadata", "labels", key);
-    if (value !== undefined && controller !== undefined && isSameTrackingOwner(parseInstanceName(value), controller)) return [key, value];
+    if (value !== undefined && controller !== undefined && isSameTrackingOwner(parseInstanceName(value), controller))
+      return [key, value];
   }
   return undefined;
 }
 
 /**
- * Guesses a custom tracking label on a synced object: the only label that has the Application's name as its value and is not in the
- * manifest.
+ * Guesses a custom tracking label on a synced object: the only label that has the Application's name as its value and
+ * is not in the manifest.
  */
 function guessCustomTrackingLabel({ controller, live, manifest }: ApplyRequest): readonly [string, string] | undefined {
   const labels = valueAt(live?.object, "metadata", "labels");
@@ -115,8 +142,13 @@ function guessCustomTrackingLabel({ controller, live, manifest }: ApplyRequest):
  */
 function hasLostTrackingId(request: ApplyRequest): boolean {
   const { settings, live } = request;
-  const usesAnnotation = readTrackingMethod(settings)?.includes("annotation") ?? isVersionAtLeast(request, 3, 0) === true;
-  return settings !== undefined && usesAnnotation && !stringAt(live?.object, "metadata", "labels", readTrackingLabelKey(settings));
+  const usesAnnotation =
+    readTrackingMethod(settings)?.includes("annotation") ?? isVersionAtLeast(request, 3, 0) === true;
+  return (
+    settings !== undefined &&
+    usesAnnotation &&
+    !stringAt(live?.object, "metadata", "labels", readTrackingLabelKey(settings))
+  );
 }
 
 /** Argo CD adds no tracking label or annotation to a CRD, and so never prunes one. */

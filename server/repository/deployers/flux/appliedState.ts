@@ -4,24 +4,44 @@ import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import type { Release } from "../../render/helm/release.ts";
 import type { ControllerObject } from "../deployer.ts";
 
-export function listFluxOwnerLabels({ value, name, namespace = "" }: ControllerObject): Readonly<Record<string, string>> {
+export function listFluxOwnerLabels({
+  value,
+  name,
+  namespace = "",
+}: ControllerObject): Readonly<Record<string, string>> {
   const [group] = (stringAt(value, "apiVersion") ?? "").split("/");
   return { [`${group}/name`]: name, [`${group}/namespace`]: namespace };
 }
 
-export function createFluxStatus({ value, namespace }: ControllerObject, keys: readonly ObjectKey[], release: Release | undefined): Value {
+export function createFluxStatus(
+  { value, namespace }: ControllerObject,
+  keys: readonly ObjectKey[],
+  release: Release | undefined,
+): Value {
   const entries = keys.map(({ apiVersion, kind, namespace: objectNamespace = "", name }) => {
     const [version = "", group = ""] = apiVersion.split("/").reverse();
     return { id: [objectNamespace, name.replaceAll(":", "__"), group, kind].join("_"), v: version };
   });
-  const { name: chartName = null, version: chartVersion = null, valuesDigest: configDigest = null } = release?.identity ?? {};
+  const {
+    name: chartName = null,
+    version: chartVersion = null,
+    valuesDigest: configDigest = null,
+  } = release?.identity ?? {};
   return fromPlainJson({
     inventory: { entries },
     ...(release && {
       storageNamespace: stringAt(value, "spec", "storageNamespace") ?? namespace ?? null,
       lastAttemptedConfigDigest: configDigest,
       history: [
-        { name: release.name, namespace: release.namespace, chartName, chartVersion, configDigest, version: 1, status: "deployed" },
+        {
+          name: release.name,
+          namespace: release.namespace,
+          chartName,
+          chartVersion,
+          configDigest,
+          version: 1,
+          status: "deployed",
+        },
       ],
     }),
   });

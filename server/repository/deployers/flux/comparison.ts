@@ -1,4 +1,7 @@
-/** How Flux looks for drift: by a server-side dry run. Counterparts in Go: `hasDrifted` of fluxcd/pkg/ssa, and helm-controller's `action.Diff`. */
+/**
+ * How Flux looks for drift: by a server-side dry run. Counterparts in Go: `hasDrifted` of fluxcd/pkg/ssa, and
+ * helm-controller's `action.Diff`.
+ */
 
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { ComparisonPolicy } from "../../../../shared/ownership/model/comparison.ts";
@@ -16,12 +19,18 @@ export function getHelmReleaseComparison(request: ApplyRequest): ComparisonPolic
   const { controller, manifest, live } = request;
   const mode = stringAt(controller?.value, "spec", "driftDetection", "mode");
   if (mode !== "enabled" && mode !== "warn") return undefined;
-  if (hasLabelOrAnnotation("helm.toolkit.fluxcd.io/driftDetection", "disabled", manifest, live?.object)) return undefined;
+  if (hasLabelOrAnnotation("helm.toolkit.fluxcd.io/driftDetection", "disabled", manifest, live?.object))
+    return undefined;
   const outcome = mode === "warn" ? "will keep reporting drift" : "will keep correcting drift";
   return compareByDryRun(request, "helm-controller", ["spec", "driftDetection", "ignore"], outcome);
 }
 
-function compareByDryRun(request: ApplyRequest, manager: string, keys: readonly string[], outcome: string): ComparisonPolicy | undefined {
+function compareByDryRun(
+  request: ApplyRequest,
+  manager: string,
+  keys: readonly string[],
+  outcome: string,
+): ComparisonPolicy | undefined {
   const label = describeController(request.controller);
   const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(request, ...keys);
   if (ignoresWholeObject) return undefined;

@@ -18,17 +18,25 @@ export const kustomizeApiGroup = "kustomize.toolkit.fluxcd.io";
 /** Whether one of the objects has the label or annotation. Flux compares the value in any letter case. */
 export function hasLabelOrAnnotation(key: string, value: string, ...objects: readonly (Value | undefined)[]): boolean {
   return objects.some((object) =>
-    ["annotations", "labels"].some((metadataField) => stringAt(object, "metadata", metadataField, key)?.toLowerCase() === value),
+    ["annotations", "labels"].some(
+      (metadataField) => stringAt(object, "metadata", metadataField, key)?.toLowerCase() === value,
+    ),
   );
 }
 
 export function readOwnerLabels(group: string, liveObject: Value | undefined): TrackingOwner | undefined {
-  const [name, namespace] = ["name", "namespace"].map((key) => stringAt(liveObject, "metadata", "labels", `${group}/${key}`));
+  const [name, namespace] = ["name", "namespace"].map((key) =>
+    stringAt(liveObject, "metadata", "labels", `${group}/${key}`),
+  );
   return name === undefined ? undefined : { name, namespace };
 }
 
 /** The owner labels for an existing object that this Kustomization or HelmRelease applies for the first time. */
-export function createOwnerLabels(group: string, manager: string, { controller, live }: ApplyRequest): ApplyPolicy["trackingLabels"] {
+export function createOwnerLabels(
+  group: string,
+  manager: string,
+  { controller, live }: ApplyRequest,
+): ApplyPolicy["trackingLabels"] {
   if (controller?.namespace === undefined || live === undefined) return undefined;
   const tracker = readOwnerLabels(group, live.object);
   const isTakenOver = tracker !== undefined && !isSameTrackingOwner(tracker, controller);
@@ -41,14 +49,21 @@ export function getPauseReason({ decision }: ApplyRequest): ApplyPolicy["pauseRe
   return decision?.action === "nothing" ? "no upgrade" : undefined;
 }
 
-/** Lists the objects that `spec.dependsOn` names. One with a `readyExpr` is left out, since that may replace the check. */
+/**
+ * Lists the objects that `spec.dependsOn` names. One with a `readyExpr` is left out, since that may replace the check.
+ */
 export function readDependencies(controller: ControllerObject): readonly ObjectKey[] {
-  const references = listAt(controller.value, "spec", "dependsOn").filter((reference) => !stringAt(reference, "readyExpr"));
+  const references = listAt(controller.value, "spec", "dependsOn").filter(
+    (reference) => !stringAt(reference, "readyExpr"),
+  );
   return references.map((reference) => resolveReference(reference, controller));
 }
 
 /** Lists the ConfigMaps and Secrets that a list such as `valuesFrom` names and does not mark as optional. */
-export function listRequiredSources({ value, namespace }: ControllerObject, ...listKeys: readonly string[]): readonly ObjectReference[] {
+export function listRequiredSources(
+  { value, namespace }: ControllerObject,
+  ...listKeys: readonly string[]
+): readonly ObjectReference[] {
   // With `kubeConfig`, the sources and the applied objects are in different clusters.
   if (namespace === undefined || isMap(valueAt(value, "spec", "kubeConfig"))) return [];
   return listAt(value, ...listKeys).flatMap((reference, index) => {
@@ -83,11 +98,12 @@ export function readInventory(liveController: Value): readonly ObjectKey[] {
 }
 
 /**
- * Returns a Flux object's inventory of applied objects. Undefined if it records none, or applies to another cluster through
- * `spec.kubeConfig`.
+ * Returns a Flux object's inventory of applied objects. Undefined if it records none, or applies to another cluster
+ * through `spec.kubeConfig`.
  */
 export function readSameClusterInventory(liveController: Value): readonly ObjectKey[] | undefined {
-  const hasLocalInventory = isMap(valueAt(liveController, "status", "inventory")) && !isMap(valueAt(liveController, "spec", "kubeConfig"));
+  const hasLocalInventory =
+    isMap(valueAt(liveController, "status", "inventory")) && !isMap(valueAt(liveController, "spec", "kubeConfig"));
   return hasLocalInventory ? readInventory(liveController) : undefined;
 }
 
@@ -97,6 +113,10 @@ export function findUnknownOptions(
   path: readonly string[],
   knownOptions: readonly string[],
 ): readonly string[] {
-  const unknownOptions = [...asMap(valueAt(controller?.value, ...path)).keys()].filter((key) => !knownOptions.includes(key));
-  return unknownOptions.slice(0, 5).map((key) => `${[...path, key].join(".")} of ${describeController(controller)} is not modelled`);
+  const unknownOptions = [...asMap(valueAt(controller?.value, ...path)).keys()].filter(
+    (key) => !knownOptions.includes(key),
+  );
+  return unknownOptions
+    .slice(0, 5)
+    .map((key) => `${[...path, key].join(".")} of ${describeController(controller)} is not modelled`);
 }

@@ -2,7 +2,10 @@
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Destination } from "../destination.ts";
 
-/** Undefined for the cluster in which Flux itself runs. The kubeconfig is never read, so the cluster has no known name or address. */
+/**
+ * Undefined for the cluster in which Flux itself runs. The kubeconfig is never read, so the cluster has no known name
+ * or address.
+ */
 export function readKubeConfigDestination(controller: Value): Destination | undefined {
   const kubeConfig = valueAt(controller, "spec", "kubeConfig");
   if (!isMap(kubeConfig)) return undefined;

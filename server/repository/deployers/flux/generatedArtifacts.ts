@@ -1,4 +1,7 @@
-/** Traces a path in an ExternalArtifact to the source that an ArtifactGenerator copies it from. Counterpart in Go: source-watcher's builder. */
+/**
+ * Traces a path in an ExternalArtifact to the source that an ArtifactGenerator copies it from. Counterpart in Go:
+ * source-watcher's builder.
+ */
 import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../../io/files/public.ts";
@@ -21,20 +24,29 @@ interface CopyOperation {
 
 type PlaceholderExpander = (template: string) => string;
 
-/** Resolves a path in an ExternalArtifact. Other sources are returned unchanged, as is a folder that is filtered or merged from several. */
+/**
+ * Resolves a path in an ExternalArtifact. Other sources are returned unchanged, as is a folder that is filtered or
+ * merged from several.
+ */
 export function traceArtifactPath(requestedPath: PathInFluxSource, repository: Repository): PathInFluxSource {
   if (stringAt(requestedPath.reference, "kind") !== "ExternalArtifact") return requestedPath;
   for (const generator of repository.findObjects("ArtifactGenerator")) {
     for (const artifact of listAt(generator, "spec", "artifacts")) {
-      const expandPlaceholders = matchArtifactName(stringAt(artifact, "name") ?? "", stringAt(requestedPath.reference, "name") ?? "");
+      const expandPlaceholders = matchArtifactName(
+        stringAt(artifact, "name") ?? "",
+        stringAt(requestedPath.reference, "name") ?? "",
+      );
       if (expandPlaceholders === undefined) continue;
       const folder = toFolderPath(requestedPath.path);
       const [copyOperation, overlappingCopy] = listAt(artifact, "copy")
         .map((operation) => parseCopyOperation(operation, expandPlaceholders))
         .filter(({ targetPath }) => targetPath.startsWith(folder) || folder.startsWith(targetPath));
       if (copyOperation?.copiesFolder !== true || overlappingCopy !== undefined) return requestedPath;
-      const reference = listAt(generator, "spec", "sources").find((source) => stringAt(source, "alias") === copyOperation.sourceAlias);
-      // If the requested folder is a parent of the copy's target, it holds nothing else, so it builds to the same objects.
+      const reference = listAt(generator, "spec", "sources").find(
+        (source) => stringAt(source, "alias") === copyOperation.sourceAlias,
+      );
+      // If the requested folder is a parent of the copy's target, it holds nothing else, so it builds to the same
+      // objects.
       return { reference, path: `.${copyOperation.sourcePath}${folder.slice(copyOperation.targetPath.length)}` };
     }
   }
@@ -42,8 +54,8 @@ export function traceArtifactPath(requestedPath: PathInFluxSource, repository: R
 }
 
 /**
- * Matches a name against an artifact name template such as `{app}-{env}` (used with `pathPattern`). Returns a function that fills in the
- * placeholders; undefined unless there is exactly one match.
+ * Matches a name against an artifact name template such as `{app}-{env}` (used with `pathPattern`). Returns a function
+ * that fills in the placeholders; undefined unless there is exactly one match.
  */
 function matchArtifactName(template: string, name: string): PlaceholderExpander | undefined {
   const placeholderPattern = /\{\w+\}/g;
@@ -51,7 +63,9 @@ function matchArtifactName(template: string, name: string): PlaceholderExpander 
   if (placeholders.length === 0) return template === name ? (text) => text : undefined;
   if (placeholders.length > 3 || name.length > 63 || !/^[\w.{}-]*$/.test(template)) return undefined;
   const literals = template.split(placeholderPattern).map((literal) => literal.replace(/[.{}]/g, "\\$&"));
-  const [greedyCaptures, lazyCaptures] = ["(.+)", "(.+?)"].map((group) => new RegExp(`^${literals.join(group)}$`).exec(name)?.slice(1));
+  const [greedyCaptures, lazyCaptures] = ["(.+)", "(.+?)"].map((group) =>
+    new RegExp(`^${literals.join(group)}$`).exec(name)?.slice(1),
+  );
   if (greedyCaptures === undefined || greedyCaptures.join("/") !== lazyCaptures?.join("/")) return undefined;
   const valuesByPlaceholder = new Map(placeholders.map((key, index) => [key, greedyCaptures[index]]));
   return (text) => text.replace(placeholderPattern, (key) => valuesByPlaceholder.get(key) ?? key);

@@ -57,14 +57,18 @@ export const fluxHelmRelease: Deployer = {
   // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
   preflight(request) {
     const { value, namespace } = request.release.deployer ?? {};
-    return [...findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace), ...findOversizedRecord(request)];
+    return [
+      ...findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace),
+      ...findOversizedRecord(request),
+    ];
   },
   hooks: helmHooks,
   inputs: fluxInputs,
   listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "valuesFrom"),
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");
-    const createdNamespace = valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;
+    const createdNamespace =
+      valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;
     return { dependencies: readDependencies(controller), awaitedObjects: [], createdNamespace };
   },
   run: runRelease,
@@ -101,12 +105,17 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
     },
     managedObjectKeys: readSameClusterInventory(owner),
     ignoresTracking: true,
-    // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not deleted.
+    // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not
+    // deleted.
     deletesObject: (liveObject) => readReleaseAnnotations(liveObject) !== undefined && isDeletedByUninstall(liveObject),
   };
 }
 
-const suspension: Protection = { target: "owner", action: "suspend the HelmRelease", fields: [{ keys: ["spec", "suspend"], value: true }] };
+const suspension: Protection = {
+  target: "owner",
+  action: "suspend the HelmRelease",
+  fields: [{ keys: ["spec", "suspend"], value: true }],
+};
 
 const preventUninstallAdvice =
   "To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. The whole release stays installed, without Flux";
@@ -122,14 +131,18 @@ function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
 }
 
 function describeUninstall({ decision }: DeployerConfig): string | undefined {
-  return decision?.uninstall && `Flux uninstalls release ${decision.uninstall.release.name}, because ${decision.uninstall.reason}`;
+  return (
+    decision?.uninstall &&
+    `Flux uninstalls release ${decision.uninstall.release.name}, because ${decision.uninstall.reason}`
+  );
 }
 
 function findRecreationPolicy(request: ApplyRequest): ObjectRecreationPolicy | undefined {
   const { decision, live } = request;
   const because = describeUninstall(request);
   const owner = live && findOwningHelmRelease(live.object);
-  if (because === undefined || live === undefined || owner === undefined || decision?.uninstall === undefined) return undefined;
+  if (because === undefined || live === undefined || owner === undefined || decision?.uninstall === undefined)
+    return undefined;
   return isSameTrackingOwner(owner, decision.uninstall.release) && isDeletedByUninstall(live.object) !== false
     ? { when: "reinstalled", because }
     : undefined;
@@ -143,9 +156,11 @@ function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | 
       ? "server-side"
       : (inferredMethod ?? findLastHelmApplyMethod(request.live));
   const lastMethod = request.lastRelease?.method ?? observedMethod;
-  const wasServerSide = lastMethod === undefined ? valueAt(spec, "install", "serverSideApply") !== false : lastMethod === "server-side";
+  const wasServerSide =
+    lastMethod === undefined ? valueAt(spec, "install", "serverSideApply") !== false : lastMethod === "server-side";
   const serverSideApplyOption = stringAt(spec, "upgrade", "serverSideApply");
-  if (serverSideApplyOption === "enabled" || (serverSideApplyOption !== "disabled" && wasServerSide)) return "server-side";
+  if (serverSideApplyOption === "enabled" || (serverSideApplyOption !== "disabled" && wasServerSide))
+    return "server-side";
   return valueAt(spec, "upgrade", "force") === true ? "replace" : "helm3";
 }
 
@@ -153,7 +168,12 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
   const { controller, manifest } = request;
   const spec = valueAt(controller?.value, "spec");
   const controllerLabel = describeController(controller);
-  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(request, "spec", "driftDetection", "ignore");
+  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(
+    request,
+    "spec",
+    "driftDetection",
+    "ignore",
+  );
   const correctsDrift =
     isDriftDetectionEnabled(request) &&
     !ignoresWholeObject &&
@@ -170,10 +190,12 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     correctsDrift,
     trackingLabels: ownerLabels && new Map(ownerLabels).set("app.kubernetes.io/managed-by", "Helm"),
     replaceOption: "upgrade.force",
-    clientSideVersionsText: method === "server-side" && isApplyMethodAssumed(request) ? "helm-controller 1.4 and earlier" : undefined,
+    clientSideVersionsText:
+      method === "server-side" && isApplyMethodAssumed(request) ? "helm-controller 1.4 and earlier" : undefined,
     ignore: { liveValuePatchType: "none", rules: [{ selectors, managers: [], because: ignoreRuleReason }] },
     managerAdoption: wasAppliedServerSide(request) ? undefined : serverSideMigration,
-    createdNamespace: valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined,
+    createdNamespace:
+      valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined,
     release: identifyRelease(request),
     advice: {
       takeOwnership: "Remove disableTakeOwnership from the HelmRelease",
@@ -186,7 +208,9 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
         ? [`a rule in driftDetection.ignore of ${controllerLabel} is not modelled`]
         : []),
       ...findUnknownOptions(request, ["spec"], knownSpecOptions),
-      ...["install", "upgrade"].flatMap((action) => findUnknownOptions(request, ["spec", action], knownInstallUpgradeOptions)),
+      ...["install", "upgrade"].flatMap((action) =>
+        findUnknownOptions(request, ["spec", action], knownInstallUpgradeOptions),
+      ),
     ],
   };
 }
@@ -203,12 +227,16 @@ function identifyRelease({ controller, release }: ApplyRequest): HelmReleaseIden
     name: release.name,
     namespace: release.namespace,
     storageNamespace: stringAt(spec, "storageNamespace") ?? controller?.namespace,
-    skipsOwnershipCheck: ["install", "upgrade"].every((action) => valueAt(spec, action, "disableTakeOwnership") !== true),
+    skipsOwnershipCheck: ["install", "upgrade"].every(
+      (action) => valueAt(spec, action, "disableTakeOwnership") !== true,
+    ),
   };
 }
 
 function isApplyMethodAssumed({ controller, live }: ApplyRequest): boolean {
-  const isConfigured = ["install", "upgrade"].some((action) => valueAt(controller?.value, "spec", action, "serverSideApply") !== undefined);
+  const isConfigured = ["install", "upgrade"].some(
+    (action) => valueAt(controller?.value, "spec", action, "serverSideApply") !== undefined,
+  );
   return controller !== undefined && !isConfigured && findLastHelmApplyMethod(live) === undefined;
 }
 
@@ -236,12 +264,31 @@ const knownSpecOptions: readonly string[] = [
     "postRenderStrategy",
   ],
   // These options do not affect what is applied.
-  ...["interval", "timeout", "dependsOn", "maxHistory", "serviceAccountName", "persistentClient", "test", "rollback", "uninstall"],
+  ...[
+    "interval",
+    "timeout",
+    "dependsOn",
+    "maxHistory",
+    "serviceAccountName",
+    "persistentClient",
+    "test",
+    "rollback",
+    "uninstall",
+  ],
   ...["waitStrategy", "healthCheckExprs"],
 ];
 
 const knownInstallUpgradeOptions: readonly string[] = [
   ...["serverSideApply", "force", "createNamespace", "disableTakeOwnership"],
   ...["crds", "skipCRDs", "preserveValues", "disableSchemaValidation", "disableOpenAPIValidation", "disableHooks"],
-  ...["timeout", "strategy", "remediation", "disableWait", "disableWaitForJobs", "replace", "cleanupOnFail", "chartNameChangeStrategy"],
+  ...[
+    "timeout",
+    "strategy",
+    "remediation",
+    "disableWait",
+    "disableWaitForJobs",
+    "replace",
+    "cleanupOnFail",
+    "chartNameChangeStrategy",
+  ],
 ];

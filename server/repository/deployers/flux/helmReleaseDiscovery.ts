@@ -32,20 +32,40 @@ export const helmReleaseDiscovery: UnitDiscovery = {
     const spec = valueAt(value, "spec");
     if (!isHelmRelease(value) || name === undefined || !isMap(spec)) return [];
     const referencedHelmCharts =
-      stringAt(spec, "chartRef", "kind") === "HelmChart" ? repository.findObjects("HelmChart", stringAt(spec, "chartRef", "name")) : [];
+      stringAt(spec, "chartRef", "kind") === "HelmChart"
+        ? repository.findObjects("HelmChart", stringAt(spec, "chartRef", "name"))
+        : [];
     const chartSpec = valueAt(referencedHelmCharts[0] ?? spec.get("chart"), "spec");
     const chart = stringAt(chartSpec, "chart");
     const sourceRef = valueAt(chartSpec, "sourceRef");
     const folder =
-      chart === undefined || stringAt(sourceRef, "kind") === undefined ? undefined : await findLocalFolder(sourceRef, chart, repository);
+      chart === undefined || stringAt(sourceRef, "kind") === undefined
+        ? undefined
+        : await findLocalFolder(sourceRef, chart, repository);
     const valuesFiles =
-      folder === undefined ? [] : listValuesFiles(chartSpec).map((file) => resolveValuesFilePath(folder, chart ?? "", file));
-    const deployer = { tool: "flux", name, namespace: stringAt(value, "metadata", "namespace"), value, folder: folder ?? "" } as const;
+      folder === undefined
+        ? []
+        : listValuesFiles(chartSpec).map((file) => resolveValuesFilePath(folder, chart ?? "", file));
+    const deployer = {
+      tool: "flux",
+      name,
+      namespace: stringAt(value, "metadata", "namespace"),
+      value,
+      folder: folder ?? "",
+    } as const;
     const references = [spec.get("chartRef") ?? [], listAt(spec, "valuesFrom")]
       .flat()
       .map((objectRef) => `${stringAt(objectRef, "kind")} ${stringAt(objectRef, "name")}`);
     return [
-      { tool: "flux", name, value, deployer, references, sources: [{ folder, readMode: "chart", inputs: valuesFiles }], changes: "fields" },
+      {
+        tool: "flux",
+        name,
+        value,
+        deployer,
+        references,
+        sources: [{ folder, readMode: "chart", inputs: valuesFiles }],
+        changes: "fields",
+      },
     ];
   },
 
@@ -63,8 +83,13 @@ export const helmReleaseDiscovery: UnitDiscovery = {
     });
     async function addChartToFailure(error: unknown): Promise<never> {
       const problem = toRenderProblem(error);
-      const metadata = problem.failure && chart.remote === undefined ? await readChartNameAndVersion(chart.chart, workspace) : undefined;
-      return throwRenderError(metadata ? { ...problem, failure: { ...problem.failure, chart: identifyChart(metadata) } } : problem);
+      const metadata =
+        problem.failure && chart.remote === undefined
+          ? await readChartNameAndVersion(chart.chart, workspace)
+          : undefined;
+      return throwRenderError(
+        metadata ? { ...problem, failure: { ...problem.failure, chart: identifyChart(metadata) } } : problem,
+      );
     }
     const { release, rendering } = await workspace
       .renderChart({
@@ -76,8 +101,12 @@ export const helmReleaseDiscovery: UnitDiscovery = {
         namespace: targetNamespace ?? deployer?.namespace,
         ...(crdUpgradePolicy !== "Skip" && { upgradesCrds: crdUpgradePolicy === "Create" ? "create" : "replace" }),
         // The deprecated skipCRDs counts only where crds is not set.
-        skipsCrds: (stringAt(spec.value, "install", "crds") || (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
-        skipsHooksOn: (["install", "upgrade"] as const).filter((operation) => valueAt(spec.value, operation, "disableHooks") === true),
+        skipsCrds:
+          (stringAt(spec.value, "install", "crds") ||
+            (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
+        skipsHooksOn: (["install", "upgrade"] as const).filter(
+          (operation) => valueAt(spec.value, operation, "disableHooks") === true,
+        ),
         skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
       })
       .catch(addChartToFailure);
@@ -93,8 +122,12 @@ async function readChartNameAndVersion(
   folder: string,
   workspace: UnitWorkspace,
 ): Promise<Pick<ChartIdentity, "name" | "version"> | undefined> {
-  const text = await workspace.readText(path.join(folder, "Chart.yaml"), workspace.repository.top).catch(() => undefined);
-  const [name, version] = ["name", "version"].map((key) => stringAt(readDocumentsAsKubectl(text ?? "").documents[0], key));
+  const text = await workspace
+    .readText(path.join(folder, "Chart.yaml"), workspace.repository.top)
+    .catch(() => undefined);
+  const [name, version] = ["name", "version"].map((key) =>
+    stringAt(readDocumentsAsKubectl(text ?? "").documents[0], key),
+  );
   return name === undefined || version === undefined ? undefined : { name, version };
 }
 
@@ -103,7 +136,8 @@ function classifyVersionSuffix(spec: Value, { hasUnknownVersion }: ResolvedChart
   if (stringAt(spec, "chartRef", "kind") === "HelmChart") return "unknown";
   const chartSpec = valueAt(spec, "chart", "spec");
   const followsRevision =
-    stringAt(chartSpec, "reconcileStrategy") === "Revision" && stringAt(chartSpec, "sourceRef", "kind") !== "HelmRepository";
+    stringAt(chartSpec, "reconcileStrategy") === "Revision" &&
+    stringAt(chartSpec, "sourceRef", "kind") !== "HelmRepository";
   return followsRevision ? "revision" : "stable";
 }
 
@@ -117,33 +151,43 @@ async function applyPostRenderers(
   for (const renderer of itemsAt(helmRelease, "spec", "postRenderers")) {
     const options = fieldAt(renderer, "kustomize");
     refuseUnknownOptions(renderer, "postRenderers", ["kustomize"]);
-    refuseUnknownOptions(options, "postRenderers.kustomize", ["patches", "patchesStrategicMerge", "patchesJson6902", "images"]);
+    refuseUnknownOptions(options, "postRenderers.kustomize", [
+      "patches",
+      "patchesStrategicMerge",
+      "patchesJson6902",
+      "images",
+    ]);
     if (options !== undefined) rendering = await runPostRenderer(rendering, options, workspace);
   }
   const nameField = fieldAt(helmRelease, "metadata", "name") ?? helmRelease;
   const owner = toControllerObject(helmRelease.value);
-  const originLabels = Object.entries(listFluxOwnerLabels({ ...owner, namespace: owner.namespace ?? release.namespace })).map(
-    ([key, value]) => ({
-      path: ["metadata", "labels", key],
-      newValue: { ...nameField, value, text: locateGeneratedText(nameField) },
-    }),
-  );
+  const originLabels = Object.entries(
+    listFluxOwnerLabels({ ...owner, namespace: owner.namespace ?? release.namespace }),
+  ).map(([key, value]) => ({
+    path: ["metadata", "labels", key],
+    newValue: { ...nameField, value, text: locateGeneratedText(nameField) },
+  }));
   const edits = [...listCommonMetadataEdits(fieldAt(helmRelease, "spec") ?? helmRelease), ...originLabels];
   return { ...rendering, objects: rendering.objects.map((item) => setFields(item, edits)) };
 }
 
 /**
- * The chart of a HelmRelease, ready to render. `hasUnknownVersion` is set if Flux appends a digest, commit or generation to the chart's
- * version.
+ * The chart of a HelmRelease, ready to render. `hasUnknownVersion` is set if Flux appends a digest, commit or
+ * generation to the chart's version.
  */
 type ResolvedChart = Pick<Release, "chart" | "remote" | "values" | "replacesDefaults" | "hasUnknownVersion">;
 
-async function resolveChart(spec: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<ResolvedChart> {
+async function resolveChart(
+  spec: LocatedValue,
+  namespace: string | undefined,
+  workspace: UnitWorkspace,
+): Promise<ResolvedChart> {
   const chartRef = fieldAt(spec, "chartRef");
   if (chartRef === undefined) return resolveChartSpec(fieldAt(spec, "chart") ?? spec, namespace, workspace);
   const source = (await findFluxSourceObject(chartRef, namespace, workspace)) ?? refuseMissingSource(chartRef);
   const kind = stringAt(chartRef.value, "kind");
-  if (kind === "HelmChart") return resolveChartSpec(source, stringAt(source.value, "metadata", "namespace") ?? namespace, workspace);
+  if (kind === "HelmChart")
+    return resolveChartSpec(source, stringAt(source.value, "metadata", "namespace") ?? namespace, workspace);
   if (kind !== "OCIRepository")
     throwRenderErrorAt(chartRef, `charts from a ${kind} are not fetched`, "Check the chart with --helm", "remote");
   const ref = fieldAt(source, "spec", "ref");
@@ -152,27 +196,54 @@ async function resolveChart(spec: LocatedValue, namespace: string | undefined, w
   const declaredVersion = refKey === undefined ? "latest" : String(versionField.value);
   const version = declaredVersion.replace("_", "+");
   const semverFilter = refKey === "semver" ? fieldAt(ref, "semverFilter") : undefined;
-  if (semverFilter !== undefined) throwRenderErrorAt(semverFilter, "semverFilter is not modelled", pinOciChartAdvice, "remote");
-  // Flux and Helm read versions differently: Helm would treat a tag such as 1.x as a range, and a range such as 1.2 as a tag.
+  if (semverFilter !== undefined)
+    throwRenderErrorAt(semverFilter, "semverFilter is not modelled", pinOciChartAdvice, "remote");
+  // Flux and Helm read versions differently: Helm would treat a tag such as 1.x as a range, and a range such as 1.2 as
+  // a tag.
   if ((refKey ?? "tag") === "tag" && normalizeVersion(version) === undefined)
-    throwRenderErrorAt(versionField, `helm pulls only tags that are versions, and not ${declaredVersion}`, pinOciChartAdvice, "remote");
+    throwRenderErrorAt(
+      versionField,
+      `helm pulls only tags that are versions, and not ${declaredVersion}`,
+      pinOciChartAdvice,
+      "remote",
+    );
   const isPartialVersion = refKey === "semver" && /^v?\d+(?:\.\d+)?$/.test(version);
-  const chart = toOciChartSource(stringAt(source.value, "spec", "url") ?? "", isPartialVersion ? `${version}.x` : version);
+  const chart = toOciChartSource(
+    stringAt(source.value, "spec", "url") ?? "",
+    isPartialVersion ? `${version}.x` : version,
+  );
   return { chart: "", remote: toRemoteChart(chart, versionField, workspace), values: [], hasUnknownVersion: true };
 }
 
 const knownChartOptions: readonly string[] = [
-  ...["chart", "version", "sourceRef", "interval", "reconcileStrategy", "valuesFiles", "valuesFile", "ignoreMissingValuesFiles"],
+  ...[
+    "chart",
+    "version",
+    "sourceRef",
+    "interval",
+    "reconcileStrategy",
+    "valuesFiles",
+    "valuesFile",
+    "ignoreMissingValuesFiles",
+  ],
   ...["verify", "suspend"],
 ];
 
 /** Resolves the chart named by `helmChart`, which is a HelmChart object or a HelmRelease's `spec.chart` template. */
-async function resolveChartSpec(helmChart: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<ResolvedChart> {
+async function resolveChartSpec(
+  helmChart: LocatedValue,
+  namespace: string | undefined,
+  workspace: UnitWorkspace,
+): Promise<ResolvedChart> {
   const spec = fieldAt(helmChart, "spec");
   const chartField = fieldAt(spec, "chart");
   const sourceRef = fieldAt(spec, "sourceRef");
   if (spec === undefined || chartField === undefined || sourceRef === undefined)
-    throwRenderErrorAt(helmChart, "it names no chart and source", "Add spec.chartRef, or chart and sourceRef in spec.chart.spec");
+    throwRenderErrorAt(
+      helmChart,
+      "it names no chart and source",
+      "Add spec.chartRef, or chart and sourceRef in spec.chart.spec",
+    );
   refuseUnknownOptions(spec, "chart.spec", knownChartOptions);
   const chart = String(chartField.value);
   const valuesFiles = listValuesFiles(spec.value);
@@ -185,15 +256,33 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
   if (stringAt(sourceRef.value, "kind") === "HelmRepository") {
     const url = stringAt(source?.value, "spec", "url") ?? refuseMissingSource(sourceRef);
     const version = fieldAt(spec, "version");
-    const remote = toRemoteChart(toChartSource(url, chart, readVersionField(version)), version ?? chartField, workspace);
-    return { ...sharedFields, chart: "", remote, values: valuesFiles.map((inChart) => ({ inChart, optional: ignoresMissingFiles })) };
+    const remote = toRemoteChart(
+      toChartSource(url, chart, readVersionField(version)),
+      version ?? chartField,
+      workspace,
+    );
+    return {
+      ...sharedFields,
+      chart: "",
+      remote,
+      values: valuesFiles.map((inChart) => ({ inChart, optional: ignoresMissingFiles })),
+    };
   }
   const { folder, top, remote } = await openSourceFolder(spec, "chart", source, workspace);
   const valuesFilePaths = valuesFiles.map((file) => resolveValuesFilePath(folder, chart, file));
   if (remote !== undefined) {
-    const values = valuesFilePaths.map((file) => ({ inChart: path.relative(folder, file), optional: ignoresMissingFiles }));
-    const versionField = fieldAt(source, "spec", "ref", "semver") ?? fieldAt(source, "spec", "ref", "tag") ?? chartField;
-    return { ...sharedFields, chart: path.relative(top, folder), remote: toRemoteChart(remote, versionField, workspace), values };
+    const values = valuesFilePaths.map((file) => ({
+      inChart: path.relative(folder, file),
+      optional: ignoresMissingFiles,
+    }));
+    const versionField =
+      fieldAt(source, "spec", "ref", "semver") ?? fieldAt(source, "spec", "ref", "tag") ?? chartField;
+    return {
+      ...sharedFields,
+      chart: path.relative(top, folder),
+      remote: toRemoteChart(remote, versionField, workspace),
+      values,
+    };
   }
   const keepFlags = await Promise.all(valuesFilePaths.map((file) => !ignoresMissingFiles || workspace.exists(file)));
   const values = valuesFilePaths.filter((_, index) => keepFlags[index]);
@@ -225,8 +314,14 @@ const maxReleaseNameLength = 53;
  * Names a HelmRelease's release. A name of more than 53 characters is truncated and gets a hash.
  * Counterpart in Go: `GetReleaseName` and `ShortenName` of helm-controller.
  */
-export function composeReleaseName(objectName: string, releaseName: string | undefined, targetNamespace: string | undefined): string {
+export function composeReleaseName(
+  objectName: string,
+  releaseName: string | undefined,
+  targetNamespace: string | undefined,
+): string {
   const name = releaseName || (targetNamespace === undefined ? objectName : `${targetNamespace}-${objectName}`);
   const hash = createHash("sha256").update(name).digest("hex").slice(0, 12);
-  return name.length <= maxReleaseNameLength ? name : `${name.slice(0, maxReleaseNameLength - hash.length - 1)}-${hash}`;
+  return name.length <= maxReleaseNameLength
+    ? name
+    : `${name.slice(0, maxReleaseNameLength - hash.length - 1)}-${hash}`;
 }

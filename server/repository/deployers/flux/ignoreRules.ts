@@ -1,4 +1,7 @@
-/** The ignore rules of a Kustomization and of a HelmRelease's drift detection. Counterpart in Go: `jsondiff.IgnoreRule` of fluxcd/pkg/ssa. */
+/**
+ * The ignore rules of a Kustomization and of a HelmRelease's drift detection. Counterpart in Go: `jsondiff.IgnoreRule`
+ * of fluxcd/pkg/ssa.
+ */
 import { listAt, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { matchesSelectorRequirement, splitSelectorRequirements } from "../../../../shared/manifest/labelSelector.ts";
 import type { FieldSelector } from "../../../../shared/ownership/model/fieldSelector.ts";
@@ -44,22 +47,32 @@ export function selectIgnoredFields(request: ApplyRequest, ...keys: readonly str
     .slice(0, maxFieldSelectors)
     .map(parseJsonPointer)
     .filter((selector) => selector !== undefined);
-  const isEvaluated = rules.length <= maxFieldSelectors && candidateRules.every(({ checks }) => !checks.includes(undefined));
-  const isWholeObject = candidateRules.some(({ rule, checks }) => !checks.includes(undefined) && stringsAt(rule, "paths").includes(""));
+  const isEvaluated =
+    rules.length <= maxFieldSelectors && candidateRules.every(({ checks }) => !checks.includes(undefined));
+  const isWholeObject = candidateRules.some(
+    ({ rule, checks }) => !checks.includes(undefined) && stringsAt(rule, "paths").includes(""),
+  );
   return {
     selectors,
     ignoresWholeObject: isWholeObject,
     areAllRulesEvaluated: isEvaluated && selectors.length === pointers.length,
-    source: describeEntrySource(request.controller, rules, (entry) => candidateRules.some(({ rule }) => rule === entry)),
+    source: describeEntrySource(request.controller, rules, (entry) =>
+      candidateRules.some(({ rule }) => rule === entry),
+    ),
   };
 }
 
-/** Evaluates each condition of an ignore rule's `target` against the object. A condition that cannot be evaluated yields undefined. */
+/**
+ * Evaluates each condition of an ignore rule's `target` against the object. A condition that cannot be evaluated yields
+ * undefined.
+ */
 function evaluateTargetConditions(rule: Value, request: ApplyRequest): readonly (boolean | undefined)[] {
   const identityMatches = Object.entries(identifyObject(request)).map(([key, text]) => matchesTarget(rule, key, text));
   const selectorMatches = ["label", "annotation"].flatMap((metadataKind) =>
     splitSelectorRequirements(stringAt(rule, "target", `${metadataKind}Selector`) ?? "").map((requirement) =>
-      matchesSelectorRequirement(requirement.trim(), (key) => stringAt(request.manifest, "metadata", `${metadataKind}s`, key)),
+      matchesSelectorRequirement(requirement.trim(), (key) =>
+        stringAt(request.manifest, "metadata", `${metadataKind}s`, key),
+      ),
     ),
   );
   return [...identityMatches, ...selectorMatches];

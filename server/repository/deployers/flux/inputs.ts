@@ -22,7 +22,8 @@ export const fluxInputs: InputHandling = {
  */
 function findArtifactSource(controller: ControllerObject): ObjectKey | undefined {
   const spec = valueAt(controller.value, "spec");
-  const reference = valueAt(spec, "sourceRef") ?? valueAt(spec, "chartRef") ?? valueAt(spec, "chart", "spec", "sourceRef");
+  const reference =
+    valueAt(spec, "sourceRef") ?? valueAt(spec, "chartRef") ?? valueAt(spec, "chart", "spec", "sourceRef");
   if (reference === undefined || stringAt(reference, "kind") === "HelmRepository") return undefined;
   return { ...resolveReference(reference, controller), apiVersion: "source.toolkit.fluxcd.io/v1" };
 }
@@ -50,10 +51,14 @@ function listValueSources(spec: Value | undefined, namespace: string | undefined
   });
 }
 
-/** Whether an object disables variable substitution with the `kustomize.toolkit.fluxcd.io/substitute` label or annotation. */
+/**
+ * Whether an object disables variable substitution with the `kustomize.toolkit.fluxcd.io/substitute` label or
+ * annotation.
+ */
 export function disablesSubstitution(object: Value): boolean {
   return ["labels", "annotations"].some(
-    (metadataField) => stringAt(object, "metadata", metadataField, "kustomize.toolkit.fluxcd.io/substitute") === "disabled",
+    (metadataField) =>
+      stringAt(object, "metadata", metadataField, "kustomize.toolkit.fluxcd.io/substitute") === "disabled",
   );
 }
 
@@ -62,5 +67,8 @@ export function disablesSubstitution(object: Value): boolean {
  * object.
  */
 export function isDeletedOptionalSource(reference: Value, { deletedInputs = [] }: UnitWorkspace): boolean {
-  return valueAt(reference, "optional") === true && deletedInputs.includes(`${stringAt(reference, "kind")} ${stringAt(reference, "name")}`);
+  return (
+    valueAt(reference, "optional") === true &&
+    deletedInputs.includes(`${stringAt(reference, "kind")} ${stringAt(reference, "name")}`)
+  );
 }

@@ -72,7 +72,8 @@ export const fluxKustomization: Deployer = {
   chooseApply({ manifest, live }) {
     const isCreateOnly = live !== undefined && hasLabelOrAnnotation(`${apiGroup}/ssa`, "ifnotpresent", manifest);
     const skipReason =
-      findReconcileSkipReason(manifest, live?.object) ?? (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
+      findReconcileSkipReason(manifest, live?.object) ??
+      (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
     return { method: "server-side", skipReason };
   },
   policy: createApplyPolicy,
@@ -103,17 +104,23 @@ export const fluxKustomization: Deployer = {
 };
 
 /**
- * Flux applies in three batches and prunes last. It dry-runs a whole batch before it applies any of it, but deletes under `force` during
- * those dry runs. Counterparts in Go: `Reconcile` and `ApplyAllStaged`.
+ * Flux applies in three batches and prunes last. It dry-runs a whole batch before it applies any of it, but deletes
+ * under `force` during those dry runs. Counterparts in Go: `Reconcile` and `ApplyAllStaged`.
  */
 function runKustomization({ decision }: DeployerConfig, { name, steps, failsToBuild }: UnitSteps): UnitRun {
   if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(name, decision);
   if (failsToBuild) return { decision, getFate: stopByFailure };
-  const failedBatch = [0, 1, 2].find((batch) => steps.some((step) => isCertainFailure(step) && getBatch(step) === batch));
+  const failedBatch = [0, 1, 2].find((batch) =>
+    steps.some((step) => isCertainFailure(step) && getBatch(step) === batch),
+  );
   function getFate(step: ApplyStep): Fate | undefined {
     if (failedBatch === undefined || (step.action !== "delete" && getBatch(step) < failedBatch)) return undefined;
     if (step.action !== "replace" || getBatch(step) > failedBatch) return stopByFailure(step);
-    return { when: "maybe", cause: "race", condition: "Another object fails, so it may be deleted and not created again" };
+    return {
+      when: "maybe",
+      cause: "race",
+      condition: "Another object fails, so it may be deleted and not created again",
+    };
   }
   return { decision, getFate };
 }
@@ -150,7 +157,9 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
         : undefined,
     },
     unmodelled: [
-      ...(areAllRulesEvaluated || live === undefined ? [] : [`a rule in spec.ignore of ${controllerLabel} is not modelled`]),
+      ...(areAllRulesEvaluated || live === undefined
+        ? []
+        : [`a rule in spec.ignore of ${controllerLabel} is not modelled`]),
       ...findUnknownOptions(request, ["spec"], knownSpecOptions),
     ],
   };
@@ -166,19 +175,42 @@ const kubectlFieldAdoption: ManagerAdoptionPolicy = {
   because: "Flux removes what kubectl set",
 };
 
-/** The Kustomization spec fields as of kustomize-controller 1.9, plus `validation`, which older versions accept without effect. */
+/**
+ * The Kustomization spec fields as of kustomize-controller 1.9, plus `validation`, which older versions accept without
+ * effect.
+ */
 const knownSpecOptions: readonly string[] = [
   ...["force", "ignore", "prune", "suspend", "kubeConfig"],
   // These options change the built objects.
-  ...["path", "sourceRef", "targetNamespace", "namePrefix", "nameSuffix", "patches", "images", "components", "ignoreMissingComponents"],
+  ...[
+    "path",
+    "sourceRef",
+    "targetNamespace",
+    "namePrefix",
+    "nameSuffix",
+    "patches",
+    "images",
+    "components",
+    "ignoreMissingComponents",
+  ],
   ...["commonMetadata", "buildMetadata", "postBuild", "decryption"],
   // These options do not affect what is applied.
-  ...["interval", "retryInterval", "timeout", "dependsOn", "wait", "healthChecks", "healthCheckExprs", "deletionPolicy"],
+  ...[
+    "interval",
+    "retryInterval",
+    "timeout",
+    "dependsOn",
+    "wait",
+    "healthChecks",
+    "healthCheckExprs",
+    "deletionPolicy",
+  ],
   ...["serviceAccountName", "validation"],
 ];
 
 function findReconcileSkipReason(...objects: readonly (Value | undefined)[]): string | undefined {
-  if (hasLabelOrAnnotation(`${apiGroup}/reconcile`, "disabled", ...objects)) return "Flux ignores it (reconcile: disabled)";
+  if (hasLabelOrAnnotation(`${apiGroup}/reconcile`, "disabled", ...objects))
+    return "Flux ignores it (reconcile: disabled)";
   return hasLabelOrAnnotation(`${apiGroup}/ssa`, "ignore", ...objects) ? "Flux ignores it (ssa: Ignore)" : undefined;
 }
 
@@ -186,7 +218,9 @@ function findRecreationPolicy({ controller, manifest, live }: ApplyRequest): Obj
   if (hasLabelOrAnnotation(`${apiGroup}/force`, "enabled", manifest, live?.object))
     return { when: "invalid", because: `${apiGroup}/force: enabled tells Flux to do so` };
   const isForced = valueAt(controller?.value, "spec", "force") === true;
-  return isForced ? { when: "invalid", because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
+  return isForced
+    ? { when: "invalid", because: `force: true in ${describeController(controller)} tells Flux to do so` }
+    : undefined;
 }
 
 function turnsPruningOff({ controller, liveController }: DeployerConfig): boolean {
@@ -213,7 +247,8 @@ function findObjectNoPruneReason(liveObject: Value): string | undefined {
 function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   if (!isKind(owner, apiGroup, "Kustomization") || valueAt(owner, "spec", "suspend") === true) return undefined;
   const deletionPolicy = stringAt(owner, "spec", "deletionPolicy") || "MirrorPrune";
-  const prunesOnDeletion = deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
+  const prunesOnDeletion =
+    deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
   if (!prunesOnDeletion || readInventory(owner).length === 0) return undefined;
   return {
     policy: { tool: "Flux", keepAnnotation: pruneDisabledAnnotation, protection, sparedBy: "Kustomization" },
@@ -229,8 +264,13 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   };
 }
 
-/** A revision reads "main@sha1:ID", or in old versions "main/ID". An attempt that fails may still have applied some objects. */
+/**
+ * A revision reads "main@sha1:ID", or in old versions "main/ID". An attempt that fails may still have applied some
+ * objects.
+ */
 function readAppliedRevisions(liveController: Value): AppliedRevisions {
-  const revisions = ["lastAppliedRevision", "lastAttemptedRevision"].flatMap((key) => stringAt(liveController, "status", key) ?? []);
+  const revisions = ["lastAppliedRevision", "lastAttemptedRevision"].flatMap(
+    (key) => stringAt(liveController, "status", key) ?? [],
+  );
   return { tool: "Flux", commitIds: revisions.flatMap((revision) => revision.split(/[:/]/).slice(-1)) };
 }

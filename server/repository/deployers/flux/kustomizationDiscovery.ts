@@ -14,7 +14,16 @@ import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder }
 import { substituteVariables } from "./substitution.ts";
 
 const fieldChangingOptions: readonly string[] = [
-  ...["namePrefix", "nameSuffix", "patches", "patchesStrategicMerge", "patchesJson6902", "images", "components", "commonMetadata"],
+  ...[
+    "namePrefix",
+    "nameSuffix",
+    "patches",
+    "patchesStrategicMerge",
+    "patchesJson6902",
+    "images",
+    "components",
+    "commonMetadata",
+  ],
   ...["postBuild", "buildMetadata"],
 ];
 
@@ -23,7 +32,8 @@ const isKustomization = (object: Value): boolean => isKind(object, "kustomize.to
 export const kustomizationDiscovery: UnitDiscovery = {
   mayDeclareApplies: mentionsFlux,
   needsBuild: (text) =>
-    /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
+    /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) ||
+    (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
   isSettingsFile: (name) => name === ".sourceignore",
   // Without a kustomization, Flux takes every YAML file below its folder for a manifest.
   mayComeAcross: (text, name) => /\.ya?ml$/.test(name) && mentionsFlux(text),
@@ -34,10 +44,12 @@ export const kustomizationDiscovery: UnitDiscovery = {
     const spec = valueAt(value, "spec");
     if (!isKustomization(value) || name === undefined || !isMap(spec)) return [];
     const specPath = stringAt(spec, "path");
-    // A Kustomization with neither `path` nor `sourceRef` is a fragment, such as a patch, and does not refer to the repository root.
+    // A Kustomization with neither `path` nor `sourceRef` is a fragment, such as a patch, and does not refer to the
+    // repository root.
     const isFragment = specPath === undefined && !spec.has("sourceRef");
     const folder = isFragment ? undefined : await findLocalFolder(spec.get("sourceRef"), specPath ?? "", repository);
-    const componentFolders = folder === undefined ? [] : stringsAt(spec, "components").map((component) => path.resolve(folder, component));
+    const componentFolders =
+      folder === undefined ? [] : stringsAt(spec, "components").map((component) => path.resolve(folder, component));
     const changesFields = fieldChangingOptions.some((option) => spec.has(option));
     const patchesPostBuild = listAt(spec, "patches").some((patch) => stringAt(patch, "patch")?.includes("postBuild"));
     return [
@@ -45,7 +57,13 @@ export const kustomizationDiscovery: UnitDiscovery = {
         tool: "flux",
         name,
         value,
-        deployer: { tool: "flux", name, namespace: stringAt(value, "metadata", "namespace"), value, folder: folder ?? "" },
+        deployer: {
+          tool: "flux",
+          name,
+          namespace: stringAt(value, "metadata", "namespace"),
+          value,
+          folder: folder ?? "",
+        },
         sources: [{ folder, readMode: "nested", inputs: componentFolders }],
         changes: changesFields ? "fields" : spec.has("targetNamespace") ? "namespace" : "nothing",
         substitutesVariables: isMap(spec.get("postBuild")) || patchesPostBuild,
@@ -67,7 +85,9 @@ export const kustomizationDiscovery: UnitDiscovery = {
       new Map([
         ...addPatchesAndImages(fields, spec),
         ...setKustomizationField("namespace", fieldAt(spec, "targetNamespace")),
-        ...["namePrefix", "nameSuffix", "buildMetadata"].flatMap((name) => setKustomizationField(name, fieldAt(spec, name))),
+        ...["namePrefix", "nameSuffix", "buildMetadata"].flatMap((name) =>
+          setKustomizationField(name, fieldAt(spec, name)),
+        ),
         ...appendToListField(fields, "components", components),
       ]);
     const listResources = (): Promise<readonly string[]> =>
@@ -88,13 +108,15 @@ export const kustomizationDiscovery: UnitDiscovery = {
     const edits = listCommonMetadataEdits(spec);
     const isGitSource = stringAt(source?.value, "kind") === "GitRepository";
     const hasKnownSource = isGitSource || stringAt(spec.value, "sourceRef", "name") === "flux-system";
-    return { rendering: { ...rendering, hasKnownSource, objects: rendering.objects.map((item) => setFields(item, edits)) } };
+    return {
+      rendering: { ...rendering, hasKnownSource, objects: rendering.objects.map((item) => setFields(item, edits)) },
+    };
   },
 };
 
 /**
- * Lists the resources of the kustomization that Flux generates for a folder without one. Symbolic links are skipped, since Flux artifacts
- * contain none.
+ * Lists the resources of the kustomization that Flux generates for a folder without one. Symbolic links are skipped,
+ * since Flux artifacts contain none.
  */
 async function scanManifests(
   { folder, top }: SourceFolder,
@@ -103,7 +125,8 @@ async function scanManifests(
   workspace: UnitWorkspace,
 ): Promise<readonly string[]> {
   const isIgnored = createIgnoreMatcher(top, specIgnore, errorLocation, workspace);
-  const isInArtifact = async (file: string): Promise<boolean> => (await workspace.exists(file)) && !(await isIgnored(file));
+  const isInArtifact = async (file: string): Promise<boolean> =>
+    (await workspace.exists(file)) && !(await isIgnored(file));
   const resources: string[] = [];
   await walkFolder(folder, errorLocation, workspace.unsavedTexts, async ({ file, name, type }) => {
     const isManifest = type === "file" && /\.ya?ml$/.test(name) && (await isInArtifact(file));

@@ -1,17 +1,25 @@
-/** The patches and metadata that Flux adds to what it renders. Counterpart in Go: helm-controller's internal/postrender. */
+/**
+ * The patches and metadata that Flux adds to what it renders. Counterpart in Go: helm-controller's internal/postrender.
+ */
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { createInMemoryManifestFile } from "../../render/kustomize/generatedFile.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { assembleLocatedMap, getFields, type LocatedValue, listFieldsAt, locateGeneratedText } from "../../render/locatedValues.ts";
+import {
+  assembleLocatedMap,
+  getFields,
+  type LocatedValue,
+  listFieldsAt,
+  locateGeneratedText,
+} from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { appendToListField, mergeImage, mergeListFieldByName } from "../kustomizationEdits.ts";
 import { type FieldEdit, itemsAt } from "../locatedFields.ts";
 
 /**
- * Adds the patches and images of `options`, a Kustomization's spec or a post-renderer, to a kustomization. Flux's beta APIs hold patches as
- * objects, which are converted to text.
+ * Adds the patches and images of `options`, a Kustomization's spec or a post-renderer, to a kustomization. Flux's beta
+ * APIs hold patches as objects, which are converted to text.
  */
 export function addPatchesAndImages(fields: KustomizationFields, options: LocatedValue): KustomizationFields {
   const toJsonText = (patch: LocatedValue): LocatedValue => ({
@@ -21,7 +29,10 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
     text: locateGeneratedText(patch),
   });
   const withPatchAsText = (entry: LocatedValue): LocatedValue =>
-    assembleLocatedMap(new Map([...getFields(entry)].map(([name, field]) => [name, name === "patch" ? toJsonText(field) : field])), entry);
+    assembleLocatedMap(
+      new Map([...getFields(entry)].map(([name, field]) => [name, name === "patch" ? toJsonText(field) : field])),
+      entry,
+    );
   return new Map([
     ...fields,
     ...appendToListField(fields, "patches", itemsAt(options, "patches")),
@@ -33,12 +44,19 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
 
 export function listCommonMetadataEdits(spec: LocatedValue): readonly FieldEdit[] {
   return ["labels", "annotations"].flatMap((name) =>
-    [...listFieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({ path: ["metadata", name, key], newValue: part })),
+    [...listFieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({
+      path: ["metadata", name, key],
+      newValue: part,
+    })),
   );
 }
 
 /** Runs a kustomize post-renderer over a chart's objects. Unchanged fields keep their source locations. */
-export async function runPostRenderer(rendering: Rendering, options: LocatedValue, workspace: UnitWorkspace): Promise<Rendering> {
+export async function runPostRenderer(
+  rendering: Rendering,
+  options: LocatedValue,
+  workspace: UnitWorkspace,
+): Promise<Rendering> {
   if (rendering.objects.length === 0) return rendering;
   const { top } = workspace.repository;
   const { file, text, restoreOriginalSources } = createInMemoryManifestFile(

@@ -15,7 +15,8 @@ export function decideRelease(request: DecisionRequest): UnitDecision | undefine
   const { controller, liveController, chart } = request;
   const uninstall = controller && liveController && findUninstall(controller.value, liveController, chart?.name);
   const suspension = decideIfSuspended(request);
-  if (uninstall) return { ...(suspension ?? { action: "reinstall", cause: "target-changed", reason: uninstall.reason }), uninstall };
+  if (uninstall)
+    return { ...(suspension ?? { action: "reinstall", cause: "target-changed", reason: uninstall.reason }), uninstall };
   if (suspension || !controller || !liveController) return suspension;
   const decision = decideUpgrade(controller.value, liveController, chart);
   return decision?.action === "upgrade" && reusesChart(controller.value, liveController, chart)
@@ -36,16 +37,21 @@ function reusesChart(manifest: Value, live: Value, chart: DecisionRequest["chart
   );
 }
 
-/** Finds the change for which Flux uninstalls the last release. Without `renderedChartName`, a chart in Git is taken to keep its name. */
+/**
+ * Finds the change for which Flux uninstalls the last release. Without `renderedChartName`, a chart in Git is taken to
+ * keep its name.
+ */
 function findUninstall(manifest: Value, live: Value, renderedChartName?: string): ReleaseUninstall | undefined {
   const lastRelease = findLatestSnapshot(live);
   const name = stringAt(lastRelease, "name");
   const namespace = stringAt(lastRelease, "namespace");
   if (name === undefined || namespace === undefined || !stringAt(live, "status", "storageNamespace")) return undefined;
-  const readOption = (option: string): string | undefined => stringAt(readSpecAfterApply(manifest, live, option)) || undefined;
+  const readOption = (option: string): string | undefined =>
+    stringAt(readSpecAfterApply(manifest, live, option)) || undefined;
   const [ownName = "", ownNamespace] = ["name", "namespace"].map((key) => stringAt(live, "metadata", key));
   const chartSpec = valueAt(manifest, "spec", "chart", "spec");
-  const writtenChartName = stringAt(chartSpec, "sourceRef", "kind") === "HelmRepository" ? stringAt(chartSpec, "chart") : undefined;
+  const writtenChartName =
+    stringAt(chartSpec, "sourceRef", "kind") === "HelmRepository" ? stringAt(chartSpec, "chart") : undefined;
   // A chart in an OCI repository may have a name that differs from its address, so an unchanged address proves nothing.
   const isChartMoved = writtenChartName !== stringAt(live, "spec", "chart", "spec", "chart");
   const upgradesInPlace = stringAt(manifest, "spec", "upgrade", "chartNameChangeStrategy") === "InPlaceUpdate";
@@ -60,7 +66,11 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
     { subject: "the target namespace", keys: ["targetNamespace"], before: namespace, after: newNamespace },
     {
       subject: "the release name",
-      keys: [readOption("releaseName") === undefined && readOption("targetNamespace") !== undefined ? "targetNamespace" : "releaseName"],
+      keys: [
+        readOption("releaseName") === undefined && readOption("targetNamespace") !== undefined
+          ? "targetNamespace"
+          : "releaseName",
+      ],
       before: name,
       after: composeReleaseName(ownName, readOption("releaseName"), readOption("targetNamespace")),
     },
@@ -71,7 +81,9 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
       after: renderedChartName ?? (isChartMoved ? writtenChartName?.split("/").at(-1) : undefined),
       advice: "To keep the release, set upgrade.chartNameChangeStrategy: InPlaceUpdate",
     },
-  ].find(({ before, after }) => before !== undefined && after !== undefined && before !== after && !after.includes("${"));
+  ].find(
+    ({ before, after }) => before !== undefined && after !== undefined && before !== after && !after.includes("${"),
+  );
   if (change === undefined) return undefined;
   const { subject, keys, before, after } = change;
   const undoAdvice = subject === "the release name" ? `set releaseName: ${before}` : `keep ${keys[0]}: ${before}`;
@@ -93,17 +105,23 @@ function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["cha
     (condition) => stringAt(condition, "reason") === "RetriesExceeded" && stringAt(condition, "status") === "True",
   );
   const attemptedDigest = stringAt(live, "status", "lastAttemptedConfigDigest");
-  const lastVersion = (isStalled ? stringAt(live, "status", "lastAttemptedRevision") : stringAt(lastRelease, "chartVersion")) ?? "";
+  const lastVersion =
+    (isStalled ? stringAt(live, "status", "lastAttemptedRevision") : stringAt(lastRelease, "chartVersion")) ?? "";
   const lastDigest = isStalled ? attemptedDigest : stringAt(lastRelease, "configDigest");
   const differs = (...keys: readonly string[]): boolean =>
     !equalValues(valueAt(manifest, "spec", ...keys) ?? null, valueAt(live, "spec", ...keys) ?? null);
 
   if (chart.name !== stringAt(lastRelease, "chartName")) return upgradeBecause("the chart changes");
-  if (chart.version !== lastVersion && !(chart.versionSuffix !== undefined && lastVersion.startsWith(`${chart.version.split("+")[0]}+`)))
+  if (
+    chart.version !== lastVersion &&
+    !(chart.versionSuffix !== undefined && lastVersion.startsWith(`${chart.version.split("+")[0]}+`))
+  )
     return upgradeBecause(`the chart version changes from ${lastVersion} to ${chart.version}`);
   if (chart.versionSuffix === "revision") return upgradeBecause("each revision of its source is a new chart version");
   if (chart.versionSuffix === "unknown") return undefined;
-  const changedOption = [["postRenderers"], ["commonMetadata"], ["chart", "spec", "valuesFiles"]].find((keys) => differs(...keys));
+  const changedOption = [["postRenderers"], ["commonMetadata"], ["chart", "spec", "valuesFiles"]].find((keys) =>
+    differs(...keys),
+  );
   if (changedOption !== undefined) return upgradeBecause(`${changedOption.at(-1)} changes`);
   const forcedAt = stringAt(manifest, "metadata", "annotations", "reconcile.fluxcd.io/forceAt");
   if (forcedAt !== undefined && forcedAt !== stringAt(live, "status", "lastHandledForceAt")) return undefined;
@@ -112,10 +130,14 @@ function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["cha
   if (chart.valuesDigest === undefined || chart.valuesDigest !== lastDigest) {
     // Encrypted values and variables differ from the live ones even if they have not changed.
     if (differs("values")) return chart.valuesDigest === undefined ? undefined : upgradeBecause("the values change");
-    if ([manifest, live].some((object) => listAt(object, "spec", "valuesFrom").length > 0) || attemptedDigest !== lastDigest)
+    if (
+      [manifest, live].some((object) => listAt(object, "spec", "valuesFrom").length > 0) ||
+      attemptedDigest !== lastDigest
+    )
       return undefined;
   }
-  if (isStalled) return isSatisfiedByLive(valueAt(manifest, "spec") ?? null, valueAt(live, "spec")) ? retriesExhausted : undefined;
+  if (isStalled)
+    return isSatisfiedByLive(valueAt(manifest, "spec") ?? null, valueAt(live, "spec")) ? retriesExhausted : undefined;
   if (stringAt(lastRelease, "status") !== "deployed") return undefined;
   return {
     action: "nothing",

@@ -6,7 +6,14 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { deferredApply, describeDataLostByDeletion, reinstallsRelease } from "../../../checks/rules/public.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";
-import { type ApplyStep, isCertainFailure, isChange, type StepFinding, stopByFailure, type UnitSteps } from "../unitRun.ts";
+import {
+  type ApplyStep,
+  isCertainFailure,
+  isChange,
+  type StepFinding,
+  stopByFailure,
+  type UnitSteps,
+} from "../unitRun.ts";
 import { leaveUnstarted } from "../unstartedUnit.ts";
 
 export function runRelease({ controller, decision }: DeployerConfig, unit: UnitSteps): UnitRun {
@@ -17,17 +24,27 @@ export function runRelease({ controller, decision }: DeployerConfig, unit: UnitS
   // An uninstall comes before anything that can fail.
   if (decision?.action === "reinstall") return { decision, findings, getFate: () => undefined };
   // Helm resolves every kind before it writes.
-  if (unit.failsToBuild || failures.some(({ isKindMissing }) => isKindMissing)) return { decision, findings, getFate: stopByFailure };
+  if (unit.failsToBuild || failures.some(({ isKindMissing }) => isKindMissing))
+    return { decision, findings, getFate: stopByFailure };
   // After a refused write, Helm still applies the other objects, but deletes none.
-  return { decision, findings, getFate: (step) => (failures.length > 0 && step.action === "delete" ? stopByFailure(step) : undefined) };
+  return {
+    decision,
+    findings,
+    getFate: (step) => (failures.length > 0 && step.action === "delete" ? stopByFailure(step) : undefined),
+  };
 }
 
-/** Without an upgrade, only drift correction writes. A finding is a warning if the changes will not arrive until somebody acts. */
+/**
+ * Without an upgrade, only drift correction writes. A finding is a warning if the changes will not arrive until
+ * somebody acts.
+ */
 function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitRun {
   const { reason, nextStep, drift, isChartEditable } = decision;
   const isMissing = ({ action, object }: ApplyStep): boolean =>
-    action === "create" && drift?.deployedObjects.some((key) => key.kind === object.kind && key.name === object.name) === true;
-  const isCorrected = (step: ApplyStep): boolean => drift?.isCorrected === true && (isMissing(step) || step.hasCorrectedDrift);
+    action === "create" &&
+    drift?.deployedObjects.some((key) => key.kind === object.kind && key.name === object.name) === true;
+  const isCorrected = (step: ApplyStep): boolean =>
+    drift?.isCorrected === true && (isMissing(step) || step.hasCorrectedDrift);
   const waiting = steps.filter((step) => isChange(step) && step.role !== "hook" && !isCorrected(step));
   const missing = waiting.filter(isMissing);
   // A difference that no other field manager explains comes from an edit of the chart.
@@ -37,18 +54,32 @@ function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitR
   const leavingAdvice = adviseLeavingToControllers(waiting);
   if (waiting.length > missing.length) {
     // If the only differences are other managers' changes, advise on the drift instead of on a new chart version.
-    const advice = edits.size > 0 ? nextStep : (leavingAdvice ?? (drift === undefined || drift.isCorrected ? nextStep : drift.advice));
-    findings.push({ ...note, detail: `No upgrade of ${name} starts: ${reason}`, advice, ...(edits.size > 0 && { severity: "warning" }) });
+    const advice =
+      edits.size > 0
+        ? nextStep
+        : (leavingAdvice ?? (drift === undefined || drift.isCorrected ? nextStep : drift.advice));
+    findings.push({
+      ...note,
+      detail: `No upgrade of ${name} starts: ${reason}`,
+      advice,
+      ...(edits.size > 0 && { severity: "warning" }),
+    });
   }
   if (missing.length > 0) {
     const names = formatList(missing.map(({ object }) => formatObjectKey(object)));
     const detail = `${names} ${missing.length === 1 ? "is" : "are"} missing in the cluster, and no upgrade of ${name} starts to restore that`;
-    findings.push({ ...note, detail, advice: [leavingAdvice, drift?.advice].filter(Boolean).join(". "), severity: "warning" });
+    findings.push({
+      ...note,
+      detail,
+      advice: [leavingAdvice, drift?.advice].filter(Boolean).join(". "),
+      severity: "warning",
+    });
   }
   return {
     decision,
     findings,
-    getFate: (step) => (isCorrected(step) ? undefined : { when: "later", cause: edits.has(step) ? "unreleased" : "not-started" }),
+    getFate: (step) =>
+      isCorrected(step) ? undefined : { when: "later", cause: edits.has(step) ? "unreleased" : "not-started" },
   };
 }
 
@@ -65,7 +96,8 @@ function adviseLeavingToControllers(steps: readonly ApplyStep[]): string | undef
 
 function uninstallsOnFailure(release: Value | undefined): boolean {
   const remediation = valueAt(release, "spec", "upgrade", "remediation");
-  const remediates = (valueAt(remediation, "retries") ?? 0) !== 0 || valueAt(remediation, "remediateLastFailure") === true;
+  const remediates =
+    (valueAt(remediation, "retries") ?? 0) !== 0 || valueAt(remediation, "remediateLastFailure") === true;
   const onlyRetries = stringAt(release, "spec", "upgrade", "strategy", "name") === "RetryOnFailure";
   return remediates && !onlyRetries && stringAt(remediation, "strategy") === "uninstall";
 }

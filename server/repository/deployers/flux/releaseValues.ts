@@ -18,15 +18,16 @@ export async function readReleaseValues(
   namespace: string | undefined,
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
-  const values: ValuesSource[] = valueAt(spec.value, "upgrade", "preserveValues") === true ? [{ unknown: "the last release" }] : [];
+  const values: ValuesSource[] =
+    valueAt(spec.value, "upgrade", "preserveValues") === true ? [{ unknown: "the last release" }] : [];
   const unknownTargetPaths: ValuesSource[] = [];
   for (const reference of itemsAt(spec, "valuesFrom")) {
     if (isDeletedOptionalSource(reference.value, workspace)) continue;
     values.push(...(await readValuesReference(reference, namespace, workspace)));
     const targetPath = stringAt(reference.value, "targetPath");
     const keys = targetPath ? parseSetFlagKeys(targetPath) : [];
-    // If a targetPath and an inline value set the same key, treat it as unknown: the winner depends on which maps helm-controller happens
-    // to share.
+    // If a targetPath and an inline value set the same key, treat it as unknown: the winner depends on which maps
+    // helm-controller happens to share.
     if (keys.length > 0 && valueAt(spec.value, "values", ...keys) !== undefined)
       unknownTargetPaths.push({ unknown: `the targetPath ${targetPath}`, paths: [keys] });
   }
@@ -43,7 +44,10 @@ async function readValuesReference(
     (field) => stringAt(reference.value, field) || undefined,
   );
   const unknownValues = [
-    { unknown: `values from the ${kind} ${name}`, ...(targetPath !== undefined && { paths: [parseSetFlagKeys(targetPath)] }) },
+    {
+      unknown: `values from the ${kind} ${name}`,
+      ...(targetPath !== undefined && { paths: [parseSetFlagKeys(targetPath)] }),
+    },
   ];
   const configMap = kind === "ConfigMap" ? await workspace.findObject(kind, name, namespace) : undefined;
   if (configMap === undefined) return unknownValues;

@@ -24,8 +24,8 @@ const maxIgnoreRules = 1_000;
 const listingAdvice = "List its manifests in a kustomization.yaml";
 
 /**
- * Returns a predicate for whether Flux excludes a file from its artifact. `specIgnore` is the source's `spec.ignore`, which overrides
- * `.sourceignore` files.
+ * Returns a predicate for whether Flux excludes a file from its artifact. `specIgnore` is the source's `spec.ignore`,
+ * which overrides `.sourceignore` files.
  */
 export function createIgnoreMatcher(
   sourceRoot: string,
@@ -37,7 +37,11 @@ export function createIgnoreMatcher(
   const loadRules = (folder: string): Promise<readonly IgnoreRule[]> =>
     getOrCompute(rulesByFolder, folder, async () => [
       ...(folder === sourceRoot || folder === path.dirname(folder) ? [] : await loadRules(path.dirname(folder))),
-      ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot)) ?? "", folder, errorLocation),
+      ...parseRules(
+        (await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot)) ?? "",
+        folder,
+        errorLocation,
+      ),
     ]);
   const defaultRules = parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation);
   const specRules = parseRules(specIgnore, sourceRoot, errorLocation);
@@ -50,8 +54,8 @@ export function createIgnoreMatcher(
 }
 
 /**
- * Whether a rule matches the file or one of its parent folders. Unlike in Git, a later pattern can re-include a file whose folder is
- * excluded.
+ * Whether a rule matches the file or one of its parent folders. Unlike in Git, a later pattern can re-include a file
+ * whose folder is excluded.
  */
 function ruleMatchesFile({ folder, glob, matchesFoldersOnly }: IgnoreRule, file: string): boolean {
   const candidatePaths = listFolderAndAncestors(path.relative(folder, file)).slice(matchesFoldersOnly ? 1 : 0, -1);
@@ -64,8 +68,11 @@ function parseRules(text: string, folder: string, errorLocation: LocatedValue): 
     .filter((line) => line !== "" && !line.startsWith("#"))
     .map((line) => {
       const pattern = line.replace(/^!|\/$/g, "");
-      const glob = pattern.includes("{") ? undefined : parsePathGlob(pattern.includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`);
-      if (glob === undefined) throwRenderErrorAt(errorLocation, `the ignore pattern ${line.slice(0, 60)} is not supported`, listingAdvice);
+      const glob = pattern.includes("{")
+        ? undefined
+        : parsePathGlob(pattern.includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`);
+      if (glob === undefined)
+        throwRenderErrorAt(errorLocation, `the ignore pattern ${line.slice(0, 60)} is not supported`, listingAdvice);
       return { folder, glob, matchesFoldersOnly: line.endsWith("/"), isNegated: line.startsWith("!") };
     });
 }

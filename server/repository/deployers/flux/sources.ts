@@ -1,7 +1,13 @@
 /** Resolves the `sourceRef` of a Flux Kustomization or chart to a folder. */
 import path from "node:path";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { hasSameRepositoryName, isWithin, joinWithin, listFolderAndAncestors, type Repository } from "../../../io/files/public.ts";
+import {
+  hasSameRepositoryName,
+  isWithin,
+  joinWithin,
+  listFolderAndAncestors,
+  type Repository,
+} from "../../../io/files/public.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { readVersionField, throwRenderErrorAt } from "../../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
@@ -13,7 +19,10 @@ export function mentionsFlux(text: string): boolean {
   return /apiVersion["']?:[ \t]?["']?(?:kustomize|source|helm)\.(?:toolkit|extensions)\.fluxcd\.io\//.test(text);
 }
 
-/** Resolves a path in a Flux source to a folder of this repository, using the source objects as written, without a build. */
+/**
+ * Resolves a path in a Flux source to a folder of this repository, using the source objects as written, without a
+ * build.
+ */
 export async function findLocalFolder(
   sourceRef: Value | undefined,
   pathInSource: string,
@@ -26,13 +35,19 @@ export async function findLocalFolder(
     return mayBeThisRepository(url, listOwnRepositoryUrls(repository)) ? repository.resolvePath(sourcePath) : undefined;
   const isGenerated = kind === "ExternalArtifact" && repository.findObjects("ArtifactGenerator").length > 0;
   if (kind === "HelmRepository" || isGenerated || path.posix.join("/", sourcePath) === "/") return undefined;
-  // An OCI image or bucket may be built from any repository. Assume that it is this one only if the path names an existing folder here.
-  const isOwnRepository = name === "flux-system" || repository.remoteUrls.some((remote) => hasSameRepositoryName(url ?? "", remote));
-  // This repository's OCI image may be built from a subfolder, so also try each folder above the declaring object as the root.
+  // An OCI image or bucket may be built from any repository. Assume that it is this one only if the path names an
+  // existing folder here.
+  const isOwnRepository =
+    name === "flux-system" || repository.remoteUrls.some((remote) => hasSameRepositoryName(url ?? "", remote));
+  // This repository's OCI image may be built from a subfolder, so also try each folder above the declaring object as
+  // the root.
   const candidateRoots = isOwnRepository
     ? listFolderAndAncestors(repository.folder).filter((folder) => isWithin(folder, repository.top))
     : [];
-  for (const folder of [await repository.resolvePath(sourcePath), ...candidateRoots.reverse().map((root) => joinWithin(root, sourcePath))])
+  for (const folder of [
+    await repository.resolvePath(sourcePath),
+    ...candidateRoots.reverse().map((root) => joinWithin(root, sourcePath)),
+  ])
     if (folder !== undefined && (await repository.exists(folder))) return folder;
   return undefined;
 }
@@ -42,13 +57,15 @@ export function findFluxSourceObject(
   namespace: string | undefined,
   workspace: UnitWorkspace,
 ): Promise<LocatedValue | undefined> {
-  const [kind = "", name = "", ownNamespace = namespace] = ["kind", "name", "namespace"].map((key) => stringAt(reference?.value, key));
+  const [kind = "", name = "", ownNamespace = namespace] = ["kind", "name", "namespace"].map((key) =>
+    stringAt(reference?.value, key),
+  );
   return workspace.findObject(kind, name, ownNamespace);
 }
 
 /**
- * Opens the folder that a Flux object points to. `referringSpec` holds the `sourceRef` and, at `pathKey`, the path. `namedSource` is the object
- * that the `sourceRef` names.
+ * Opens the folder that a Flux object points to. `referringSpec` holds the `sourceRef` and, at `pathKey`, the path.
+ * `namedSource` is the object that the `sourceRef` names.
  */
 export async function openSourceFolder(
   referringSpec: LocatedValue,
@@ -57,7 +74,10 @@ export async function openSourceFolder(
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
   const { repository } = workspace;
-  const declaredPath = { reference: valueAt(referringSpec.value, "sourceRef"), path: stringAt(referringSpec.value, pathKey) ?? "" };
+  const declaredPath = {
+    reference: valueAt(referringSpec.value, "sourceRef"),
+    path: stringAt(referringSpec.value, pathKey) ?? "",
+  };
   const { reference, path: sourcePath } = traceArtifactPath(declaredPath, repository);
   const pathField = fieldAt(referringSpec, pathKey) ?? referringSpec;
   const kind = stringAt(reference, "kind") ?? "GitRepository";
@@ -79,14 +99,23 @@ export async function openSourceFolder(
       : await workspace.findObject(kind, stringAt(reference, "name") ?? "", stringAt(reference, "namespace"));
   const spec = valueAt(source?.value, "spec");
   const url = stringAt(spec, "url");
-  const refKey = ["commit", "name", "semver", "tag", "branch"].find((name) => readVersionField(fieldAt(source, "spec", "ref", name)));
+  const refKey = ["commit", "name", "semver", "tag", "branch"].find((name) =>
+    readVersionField(fieldAt(source, "spec", "ref", name)),
+  );
   const overlapsSourcePath = (include: Value): boolean => {
     const includeTarget = stringAt(include, "toPath") ?? stringAt(include, "repository", "name") ?? "";
-    const [includeFolder = "", sourceFolder = ""] = [includeTarget, sourcePath].map((folderPath) => path.posix.join("/", folderPath, "/"));
+    const [includeFolder = "", sourceFolder = ""] = [includeTarget, sourcePath].map((folderPath) =>
+      path.posix.join("/", folderPath, "/"),
+    );
     return includeFolder.startsWith(sourceFolder) || sourceFolder.startsWith(includeFolder);
   };
   if (listAt(spec, "include").some(overlapsSourcePath))
-    throwRenderErrorAt(pathField, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
+    throwRenderErrorAt(
+      pathField,
+      "its GitRepository includes another repository there",
+      "Check the included repository itself",
+      "remote",
+    );
   if (listAt(spec, "include").length > 0 || reference !== declaredPath.reference) workspace.markSourceUncertain();
   const ref = refKey === undefined ? "master" : stringAt(spec, "ref", refKey);
   return openGitFolder(
@@ -104,9 +133,15 @@ export async function openSourceFolder(
   );
 }
 
-/** Lists this repository's URLs: its Git remotes, and the URL that `flux bootstrap` writes into the GitRepository flux-system. */
+/**
+ * Lists this repository's URLs: its Git remotes, and the URL that `flux bootstrap` writes into the GitRepository
+ * flux-system.
+ */
 function listOwnRepositoryUrls({ remoteUrls, findObjects }: Repository): readonly string[] {
-  return [...remoteUrls, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
+  return [
+    ...remoteUrls,
+    ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? []),
+  ];
 }
 
 /**

@@ -6,11 +6,24 @@ import { has } from "../../../../shared/fieldpath/set.ts";
 import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerTool, isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
-import { beforeFirstApplyManager, fluxManager, kubectlClientSideManager } from "../../../../shared/ownership/owners/managerTable.ts";
-import { type DecisionRequest, describeController, isSameTrackingOwner, toControllerObject, type UnitDecision } from "../deployer.ts";
+import {
+  beforeFirstApplyManager,
+  fluxManager,
+  kubectlClientSideManager,
+} from "../../../../shared/ownership/owners/managerTable.ts";
+import {
+  type DecisionRequest,
+  describeController,
+  isSameTrackingOwner,
+  toControllerObject,
+  type UnitDecision,
+} from "../deployer.ts";
 import { kustomizeApiGroup, readOwnerLabels } from "./controller.ts";
 
-/** Reads a field of `spec` as the apply leaves it: a field that the manifest lacks stays if somebody else set it in the cluster. */
+/**
+ * Reads a field of `spec` as the apply leaves it: a field that the manifest lacks stays if somebody else set it in the
+ * cluster.
+ */
 export function readSpecAfterApply(manifest: Value, live: Value | undefined, name: string): Value | undefined {
   const [written, liveValue] = [manifest, live].map((object) => valueAt(object, "spec", name));
   if (written !== undefined || live === undefined || liveValue === undefined) return written;
@@ -19,7 +32,9 @@ export function readSpecAfterApply(manifest: Value, live: Value | undefined, nam
   const isRemovable = (manager: string): boolean =>
     isAppliedByFlux
       ? [fluxManager, beforeFirstApplyManager].includes(manager) || getManagerTool(manager) === "kubectl"
-      : [kubectlManager, kubectlClientSideManager].includes(manager) || isHelmManager(manager) || getManagerTool(manager) === "argo";
+      : [kubectlManager, kubectlClientSideManager].includes(manager) ||
+        isHelmManager(manager) ||
+        getManagerTool(manager) === "argo";
   const owners = managedFields.filter(({ fields }) => has(fields, fieldPath("spec", name)));
   return owners.length > 0 && owners.every(({ manager }) => isRemovable(manager)) ? undefined : liveValue;
 }

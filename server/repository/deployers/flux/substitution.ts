@@ -4,7 +4,15 @@
  */
 
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, listAt, someString, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  isList,
+  isMap,
+  listAt,
+  someString,
+  stringAt,
+  type Value,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import type { UnsetVariables } from "../../../../shared/ownership/model/renderFacts.ts";
 import { toValueSource } from "../../render/kustomize/sources.ts";
@@ -28,7 +36,10 @@ interface PostBuildVariables {
 
 const maxSubstitutedCharacters = 32 * 1024 * 1024;
 
-/** Applies a Flux Kustomization's `postBuild` substitutions to the rendered objects. `spec` and `namespace` are the Kustomization's. */
+/**
+ * Applies a Flux Kustomization's `postBuild` substitutions to the rendered objects. `spec` and `namespace` are the
+ * Kustomization's.
+ */
 export async function substituteVariables(
   rendering: Rendering,
   spec: LocatedValue,
@@ -39,9 +50,15 @@ export async function substituteVariables(
   if (postBuild === undefined || rendering.objects.every(({ value }) => disablesSubstitution(value))) return rendering;
   refuseUnknownOptions(postBuild, "postBuild", ["substitute", "substituteFrom", "substituteStrategy"]);
   const variables = await loadVariables(postBuild, namespace, workspace);
-  if (variables.values.size === 0 && !variables.isIncomplete && stringAt(postBuild.value, "substituteStrategy") !== "Always")
+  if (
+    variables.values.size === 0 &&
+    !variables.isIncomplete &&
+    stringAt(postBuild.value, "substituteStrategy") !== "Always"
+  )
     return rendering;
-  const objects = rendering.objects.map((object) => (disablesSubstitution(object.value) ? object : substituteInObject(object, variables)));
+  const objects = rendering.objects.map((object) =>
+    disablesSubstitution(object.value) ? object : substituteInObject(object, variables),
+  );
   return { ...rendering, objects };
 }
 
@@ -94,7 +111,8 @@ function substituteInObject(object: RenderedObject, variables: PostBuildVariable
     if (substitution === undefined) return value;
     const pointer = keys.reduce(appendToPointer, "");
     const source = sourcesByPointer.get(pointer);
-    if (substitution.source !== undefined) sourcesByPointer.set(pointer, { ...substitution.source, ...(source && { writtenBy: source }) });
+    if (substitution.source !== undefined)
+      sourcesByPointer.set(pointer, { ...substitution.source, ...(source && { writtenBy: source }) });
     else if (source !== undefined) sourcesByPointer.set(pointer, { ...source, around: undefined });
     return substitution.value;
   };
@@ -111,8 +129,14 @@ function findUnsetVariables(text: string, { values, isIncomplete }: PostBuildVar
 /** Replaces the escape sequence `$$` while variables are substituted. */
 const escapedDollarSentinel = "\0";
 
-/** Substitutes the variables in a string; undefined if the result is uncertain. `source` is set if the result is one variable's value. */
-function substituteText(text: string, variables: PostBuildVariables): { readonly value: Value; readonly source?: FieldSource } | undefined {
+/**
+ * Substitutes the variables in a string; undefined if the result is uncertain. `source` is set if the result is one
+ * variable's value.
+ */
+function substituteText(
+  text: string,
+  variables: PostBuildVariables,
+): { readonly value: Value; readonly source?: FieldSource } | undefined {
   const { values, isIncomplete } = variables;
   let isCertain = !text.includes(escapedDollarSentinel);
   const substituteInnermost = (input: string): string =>
@@ -143,16 +167,20 @@ function substituteText(text: string, variables: PostBuildVariables): { readonly
 
 const maxDefaultValueNesting = 8;
 const singleVariablePattern = /^\$\{([A-Za-z_]\w*)(?::?[=-].*)?\}$/s;
-/** Matches a variable with an optional default: `${NAME:=web}`, `${NAME:-web}`. Other operators, such as `${NAME^^}`, stay unknown. */
+/**
+ * Matches a variable with an optional default: `${NAME:=web}`, `${NAME:-web}`. Other operators, such as `${NAME^^}`,
+ * stay unknown.
+ */
 const variablePattern = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
 
 /**
- * Reparses a substituted scalar, since Flux substitutes in YAML text and then parses it again: a plain `3` becomes a number. Undefined if
- * the result is a map or list.
+ * Reparses a substituted scalar, since Flux substitutes in YAML text and then parses it again: a plain `3` becomes a
+ * number. Undefined if the result is a map or list.
  */
 function reparseSubstitutedScalar(originalText: string, substitutedText: string): Value | undefined {
   const isPlainScalar = /^[\w$/.]/.test(originalText) && !/[\n]|: | #|[:\s]$/.test(originalText);
-  // A block scalar can hold any text. In a quoted scalar, a substituted value that adds single quotes makes the result unknown.
+  // A block scalar can hold any text. In a quoted scalar, a substituted value that adds single quotes makes the result
+  // unknown.
   if (!isPlainScalar)
     return originalText.includes("\n") || substitutedText.split("'").length === originalText.split("'").length
       ? substitutedText

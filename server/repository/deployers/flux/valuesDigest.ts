@@ -1,4 +1,7 @@
-/** The digest by which helm-controller recognizes a release's values. Counterpart in Go: `DigestValues` of Flux's pkg/chartutil. */
+/**
+ * The digest by which helm-controller recognizes a release's values. Counterpart in Go: `DigestValues` of Flux's
+ * pkg/chartutil.
+ */
 
 import { createHash } from "node:crypto";
 import { sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
@@ -6,11 +9,17 @@ import { isMap, mergeValues } from "../../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 
-/** Undefined if some values are unknown. Go folds and quotes a few strings differently, so only an equal digest is conclusive. */
+/**
+ * Undefined if some values are unknown. Go folds and quotes a few strings differently, so only an equal digest is
+ * conclusive.
+ */
 export function computeValuesDigest(sources: readonly ValuesSource[]): string | undefined {
-  const layers = sources.flatMap((source) => (typeof source !== "string" && "part" in source ? [source.part.value] : []));
+  const layers = sources.flatMap((source) =>
+    typeof source !== "string" && "part" in source ? [source.part.value] : [],
+  );
   if (layers.length < sources.length) return undefined;
   const values = layers.reduce(mergeValues, new Map());
-  const text = isMap(values) && values.size === 0 ? "" : printYaml(sortKeysRecursively(values), { indent: 2, indentSeq: false });
+  const text =
+    isMap(values) && values.size === 0 ? "" : printYaml(sortKeysRecursively(values), { indent: 2, indentSeq: false });
   return `sha256:${createHash("sha256").update(text).digest("hex")}`;
 }

@@ -1,4 +1,7 @@
-/** Reports the files of a chart's `crds/` folders that an upgrade skips although they changed, or on which a first install conflicts. */
+/**
+ * Reports the files of a chart's `crds/` folders that an upgrade skips although they changed, or on which a first
+ * install conflicts.
+ */
 
 import path from "node:path";
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
@@ -8,7 +11,11 @@ import type { AppliedCrd } from "../../../../shared/ownership/model/commandEffec
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type LiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { findKnownManager, getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
-import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import {
+  composeCommandLine,
+  composeKubectlCommand,
+  toAdvisedCommand,
+} from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
@@ -19,15 +26,21 @@ import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 
 export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFinding[] {
   const { skippedCrds } = request;
-  const changedCrds = skippedCrds.filter(({ value, live }) => "live" in live && isMap(value) && isChangedByChart(value)(live.live));
+  const changedCrds = skippedCrds.filter(
+    ({ value, live }) => "live" in live && isMap(value) && isChangedByChart(value)(live.live),
+  );
   // Offline, a CRD counts as missing only if the saved objects include other CRDs of the chart. Otherwise CRDs may just
   // not have been saved.
   const hasSavedCrds = skippedCrds.some(({ live }) => "live" in live && live.source.from === "file");
-  const missingCrds = skippedCrds.filter(({ live }) => live.state === "absent" || (live.state === "off" && hasSavedCrds));
+  const missingCrds = skippedCrds.filter(
+    ({ live }) => live.state === "absent" || (live.state === "off" && hasSavedCrds),
+  );
   const crds = [...changedCrds, ...missingCrds];
   if (crds.length === 0) return [];
   const describe = (group: readonly SkippedCrd[], singular: string, plural: string): readonly string[] =>
-    group.length === 0 ? [] : [`${formatList(group.map(({ key }) => key.name))} ${pluralize(group.length, singular, plural)}`];
+    group.length === 0
+      ? []
+      : [`${formatList(group.map(({ key }) => key.name))} ${pluralize(group.length, singular, plural)}`];
   const absence = missingCrds.some(({ live }) => live.state === "off") ? "not among the saved objects" : "missing";
   const facts = [
     ...describe(changedCrds, "differs from the cluster", "differ from the cluster"),
@@ -67,7 +80,9 @@ export function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFi
       rule: applyConflict,
       // Helm 3 skips an existing CRD. Before the first install, only `--server-side` proves that the pipeline has Helm
       // 4, so without it this is a warning.
-      ...(passedFlags.includes("--server-side") ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
+      ...(passedFlags.includes("--server-side")
+        ? { verdict: "fails" }
+        : { verdict: "possiblyFails", severity: "warning" }),
       operation: "Install",
       detail: `Helm 4 applies the chart's crds/ over ${names}, where ${owners} set ${fields} differently`,
       advice:
@@ -87,7 +102,10 @@ function findCrdFiles({ rendering }: PreflightRequest, crds: readonly SkippedCrd
   return crds.map((crd) => crdFiles.find(([, text]) => text === crd.text)?.[0]);
 }
 
-function locateFirstCrd(request: PreflightRequest, crds: readonly SkippedCrd[]): Pick<UnitRuleFinding, "file" | "range"> {
+function locateFirstCrd(
+  request: PreflightRequest,
+  crds: readonly SkippedCrd[],
+): Pick<UnitRuleFinding, "file" | "range"> {
   const [crd] = crds;
   const [file] = findCrdFiles(request, crds);
   if (crd === undefined || file === undefined) return {};
@@ -99,14 +117,18 @@ function locateFirstCrd(request: PreflightRequest, crds: readonly SkippedCrd[]):
 const isChangedByChart = memoize((crd: ValueMap) =>
   memoize(({ object, managedFields }: LiveObject): boolean => {
     const isAppliedByOthers =
-      readReleaseAnnotations(object) !== undefined || managedFields.some((entry) => findKnownManager(entry)?.kind === "deployer");
+      readReleaseAnnotations(object) !== undefined ||
+      managedFields.some((entry) => findKnownManager(entry)?.kind === "deployer");
     if (isAppliedByOthers) return false;
     // `conversion` is left out, since an injector fills its caBundle.
     const hasAdditions = ["names", "versions"].some(
       (key) => !isSatisfiedByLive(valueAt(crd, "spec", key) ?? null, valueAt(object, "spec", key)),
     );
     const versions = listAt(crd, "spec", "versions");
-    return hasAdditions || listAt(object, "spec", "versions").some((version, index) => !isSatisfiedByLive(version, versions[index]));
+    return (
+      hasAdditions ||
+      listAt(object, "spec", "versions").some((version, index) => !isSatisfiedByLive(version, versions[index]))
+    );
   }),
 );
 
@@ -123,19 +145,28 @@ function buildApplyCommand(
       ...["apply", "--server-side", "--force-conflicts"],
       ...inputs.flatMap((input) => ["-f", input]),
     ]);
-  const localFiles = files.flatMap((file) => (file?.startsWith(release.chart + path.sep) && release.remote === undefined ? file : []));
+  const localFiles = files.flatMap((file) =>
+    file?.startsWith(release.chart + path.sep) && release.remote === undefined ? file : [],
+  );
   const chartArguments = listChartArguments(release);
   // Helm 3's `helm show crds` prints no `---` between files, so it is usable only if each file after the first starts
   // with its own.
-  const isShowable = rendering.helmMajor === 4 || (rendering.crds ?? []).slice(1).every((text) => /^(?:#.*\n|\n){0,40}---/.test(text));
+  const isShowable =
+    rendering.helmMajor === 4 || (rendering.crds ?? []).slice(1).every((text) => /^(?:#.*\n|\n){0,40}---/.test(text));
   const appliesFiles = localFiles.length === files.length;
   const parts = appliesFiles
     ? [composeApply([...new Set(localFiles)])]
-    : [isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined, composeApply(["-"])];
+    : [
+        isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined,
+        composeApply(["-"]),
+      ];
   // A file may hold further CRDs, and `helm show crds` prints all of them.
   const appliedTexts = new Set(localFiles.map((file) => rendering.files.get(file)));
   const crds = allCrds.filter(({ text }) => !appliesFiles || appliedTexts.has(text)).map(toAppliedCrd);
-  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), { kind: "applyCrds", crds });
+  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), {
+    kind: "applyCrds",
+    crds,
+  });
 }
 
 function toAppliedCrd({ value, live }: SkippedCrd): AppliedCrd {

@@ -2,7 +2,11 @@
 
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { isKeptByResourcePolicy, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
-import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
+import type {
+  ApplyPolicy,
+  ManagerAdoptionPolicy,
+  PrunePolicy,
+} from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, type Deployer, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
@@ -47,7 +51,9 @@ export const helmCliDeployer: Deployer = {
 function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: Value): Pick<PrunePolicy, "cause"> {
   const adopter = readReleaseAnnotations(liveObject);
   if (release === undefined || adopter === undefined || isSameTrackingOwner(adopter, release)) return {};
-  return { cause: `release ${adopter.name} has adopted it, but release ${release.name} still lists it and deletes it for both` };
+  return {
+    cause: `release ${adopter.name} has adopted it, but release ${release.name} still lists it and deletes it for both`,
+  };
 }
 
 function chooseApplyMethod(
@@ -56,27 +62,45 @@ function chooseApplyMethod(
 ): ApplyMethod {
   if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";
   const installMethod = helmMajor === 3 ? "helm3" : "server-side";
-  return lastRelease?.method ?? inferredMethod ?? findLastHelmApplyMethod(live) ?? (lastRelease === undefined ? installMethod : "helm3");
+  return (
+    lastRelease?.method ??
+    inferredMethod ??
+    findLastHelmApplyMethod(live) ??
+    (lastRelease === undefined ? installMethod : "helm3")
+  );
 }
 
-function createApplyPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest, method: ApplyMethod): ApplyPolicy {
-  const migratesToServerSide = method === "server-side" && (lastRelease?.method ?? findLastHelmApplyMethod(live)) === "helm3";
-  const clientSideCause = upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
+function createApplyPolicy(
+  { release, lastRelease, upgradeFlags, live }: ApplyRequest,
+  method: ApplyMethod,
+): ApplyPolicy {
+  const migratesToServerSide =
+    method === "server-side" && (lastRelease?.method ?? findLastHelmApplyMethod(live)) === "helm3";
+  const clientSideCause =
+    upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
   return {
     tool: "Helm",
     isCommand: true,
     succeedsOtherDeployers: true,
-    release: release && { ...release, storageNamespace: release.namespace, skipsOwnershipCheck: upgradeFlags?.takeOwnership === true },
+    release: release && {
+      ...release,
+      storageNamespace: release.namespace,
+      skipsOwnershipCheck: upgradeFlags?.takeOwnership === true,
+    },
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
-    managerAdoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
+    managerAdoption:
+      migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
     advice: {
       takeOwnership: "Pass --take-ownership",
       createNamespace: "Pass --create-namespace, or correct its name",
       dryRunCommand: "helm upgrade --dry-run=server",
     },
     ...(method === "helm3" &&
-      upgradeFlags?.passed?.some((flag) => /^--force(?:-replace)?$/.test(flag)) && { unmodelled: ["--force replaces the whole object"] }),
-    ...(upgradeFlags?.forceConflicts && method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),
+      upgradeFlags?.passed?.some((flag) => /^--force(?:-replace)?$/.test(flag)) && {
+        unmodelled: ["--force replaces the whole object"],
+      }),
+    ...(upgradeFlags?.forceConflicts &&
+      method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),
   };
 }
 
@@ -90,9 +114,14 @@ const serverSideMigration: ManagerAdoptionPolicy = {
   because: "Helm migrates the release to server-side apply",
 };
 
-/** Infers the apply method from Helm's newest managedFields entry. By default, an upgrade keeps the method of the last release. */
+/**
+ * Infers the apply method from Helm's newest managedFields entry. By default, an upgrade keeps the method of the last
+ * release.
+ */
 export function findLastHelmApplyMethod(live: LiveObject | undefined): ApplyMethod | undefined {
-  const helmEntries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && isHelmManager(manager));
+  const helmEntries = (live?.managedFields ?? []).filter(
+    ({ manager, subresource }) => subresource === "" && isHelmManager(manager),
+  );
   const [newestEntry] = helmEntries.toSorted((a, b) => (b.time ?? "").localeCompare(a.time ?? ""));
   return newestEntry && (newestEntry.operation === "Apply" ? "server-side" : "helm3");
 }
@@ -100,5 +129,9 @@ export function findLastHelmApplyMethod(live: LiveObject | undefined): ApplyMeth
 export function readHelmResourcePolicy(liveObject: Value): Omit<PrunePolicy, "tool" | "unit"> {
   const keepAnnotation = "helm.sh/resource-policy: keep";
   const isKept = isKeptByResourcePolicy(liveObject);
-  return { notPrunedReason: isKept ? `it has ${keepAnnotation}` : undefined, keepAnnotation, keepsManualAnnotation: true };
+  return {
+    notPrunedReason: isKept ? `it has ${keepAnnotation}` : undefined,
+    keepAnnotation,
+    keepsManualAnnotation: true,
+  };
 }

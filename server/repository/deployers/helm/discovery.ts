@@ -1,8 +1,16 @@
-/** Finds the releases that the Helm command installs. No object declares them: they come from `.field-ownership.yaml`, flags or the cluster. */
+/**
+ * Finds the releases that the Helm command installs. No object declares them: they come from `.field-ownership.yaml`,
+ * flags or the cluster.
+ */
 
 import path from "node:path";
 import type { HelmRelease } from "../../../../shared/manifest/helmMetadata.ts";
-import { type ConfiguredRelease, isChartRole, listFolderAndAncestors, type WorkspaceFiles } from "../../../io/files/public.ts";
+import {
+  type ConfiguredRelease,
+  isChartRole,
+  listFolderAndAncestors,
+  type WorkspaceFiles,
+} from "../../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName, locateFileStart, type ReleaseRequest } from "../applyUnit.ts";
 
 /** Creates the apply unit for `helm upgrade --install` of a release. */
@@ -21,13 +29,19 @@ export function findChartFile(chart: string): string {
 }
 
 /** Creates the unit of the release that an entry of `.field-ownership.yaml` describes. */
-export function createConfiguredUnit({ name, chart, remote, values, rules, text }: ConfiguredRelease, files: WorkspaceFiles): ApplyUnit {
+export function createConfiguredUnit(
+  { name, chart, remote, values, rules, text }: ConfiguredRelease,
+  files: WorkspaceFiles,
+): ApplyUnit {
   const release = { name, chart, values, flags: [], namespace: rules.namespace, rules };
   const { repositoryRoots } = files.getWorkspaceScope();
   if (remote === undefined) return createReleaseUnit(release, repositoryRoots);
   const { range, ...source } = remote;
   const declaredAt = { file: rules.file, range, text };
-  return createReleaseUnit({ ...release, remote: { source: { kind: "chart", ...source }, declaredAt } }, repositoryRoots);
+  return createReleaseUnit(
+    { ...release, remote: { source: { kind: "chart", ...source }, declaredAt } },
+    repositoryRoots,
+  );
 }
 
 /** Tells the user which release was chosen for a chart without being named. */
@@ -40,11 +54,16 @@ export function findChartFolder(file: string, files: WorkspaceFiles): string | u
   const role = files.getRole(file);
   if (!isChartRole(role)) return undefined;
   return path.dirname(
-    (role.kind === "template" && listFolderAndAncestors(file).find((folder) => path.basename(folder) === "templates")) || file,
+    (role.kind === "template" &&
+      listFolderAndAncestors(file).find((folder) => path.basename(folder) === "templates")) ||
+      file,
   );
 }
 
-/** Returns an "unavailable" unit for a file of a chart that has no known release. Empty if the file is not part of a chart. */
+/**
+ * Returns an "unavailable" unit for a file of a chart that has no known release. Empty if the file is not part of a
+ * chart.
+ */
 export function findChartWithoutRelease(file: string, files: WorkspaceFiles): readonly ApplyUnit[] {
   const chart = findChartFolder(file, files);
   if (chart === undefined) return [];
@@ -55,5 +74,7 @@ export function findChartWithoutRelease(file: string, files: WorkspaceFiles): re
     reason: "no release of this chart is known",
     nextStep: "Check it with --helm, or name its release in .field-ownership.yaml",
   } as const;
-  return [{ id: `helm:${name}`, name, tool: "helm", source, declaredAt: locateFileStart(path.join(chart, "Chart.yaml")) }];
+  return [
+    { id: `helm:${name}`, name, tool: "helm", source, declaredAt: locateFileStart(path.join(chart, "Chart.yaml")) },
+  ];
 }

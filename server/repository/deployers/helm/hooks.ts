@@ -12,7 +12,11 @@ import { isKeepPolicyFromChart } from "./resourcePolicy.ts";
 
 const policyAnnotation = `${hookAnnotation}-delete-policy`;
 
-export const helmHooks: HookHandling = { runs: ({ isForHelm }) => isForHelm, drops: () => false, predict: predictHelmHook };
+export const helmHooks: HookHandling = {
+  runs: ({ isForHelm }) => isForHelm,
+  drops: () => false,
+  predict: predictHelmHook,
+};
 
 /** What decides the fate of the object of a hook that the upgrade runs. */
 export interface RunningHook {
@@ -35,8 +39,9 @@ export function readRunningHook(manifest: Value): RunningHook {
 }
 
 /**
- * How the removal of a release's object changes if the chart now renders it as a hook. A hook is not part of its release, so the upgrade
- * deletes the object between its pre-upgrade and post-upgrade hooks. `hook` is undefined if the upgrade does not run it.
+ * How the removal of a release's object changes if the chart now renders it as a hook. A hook is not part of its
+ * release, so the upgrade deletes the object between its pre-upgrade and post-upgrade hooks. `hook` is undefined if the
+ * upgrade does not run it.
  */
 export function predictRemovalOfHook(
   { unit, keepAnnotation }: PrunePolicy,
@@ -49,7 +54,8 @@ export function predictRemovalOfHook(
   const isRecreatedEmpty = hook.isDeletedFirst && describeDataLostByDeletion(live) !== undefined;
   const policyAdvice = hook.isDeletedAfter ? `, and take hook-succeeded out of ${policyAnnotation}` : "";
   return {
-    cause: hook.runsFirst || hook.isDeletedAfter ? cause : `${cause}. The hook creates it again at the end of the upgrade`,
+    cause:
+      hook.runsFirst || hook.isDeletedAfter ? cause : `${cause}. The hook creates it again at the end of the upgrade`,
     notPrunedReason: isKept ? `it has ${keepAnnotation}` : undefined,
     // The hook overwrites the live object, so a keep annotation that is added by hand would not protect it.
     keepsManualAnnotation: undefined,
@@ -86,7 +92,12 @@ function predictHelmHook({ key, manifest, liveObject, method, release }: HookReq
   const detail = `delete ${formatObjectKey(key)}${lostData}: it is a hook, which Helm deletes on each run`;
   return {
     action,
-    finding: { ...finding, verdict: "losesData", detail, advice: "Back it up first, or keep it out of the upgrade's hooks" },
+    finding: {
+      ...finding,
+      verdict: "losesData",
+      detail,
+      advice: "Back it up first, or keep it out of the upgrade's hooks",
+    },
   };
 }
 

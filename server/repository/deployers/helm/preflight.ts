@@ -1,4 +1,7 @@
-/** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
+/**
+ * What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and
+ * `performUpgrade`.
+ */
 
 import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
@@ -29,7 +32,12 @@ function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding
   if (lastRevision === undefined) return [];
   const { number, status } = lastRevision;
   const deployedRevision = revisions.findLast((revision) => revision.status === "deployed");
-  const block = (detail: string, advice: string, purpose: string, rollbackNumber: number): readonly UnitRuleFinding[] => {
+  const block = (
+    detail: string,
+    advice: string,
+    purpose: string,
+    rollbackNumber: number,
+  ): readonly UnitRuleFinding[] => {
     const objects = listRolledBackObjects(request, lastRevision, rollbackNumber);
     const effect = { kind: "rollBackRelease", objects } as const;
     const command = buildHelmCommand(request, purpose, effect, ["rollback", release.name, String(rollbackNumber)]);
@@ -40,11 +48,21 @@ function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding
     // A rollback to the pending revision itself also ends that state. An uninstall would delete the release's claims.
     const rollbackNumber = deployedRevision?.number ?? number;
     const advice = `If no Helm command is running, roll back to revision ${rollbackNumber}`;
-    return block(`revision ${number} is still ${status} (another operation is in progress)`, advice, "roll back", rollbackNumber);
+    return block(
+      `revision ${number} is still ${status} (another operation is in progress)`,
+      advice,
+      "roll back",
+      rollbackNumber,
+    );
   }
   if (deployedRevision !== undefined || (status !== "uninstalling" && status !== "unknown")) return [];
   const advice = `If no Helm command is running, finish the uninstall, or keep the release by rolling back to revision ${number}`;
-  return block(`revision ${number} is ${status}, so the release has no deployed revision`, advice, "keep the release", number);
+  return block(
+    `revision ${number} is ${status}, so the release has no deployed revision`,
+    advice,
+    "keep the release",
+    number,
+  );
 }
 
 /**
@@ -55,7 +73,9 @@ export function findRemovedApis(request: PreflightRequest, storageNamespace?: st
   const { unservedObjects, release } = request;
   if (unservedObjects.length === 0) return [];
   const names = unservedObjects.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`);
-  const hasCustomKind = unservedObjects.some(({ apiVersion }) => apiVersion.includes(".") && !apiVersion.includes(".k8s.io/"));
+  const hasCustomKind = unservedObjects.some(
+    ({ apiVersion }) => apiVersion.includes(".") && !apiVersion.includes(".k8s.io/"),
+  );
   return [
     {
       rule: removedApi,
@@ -63,7 +83,10 @@ export function findRemovedApis(request: PreflightRequest, storageNamespace?: st
       operation: "Upgrade",
       detail: `the last release has ${formatList(names)}, which the cluster no longer serves`,
       ...(hasCustomKind
-        ? { advice: "Serve that version for one more upgrade, or rewrite the stored release with helm mapkubeapis --mapfile" }
+        ? {
+            advice:
+              "Serve that version for one more upgrade, or rewrite the stored release with helm mapkubeapis --mapfile",
+          }
         : {
             advice: "Rewrite the stored release with the mapkubeapis plugin",
             command: buildHelmCommand(
@@ -126,5 +149,7 @@ function buildHelmCommand(
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
     ...(context === undefined ? [] : [`--kube-context=${context}`]),
   ]);
-  return line === undefined || release.name.startsWith("-") ? undefined : { line, purpose, effect, lacksContext: context === undefined };
+  return line === undefined || release.name.startsWith("-")
+    ? undefined
+    : { line, purpose, effect, lacksContext: context === undefined };
 }

@@ -28,10 +28,18 @@ export function findRefusedFlags({
   ];
   const force = flags.find((flag) => flag === "--force" || flag === "--force-replace");
   const forcesConflicts = flags.includes("--force-conflicts");
-  const method = flags.includes("--server-side") ? "server-side" : flags.includes("--server-side=false") ? "helm3" : lastMethod;
-  if (force !== undefined && forcesConflicts) return refuse(`Helm refuses ${force} together with --force-conflicts`, `Drop ${force}`);
+  const method = flags.includes("--server-side")
+    ? "server-side"
+    : flags.includes("--server-side=false")
+      ? "helm3"
+      : lastMethod;
+  if (force !== undefined && forcesConflicts)
+    return refuse(`Helm refuses ${force} together with --force-conflicts`, `Drop ${force}`);
   if (forcesConflicts && method === "helm3")
-    return refuse("--force-conflicts needs server-side apply, and this upgrade is client-side", "Pass --server-side=true too, or drop it");
+    return refuse(
+      "--force-conflicts needs server-side apply, and this upgrade is client-side",
+      "Pass --server-side=true too, or drop it",
+    );
   // A first install creates its objects, and so has nothing to replace.
   if (force !== undefined && method === "server-side" && lastMethod !== undefined)
     return refuse(
@@ -40,10 +48,15 @@ export function findRefusedFlags({
       helmMajor === 4 || force !== "--force" || flags.includes("--server-side"),
     );
   if (helmMajor === 4 && flags.includes("--recreate-pods"))
-    return refuse("Helm 4 has no --recreate-pods", "Drop it, and restart the pods with kubectl rollout restart", method === "server-side");
+    return refuse(
+      "Helm 4 has no --recreate-pods",
+      "Drop it, and restart the pods with kubectl rollout restart",
+      method === "server-side",
+    );
   // The local Helm may differ from the pipeline's. If the release was last applied server-side, the pipeline has Helm 4
   // and accepts these flags.
-  const unknownFlag = helmMajor === 3 && lastMethod !== "server-side" ? flags.find((flag) => helm4OnlyFlags.has(flag)) : undefined;
+  const unknownFlag =
+    helmMajor === 3 && lastMethod !== "server-side" ? flags.find((flag) => helm4OnlyFlags.has(flag)) : undefined;
   if (unknownFlag === undefined) return [];
   const substitute = helm4OnlyFlags.get(unknownFlag);
   // `--server-side` and `--force-conflicts` are not reported, since users also pass them to predict a move to Helm 4.

@@ -4,8 +4,9 @@ import type { PrunePolicy, ReleaseUninstall } from "../../../../shared/ownership
 import { isKeepPolicyFromChart } from "./resourcePolicy.ts";
 
 /**
- * Whether uninstalling its release deletes the object. Unlike an upgrade, an uninstall reads `resource-policy` from the stored manifest, so
- * the live annotation counts only if Helm owns it. Undefined if the object has no managedFields to tell.
+ * Whether uninstalling its release deletes the object. Unlike an upgrade, an uninstall reads `resource-policy` from the
+ * stored manifest, so the live annotation counts only if Helm owns it. Undefined if the object has no managedFields to
+ * tell.
  * Counterpart in Go: `filterManifestsToKeep`.
  */
 export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
@@ -15,8 +16,9 @@ export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
 }
 
 /**
- * How a move to another namespace changes the fate of an old object. `successor` is what the same template renders now, and stands in for
- * the stored manifest. Counterpart in Go: `buildRESTClientGetter` of helm-controller, which gives the uninstall the new default namespace.
+ * How a move to another namespace changes the fate of an old object. `successor` is what the same template renders now,
+ * and stands in for the stored manifest. Counterpart in Go: `buildRESTClientGetter` of helm-controller, which gives the
+ * uninstall the new default namespace.
  */
 export function predictMoveOfRelease(
   { release, newNamespace, advice }: ReleaseUninstall,

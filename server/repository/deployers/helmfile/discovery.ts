@@ -1,4 +1,7 @@
-/** Finds the releases of plain helmfiles and of `helmfile build` output. helmfile itself is never run: its templates execute commands. */
+/**
+ * Finds the releases of plain helmfiles and of `helmfile build` output. helmfile itself is never run: its templates
+ * execute commands.
+ */
 import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
@@ -12,8 +15,9 @@ const maxBases = 100;
 
 export const helmfileDiscovery: UnitDiscovery = {
   mayDeclareApplies: (text, file) =>
-    (/^(?:releases|helmfiles):/m.test(text) ? hasHelmfileName(file) || /\schart:/.test(text) : hasOnlyBases(text, file)) &&
-    !/^kind:/m.test(text),
+    (/^(?:releases|helmfiles):/m.test(text)
+      ? hasHelmfileName(file) || /\schart:/.test(text)
+      : hasOnlyBases(text, file)) && !/^kind:/m.test(text),
   readSettings: (text) => listBaseNames(text).map((value) => ({ name: baseSettingName, value })),
   readsOtherFiles: (text, file) =>
     file.endsWith(".gotmpl") && /\b(?:readFile|readDir|readDirEntries|isFile|isDir|exec|envExec)\b/.test(text),
@@ -24,12 +28,22 @@ export const helmfileDiscovery: UnitDiscovery = {
     if (valueAt(state, "kind") !== undefined || isBase(file, repository)) return [];
     const declareUnavailable = (reason: string): DeclaredApply => ({
       ...{ tool: "helmfile", name: path.basename(file), value: state, sources: [], changes: "nothing" },
-      renderBlocker: { cause: "unsupported", reason: `${reason}, and helmfile is never run`, nextStep: helmfileBuildAdvice },
+      renderBlocker: {
+        cause: "unsupported",
+        reason: `${reason}, and helmfile is never run`,
+        nextStep: helmfileBuildAdvice,
+      },
     });
-    if (state === null) return hasHelmfileName(file) || file.endsWith(".gotmpl") ? [declareUnavailable("this helmfile is a template")] : [];
-    // The output of `helmfile build`, which has a `filepath`, holds the releases of its bases, and the included files as further documents.
+    if (state === null)
+      return hasHelmfileName(file) || file.endsWith(".gotmpl")
+        ? [declareUnavailable("this helmfile is a template")]
+        : [];
+    // The output of `helmfile build`, which has a `filepath`, holds the releases of its bases, and the included files
+    // as further documents.
     const isBuildOutput = valueAt(state, "filepath") !== undefined;
-    const baseFiles = isBuildOutput ? [] : stringsAt(state, "bases").map((name) => path.resolve(path.dirname(file), name));
+    const baseFiles = isBuildOutput
+      ? []
+      : stringsAt(state, "bases").map((name) => path.resolve(path.dirname(file), name));
     const bases = await Promise.all(baseFiles.slice(0, maxBases).map((baseFile) => readBase(baseFile, repository)));
     const layers = [...bases.flat(), state];
     const releases = await Promise.all(
@@ -58,7 +72,9 @@ function hasOnlyBases(text: string, file: string): boolean {
   return /^bases:/m.test(text) && hasHelmfileName(file) && !kustomizationNames.includes(path.basename(file));
 }
 
-/** Lists the YAML files that a text names as `bases`, without any leading `../`. A kustomization's bases are folders. */
+/**
+ * Lists the YAML files that a text names as `bases`, without any leading `../`. A kustomization's bases are folders.
+ */
 function listBaseNames(text: string): readonly string[] {
   if (!/^bases:/m.test(text)) return [];
   const names = readDocumentsAsKubectl(text).documents.flatMap((document) => stringsAt(document, "bases"));
@@ -67,7 +83,10 @@ function listBaseNames(text: string): readonly string[] {
 
 /** Whether a helmfile includes this file. Its paths are relative to that helmfile, which declares its releases. */
 function isBase(file: string, { findSetting }: Repository): boolean {
-  return !path.basename(file).startsWith("helmfile") && findSetting(baseSettingName).some((name) => toSlashes(file).endsWith(name));
+  return (
+    !path.basename(file).startsWith("helmfile") &&
+    findSetting(baseSettingName).some((name) => toSlashes(file).endsWith(name))
+  );
 }
 
 /** Returns the documents of a base; null stands for one that is missing or a template. */
@@ -84,8 +103,14 @@ async function declareRelease(
   baseFiles: readonly string[],
   repository: Repository,
 ): Promise<DeclaredApply> {
-  const folder = await findLocalChart(expandReleasePlaceholders(stringAt(release, "chart") ?? "", release), baseFolder, repository);
-  const valuesFiles = stringsAt(release, "values").map((name) => path.resolve(baseFolder, expandReleasePlaceholders(name, release)));
+  const folder = await findLocalChart(
+    expandReleasePlaceholders(stringAt(release, "chart") ?? "", release),
+    baseFolder,
+    repository,
+  );
+  const valuesFiles = stringsAt(release, "values").map((name) =>
+    path.resolve(baseFolder, expandReleasePlaceholders(name, release)),
+  );
   return {
     tool: "helmfile",
     name: String(valueAt(release, "name") ?? ""),

@@ -19,23 +19,80 @@ import {
 import type { RenderingWithRelease, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseLocatedObjects } from "../locatedFields.ts";
 import { findMatchingStringPaths, markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
-import { expandReleasePlaceholders, findLocalChart, type HelmfileState, helmfileBuildAdvice, readHelmfileState } from "./state.ts";
+import {
+  expandReleasePlaceholders,
+  findLocalChart,
+  type HelmfileState,
+  helmfileBuildAdvice,
+  readHelmfileState,
+} from "./state.ts";
 import { restoreStringScalars } from "./writtenText.ts";
 
-/** Options of `helmDefaults` and releases that are modelled, or that change neither the objects nor how they are applied. */
+/**
+ * Options of `helmDefaults` and releases that are modelled, or that change neither the objects nor how they are
+ * applied.
+ */
 const knownCommonOptions: readonly string[] = [
-  ...["reuseValues", "skipSchemaValidation", "kubeContext", "createNamespace", "verify", "keyring", "wait", "waitRetries", "waitForJobs"],
+  ...[
+    "reuseValues",
+    "skipSchemaValidation",
+    "kubeContext",
+    "createNamespace",
+    "verify",
+    "keyring",
+    "wait",
+    "waitRetries",
+    "waitForJobs",
+  ],
   ...["timeout", "atomic", "rollbackOnFailure", "cleanupOnFail", "historyMax", "skipDeps", "skipRefresh", "cascade"],
-  ...["deleteWait", "deleteTimeout", "suppressOutputLineRegex", "disableValidation", "disableAutoDetectedKubeVersionForDiff", "diffArgs"],
+  ...[
+    "deleteWait",
+    "deleteTimeout",
+    "suppressOutputLineRegex",
+    "disableValidation",
+    "disableAutoDetectedKubeVersionForDiff",
+    "diffArgs",
+  ],
   ...["insecureSkipTLSVerify", "plainHttp", "syncReleaseLabels", "trackMode", "recreatePods", "helmStuckGrace"],
   ...["takeOwnership", "forceConflicts", "serverSide"],
 ];
 const knownHelmDefaultsOptions: readonly string[] = [...knownCommonOptions, "skipCRDs"];
 const knownReleaseOptions: readonly string[] = [
   ...knownCommonOptions,
-  ...["name", "namespace", "chart", "chartPath", "version", "values", "secrets", "set", "setString", "installed", "condition", "labels"],
-  ...["needs", "hooks", "description", "missingFileHandler", "suppressDiff", "disableValidationOnInstall", "apiVersions", "kubeVersion"],
-  ...["trackTimeout", "trackLogs", "trackFailedLogs", "trackKinds", "skipKinds", "trackResources", "trackFailOnError", "unitTests"],
+  ...[
+    "name",
+    "namespace",
+    "chart",
+    "chartPath",
+    "version",
+    "values",
+    "secrets",
+    "set",
+    "setString",
+    "installed",
+    "condition",
+    "labels",
+  ],
+  ...[
+    "needs",
+    "hooks",
+    "description",
+    "missingFileHandler",
+    "suppressDiff",
+    "disableValidationOnInstall",
+    "apiVersions",
+    "kubeVersion",
+  ],
+  ...[
+    "trackTimeout",
+    "trackLogs",
+    "trackFailedLogs",
+    "trackKinds",
+    "skipKinds",
+    "trackResources",
+    "trackFailOnError",
+    "unitTests",
+  ],
   ...["kubedogQPS", "kubedogBurst", "missingFileHandlerConfig"],
 ];
 /** Release options that use templates. `helmfile build` has already applied them, but still prints them. */
@@ -65,7 +122,10 @@ export async function renderRelease(
   const name = stringAt(value, "name") ?? declaration.name;
   const settings = state.settings.value;
   refuseUnsupportedRelease(releaseEntry, state);
-  const serverSide = readServerSideOption([fieldAt(releaseEntry, "serverSide"), fieldAt(state.settings, "helmDefaults", "serverSide")]);
+  const serverSide = readServerSideOption([
+    fieldAt(releaseEntry, "serverSide"),
+    fieldAt(state.settings, "helmDefaults", "serverSide"),
+  ]);
   const condition = stringAt(value, "condition");
   if (condition && valueAt(settings, "renderedvalues", ...condition.split(".")) === false)
     return { rendering: { objects: [], files: new Map() } };
@@ -74,11 +134,16 @@ export async function renderRelease(
   const parameters = ["set", "setString"].flatMap((key) =>
     itemsAt(releaseEntry, key).map((item) => readSetParameter(item, key === "setString", value, workspace)),
   );
-  const values = await Promise.all(itemsAt(releaseEntry, "values").map((item) => readValuesEntry(item, value, state, workspace)));
+  const values = await Promise.all(
+    itemsAt(releaseEntry, "values").map((item) => readValuesEntry(item, value, state, workspace)),
+  );
   const { release, rendering } = await workspace.renderChart({
     ...(await locateChart(releaseEntry, state, workspace)),
     name,
-    namespace: stringAt(settings, "namespace") || expandReleasePlaceholders(stringAt(value, "namespace") ?? "", value) || undefined,
+    namespace:
+      stringAt(settings, "namespace") ||
+      expandReleasePlaceholders(stringAt(value, "namespace") ?? "", value) ||
+      undefined,
     values: [
       ...(getOption("reuseValues") === true ? [{ unknown: "the last release" }] : []),
       ...values.flat(),
@@ -100,7 +165,9 @@ export async function renderRelease(
   const notes = [
     ...(rendering.notes ?? []),
     ...(getOption("namespace") ? [] : [`the release ${name} names no namespace, so ${release.namespace} is assumed`]),
-    ...(kubeContext ? [`helmfile deploys ${name} to the context ${String(kubeContext)}; select it with --context`] : []),
+    ...(kubeContext
+      ? [`helmfile deploys ${name} to the context ${String(kubeContext)}; select it with --context`]
+      : []),
   ];
   return { release, rendering: { ...markUnknownStrings(rendering, secretReferenceOrigin, hasSecretReference), notes } };
 }
@@ -110,20 +177,33 @@ function refuseUnsupportedRelease(releaseEntry: LocatedValue, { isBuildOutput, s
   const usesTemplates =
     [...templatedReleaseOptions, "condition"].some((key) => valueAt(value, key) !== undefined) ||
     valueAt(settings.value, "defaultInherit") !== undefined ||
-    findMatchingStringPaths(value, (text) => expandReleasePlaceholders(text, value).includes("{{")).some(([key]) => key !== "hooks") ||
-    findMatchingStringPaths(valueAt(value, "values") ?? null, (text) => text.includes("{{")).some((keys) => keys.length > 1);
+    findMatchingStringPaths(value, (text) => expandReleasePlaceholders(text, value).includes("{{")).some(
+      ([key]) => key !== "hooks",
+    ) ||
+    findMatchingStringPaths(valueAt(value, "values") ?? null, (text) => text.includes("{{")).some(
+      (keys) => keys.length > 1,
+    );
   if ((usesTemplates && !isBuildOutput) || stringsAt(value, "values").some((file) => file.endsWith(".gotmpl")))
-    throwRenderErrorAt(releaseEntry, "the release uses templates, and helmfile is never run", helmfileBuildAdvice, "plugin");
+    throwRenderErrorAt(
+      releaseEntry,
+      "the release uses templates, and helmfile is never run",
+      helmfileBuildAdvice,
+      "plugin",
+    );
   const installedField = fieldAt(releaseEntry, "installed");
   if (installedField?.value === false)
-    throwRenderErrorAt(installedField, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
+    throwRenderErrorAt(
+      installedField,
+      "helmfile uninstalls this release if it exists",
+      "Remove the entry once the release is gone",
+    );
   refuseUnknownOptions(releaseEntry, "releases", [...knownReleaseOptions, ...templatedReleaseOptions]);
   refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", knownHelmDefaultsOptions);
 }
 
 /**
- * Reads `serverSide`; undefined for Helm's default, "auto". The first of `fields` that is set decides, and an unquoted `false` is set.
- * Counterpart in Go: `resolveServerSideValue`.
+ * Reads `serverSide`; undefined for Helm's default, "auto". The first of `fields` that is set decides, and an unquoted
+ * `false` is set. Counterpart in Go: `resolveServerSideValue`.
  */
 function readServerSideOption(fields: readonly (LocatedValue | undefined)[]): boolean | undefined {
   const field = fields.find((candidate) => (candidate?.value ?? "") !== "");
@@ -139,14 +219,18 @@ async function locateChart(
   state: HelmfileState,
   workspace: UnitWorkspace,
 ): Promise<Pick<Release, "chart" | "remote">> {
-  const chartField = fieldAt(releaseEntry, "chart") ?? throwRenderErrorAt(releaseEntry, "the release names no chart", "Add chart");
+  const chartField =
+    fieldAt(releaseEntry, "chart") ?? throwRenderErrorAt(releaseEntry, "the release names no chart", "Add chart");
   const chart = expandReleasePlaceholders(String(chartField.value), releaseEntry.value);
   const folder = await findLocalChart(chart, state.folder, workspace.repository);
   if (folder !== undefined) return { chart: folder };
   const versionField = fieldAt(releaseEntry, "version");
   const version = versionField && String(versionField.value ?? "");
   if (chart.startsWith("oci://"))
-    return { chart: "", remote: toRemoteChart(toOciChartSource(chart, version), versionField ?? chartField, workspace) };
+    return {
+      chart: "",
+      remote: toRemoteChart(toOciChartSource(chart, version), versionField ?? chartField, workspace),
+    };
   const [, repositoryAlias, name = ""] = /^(\w[\w.-]*)\/([\w./-]+)$/.exec(chart) ?? [];
   if (repositoryAlias === undefined)
     throwRenderErrorAt(
@@ -157,9 +241,12 @@ async function locateChart(
   const repository = state.chartRepositories.findLast((item) => stringAt(item, "name") === repositoryAlias);
   const url = stringAt(repository, "url") ?? repositoryAlias;
   // The lock file covers only the chart repositories that the helmfile declares.
-  const pinnedVersion = repository === undefined ? version : resolveLockedVersion(state, name, version, versionField ?? chartField);
+  const pinnedVersion =
+    repository === undefined ? version : resolveLockedVersion(state, name, version, versionField ?? chartField);
   const source =
-    valueAt(repository, "oci") === true ? toOciChartSource(`oci://${url}/${name}`, pinnedVersion) : toChartSource(url, name, pinnedVersion);
+    valueAt(repository, "oci") === true
+      ? toOciChartSource(`oci://${url}/${name}`, pinnedVersion)
+      : toChartSource(url, name, pinnedVersion);
   return { chart: "", remote: toRemoteChart(source, versionField ?? chartField, workspace) };
 }
 
@@ -175,14 +262,19 @@ function resolveLockedVersion(
 ): string | undefined {
   if (lockFile === undefined) return version;
   const versionRange = version || "*";
-  // A chart in a subfolder of an OCI registry is locked under its last path segment, or under its full path by older helmfile versions.
+  // A chart in a subfolder of an OCI registry is locked under its last path segment, or under its full path by older
+  // helmfile versions.
   const lockedVersion = [path.posix.basename(chart), chart]
     .flatMap((name) => lockFile.entries.filter((entry) => stringAt(entry, "name") === name))
     .map((entry) => stringAt(entry, "version") ?? "")
     .find((candidate) => isVersionInRange(candidate, versionRange));
   return (
     lockedVersion ??
-    throwRenderErrorAt(errorLocation, `${lockFile.name} has no version of ${chart} that matches ${versionRange}`, 'Run "helmfile deps"')
+    throwRenderErrorAt(
+      errorLocation,
+      `${lockFile.name} has no version of ${chart} that matches ${versionRange}`,
+      'Run "helmfile deps"',
+    )
   );
 }
 
@@ -193,14 +285,23 @@ async function readValuesEntry(
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
   if (typeof entry.value !== "string")
-    return [...readInlineValues(entry, workspace), ...findUnknownHelmValues(entry.value, secretReferenceOrigin, hasSecretReference)];
+    return [
+      ...readInlineValues(entry, workspace),
+      ...findUnknownHelmValues(entry.value, secretReferenceOrigin, hasSecretReference),
+    ];
   const name = expandReleasePlaceholders(entry.value, release);
   if (/[*?[]|:\/\/|::/.test(name))
-    throwRenderErrorAt(entry, "only helmfile resolves patterns and addresses of values files", helmfileBuildAdvice, "plugin");
+    throwRenderErrorAt(
+      entry,
+      "only helmfile resolves patterns and addresses of values files",
+      helmfileBuildAdvice,
+      "plugin",
+    );
   const file = path.resolve(state.folder, name);
   const text = await workspace.readText(file, workspace.repository.top);
   if (text === undefined) {
-    const missingFileHandler = stringAt(release, "missingFileHandler") || stringAt(state.settings.value, "missingFileHandler") || "Error";
+    const missingFileHandler =
+      stringAt(release, "missingFileHandler") || stringAt(state.settings.value, "missingFileHandler") || "Error";
     return missingFileHandler === "Error"
       ? throwFailureAt(entry, `the values file ${name} is not there`, "Correct the path", { missingPath: file })
       : [];
@@ -208,7 +309,9 @@ async function readValuesEntry(
   return [
     file,
     ...(hasSecretReference(text)
-      ? parseLocatedObjects(file, text).flatMap(({ value }) => findUnknownHelmValues(value, secretReferenceOrigin, hasSecretReference))
+      ? parseLocatedObjects(file, text).flatMap(({ value }) =>
+          findUnknownHelmValues(value, secretReferenceOrigin, hasSecretReference),
+        )
       : []),
   ];
 }
@@ -227,5 +330,7 @@ function readSetParameter(
     (escapedItems.length > 0 ? `{${escapedItems.join(",")}}` : "");
   if (stringAt(parameter.value, "file") || hasSecretReference(text))
     return { values: [{ unknown: `the parameter ${name}`, paths: [parseSetFlagKeys(name)] }], flags: [] };
-  return text === "" ? { values: [], flags: [] } : convertSetParameter(name, text, valueField ?? parameter, isString, workspace);
+  return text === ""
+    ? { values: [], flags: [] }
+    : convertSetParameter(name, text, valueField ?? parameter, isString, workspace);
 }

@@ -45,7 +45,9 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
   }
   if (originalFile !== undefined) layers.push(document);
   const settings = layers.reduce(mergeLocatedValues, document);
-  const lockName = stringAt(settings.value, "lockFilePath") || `${path.basename(helmfilePath).replace(/\.ya?ml(?:\.gotmpl)?$/, "")}.lock`;
+  const lockName =
+    stringAt(settings.value, "lockFilePath") ||
+    `${path.basename(helmfilePath).replace(/\.ya?ml(?:\.gotmpl)?$/, "")}.lock`;
   const lockFile = path.resolve(folder, lockName);
   const lockText = isWithin(lockFile, top) ? await workspace.readText(lockFile, top) : undefined;
   const lockEntries = itemsAt(parseLocatedObjects(lockFile, lockText ?? "")[0], "dependencies").map(
@@ -53,10 +55,21 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
   );
   const lock = lockText === undefined ? undefined : { name: path.basename(lockFile), entries: lockEntries };
   const repositories = layers.flatMap((layer) => listAt(layer.value, "repositories"));
-  return { folder, isBuildOutput: originalFile !== undefined, settings, releases, chartRepositories: repositories, lockFile: lock };
+  return {
+    folder,
+    isBuildOutput: originalFile !== undefined,
+    settings,
+    releases,
+    chartRepositories: repositories,
+    lockFile: lock,
+  };
 }
 
-function parseUntemplatedYaml(file: string, text: string | undefined, errorLocation: LocatedValue): readonly LocatedValue[] {
+function parseUntemplatedYaml(
+  file: string,
+  text: string | undefined,
+  errorLocation: LocatedValue,
+): readonly LocatedValue[] {
   // Template control flow (`if`, `range`) can be written in YAML comments, where it would not cause a parse error.
   const isPlain = text !== undefined && !/# ?\{\{-? ?(?:if|range)\b/.test(text);
   const documents = isPlain ? parseIfValid(() => parseLocatedObjects(file, text)) : undefined;
@@ -72,9 +85,15 @@ export function expandReleasePlaceholders(text: string, release: Value): string 
   );
 }
 
-export async function findLocalChart(chart: string, baseFolder: string, { exists, top }: Repository): Promise<string | undefined> {
+export async function findLocalChart(
+  chart: string,
+  baseFolder: string,
+  { exists, top }: Repository,
+): Promise<string | undefined> {
   const folder = path.resolve(baseFolder, chart);
-  return chart !== "" && isWithin(folder, top) && (await exists(chart.endsWith(".tgz") ? folder : path.join(folder, "Chart.yaml")))
+  return chart !== "" &&
+    isWithin(folder, top) &&
+    (await exists(chart.endsWith(".tgz") ? folder : path.join(folder, "Chart.yaml")))
     ? folder
     : undefined;
 }

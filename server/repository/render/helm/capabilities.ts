@@ -8,7 +8,10 @@ import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { listEvaluatedTexts } from "./inputTexts.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 
-/** Resolves the `.Capabilities` to render with. Queries the cluster only if the chart uses them or declares a `kubeVersion`. */
+/**
+ * Resolves the `.Capabilities` to render with. Queries the cluster only if the chart uses them or declares a
+ * `kubeVersion`.
+ */
 export async function resolveCapabilities(
   inputs: Omit<HelmInputs, "capabilities">,
   fetchCapabilities: RenderContext["capabilities"],
@@ -22,7 +25,9 @@ export async function resolveCapabilities(
   const getGroup = (name: string): string => name.split("/")[0] ?? "";
   const mentionedGroups = new Set([...new Set(apiVersions?.map(getGroup))].filter(isMentioned));
   return {
-    ...(kubeVersion !== undefined && { kubeVersion: release.hasUnknownKubePatch ? kubeVersion.replace(/[-+].*/, "") : kubeVersion }),
+    ...(kubeVersion !== undefined && {
+      kubeVersion: release.hasUnknownKubePatch ? kubeVersion.replace(/[-+].*/, "") : kubeVersion,
+    }),
     ...(apiVersions !== undefined && {
       apiVersions: apiVersions.filter((name) => mentionedGroups.has(getGroup(name)) && /^[\w./-]+$/.test(name)),
     }),
@@ -30,8 +35,8 @@ export async function resolveCapabilities(
 }
 
 /**
- * Builds Helm's `--kube-version` and `--api-versions` flags. If the cluster is unknown, assumes the bundled Kubernetes version and its
- * built-in kinds.
+ * Builds Helm's `--kube-version` and `--api-versions` flags. If the cluster is unknown, assumes the bundled Kubernetes
+ * version and its built-in kinds.
  */
 export function createCapabilityFlags({ capabilities, templates }: HelmInputs): readonly string[] {
   const isBuiltIn = (name: string): boolean =>
@@ -49,21 +54,31 @@ export function createCapabilityFlags({ capabilities, templates }: HelmInputs): 
 }
 
 /**
- * Edits templates so that `.APIVersions.Has` is false for versions that the cluster does not serve. `--api-versions` only adds to Helm's
- * built-in list, which includes removed versions such as policy/v1beta1 and which a real upgrade does not use.
+ * Edits templates so that `.APIVersions.Has` is false for versions that the cluster does not serve. `--api-versions`
+ * only adds to Helm's built-in list, which includes removed versions such as policy/v1beta1 and which a real upgrade
+ * does not use.
  */
-export function hideUnservedApiVersions({ release, capabilities: { apiVersions }, templates }: HelmInputs): TemplateEdits {
+export function hideUnservedApiVersions({
+  release,
+  capabilities: { apiVersions },
+  templates,
+}: HelmInputs): TemplateEdits {
   if (apiVersions === undefined || release.operation === "template") return [];
   // A list without the core group "v1" is not the cluster's full list, but a user's addition to Helm's built-in one.
   if (!apiVersions.includes("v1")) return [];
   return [...templates].flatMap(([name, file]) =>
-    findApiVersionChecks(file).flatMap(({ api, end }) => (apiVersions.includes(api) ? [] : { name, start: end, end, text: "/unserved" })),
+    findApiVersionChecks(file).flatMap(({ api, end }) =>
+      apiVersions.includes(api) ? [] : { name, start: end, end, text: "/unserved" },
+    ),
   );
 }
 
-const findApiVersionChecks: (file: ChartFile) => readonly { readonly api: string; readonly end: number }[] = memoize((file) =>
-  [...getChartFileText(file).matchAll(/\.APIVersions\.Has +"([\w./-]+)/g)].map(({ 0: match, 1: api = "", index }) => ({
-    api,
-    end: index + match.length,
-  })),
+const findApiVersionChecks: (file: ChartFile) => readonly { readonly api: string; readonly end: number }[] = memoize(
+  (file) =>
+    [...getChartFileText(file).matchAll(/\.APIVersions\.Has +"([\w./-]+)/g)].map(
+      ({ 0: match, 1: api = "", index }) => ({
+        api,
+        end: index + match.length,
+      }),
+    ),
 );

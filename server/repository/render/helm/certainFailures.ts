@@ -14,7 +14,9 @@ import { type ChartValueNode, findEffectiveChartValue, mayBeSetByFlag, toRelease
 const templateErrorPattern =
   /nil pointer evaluating|can't evaluate field|wrong type for value|parse error (?:at|on)|no template ".{1,200}" associated/;
 const versionDependentPattern = /function "\w+" not defined|HelmVersion|\bhelm (?:version|v?\d)/i;
-/** Text in values that something replaces before the real Helm sees it: variables, SOPS, vals and argocd-vault-plugin. */
+/**
+ * Text in values that something replaces before the real Helm sees it: variables, SOPS, vals and argocd-vault-plugin.
+ */
 const unresolvedValuePattern = /\$\{|\$ARGOCD_|ENC\[|\bref\+\w+:|<path:/;
 
 /**
@@ -35,9 +37,17 @@ export function judgeHelmFailure(
   if (error.includes("chart requires kubeVersion"))
     return inputs.capabilities.kubeVersion === undefined
       ? problem
-      : { ...problem, failure: { detail: quotedError }, nextStep: "Use a version of the chart that supports this cluster" };
+      : {
+          ...problem,
+          failure: { detail: quotedError },
+          nextStep: "Use a version of the chart that supports this cluster",
+        };
   if (error.includes("library charts are not installable"))
-    return { ...problem, failure: { detail: quotedError }, nextStep: "Deploy a chart that depends on it, or remove type: library" };
+    return {
+      ...problem,
+      failure: { detail: quotedError },
+      nextStep: "Deploy a chart that depends on it, or remove type: library",
+    };
   const unparsableLayer = inputs.layers.find(({ name }) => error.includes(`failed to parse ${name}`));
   if (unparsableLayer !== undefined) {
     const line = Number(/yaml: line (\d{1,9})/.exec(error)?.[1] ?? 1) - 1;
@@ -62,7 +72,10 @@ export function judgeHelmFailure(
       ...(value && locateKey(value.locatedValue)),
       ...(isGuard
         ? { failure: { detail, isGuard }, nextStep: "Do what the chart asks before you upgrade" }
-        : { failure: { detail }, nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value" }),
+        : {
+            failure: { detail },
+            nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value",
+          }),
     };
   }
   // An unknown Kubernetes patch version does not count, since a template that only prints it cannot fail on it.
@@ -98,6 +111,8 @@ function findRejectedValue(error: string, { chart, layers, release }: HelmInputs
   return [...readers, ...conditions]
     .flatMap(({ code }) => findValueReferences(code))
     .map((keys) => toReleaseKeyPath(template.scope, keys))
-    .map((keys) => (keys.length === 0 || mayBeSetByFlag(release, keys) ? undefined : findEffectiveChartValue(layers, keys)))
+    .map((keys) =>
+      keys.length === 0 || mayBeSetByFlag(release, keys) ? undefined : findEffectiveChartValue(layers, keys),
+    )
     .find((value) => value !== undefined && value.layer.scope === undefined && value.layer.file !== "");
 }

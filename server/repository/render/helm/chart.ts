@@ -1,4 +1,7 @@
-/** Assembles a chart with its dependencies in memory, as `helm dependency build` would on disk. The user's folder is never written to. */
+/**
+ * Assembles a chart with its dependencies in memory, as `helm dependency build` would on disk. The user's folder is
+ * never written to.
+ */
 
 import path from "node:path";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
@@ -17,7 +20,10 @@ export interface Chart {
   readonly files: ChartFiles;
   /** The chart itself and its subcharts, parents first. A subchart has one scope per alias. */
   readonly scopes: readonly ChartScope[];
-  /** `location` is the path that the chart was read from. Its symlinks and relative paths may not lead outside of `root`. */
+  /**
+   * `location` is the path that the chart was read from. Its symlinks and relative paths may not lead outside of
+   * `root`.
+   */
   readonly location: string;
   readonly root: string;
   readonly declaredAt: DeclarationLocation;
@@ -71,15 +77,23 @@ export async function loadChart(
   const leftOut: RenderProblem[] = [];
   let dependencyCount = 0;
 
-  async function readRemoteChart(source: RemoteSource, folder: string, declaration: DeclarationLocation): Promise<ChartContents> {
+  async function readRemoteChart(
+    source: RemoteSource,
+    folder: string,
+    declaration: DeclarationLocation,
+  ): Promise<ChartContents> {
     const name = source.kind === "chart" ? source.chart : folder || "the chart";
     const resolvedSource = await sources?.resolve(source, signal);
-    if (resolvedSource === undefined) throwChartUnavailable(declaration, `${name} is not in the repository, and nothing is fetched`);
-    if (resolvedSource.state === "missing") throwChartUnavailable(declaration, resolvedSource.reason, resolvedSource.nextStep);
+    if (resolvedSource === undefined)
+      throwChartUnavailable(declaration, `${name} is not in the repository, and nothing is fetched`);
+    if (resolvedSource.state === "missing")
+      throwChartUnavailable(declaration, resolvedSource.reason, resolvedSource.nextStep);
     if (resolvedSource.note !== undefined) notes.push(resolvedSource.note);
     const location = path.join(resolvedSource.path, folder);
     const key = `${location}\n${resolvedSource.fetchedAt}`;
-    const filesPromise = getOrCompute(fetchedChartCache, key, () => createChartReader().readChart(location, resolvedSource.path));
+    const filesPromise = getOrCompute(fetchedChartCache, key, () =>
+      createChartReader().readChart(location, resolvedSource.path),
+    );
     filesPromise.catch(() => fetchedChartCache.delete(key));
     return {
       files: await relocateReadError(declaration, filesPromise),
@@ -89,18 +103,28 @@ export async function loadChart(
     };
   }
 
-  async function readDependency({ name, repository, version, declaredAt }: ChartDependency, parent: ChartContents): Promise<ChartContents> {
+  async function readDependency(
+    { name, repository, version, declaredAt }: ChartDependency,
+    parent: ChartContents,
+  ): Promise<ChartContents> {
     const declaration = parent.remoteDeclaration ?? declaredAt;
     if (repository.startsWith("file://")) {
       const location = path.resolve(parent.location, repository.slice("file://".length));
       const localFiles = await relocateReadError(declaration, reader.readChart(location, parent.root));
       const localVersion = readChartMetadata(localFiles, "")?.version ?? "";
       if (isVersionRange(version) && !isVersionInRange(localVersion, version))
-        addDependencyProblem(declaration, `${repository} has ${name} ${localVersion}, but the chart asks for ${version}`);
+        addDependencyProblem(
+          declaration,
+          `${repository} has ${name} ${localVersion}, but the chart asks for ${version}`,
+        );
       return { ...parent, location, files: localFiles };
     }
     if (repository === "" || sources === undefined)
-      throwChartUnavailable(declaration, `charts/ lacks ${name}, and nothing is fetched`, 'Run "helm dependency build" first');
+      throwChartUnavailable(
+        declaration,
+        `charts/ lacks ${name}, and nothing is fetched`,
+        'Run "helm dependency build" first',
+      );
     return readRemoteChart(
       { kind: "chart", repository: repository.replace(/^(?:@|alias:)/, ""), chart: name, ...(version && { version }) },
       "",
@@ -113,18 +137,24 @@ export async function loadChart(
     { files: chartFiles, remoteDeclaration }: ChartContents,
     dependencies: readonly ChartDependency[],
   ): readonly ChartDependency[] {
-    const vendoredCharts = findSubcharts(chartFiles, "").flatMap((subchartFolder) => readChartMetadata(chartFiles, subchartFolder) ?? []);
+    const vendoredCharts = findSubcharts(chartFiles, "").flatMap(
+      (subchartFolder) => readChartMetadata(chartFiles, subchartFolder) ?? [],
+    );
     const lock = readChartLock(chartFiles, dependencies);
     // Nobody updates the dependencies of a published chart before installing it.
     const isEditable = remoteDeclaration === undefined && chartFiles.get("Chart.yaml")?.isPacked !== true;
     const missingDependencies = new Map<string, ChartDependency>();
     for (const [index, dependency] of dependencies.entries()) {
       const version = lock?.versions?.[index] ?? dependency.version;
-      const vendoredVersions = vendoredCharts.filter(({ name }) => name === dependency.name).map((vendoredChart) => vendoredChart.version);
-      if (vendoredVersions.length === 0) missingDependencies.set(`${dependency.name} ${version}`, { ...dependency, version });
+      const vendoredVersions = vendoredCharts
+        .filter(({ name }) => name === dependency.name)
+        .map((vendoredChart) => vendoredChart.version);
+      if (vendoredVersions.length === 0)
+        missingDependencies.set(`${dependency.name} ${version}`, { ...dependency, version });
       else if (isEditable) checkVendoredVersion(dependency, version, vendoredVersions);
     }
-    // Helm reads the lock file only to download what charts/ lacks, so an outdated lock matters only if a dependency is missing.
+    // Helm reads the lock file only to download what charts/ lacks, so an outdated lock matters only if a dependency is
+    // missing.
     const [firstMissing] = missingDependencies.values();
     if (firstMissing !== undefined && lock !== undefined && lock.versions === undefined)
       addDependencyProblem(
@@ -135,10 +165,14 @@ export async function loadChart(
   }
 
   /**
-   * Checks a subchart in charts/ against its declared range and locked version. Helm uses an out-of-range subchart anyway but drops its
-   * alias, which renders neither the old nor the intended release.
+   * Checks a subchart in charts/ against its declared range and locked version. Helm uses an out-of-range subchart
+   * anyway but drops its alias, which renders neither the old nor the intended release.
    */
-  function checkVendoredVersion(dependency: ChartDependency, lockedVersion: string, vendoredVersions: readonly string[]): void {
+  function checkVendoredVersion(
+    dependency: ChartDependency,
+    lockedVersion: string,
+    vendoredVersions: readonly string[],
+  ): void {
     const { name, alias, repository, version: range, declaredAt } = dependency;
     const hasVersionIn = (wantedRange: string): boolean =>
       !isVersionRange(wantedRange) || vendoredVersions.some((version) => isVersionInRange(version, wantedRange));
@@ -157,8 +191,8 @@ export async function loadChart(
   }
 
   /**
-   * Adds a chart's files under `folder`, then its missing dependencies. `depth` is undefined for a published dependency, which already
-   * includes its own.
+   * Adds a chart's files under `folder`, then its missing dependencies. `depth` is undefined for a published
+   * dependency, which already includes its own.
    */
   async function addChart(contents: ChartContents, folder: string, depth: number | undefined): Promise<void> {
     for (const [name, file] of contents.files) files.set(folder + name, file);
@@ -169,7 +203,10 @@ export async function loadChart(
     const [firstDependency] = dependencies;
     if (firstDependency === undefined) return;
     if (dependencyCount > maxSubcharts || depth > maxDependencyDepth)
-      throwChartUnavailable(contents.remoteDeclaration ?? firstDependency.declaredAt, "the chart has too many or circular dependencies");
+      throwChartUnavailable(
+        contents.remoteDeclaration ?? firstDependency.declaredAt,
+        "the chart has too many or circular dependencies",
+      );
     const missingDependencies = listMissingDependencies(contents, dependencies);
     const missingNames = [...new Set(missingDependencies.map(({ name }) => name))];
     if (isHelmCommand && depth === 0 && contents.remoteDeclaration === undefined && missingNames.length > 0)
@@ -177,7 +214,11 @@ export async function loadChart(
     // Read all at once, so that one consent prompt covers all their hosts.
     const subcharts = await Promise.all(missingDependencies.map((dependency) => readDependency(dependency, contents)));
     for (const [index, subchart] of subcharts.entries())
-      await addChart(subchart, `${folder}charts/dependency${index}.tgz/`, subchart.root === contents.root ? depth + 1 : undefined);
+      await addChart(
+        subchart,
+        `${folder}charts/dependency${index}.tgz/`,
+        subchart.root === contents.root ? depth + 1 : undefined,
+      );
   }
 
   const rootChart =
@@ -185,7 +226,8 @@ export async function loadChart(
       ? { files: await reader.readChart(chart, top), location: chart, root: top, remoteDeclaration: undefined }
       : await readRemoteChart(remote.source, chart, remote.declaredAt);
   await addChart(rootChart, "", 0);
-  const isReadOnly = (folder: string): boolean => fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
+  const isReadOnly = (folder: string): boolean =>
+    fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
   const chartDeclaration = isReadOnly("") ? remote?.declaredAt : readChartMetadata(files, "")?.declaredAt;
   const declaredAt = chartDeclaration ?? { file: chart, text: "", range: { start: 0, end: 0 } };
   for (const refusal of [...reader.omissions.values()].slice(0, maxListedOmissions))
@@ -195,8 +237,14 @@ export async function loadChart(
   return { files, scopes, location: rootChart.location, root: rootChart.root, declaredAt, notes, leftOut };
 }
 
-function listChartScopes(files: ChartFiles, declaredAt: DeclarationLocation, isReadOnly: (folder: string) => boolean): ChartScope[] {
-  const scopes: ChartScope[] = [{ folder: "", valuesPath: [], isReadOnly: isReadOnly(""), canBeDisabledByValues: false, declaredAt }];
+function listChartScopes(
+  files: ChartFiles,
+  declaredAt: DeclarationLocation,
+  isReadOnly: (folder: string) => boolean,
+): ChartScope[] {
+  const scopes: ChartScope[] = [
+    { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), canBeDisabledByValues: false, declaredAt },
+  ];
   for (const parent of scopes) {
     const metadata = readChartMetadata(files, parent.folder);
     for (const folder of findSubcharts(files, parent.folder)) {
@@ -245,7 +293,9 @@ export function findTemplate({ scopes, files }: Chart, printedName: string): Sco
 
 /** The files in a folder such as "templates/", of the chart and its subcharts. */
 export function listChartFilesInFolder(chart: Chart, folder: string): ChartFiles {
-  return new Map([...chart.files].filter(([name]) => chart.scopes.some((scope) => name.startsWith(scope.folder + folder))));
+  return new Map(
+    [...chart.files].filter(([name]) => chart.scopes.some((scope) => name.startsWith(scope.folder + folder))),
+  );
 }
 
 function relocateReadError<T>({ file, range }: DeclarationLocation, readPromise: Promise<T>): Promise<T> {

@@ -1,6 +1,7 @@
 /**
  * Reads the files of charts into memory, with their packed subcharts unpacked.
- * Invariant: only regular files are read that the read policy allows in the given root; unsaved texts win over the disk.
+ * Invariant: only regular files are read that the read policy allows in the given root; unsaved texts win over the
+ * disk.
  */
 
 import path from "node:path";
@@ -33,14 +34,17 @@ export interface ChartFile {
 }
 
 /**
- * A chart's files, keyed by slash-separated path within the chart. A packed subchart appears as a folder named after its archive:
- * `charts/db-1.0.0.tgz/values.yaml`.
+ * A chart's files, keyed by slash-separated path within the chart. A packed subchart appears as a folder named after
+ * its archive: `charts/db-1.0.0.tgz/values.yaml`.
  */
 export type ChartFiles = ReadonlyMap<string, ChartFile>;
 
 export const getChartFileText: (file: ChartFile) => string = memoize(({ content }) => decodeText(content));
 
-/** Reads chart files, counting all reads against one limit on their number and total size. Its methods throw `RenderError`. */
+/**
+ * Reads chart files, counting all reads against one limit on their number and total size. Its methods throw
+ * `RenderError`.
+ */
 export interface ChartReader {
   /** Reads a folder or an archive. */
   readChart(location: string, root: string): Promise<ChartFiles>;
@@ -55,9 +59,13 @@ const maxDepth = 16;
 const ignoredNames: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const packedSubchartPattern = /(?:^|\/)charts\/[^/_.][^/]*\.tgz(?=\/|$)/;
 /** The files of a chart or subchart that Helm uses even if no template reads `.Files`. */
-const renderedFilePattern = /(?:^|\/)(?:templates\/|crds\/|(?:Chart|requirements|values)\.yaml$|values\.schema\.json$|\.helmignore$)/;
+const renderedFilePattern =
+  /(?:^|\/)(?:templates\/|crds\/|(?:Chart|requirements|values)\.yaml$|values\.schema\.json$|\.helmignore$)/;
 
-export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = new Map(), gitSource?: GitSource): ChartReader {
+export function createChartReader(
+  unsavedTexts: ReadonlyMap<string, string> = new Map(),
+  gitSource?: GitSource,
+): ChartReader {
   const readSemaphore = createSemaphore(16);
   const usage = { files: 0, bytes: 0 };
   const omissions = new Map<string, ReadRefusal>();
@@ -89,7 +97,9 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     async function addOrUnpackFile(name: string, entry: ChartFile, depth: number): Promise<void> {
       if (!isArchive(name)) return void chartFiles.set(name, entry);
       if (depth > maxDepth) throwChartFileError("tooLarge", location, "nests its subcharts too deeply");
-      const archive = await readSemaphore.run(() => unpackTgzArchive(entry.content, { maxBytes: maxBytes - usage.bytes, maxFiles }));
+      const archive = await readSemaphore.run(() =>
+        unpackTgzArchive(entry.content, { maxBytes: maxBytes - usage.bytes, maxFiles }),
+      );
       if ("problem" in archive) throwChartFileError("broken", entry.file, archive.problem);
       for (const [packedName, content] of archive.files) {
         const pathInArchive = packedName.slice(packedName.indexOf("/") + 1);
@@ -103,7 +113,12 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     }
 
     async function visitPath(file: string, name: string, depth: number, entry?: DirectoryEntry): Promise<void> {
-      const scope = { root, gitSource, isOptional: name !== "" && name !== "Chart.yaml", isChartArchive: isArchive(name) };
+      const scope = {
+        root,
+        gitSource,
+        isOptional: name !== "" && name !== "Chart.yaml",
+        isChartArchive: isArchive(name),
+      };
       const refusal = await readSemaphore.run(() => runDiskOperation(file, () => findReadRefusal(file, scope)));
       if (refusal !== undefined && refusal.cause !== "ignored") throwRenderError(toReadProblem(refusal, file));
       // Enter a folder even if Git ignores it, since an ignored `charts/` may hold downloaded dependencies.
@@ -116,9 +131,13 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
       }
       if (depth > maxDepth) throwChartFileError("tooLarge", file, "lies too deep in the chart");
       countAgainstLimits(file, 0);
-      const entries = (await runDiskOperation(file, () => listFolder(file))).filter((entry) => !ignoredNames.has(entry.name));
+      const entries = (await runDiskOperation(file, () => listFolder(file))).filter(
+        (entry) => !ignoredNames.has(entry.name),
+      );
       await Promise.all(
-        entries.map((child) => visitPath(path.join(file, child.name), path.posix.join(name, child.name), depth + 1, child)),
+        entries.map((child) =>
+          visitPath(path.join(file, child.name), path.posix.join(name, child.name), depth + 1, child),
+        ),
       );
     }
 
@@ -126,7 +145,8 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     await visitPath(location, "", 0);
     if (!chartFiles.has("Chart.yaml")) throwChartFileError("broken", location, "has no Chart.yaml");
     const readsFiles =
-      refusalsByName.size > 0 && [...chartFiles.values()].some(({ content, isPacked }) => !isPacked && content.includes(".Files"));
+      refusalsByName.size > 0 &&
+      [...chartFiles.values()].some(({ content, isPacked }) => !isPacked && content.includes(".Files"));
     for (const [name, refusal] of [...refusalsByName].sort(([a], [b]) => (a < b ? -1 : 1)))
       if (renderedFilePattern.test(name) || (readsFiles && !/(?:Chart|requirements)\.lock$/.test(name)))
         omissions.set(path.join(location, name), refusal);
@@ -139,7 +159,9 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     async readFile(file, root) {
       // The user may give the helm command a values file from anywhere.
       const isGiven = gitSource === undefined && unsavedTexts.has(file);
-      const refusal = isGiven ? undefined : await runDiskOperation(file, () => findReadRefusal(file, { root, gitSource }));
+      const refusal = isGiven
+        ? undefined
+        : await runDiskOperation(file, () => findReadRefusal(file, { root, gitSource }));
       if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file));
       return readChartFile(file);
     },
@@ -154,7 +176,11 @@ export function packSubcharts(files: ReadonlyMap<string, string | Buffer>): Read
     const match = packedSubchartPattern.exec(name);
     const archive = match === null ? undefined : name.slice(0, match.index + match[0].length);
     if (archive === undefined) packedFiles.set(name, content);
-    else filesByArchive.set(archive, (filesByArchive.get(archive) ?? new Map()).set(`chart${name.slice(archive.length)}`, content));
+    else
+      filesByArchive.set(
+        archive,
+        (filesByArchive.get(archive) ?? new Map()).set(`chart${name.slice(archive.length)}`, content),
+      );
   }
   for (const [name, contents] of filesByArchive) packedFiles.set(name, packTgzArchive(packSubcharts(contents)));
   return packedFiles;
@@ -166,7 +192,11 @@ function isArchive(name: string): boolean {
 
 function runDiskOperation<T>(file: string, operation: () => Promise<T>): Promise<T> {
   return operation().catch((error: unknown) =>
-    throwChartFileError("broken", file, getErrorCode(error) === "ENOTFILE" ? "is not a regular file" : describeReadError(error)),
+    throwChartFileError(
+      "broken",
+      file,
+      getErrorCode(error) === "ENOTFILE" ? "is not a regular file" : describeReadError(error),
+    ),
   );
 }
 

@@ -13,8 +13,8 @@ export interface ChartLock {
 }
 
 /**
- * Reads a chart's lock file and checks its digest against the declared dependencies. Counterpart in Go: `Manager.Build` of Helm's
- * downloader.
+ * Reads a chart's lock file and checks its digest against the declared dependencies. Counterpart in Go: `Manager.Build`
+ * of Helm's downloader.
  */
 export function readChartLock(files: ChartFiles, dependencies: readonly ChartDependency[]): ChartLock | undefined {
   const name = files.has("requirements.lock") ? "requirements.lock" : "Chart.lock";
@@ -31,11 +31,19 @@ export function readChartLock(files: ChartFiles, dependencies: readonly ChartDep
   );
   const helm3Input = `[${printDependencies(resolvedDependencies)},${printDependencies(lockedDependencies)}]`;
   const helm2Input = `{"dependencies":${printDependencies(declaredDependencies)}}`;
-  const matchesDigest = [helm3Input, helm2Input].some((input) => `sha256:${sha256(input)}` === stringAt(lock, "digest"));
-  return { name, versions: matchesDigest ? lockedDependencies.map((entry) => String(valueAt(entry, "version") ?? "")) : undefined };
+  const matchesDigest = [helm3Input, helm2Input].some(
+    (input) => `sha256:${sha256(input)}` === stringAt(lock, "digest"),
+  );
+  return {
+    name,
+    versions: matchesDigest ? lockedDependencies.map((entry) => String(valueAt(entry, "version") ?? "")) : undefined,
+  };
 }
 
-/** Prints the JSON that Helm hashes: the fields of its `Dependency` in their order, without the empty ones that it omits. */
+/**
+ * Prints the JSON that Helm hashes: the fields of its `Dependency` in their order, without the empty ones that it
+ * omits.
+ */
 function printDependencies(entries: readonly Value[]): string {
   const toText = (value: Value | undefined): string => String(value ?? "").replace(/\s/g, " ");
   const dependencyJsonTexts = entries.map((entry) => {

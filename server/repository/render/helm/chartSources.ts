@@ -1,4 +1,6 @@
-/** Compares an object from the plain run with the same object from the traced runs, to find the source of each field. */
+/**
+ * Compares an object from the plain run with the same object from the traced runs, to find the source of each field.
+ */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
@@ -10,7 +12,12 @@ import type { FieldSource } from "../model.ts";
 import type { TemplateSourceLocator } from "./locator.ts";
 import type { LineSentinels, TemplateLine } from "./templateLines.ts";
 import type { ChartValueSearch } from "./valueSearch.ts";
-import { type ChartValueMatch, canReplaceWithSentinel, isEmptyStringOrNull, type ValueSentinels } from "./valueSentinels.ts";
+import {
+  type ChartValueMatch,
+  canReplaceWithSentinel,
+  isEmptyStringOrNull,
+  type ValueSentinels,
+} from "./valueSentinels.ts";
 import { type ChartValueNode, getChildValuesByKey } from "./values.ts";
 import { type HelmObject, readRestOfFieldLine } from "./yaml.ts";
 
@@ -43,8 +50,11 @@ export function locateFieldSources(
 
   function findValueBySentinel({ value, valueTracedValues, pointer }: TracedField): ChartValueMatch | undefined {
     const isEncoded = isSecret && pointer.startsWith("/data/");
-    const decode = (text: Value): Value => (isEncoded && typeof text === "string" ? Buffer.from(text, "base64").toString("utf8") : text);
-    const matches = valueTracedValues.flatMap((tracedValue) => values.findValueOfField(decode(tracedValue), decode(value)) ?? []);
+    const decode = (text: Value): Value =>
+      isEncoded && typeof text === "string" ? Buffer.from(text, "base64").toString("utf8") : text;
+    const matches = valueTracedValues.flatMap(
+      (tracedValue) => values.findValueOfField(decode(tracedValue), decode(value)) ?? [],
+    );
     const [firstMatch] = matches;
     // In "repository:tag" an empty tag is still the value to change.
     const bestMatch =
@@ -53,30 +63,42 @@ export function locateFieldSources(
         : firstMatch) ?? firstMatch;
     if (bestMatch === undefined) return undefined;
     const isSameType =
-      isEmptyStringOrNull(bestMatch.written.locatedValue.value) || typeof bestMatch.written.locatedValue.value === typeof value;
+      isEmptyStringOrNull(bestMatch.written.locatedValue.value) ||
+      typeof bestMatch.written.locatedValue.value === typeof value;
     return isEncoded || !isSameType ? { ...bestMatch, around: undefined } : bestMatch;
   }
 
   /**
-   * Finds the chart value that a scalar field came from. `sibling` is the value with the same key in the values map that the field's parent
-   * came from.
+   * Finds the chart value that a scalar field came from. `sibling` is the value with the same key in the values map
+   * that the field's parent came from.
    */
-  function findScalarSource(field: TracedField, line?: TemplateLine, sibling?: ChartValueNode): ChartValueMatch | undefined {
+  function findScalarSource(
+    field: TracedField,
+    line?: TemplateLine,
+    sibling?: ChartValueNode,
+  ): ChartValueMatch | undefined {
     const { value, name } = field;
     const sentinelMatch = findValueBySentinel(field);
     if (sentinelMatch !== undefined) return sentinelMatch;
-    if (line !== undefined) return toChartValueMatch(valueSearch.findValueReferencedOnLine(line, name, value, locator.scope), value);
+    if (line !== undefined)
+      return toChartValueMatch(valueSearch.findValueReferencedOnLine(line, name, value, locator.scope), value);
     const writtenValue =
       sibling ??
-      (canReplaceWithSentinel(value) && typeof value === "string" ? undefined : valueSearch.findValueByLastKey(name, locator.scope));
+      (canReplaceWithSentinel(value) && typeof value === "string"
+        ? undefined
+        : valueSearch.findValueByLastKey(name, locator.scope));
     return writtenValue !== undefined && equalValues(writtenValue.locatedValue.value, value)
       ? toChartValueMatch(writtenValue, value)
       : undefined;
   }
 
-  /** Finds the map or list in the chart values that a rendered one came from, by looking for a child that kept its key. */
+  /**
+   * Finds the map or list in the chart values that a rendered one came from, by looking for a child that kept its key.
+   */
   function findSourceCollection(field: TracedField): ChartValueNode | undefined {
-    for (const child of field.valueTracedValues.length === 0 ? [] : listChildFields({ ...field, lineTracedValue: undefined })) {
+    for (const child of field.valueTracedValues.length === 0
+      ? []
+      : listChildFields({ ...field, lineTracedValue: undefined })) {
       const childOrigin = isCollection(child.value) ? findSourceCollection(child) : findValueBySentinel(child)?.written;
       if (childOrigin?.name === child.name) return childOrigin.parent;
     }
@@ -86,7 +108,9 @@ export function locateFieldSources(
   function locateFieldTree(field: TracedField, parentLine?: TemplateLine, sibling?: ChartValueNode): void {
     const { value, lineTracedValue, pointer } = field;
     const ownLine =
-      lineTracedValue && lineTracedObject && lineSentinels.findLineBySentinel(readRestOfFieldLine(lineTracedObject.text, lineTracedValue));
+      lineTracedValue &&
+      lineTracedObject &&
+      lineSentinels.findLineBySentinel(readRestOfFieldLine(lineTracedObject.text, lineTracedValue));
     const line = ownLine ?? parentLine;
     const origin = isCollection(value) ? findSourceCollection(field) : undefined;
     const isCopy = origin?.parent !== undefined && equalValues(origin.locatedValue.value, value);
@@ -94,15 +118,22 @@ export function locateFieldSources(
       ? toChartValueMatch(isCopy ? origin : undefined, value)
       : findScalarSource(field, ownLine, sibling);
     const enablingValue =
-      foundValue === undefined && isCollection(value) && ownLine ? valueSearch.findEnablingValue(ownLine, locator.scope) : undefined;
+      foundValue === undefined && isCollection(value) && ownLine
+        ? valueSearch.findEnablingValue(ownLine, locator.scope)
+        : undefined;
     if (foundValue !== undefined) {
       sources.set(pointer, locator.locateValue(foundValue, value, line));
     } else if (enablingValue !== undefined) {
       // The value only turns the field on, so no fix may write the field's contents there.
-      const { chartValue: _, ...source } = locator.locateValue({ written: enablingValue, around: undefined }, value, line);
+      const { chartValue: _, ...source } = locator.locateValue(
+        { written: enablingValue, around: undefined },
+        value,
+        line,
+      );
       sources.set(pointer, { ...source, isDeclaration: true });
     } else {
-      const path = ownLine && !isCollection(value) ? valueSearch.findKeyPathWithDefault(ownLine, locator.scope) : undefined;
+      const path =
+        ownLine && !isCollection(value) ? valueSearch.findKeyPathWithDefault(ownLine, locator.scope) : undefined;
       const argumentValue =
         line && !isCollection(value) && (ownLine !== undefined || line.isValueOnNextLines)
           ? valueSearch.findOnlyValueUsedOnLine(line, locator.scope)
@@ -114,12 +145,20 @@ export function locateFieldSources(
         ...(path && { chartValue: { path, around: { before: "", after: "" }, isChartDefault: true } }),
       });
     }
-    const parent = origin ?? (ownLine?.isValueOnNextLines ? valueSearch.findOnlyValueUsedOnLine(ownLine, locator.scope) : sibling);
-    for (const child of listChildFields(field)) locateFieldTree(child, line, parent && getChildValuesByKey(parent).get(child.name));
+    const parent =
+      origin ?? (ownLine?.isValueOnNextLines ? valueSearch.findOnlyValueUsedOnLine(ownLine, locator.scope) : sibling);
+    for (const child of listChildFields(field))
+      locateFieldTree(child, line, parent && getChildValuesByKey(parent).get(child.name));
   }
 
   const valueTracedValues = valueTracedObjects.map((tracedObject) => tracedObject.locatedValue.value);
-  locateFieldTree({ pointer: "", name: "", value: locatedValue.value, lineTracedValue: lineTracedObject?.locatedValue, valueTracedValues });
+  locateFieldTree({
+    pointer: "",
+    name: "",
+    value: locatedValue.value,
+    lineTracedValue: lineTracedObject?.locatedValue,
+    valueTracedValues,
+  });
   return sources;
 }
 
@@ -134,13 +173,19 @@ function listChildFields({ pointer, value, lineTracedValue, valueTracedValues }:
     name: typeof key === "string" ? key : "",
     value: child,
     lineTracedValue: typeof key === "string" ? tracedFields?.get(key) : tracedItems?.[key],
-    // A traced value that equals the plain one holds no sentinel. Dropping it saves searching the whole schema of a CRD at every depth.
+    // A traced value that equals the plain one holds no sentinel. Dropping it saves searching the whole schema of a CRD
+    // at every depth.
     valueTracedValues: counterparts
       .map((counterpart) => valueAtKeyPath(counterpart, [key]))
       .filter((traced): traced is Value => traced !== undefined && !equalValues(traced, child)),
   }));
 }
 
-function toChartValueMatch(writtenValue: ChartValueNode | undefined, renderedValue: Value): ChartValueMatch | undefined {
-  return writtenValue && { written: writtenValue, around: toValueSource(writtenValue.locatedValue, renderedValue).around };
+function toChartValueMatch(
+  writtenValue: ChartValueNode | undefined,
+  renderedValue: Value,
+): ChartValueMatch | undefined {
+  return (
+    writtenValue && { written: writtenValue, around: toValueSource(writtenValue.locatedValue, renderedValue).around }
+  );
 }

@@ -44,7 +44,12 @@ export function readChartMetadata(files: ChartFiles, folder: string): ChartMetad
   );
   const [root] = parseChartYamlFile(chartYaml);
   const declaredAt = toDeclaration(chartYaml, getFields(root).get("name"));
-  return { name: readFieldAsString(root?.value, "name"), version: readFieldAsString(root?.value, "version"), declaredAt, dependencies };
+  return {
+    name: readFieldAsString(root?.value, "name"),
+    version: readFieldAsString(root?.value, "version"),
+    declaredAt,
+    dependencies,
+  };
 }
 
 /** Reads a scalar field as a string. Like Helm, it turns an unquoted `1.10` into "1.1". */
@@ -53,5 +58,9 @@ function readFieldAsString(value: Value | undefined, key: string): string {
 }
 
 function toDeclaration(file: ChartFile, locatedValue: LocatedValue | undefined): DeclarationLocation {
-  return { file: file.file, text: getChartFileText(file), range: locatedValue ? locateKey(locatedValue).range : { start: 0, end: 0 } };
+  return {
+    file: file.file,
+    text: getChartFileText(file),
+    range: locatedValue ? locateKey(locatedValue).range : { start: 0, end: 0 },
+  };
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the value that stops a chart from rendering an object, by reading the conditions around the templates of its kind. The result only
- * determines where a finding is shown. There is no result if two values are equally likely.
+ * Finds the value that stops a chart from rendering an object, by reading the conditions around the templates of its
+ * kind. The result only determines where a finding is shown. There is no result if two values are equally likely.
  */
 
 import path from "node:path";
@@ -12,13 +12,16 @@ import type { Release } from "./release.ts";
 type TextsByFile = ReadonlyMap<string, string>;
 
 export interface DisablingChartValue extends FileRange {
-  /** `empty` if Helm takes the value as false. A `set` one may be secret: under `if not .Values.password`, it is the password. */
+  /**
+   * `empty` if Helm takes the value as false. A `set` one may be secret: under `if not .Values.password`, it is the
+   * password.
+   */
   readonly causeValue: "empty" | "set";
 }
 
 /**
- * A chart value that a template block tests. `requiredTruthiness` is what the value must be for the block to render; undefined for a
- * comparison or a loop.
+ * A chart value that a template block tests. `requiredTruthiness` is what the value must be for the block to render;
+ * undefined for a comparison or a loop.
  */
 interface TemplateCondition {
   readonly keys: readonly string[];
@@ -50,13 +53,21 @@ export function createDisablingValueFinder(
     const isOverride = isSetByFlag || override !== undefined;
     if (
       effectiveValue === undefined ||
-      (requiredTruthiness === undefined || isSetByFlag ? !isOverride : isTruthy(effectiveValue.value) === requiredTruthiness)
+      (requiredTruthiness === undefined || isSetByFlag
+        ? !isOverride
+        : isTruthy(effectiveValue.value) === requiredTruthiness)
     )
       return undefined;
-    return { ...locateKey(effectiveValue), causeValue: isTruthy(effectiveValue.value) ? "set" : "empty", isOverride } as const;
+    return {
+      ...locateKey(effectiveValue),
+      causeValue: isTruthy(effectiveValue.value) ? "set" : "empty",
+      isOverride,
+    } as const;
   }
 
-  const templateGuards = [...files].flatMap(([file, text]) => readConditionalTemplates(path.relative(release.chart, file), text));
+  const templateGuards = [...files].flatMap(([file, text]) =>
+    readConditionalTemplates(path.relative(release.chart, file), text),
+  );
   const guards = [...readConditionalSubcharts(files, release.chart), ...templateGuards].slice(0, maxGuards);
   const disabledGuards = guards.flatMap((guard) => {
     const causes = guard.conditions.flatMap((condition) => locateDisablingValue(condition) ?? []);
@@ -72,13 +83,17 @@ export function createDisablingValueFinder(
       weight: 1 / sameKindGuards.filter(({ nameWords }) => nameWords.includes(word)).length,
     }));
     const scoredCauses = disabledGuards.flatMap((guard) => {
-      const nameScore = weights.reduce((sum, { word, weight }) => (guard.nameWords.includes(word) ? sum + weight : sum), 0);
+      const nameScore = weights.reduce(
+        (sum, { word, weight }) => (guard.nameWords.includes(word) ? sum + weight : sum),
+        0,
+      );
       const isMatch = guard.kind === undefined ? nameScore > 0 : guard.kind === kind;
       return isMatch ? { ...guard.cause, score: 2 * nameScore + Number(guard.cause.isOverride) } : [];
     });
     const [bestCause, ...otherCauses] = scoredCauses.sort((a, b) => b.score - a.score);
     const isTied = otherCauses.some(
-      ({ score, file, range }) => score === bestCause?.score && (file !== bestCause.file || range.start !== bestCause.range.start),
+      ({ score, file, range }) =>
+        score === bestCause?.score && (file !== bestCause.file || range.start !== bestCause.range.start),
     );
     return bestCause === undefined || isTied
       ? undefined
@@ -95,22 +110,33 @@ function readConditionalTemplates(file: string, text: string): readonly Conditio
   const subcharts = folders.filter((_, index) => folders[index - 1] === "charts");
   const openBlockConditions: (readonly TemplateCondition[])[] = [];
   const guards: ConditionalTemplate[] = [];
-  for (const match of text.matchAll(/^kind: "?(\w{1,63})|\{\{-? {0,9}(if|with|range|define|block|else|end)\b([^{}]{0,500})/gm)) {
+  for (const match of text.matchAll(
+    /^kind: "?(\w{1,63})|\{\{-? {0,9}(if|with|range|define|block|else|end)\b([^{}]{0,500})/gm,
+  )) {
     const [, kind, keyword, expression = ""] = match;
     if (kind !== undefined) {
       const name = /name:(.{0,200})/.exec(text.slice(match.index, match.index + 500))?.[1] ?? "";
-      guards.push({ kind, nameWords: splitWords(`${file} ${name}`), conditions: openBlockConditions.slice(0, maxDepth).flat() });
+      guards.push({
+        kind,
+        nameWords: splitWords(`${file} ${name}`),
+        conditions: openBlockConditions.slice(0, maxDepth).flat(),
+      });
       if (guards.length === maxGuards) break;
     } else if (keyword === "end") openBlockConditions.pop();
     else {
-      const negatedConditions = keyword === "else" ? (openBlockConditions.pop() ?? []).slice(-maxDepth).map(negateCondition) : [];
+      const negatedConditions =
+        keyword === "else" ? (openBlockConditions.pop() ?? []).slice(-maxDepth).map(negateCondition) : [];
       openBlockConditions.push([...negatedConditions, ...readConditions(expression, subcharts, keyword === "range")]);
     }
   }
   return guards;
 }
 
-function readConditions(expression: string, subchartKeys: readonly string[], isLoop: boolean): readonly TemplateCondition[] {
+function readConditions(
+  expression: string,
+  subchartKeys: readonly string[],
+  isLoop: boolean,
+): readonly TemplateCondition[] {
   return [...expression.matchAll(/\.Values\.([\w.]+)/g)].map(({ 1: name = "", index }) => {
     const [lastWord = "", previousWord] = splitWords(expression.slice(0, index)).toReversed();
     const isCompared = isLoop || ["eq", "ne", "gt", "lt", "int"].includes(lastWord);

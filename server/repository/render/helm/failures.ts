@@ -20,13 +20,19 @@ export function toHelmRenderError({ stderr, notRunReason }: HelmFailure, inputs:
   return new RenderError("failed", message, location, { nextStep, shortMessage });
 }
 
-export function explainHelmFailure(stderr: string, inputs: HelmInputs): Pick<RenderProblem, "message" | "shortMessage"> {
+export function explainHelmFailure(
+  stderr: string,
+  inputs: HelmInputs,
+): Pick<RenderProblem, "message" | "shortMessage"> {
   const { layers } = inputs;
   const [, missingSubcharts] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
   if (missingSubcharts !== undefined)
     return { message: `charts/ lacks ${missingSubcharts}, and nothing is fetched: run "helm dependency build" first` };
   if (stderr.includes("unknown flag: --skip-schema-validation")) return { message: "this needs Helm 3.16 or newer" };
-  if (layers.some(({ storedRelease }) => storedRelease !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
+  if (
+    layers.some(({ storedRelease }) => storedRelease !== undefined) &&
+    !stderr.includes("Error: chart requires kubeVersion")
+  )
     return { message: `helm fails with the stored values: ${describeFailureWithoutQuoting(stderr)}` };
   // Drop everything before "Error:", since Helm's warnings can quote values.
   const start = stderr.search(/^Error: /m);
@@ -46,13 +52,15 @@ export function explainHelmFailure(stderr: string, inputs: HelmInputs): Pick<Ren
   );
   if (message === "") return { message: "helm failed without a message" };
   const excerpt =
-    message.length > maxMessageLength ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}` : message;
+    message.length > maxMessageLength
+      ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}`
+      : message;
   return { message: `helm says: ${excerpt}`, shortMessage: "helm fails" };
 }
 
 /**
- * Describes a failure without quoting Helm's message, which may contain stored values. With `--reuse-values`, the usual cause is a value
- * that only the new chart version defines.
+ * Describes a failure without quoting Helm's message, which may contain stored values. With `--reuse-values`, the usual
+ * cause is a value that only the new chart version defines.
  */
 function describeFailureWithoutQuoting(stderr: string): string {
   const [, missingValueKey] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
@@ -61,7 +69,10 @@ function describeFailureWithoutQuoting(stderr: string): string {
     : `they lack ${missingValueKey}`;
 }
 
-/** Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. Undefined if the chart lacks it. */
+/**
+ * Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. Undefined if
+ * the chart lacks it.
+ */
 export function findTemplatesInHelmError(stderr: string, chart: Chart): readonly (TemplateInError | undefined)[] {
   return stderr.split(/[\s()"]/).flatMap((word) => {
     const [printedName = "", line] = word.split(":");

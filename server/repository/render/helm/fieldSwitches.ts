@@ -1,6 +1,6 @@
 /**
- * Lists the chart values that may switch a field off, by reading the conditions around the template lines with its key. They are guesses,
- * which the caller confirms by rendering.
+ * Lists the chart values that may switch a field off, by reading the conditions around the template lines with its key.
+ * They are guesses, which the caller confirms by rendering.
  */
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { ChartSwitch } from "../model.ts";
@@ -23,7 +23,9 @@ const maxValueDepth = 8;
 export function listFieldSwitches(inputs: ChartInputs, key: string): readonly ChartSwitch[] {
   const { chart, templates, layers } = inputs;
   const knownKeyPaths = listKnownKeyPaths(inputs);
-  const guardedLines = [...templates].flatMap(([name, file]) => listConditionsOfKey(file, key).map((conditions) => ({ name, conditions })));
+  const guardedLines = [...templates].flatMap(([name, file]) =>
+    listConditionsOfKey(file, key).map((conditions) => ({ name, conditions })),
+  );
   const references = guardedLines
     .slice(0, maxLines)
     .flatMap(({ name, conditions }) =>
@@ -38,9 +40,13 @@ export function listFieldSwitches(inputs: ChartInputs, key: string): readonly Ch
     .slice(0, maxReferences)
     .flatMap(({ name, keys }): readonly Keys[] => {
       if (keys.includes("Values"))
-        return findChartScopesOfFile(chart, name).map((scope) => toReleaseKeyPath(scope, keys.slice(keys.indexOf("Values") + 1)));
+        return findChartScopesOfFile(chart, name).map((scope) =>
+          toReleaseKeyPath(scope, keys.slice(keys.indexOf("Values") + 1)),
+        );
       // Under `with`, or through a variable, a template names only the end of a key path.
-      return knownKeyPaths.filter((knownKeys) => keys.every((part, index) => part === knownKeys.at(index - keys.length)));
+      return knownKeyPaths.filter((knownKeys) =>
+        keys.every((part, index) => part === knownKeys.at(index - keys.length)),
+      );
     });
   return [...new Map(keyPaths.map((keys) => [JSON.stringify(keys), keys])).values()].flatMap((keys) => {
     const value = findEffectiveChartValue(layers, keys)?.locatedValue.value;

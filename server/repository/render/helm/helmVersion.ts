@@ -1,4 +1,7 @@
-/** Chooses the Helm that renders a chart, and finds out its major version. Helm 3 and 4 render some templates differently. */
+/**
+ * Chooses the Helm that renders a chart, and finds out its major version. Helm 3 and 4 render some templates
+ * differently.
+ */
 import path from "node:path";
 import type { UnknownTemplateInput } from "../../../../shared/ownership/model/renderFacts.ts";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
@@ -11,7 +14,10 @@ import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIso
  * `program`: another Helm to run in place of the default one. `mismatch`: no available Helm has the deployer's major
  * version, so the version becomes an unknown input. Empty if the default Helm is used as it is.
  */
-export type HelmChoice = { readonly program?: string; readonly mismatch?: Pick<UnknownTemplateInput, "name" | "nextStep"> };
+export type HelmChoice = {
+  readonly program?: string;
+  readonly mismatch?: Pick<UnknownTemplateInput, "name" | "nextStep">;
+};
 
 const majorByPath = new LRUCache<string, Promise<number | undefined>>({ max: 16 });
 
@@ -28,16 +34,21 @@ export async function chooseHelm({ tool, major }: DeployersHelm, options: Isolat
   const programs = [`helm${major}`, "helm"].flatMap((name) =>
     folders.flatMap((folder) => findProgramOutsideRoots(name, roots, { PATHEXT: env.PATHEXT, PATH: folder }) ?? []),
   );
-  for (const program of programs) if ((await findHelmMajor(withHelmProgram(options, program))) === major) return { program };
+  for (const program of programs)
+    if ((await findHelmMajor(withHelmProgram(options, program))) === major) return { program };
   if (ownMajor === undefined) return {};
   const nextStep = isNamed
     ? `Name a Helm ${major} in ${toolPathEnvVariables.helm} or fieldOwnership.tools.helm`
     : `Put Helm ${major} on the PATH, as helm${major}`;
-  return { mismatch: { name: `the Helm version: ${tool} has Helm ${major}, and this check Helm ${ownMajor}`, nextStep } };
+  return {
+    mismatch: { name: `the Helm version: ${tool} has Helm ${major}, and this check Helm ${ownMajor}`, nextStep },
+  };
 }
 
 export function withHelmProgram(options: IsolationOptions, program: string | undefined): IsolationOptions {
-  return program === undefined ? options : { ...options, env: { ...(options.env ?? process.env), [toolPathEnvVariables.helm]: program } };
+  return program === undefined
+    ? options
+    : { ...options, env: { ...(options.env ?? process.env), [toolPathEnvVariables.helm]: program } };
 }
 
 export async function findHelmMajor(options: IsolationOptions): Promise<number | undefined> {

@@ -1,4 +1,6 @@
-/** Outlines the hooks that the release's operation does not run, so that a comparison of revisions notices their edits. */
+/**
+ * Outlines the hooks that the release's operation does not run, so that a comparison of revisions notices their edits.
+ */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { asMap, fromPlainJson, stringAt, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents } from "../../../../shared/manifest/helmMetadata.ts";
@@ -15,13 +17,16 @@ export function outlineIdleHooks(
   return hooks.flatMap((hook) => {
     if (readHookEvents(hook.locatedValue.value)?.startsWith("test")) return [];
     const isRandom = secondRun.hasRandomValues && secondRun.output?.includes(hook.text) !== true;
-    return [outlineIdleHook(hook, isRandom ? (findTemplate(chart, hook.template)?.file.content.toString() ?? "") : undefined)];
+    return [
+      outlineIdleHook(hook, isRandom ? (findTemplate(chart, hook.template)?.file.content.toString() ?? "") : undefined),
+    ];
   });
 }
 
 /**
- * Returns the hook's identity with a digest in place of its content, which may hold secret values. Labels are left out, since they change
- * with every version of a chart. A hook with random values is known by its template, whose text is `templateText`.
+ * Returns the hook's identity with a digest in place of its content, which may hold secret values. Labels are left out,
+ * since they change with every version of a chart. A hook with random values is known by its template, whose text is
+ * `templateText`.
  */
 function outlineIdleHook({ locatedValue: { value }, template }: HelmObject, templateText: string | undefined): Value {
   const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(value, key));

@@ -1,4 +1,7 @@
-/** Selects the hooks that an install or upgrade runs. Helm prints all of a chart's hooks, including tests and those of an uninstall. */
+/**
+ * Selects the hooks that an install or upgrade runs. Helm prints all of a chart's hooks, including tests and those of
+ * an uninstall.
+ */
 
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
@@ -20,13 +23,16 @@ interface HookSelection {
 }
 
 /**
- * Returns the output without the hooks that do not run. A tool that only templates the chart runs hooks by its own rules, so they are left
- * out with a note, unless `includeHooks` keeps them.
+ * Returns the output without the hooks that do not run. A tool that only templates the chart runs hooks by its own
+ * rules, so they are left out with a note, unless `includeHooks` keeps them.
  */
 export function selectHooks(output: string, release: Release): HookSelection {
   const { operation = "upgrade", includeHooks } = release;
   if (includeHooks === true || !output.includes(hookAnnotation)) return { output, notes: [], idleHooks: [] };
-  const eventPattern = new RegExp(`\\b(?:pre|post)-${operation === "template" ? "(?:install|upgrade)" : operation}\\b`, "i");
+  const eventPattern = new RegExp(
+    `\\b(?:pre|post)-${operation === "template" ? "(?:install|upgrade)" : operation}\\b`,
+    "i",
+  );
   const uncheckedKinds = new Set<string>();
   const idleHooks: HelmObject[] = [];
   const keptDocuments = splitDocuments(output).filter(({ text }) => {
@@ -38,7 +44,8 @@ export function selectHooks(output: string, release: Release): HookSelection {
       if (!deploys) idleHooks.push(object);
       return deploys;
     }
-    if (operation === "template" && eventPattern.test(events)) uncheckedKinds.add(stringAt(object.locatedValue.value, "kind") ?? "");
+    if (operation === "template" && eventPattern.test(events))
+      uncheckedKinds.add(stringAt(object.locatedValue.value, "kind") ?? "");
     const runs = plansHooks(release) && eventPattern.test(events);
     if (!runs && operation !== "template") idleHooks.push(object);
     return runs;
@@ -46,6 +53,9 @@ export function selectHooks(output: string, release: Release): HookSelection {
   return {
     output: keptDocuments.map(({ text }) => text).join(""),
     idleHooks,
-    notes: uncheckedKinds.size === 0 ? [] : [`the chart's hooks (${formatList([...uncheckedKinds].sort())}) are not checked`],
+    notes:
+      uncheckedKinds.size === 0
+        ? []
+        : [`the chart's hooks (${formatList([...uncheckedKinds].sort())}) are not checked`],
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Converts template lines and chart values to source locations. Anything in a packed or fetched chart is located at the line that declares
- * that chart.
+ * Converts template lines and chart values to source locations. Anything in a packed or fetched chart is located at the
+ * line that declares that chart.
  */
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { locateDeclaration, toValueSource } from "../kustomize/sources.ts";
@@ -35,7 +35,8 @@ export function createTemplateSourceLocator({ chart }: HelmInputs): (template: s
     const { scope, file } = findTemplate(chart, template) ?? {};
     const templateStart = file && findTemplateStart(file);
     const locateLine: TemplateSourceLocator["locateLine"] = (line = templateStart) => {
-      if (line !== undefined && !flagsByFile.get(line.file)?.isReadOnly) return { ...line, isText: false, around: undefined };
+      if (line !== undefined && !flagsByFile.get(line.file)?.isReadOnly)
+        return { ...line, isText: false, around: undefined };
       // The user's own template may include a read-only library.
       if (templateStart !== undefined && !scope?.isReadOnly)
         return { ...templateStart, isText: false, around: undefined, isDeclaration: true, ...toWrittenBy(line) };
@@ -45,14 +46,16 @@ export function createTemplateSourceLocator({ chart }: HelmInputs): (template: s
       scope,
       locateLine,
       locateValue({ written, around }, renderedValue, line = templateStart) {
-        // A value stored in the release has no source file. Do not point at the chart's default either: the stored value would override an
-        // edit there.
+        // A value stored in the release has no source file. Do not point at the chart's default either: the stored
+        // value would override an edit there.
         if (written.layer.storedRelease !== undefined) return { ...locateLine(line), isDeclaration: true };
         const { scope: layerScope } = written.layer;
-        // All aliases of a subchart share one values.yaml, so use the template's scope to tell which alias the value belongs to.
+        // All aliases of a subchart share one values.yaml, so use the template's scope to tell which alias the value
+        // belongs to.
         const ownerScope =
           chart.scopes.find(
-            (candidate) => candidate.folder === layerScope?.folder && startsWithKeys(scope?.valuesPath ?? [], candidate.valuesPath),
+            (candidate) =>
+              candidate.folder === layerScope?.folder && startsWithKeys(scope?.valuesPath ?? [], candidate.valuesPath),
           ) ?? layerScope;
         const path = toReleaseKeyPath(ownerScope, getValueKeyPath(written));
         return {
@@ -69,7 +72,9 @@ export function createTemplateSourceLocator({ chart }: HelmInputs): (template: s
 
 /** Finds a template's first `apiVersion` or `kind` line, or else its first line that is not a comment. */
 function findTemplateStart(file: ChartFile): TemplateLine | undefined {
-  const line = /^(?:apiVersion|kind):.*$/m.exec(getChartFileText(file)) ?? /^[ \t]*(?!\{\{-? ?\/\*)\S.*$/m.exec(getChartFileText(file));
+  const line =
+    /^(?:apiVersion|kind):.*$/m.exec(getChartFileText(file)) ??
+    /^[ \t]*(?!\{\{-? ?\/\*)\S.*$/m.exec(getChartFileText(file));
   const range = line && { start: line.index, end: line.index + line[0].length };
   return range ? { file: file.file, key: range, value: range } : undefined;
 }

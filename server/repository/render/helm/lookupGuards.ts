@@ -1,4 +1,7 @@
-/** Finds a `fail` or `required` that depends on an unanswered `lookup`. The real upgrade may stop there, although the chart renders here. */
+/**
+ * Finds a `fail` or `required` that depends on an unanswered `lookup`. The real upgrade may stop there, although the
+ * chart renders here.
+ */
 
 import { collectReachable } from "../../../../shared/util/collections.ts";
 import { findTemplate } from "./chart.ts";
@@ -6,7 +9,12 @@ import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
 import type { TemplateAction } from "./templateSyntax.ts";
-import { listLookupTaintedBodies, lookupCallPattern, replaceInActions, type UnknownChartInput } from "./unknownInputs.ts";
+import {
+  listLookupTaintedBodies,
+  lookupCallPattern,
+  replaceInActions,
+  type UnknownChartInput,
+} from "./unknownInputs.ts";
 
 export interface LookupGuard {
   /** The template's name in the chart. */
@@ -29,7 +37,9 @@ export async function findLookupGuard(
       .filter(({ unknownInputs }) => unknownInputs?.some(({ requiredSecretKeys }) => requiredSecretKeys !== undefined))
       .map(({ template }) => findTemplate(inputs.chart, template)?.name),
   );
-  const passwordBodies = listWithIncludes(bodies.filter(({ name, isTopLevel }) => isTopLevel && passwordTemplates.has(name)));
+  const passwordBodies = listWithIncludes(
+    bodies.filter(({ name, isTopLevel }) => isTopLevel && passwordTemplates.has(name)),
+  );
   const guards = bodies.flatMap((body) => {
     const action = passwordBodies.has(body) ? undefined : [...body.actions].find(mayStopRendering);
     return action === undefined ? [] : { body, template: body.name, action };

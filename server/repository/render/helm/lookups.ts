@@ -1,6 +1,7 @@
 /**
- * Answers a chart's `lookup` calls without giving Helm a cluster. Each call is rewritten to read from a table of answers. Helm runs until a
- * call misses its table, the object is read, and Helm runs again. A call that cannot be answered stays as written, and its result unknown.
+ * Answers a chart's `lookup` calls without giving Helm a cluster. Each call is rewritten to read from a table of
+ * answers. Helm runs until a call misses its table, the object is read, and Helm runs again. A call that cannot be
+ * answered stays as written, and its result unknown.
  */
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -12,7 +13,10 @@ import { disableFailCalls, lookupCallPattern } from "./unknownInputs.ts";
 /** The arguments of `lookup`. An empty name asks for a list. */
 export type LookupRequest = Readonly<Record<"apiVersion" | "kind" | "namespace" | "name", string>>;
 
-/** Returns what `lookup` returns, which is an empty map for an absent object. Undefined if that is unknown or may not be shown. */
+/**
+ * Returns what `lookup` returns, which is an empty map for an absent object. Undefined if that is unknown or may not be
+ * shown.
+ */
 export type LookupReader = (request: LookupRequest) => Promise<Value | undefined>;
 
 /**
@@ -54,8 +58,8 @@ const maxAnswerLength = 1024 * 1024;
 const missPattern = /own-lookup:(\d{1,9}):([\w+/=]{1,4000}):/;
 
 /**
- * Finds and answers the requests of a chart; undefined if it has no call to answer. `previous` is the result for the same inputs, and is
- * returned without running Helm if its answers still hold.
+ * Finds and answers the requests of a chart; undefined if it has no call to answer. `previous` is the result for the
+ * same inputs, and is returned without running Helm if its answers still hold.
  */
 export async function resolveLookups(
   inputs: HelmInputs,
@@ -66,14 +70,19 @@ export async function resolveLookups(
   const calls = inputs.release.operation === "template" ? [] : listAnswerableCalls(inputs);
   if (calls.length === 0) return undefined;
   if (previous !== undefined) {
-    const isCurrent = await Promise.all(previous.answers.map(async ({ key, code }) => (await readAnswer(key, read)) === code));
+    const isCurrent = await Promise.all(
+      previous.answers.map(async ({ key, code }) => (await readAnswer(key, read)) === code),
+    );
     if (isCurrent.every(Boolean)) return previous;
   }
   const answers: LookupAnswer[] = [];
   // `fail` is disabled so that the calls after it are reached too.
   const edits = disableFailCalls(inputs);
   while (answers.length <= maxRequests) {
-    const result = await runHelm({ ...inputs, lookups: rewriteCalls(inputs, calls, answers, "reportMisses") }, { edits });
+    const result = await runHelm(
+      { ...inputs, lookups: rewriteCalls(inputs, calls, answers, "reportMisses") },
+      { edits },
+    );
     if ("output" in result) return { answers, lookups: rewriteCalls(inputs, calls, answers, "all") };
     const [, callIndex, encodedKey] = missPattern.exec(result.stderr) ?? [];
     if (encodedKey === undefined) return { answers, lookups: rewriteCalls(inputs, calls, answers, "reached") };
@@ -88,9 +97,18 @@ function listAnswerableCalls({ templates }: HelmInputs): readonly LookupCall[] {
   return [...templates].flatMap(([name, file]) =>
     (file.content.includes("lookup") ? listTemplateActions(file) : []).flatMap((action) => {
       const matches = [...action.code.matchAll(lookupCallPattern)];
-      if (matches.length > maxRequests || matches.some(({ index }) => /^lookup +"v1" +"Secret"/.test(action.text.slice(index)))) return [];
+      if (
+        matches.length > maxRequests ||
+        matches.some(({ index }) => /^lookup +"v1" +"Secret"/.test(action.text.slice(index)))
+      )
+        return [];
       const { start, code } = action;
-      return matches.map(({ index }) => ({ name, action, start: start + index, end: start + findCommandEnd(code, index) }));
+      return matches.map(({ index }) => ({
+        name,
+        action,
+        start: start + index,
+        end: start + findCommandEnd(code, index),
+      }));
     }),
   );
 }
@@ -109,9 +127,15 @@ function findCommandEnd(code: string, start: number): number {
 async function readAnswer(key: string, read: LookupReader): Promise<string | undefined> {
   const { value } = parseJson(key);
   const [apiVersion, kind, namespace, name, extra] = isList(value) ? value : [];
-  if (typeof apiVersion !== "string" || typeof kind !== "string" || typeof namespace !== "string" || typeof name !== "string")
+  if (
+    typeof apiVersion !== "string" ||
+    typeof kind !== "string" ||
+    typeof namespace !== "string" ||
+    typeof name !== "string"
+  )
     return undefined;
-  const answer = extra === undefined ? await read({ apiVersion, kind, namespace, name }).catch(() => undefined) : undefined;
+  const answer =
+    extra === undefined ? await read({ apiVersion, kind, namespace, name }).catch(() => undefined) : undefined;
   if (answer === unservedApiAnswer) return unservedApiCode;
   const code = answer === undefined ? undefined : printTemplateValue(answer);
   return code !== undefined && code.length <= maxAnswerLength ? code : undefined;
@@ -119,7 +143,8 @@ async function readAnswer(key: string, read: LookupReader): Promise<string | und
 
 /** Prints a value as template code. `fromJson` would turn integers into floats, which compare and print differently. */
 function printTemplateValue(value: Value): string {
-  if (isMap(value)) return `(dict${[...value].map(([key, child]) => ` ${JSON.stringify(key)} ${printTemplateValue(child)}`).join("")})`;
+  if (isMap(value))
+    return `(dict${[...value].map(([key, child]) => ` ${JSON.stringify(key)} ${printTemplateValue(child)}`).join("")})`;
   if (isList(value)) return `(list${value.map((item) => ` ${printTemplateValue(item)}`).join("")})`;
   if (typeof value === "bigint" || Number.isSafeInteger(value)) return `(int64 ${value})`;
   return value === null ? "nil" : JSON.stringify(value);
@@ -156,11 +181,16 @@ function rewriteCalls(
     const fileEnd = getChartFileText(file).length;
     return [...readTable(` | include ${helperName}`), { name, start: fileEnd, end: fileEnd, text: helper }];
   });
-  const actions = new Set(calls.flatMap(({ name, action }) => (unansweredActions.has(action) ? [] : `${action.start} ${name}`)));
+  const actions = new Set(
+    calls.flatMap(({ name, action }) => (unansweredActions.has(action) ? [] : `${action.start} ${name}`)),
+  );
   return { edits, actions, unserved: findUnservedLookup(calls, answers) };
 }
 
-function findUnservedLookup(calls: readonly LookupCall[], answers: readonly LookupAnswer[]): AnsweredLookups["unserved"] {
+function findUnservedLookup(
+  calls: readonly LookupCall[],
+  answers: readonly LookupAnswer[],
+): AnsweredLookups["unserved"] {
   const answer = answers.find(({ code }) => code === unservedApiCode);
   const call = answer && calls[answer.callIndex];
   if (answer === undefined || call === undefined) return undefined;

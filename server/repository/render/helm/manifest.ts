@@ -1,4 +1,7 @@
-/** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
+/**
+ * Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one
+ * run of Helm.
+ */
 
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
@@ -7,7 +10,14 @@ import { evaluateYaml } from "../../../../shared/yaml/evaluate.ts";
 import { type FileRange, type IdleHook, RenderError, type Rendering, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
-import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
+import {
+  type Chart,
+  type ChartScope,
+  findChartScopesOfFile,
+  findTemplate,
+  isManifestTemplate,
+  listChartFilesInFolder,
+} from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { explainHelmFailure, toHelmRenderError } from "./failures.ts";
 import { outlineIdleHooks } from "./hookOutlines.ts";
@@ -27,7 +37,12 @@ import {
   stubLookups,
   type UnknownChartInput,
 } from "./unknownInputs.ts";
-import { isValuesSchemaFailure, isValuesSchemaFile, makeOfflineSchema, parseValuesSchemaViolations } from "./valuesSchema.ts";
+import {
+  isValuesSchemaFailure,
+  isValuesSchemaFile,
+  makeOfflineSchema,
+  parseValuesSchemaViolations,
+} from "./valuesSchema.ts";
 import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
@@ -43,7 +58,9 @@ interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" |
   readonly edits: TemplateEdits;
 }
 
-/** Renders a release's objects and marks the fields that depend on unknown inputs. Throws `RenderError` if Helm fails. */
+/**
+ * Renders a release's objects and marks the fields that depend on unknown inputs. Throws `RenderError` if Helm fails.
+ */
 export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): Promise<ReleaseManifest> {
   const candidateInputs = findUnknownInputs(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
@@ -63,7 +80,9 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   const objectsPromise = rendering.then(({ objects }) => objects);
   const [{ objects, unparsableTemplates, printedHooks, ...renderedOutput }, probe] = await Promise.all([
     rendering,
-    runAlongsideFirstHelmRun(inputs, rendering, runHelm, (run) => runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise)),
+    runAlongsideFirstHelmRun(inputs, rendering, runHelm, (run) =>
+      runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise),
+    ),
     objectsPromise,
   ]);
   if (inputs.release.refusesDuplicateKeys) throwIfDuplicateKey(objects, inputs);
@@ -76,7 +95,9 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
     hookOutlines: outlineIdleHooks(printedHooks, inputs.chart, probe),
     leftOut: [
       ...renderedOutput.leftOut,
-      ...unparsableTemplates.map((template) => createRenderGap(declaredAt, `the output of ${template} cannot be parsed`)),
+      ...unparsableTemplates.map((template) =>
+        createRenderGap(declaredAt, `the output of ${template} cannot be parsed`),
+      ),
       ...listConditionalObjectGaps(inputs, probe.taintedInputs, probedObjects),
       ...(guard === undefined || renderedOutput.leftOut.length > 0 ? [] : [createLookupGuardGap(inputs, guard)]),
       ...reportUnservedLookup(inputs),
@@ -100,7 +121,10 @@ function toIdleHook(chart: Chart, { locatedValue: { value }, template }: HelmObj
 
 function createLookupGuardGap({ chart }: HelmInputs, { template, action }: LookupGuard): RenderProblem {
   const { name, ...location } = locateInTemplate(chart, template, { start: action.start, end: action.end });
-  return { ...createRenderGap(location, `Helm may fail: a check in ${name} depends on a lookup that was not answered`), kinds: [] };
+  return {
+    ...createRenderGap(location, `Helm may fail: a check in ${name} depends on a lookup that was not answered`),
+    kinds: [],
+  };
 }
 
 /**
@@ -114,12 +138,16 @@ function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
   const { name, ...location } = locateInTemplate(chart, template, range);
   const detail = `${name} looks up ${kind} in ${apiVersion}, which the cluster does not serve`;
   const [group = ""] = apiVersion.split("/");
-  const isInChartCrds = [...listChartFilesInFolder(chart, "crds/").values()].some(({ content }) => content.includes(`.${group}`));
+  const isInChartCrds = [...listChartFilesInFolder(chart, "crds/").values()].some(({ content }) =>
+    content.includes(`.${group}`),
+  );
   const mayBeSkipped =
     chart.leftOut.length > 0 ||
     hasUnresolvedValues(inputs) ||
     layers.some(({ unknown }) => unknown !== undefined) ||
-    findUnknownInputs(inputs).some((input) => input.kind === "lookup" && input.bodies.some((body) => body.name === template));
+    findUnknownInputs(inputs).some(
+      (input) => input.kind === "lookup" && input.bodies.some((body) => body.name === template),
+    );
   const gap = createRenderGap(
     location,
     `Helm may fail: ${detail}`,
@@ -145,7 +173,10 @@ function listInitialTemplateEdits(inputs: HelmInputs): TemplateEdits {
   return disableLookupValidations(findUnknownInputs(inputs));
 }
 
-/** Starts further runs of Helm without waiting for the first. They are repeated if it turns out to need more than the initial edits. */
+/**
+ * Starts further runs of Helm without waiting for the first. They are repeated if it turns out to need more than the
+ * initial edits.
+ */
 export async function runAlongsideFirstHelmRun<T>(
   inputs: HelmInputs,
   firstRun: Promise<Pick<ReleaseManifest, "edits">>,
@@ -159,7 +190,11 @@ export async function runAlongsideFirstHelmRun<T>(
   return edits.length === initialEdits.length ? result : runWithEdits(edits);
 }
 
-async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownChartInput[], runHelm: HelmRunner): Promise<RenderedOutput> {
+async function renderOutput(
+  inputs: HelmInputs,
+  taintedInputs: readonly UnknownChartInput[],
+  runHelm: HelmRunner,
+): Promise<RenderedOutput> {
   const run: HelmRunner = (changes) => runHelm({ ...changes, listsExtras: true });
   const { chart, release, layers } = inputs;
   const schemas = release.skipSchemaValidation ? [] : [...chart.files].filter(([name]) => isValuesSchemaFile(name));
@@ -187,9 +222,10 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
   if ("output" in result) return { ...result, edits, errors, notes, leftOut: [] };
   if (result.notRunReason !== undefined) throw toHelmRenderError(result, inputs);
 
-  // Helm may have failed only because an input is unknown offline. Retry with fewer checks: if that works, the objects are checked and the
-  // failure is reported as a gap.
-  const demandsPassword = /password|secret|credential/i.test(result.stderr) && (release.operation ?? "upgrade") === "upgrade";
+  // Helm may have failed only because an input is unknown offline. Retry with fewer checks: if that works, the objects
+  // are checked and the failure is reported as a gap.
+  const demandsPassword =
+    /password|secret|credential/i.test(result.stderr) && (release.operation ?? "upgrade") === "upgrade";
   const installLikeEdits = [...edits, ...(demandsPassword ? disableUpgradeValidations(inputs) : [])];
   const disabledCheckEdits = disableFailAndRequiredCalls(taintedInputs.flatMap(({ bodies }) => bodies));
   const relaxedEdits = [...installLikeEdits, ...disabledCheckEdits];
@@ -207,7 +243,9 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
       continue;
     }
     const reason =
-      attemptEdits === installLikeEdits ? "the upgrade may fail" : "the chart demands something that is only known at apply time";
+      attemptEdits === installLikeEdits
+        ? "the upgrade may fail"
+        : "the chart demands something that is only known at apply time";
     const gap = createRenderGap(chart.declaredAt, `${reason}; ${explainHelmFailure(result.stderr, inputs).message}`);
     const leftOut = [{ ...gap, kinds: [], ...(attemptEdits === installLikeEdits && { isUpgradeOnly: true as const }) }];
     return { ...retryResult, edits: attemptEdits, errors, notes, leftOut };
@@ -221,12 +259,15 @@ function listConditionalObjectGaps(
   taintedInputs: readonly UnknownChartInput[],
   objects: ReleaseManifest["objects"],
 ): readonly RenderProblem[] {
-  const origins = objects.map(({ template, unknownInputs = [] }) => ({ ...findTemplate(chart, template), unknownInputs }));
+  const origins = objects.map(({ template, unknownInputs = [] }) => ({
+    ...findTemplate(chart, template),
+    unknownInputs,
+  }));
   const renderedScopes = new Set(origins.map(({ scope }) => scope));
 
   /**
-   * Whether all of a template's conditional objects were rendered. If so, no gap is needed, since each object itself reports that the real
-   * apply may omit it.
+   * Whether all of a template's conditional objects were rendered. If so, no gap is needed, since each object itself
+   * reports that the real apply may omit it.
    */
   function areAllObjectsRendered(
     { name, conditionalObjectLines, allActions }: TaintedTemplateBody,
@@ -256,15 +297,23 @@ function listConditionalObjectGaps(
       const [line] = conditionalObjectLines;
       if (!isTopLevel || line === undefined || !isManifestTemplate(template)) return [];
       const scope = findChartScopesOfFile(chart, template).find(
-        (candidate) => (!candidate.canBeDisabledByValues || renderedScopes.has(candidate)) && !areAllObjectsRendered(body, candidate, name),
+        (candidate) =>
+          (!candidate.canBeDisabledByValues || renderedScopes.has(candidate)) &&
+          !areAllObjectsRendered(body, candidate, name),
       );
       const file = chart.files.get(template);
       return scope && file ? { template, line, scope, file } : [];
     });
     if (conditionalTemplates[0] === undefined) return [];
     const { template, line, scope, file } = conditionalTemplates[0];
-    const location = scope.isReadOnly ? scope.declaredAt : { file: file.file, range: { start: line.start, end: line.end } };
-    const gap = createRenderGap(location, `objects may be left out: ${template.slice(scope.folder.length)} depends on ${name}`, nextStep);
+    const location = scope.isReadOnly
+      ? scope.declaredAt
+      : { file: file.file, range: { start: line.start, end: line.end } };
+    const gap = createRenderGap(
+      location,
+      `objects may be left out: ${template.slice(scope.folder.length)} depends on ${name}`,
+      nextStep,
+    );
     const kinds = conditionalTemplates.flatMap((conditionalTemplate) =>
       conditionalTemplate.line.textWithActionsBlanked.startsWith("kind:") ? listKinds(conditionalTemplate.file) : "",
     );

@@ -32,7 +32,10 @@ export interface UnservedLookup extends Record<"apiVersion" | "kind" | "template
   readonly range: Range;
 }
 
-/** Text replacements in a chart's templates. Each has the file's name within the chart, and offsets into the original text. */
+/**
+ * Text replacements in a chart's templates. Each has the file's name within the chart, and offsets into the original
+ * text.
+ */
 export type TemplateEdits = readonly (TextReplacement & { readonly name: string })[];
 
 /** The changes made to the temporary copy of the chart and its values for one run of Helm. */
@@ -46,7 +49,10 @@ export interface HelmRunChanges {
   readonly listsExtras?: boolean;
 }
 
-/** Helm's output, or its failure. `crds` holds the `crds/` files of the enabled charts, unless they are left in `output`. */
+/**
+ * Helm's output, or its failure. `crds` holds the `crds/` files of the enabled charts, unless they are left in
+ * `output`.
+ */
 export type HelmResult = { readonly output: string; readonly crds?: readonly string[] } | HelmFailure;
 
 export interface HelmFailure {

@@ -32,13 +32,17 @@ export async function markNullDependentFields(
   const nullPaths = input === undefined ? [] : listNullDefaults(layers);
   if (input === undefined || nullPaths.length === 0) return manifest;
   const withoutNulls = layers.map((layer) => removeNulls(layer, nullPaths));
-  const content = printJson(nullPaths.reduce((values: Value, keys) => withValueAtKeyPath(values, keys, null), new Map()));
+  const content = printJson(
+    nullPaths.reduce((values: Value, keys) => withValueAtKeyPath(values, keys, null), new Map()),
+  );
   const { objects } = parseHelmOutput(manifest.output);
   const variants = await Promise.all(
-    [withoutNulls, [...withoutNulls, { name: "nulls.yaml", content, file: "", text: "", documents: () => [] }]].map(async (variant) => {
-      const result = await runHelm({ ...inputs, layers: variant }, { edits: manifest.edits }, options);
-      return "output" in result ? parseHelmOutput(selectHooks(result.output, release).output, objects).objects : [];
-    }),
+    [withoutNulls, [...withoutNulls, { name: "nulls.yaml", content, file: "", text: "", documents: () => [] }]].map(
+      async (variant) => {
+        const result = await runHelm({ ...inputs, layers: variant }, { edits: manifest.edits }, options);
+        return "output" in result ? parseHelmOutput(selectHooks(result.output, release).output, objects).objects : [];
+      },
+    ),
   );
   const counterparts = variants.map((variant) => matchObjectsAcrossRuns(objects, variant));
   const gap = { code: "helm", message: `what the chart renders depends on ${input.name}`, kinds: [] } as const;
@@ -63,7 +67,10 @@ export async function markNullDependentFields(
   };
 }
 
-/** The key paths that a chart's own values set to null, and that nothing overrides. Lists keep their nulls in every version. */
+/**
+ * The key paths that a chart's own values set to null, and that nothing overrides. Lists keep their nulls in every
+ * version.
+ */
 function listNullDefaults(layers: readonly ValuesLayer[]): readonly KeyPath[] {
   const paths: KeyPath[] = [];
   let remainingValues = 100_000;
@@ -72,9 +79,13 @@ function listNullDefaults(layers: readonly ValuesLayer[]): readonly KeyPath[] {
     if (value === null) paths.push(keys);
     else if (isMap(value)) for (const [key, child] of value) visit(child, [...keys, key]);
   };
-  for (const { scope, documents } of layers) if (scope && isMap(documents()[0]?.value)) visit(documents()[0]?.value, scope.valuesPath);
+  for (const { scope, documents } of layers)
+    if (scope && isMap(documents()[0]?.value)) visit(documents()[0]?.value, scope.valuesPath);
   const isReplaced = (keys: KeyPath): boolean =>
-    keys.some((_, length) => length > 0 && !isMap(findEffectiveChartValue(layers, keys.slice(0, length))?.locatedValue.value ?? null));
+    keys.some(
+      (_, length) =>
+        length > 0 && !isMap(findEffectiveChartValue(layers, keys.slice(0, length))?.locatedValue.value ?? null),
+    );
   return paths
     .slice(0, maxNullDefaults)
     .filter((keys) => findEffectiveChartValue(layers, keys)?.locatedValue.value === null && !isReplaced(keys));
@@ -87,10 +98,18 @@ function removeNulls(layer: ValuesLayer, nullPaths: readonly KeyPath[]): ValuesL
     (keys) => startsWithKeys(keys, prefix) && findEffectiveChartValue([layer], keys)?.locatedValue.value === null,
   );
   if (document === undefined || nextDocument !== undefined || ownPaths.length === 0) return layer;
-  return { ...layer, content: printJson(ownPaths.map((keys) => keys.slice(prefix.length)).reduce(removeSelectedFields, document.value)) };
+  return {
+    ...layer,
+    content: printJson(ownPaths.map((keys) => keys.slice(prefix.length)).reduce(removeSelectedFields, document.value)),
+  };
 }
 
-function collectDifferences(own: Value, other: Value | undefined, pointer: string, found: Record<"fields" | "incomplete", string[]>): void {
+function collectDifferences(
+  own: Value,
+  other: Value | undefined,
+  pointer: string,
+  found: Record<"fields" | "incomplete", string[]>,
+): void {
   if (isMap(own) && isMap(other)) {
     if ([...other].some(([key, child]) => child !== null && !own.has(key))) found.incomplete.push(pointer);
     for (const [key, child] of own) collectDifferences(child, other.get(key), appendToPointer(pointer, key), found);

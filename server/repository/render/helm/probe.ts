@@ -1,6 +1,6 @@
 /**
- * Runs Helm a second time to find the fields that the real apply may render differently. Random values differ between the two runs, and in
- * the second run each template line that depends on an unknown input gets a marker comment.
+ * Runs Helm a second time to find the fields that the real apply may render differently. Random values differ between
+ * the two runs, and in the second run each template line that depends on an unknown input gets a marker comment.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -74,16 +74,24 @@ export async function runHelmWithMarkers(
 
   const earlyEdits = isRandom || createMarkers(() => false).length > 0 ? createMarkers(isManifestTemplate) : undefined;
   const earlyOutput = earlyEdits && (await runWith(earlyEdits));
-  if (earlyOutput !== undefined) return { taintedInputs, hasRandomValues: isRandom, output: earlyOutput, areMarkersUsable: true };
+  if (earlyOutput !== undefined)
+    return { taintedInputs, hasRandomValues: isRandom, output: earlyOutput, areMarkersUsable: true };
 
   const renderedTemplates = new Set((await objects).map(({ template }) => findTemplate(inputs.chart, template)?.name));
   const edits = createMarkers((template) => renderedTemplates.has(template));
   const markedOutput = edits.length > 0 && edits.length !== earlyEdits?.length ? await runWith(edits) : undefined;
   const output = markedOutput ?? (isRandom ? await runWith([]) : undefined);
-  return { taintedInputs, hasRandomValues: isRandom, output, areMarkersUsable: edits.length === 0 || markedOutput !== undefined };
+  return {
+    taintedInputs,
+    hasRandomValues: isRandom,
+    output,
+    areMarkersUsable: edits.length === 0 || markedOutput !== undefined,
+  };
 }
 
-/** If a `lookup` would make whole objects unknown, spends one run of Helm to check whether the chart reaches it at all. */
+/**
+ * If a `lookup` would make whole objects unknown, spends one run of Helm to check whether the chart reaches it at all.
+ */
 async function dropUnreachedLookup(
   inputs: HelmInputs,
   taintedInputs: readonly UnknownChartInput[],
@@ -92,7 +100,9 @@ async function dropUnreachedLookup(
   const lookup = taintedInputs.find(({ kind }) => kind === "lookup");
   const affectsObjects = lookup?.bodies.some(
     (body) =>
-      body.isTopLevel && isManifestTemplate(body.name) && (body.conditionalObjectLines.size > 0 || body.topLevelTaintExtent === "value"),
+      body.isTopLevel &&
+      isManifestTemplate(body.name) &&
+      (body.conditionalObjectLines.size > 0 || body.topLevelTaintExtent === "value"),
   );
   const trapEdits = affectsObjects ? replaceLookupsWithFail(inputs) : undefined;
   const isUnreached = trapEdits !== undefined && "output" in (await run({ edits: trapEdits }));
@@ -109,8 +119,11 @@ export function markUnknownFields(
   const topLevelBodiesPerInput = taintedInputs.map(
     ({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])),
   );
-  const counterparts = output === undefined ? objects : matchObjectsAcrossRuns(objects, parseHelmOutput(output, objects).objects);
-  const hasUnknownValueKeys = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
+  const counterparts =
+    output === undefined ? objects : matchObjectsAcrossRuns(objects, parseHelmOutput(output, objects).objects);
+  const hasUnknownValueKeys = inputs.layers.some(
+    (layer) => layer.unknown !== undefined && layer.unknown.paths === undefined,
+  );
 
   const bodiesWithLookupChecks = findBodiesValidatingLookups(taintedInputs);
 
@@ -123,7 +136,11 @@ export function markUnknownFields(
       const isUntraced = body?.hasTaintedOutput === true && (!areMarkersUsable || counterpart === undefined);
       const mayBeDisabled = kind === "values" && hasUnknownValueKeys && template?.scope.canBeDisabledByValues === true;
       const isWholeObject = isUntraced || mayBeDisabled || body?.topLevelTaintExtent === "value";
-      return { name, fields: isWholeObject ? [""] : [], incomplete: body?.topLevelTaintExtent === "children" ? [""] : [] };
+      return {
+        name,
+        fields: isWholeObject ? [""] : [],
+        incomplete: body?.topLevelTaintExtent === "children" ? [""] : [],
+      };
     });
     const randomValueFields: InputDependentFields = { name: randomInputName, fields: [], incomplete: [] };
     const randomFields = hasRandomValues ? randomValueFields : undefined;
@@ -139,7 +156,10 @@ export function markUnknownFields(
         return {
           ...input,
           ...(input.name === inputs.release.helm?.mismatch?.name && inputs.release.helm.mismatch),
-          ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && { fields: [""], incomplete: [] }),
+          ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && {
+            fields: [""],
+            incomplete: [],
+          }),
           ...(input.fields.includes("/kind") && kind === "lookup" && { decidesExistence: true }),
           ...((kind === "lookup" || kind === "time") && { isVolatile: true }),
           ...(demandedKeys.length > 0 && { requiredSecretKeys: demandedKeys }),
@@ -150,7 +170,10 @@ export function markUnknownFields(
   });
 }
 
-function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<UnknownTemplateInput["requiredSecretKeys"]> {
+function listSecretKeys(
+  object: Value,
+  fields: readonly string[],
+): NonNullable<UnknownTemplateInput["requiredSecretKeys"]> {
   if (stringAt(object, "kind") !== "Secret") return [];
   return ["data", "stringData"].flatMap((section) =>
     [...([valueAt(object, section)].find(isMap) ?? [])].flatMap(([key, value]) =>
@@ -162,15 +185,22 @@ function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<U
 }
 
 /**
- * Appends a marker to the chart's version as SemVer build metadata, so that the fields that print the version are found like those with a
- * marker comment.
+ * Appends a marker to the chart's version as SemVer build metadata, so that the fields that print the version are found
+ * like those with a marker comment.
  */
 function markChartVersion({ chart }: HelmInputs, taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
   const index = taintedInputs.findIndex(({ kind }) => kind === "chartVersion");
   const file = index < 0 ? undefined : chart.files.get("Chart.yaml");
   const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(getChartFileText(file));
   return match
-    ? [{ name: "Chart.yaml", start: match.index, end: match.index + match[0].length, text: `${match[1]}+ownvalue${index}` }]
+    ? [
+        {
+          name: "Chart.yaml",
+          start: match.index,
+          end: match.index + match[0].length,
+          text: `${match[1]}+ownvalue${index}`,
+        },
+      ]
     : [];
 }
 
@@ -180,8 +210,8 @@ interface InputDependentFields extends UnknownTemplateInput {
 }
 
 /**
- * Compares an object from the two runs and returns it with a placeholder for each random value. Adds fields with a marker comment to
- * `dependentFieldsPerInput`, and other random fields to `randomValueFields`.
+ * Compares an object from the two runs and returns it with a placeholder for each random value. Adds fields with a
+ * marker comment to `dependentFieldsPerInput`, and other random fields to `randomValueFields`.
  */
 function compareWithMarkerRun(
   object: Value,
@@ -198,10 +228,13 @@ function compareWithMarkerRun(
 
   function compareValue(value: Value, secondRunValue: LocatedValue | undefined, pointer: string): Value {
     if (secondRunValue === undefined) return value;
-    const hasMarker = pointer !== "" && recordMarkers(readRestOfFieldLine(markerRunObject.text, secondRunValue), pointer);
+    const hasMarker =
+      pointer !== "" && recordMarkers(readRestOfFieldLine(markerRunObject.text, secondRunValue), pointer);
     if (isMap(value) && isMap(secondRunValue.value)) {
       const fields = getFields(secondRunValue);
-      return new Map([...value].map(([key, child]) => [key, compareValue(child, fields.get(key), appendToPointer(pointer, key))]));
+      return new Map(
+        [...value].map(([key, child]) => [key, compareValue(child, fields.get(key), appendToPointer(pointer, key))]),
+      );
     }
     if (isList(value) && isList(secondRunValue.value)) {
       const items = listItems(secondRunValue);
@@ -220,8 +253,8 @@ function compareWithMarkerRun(
 }
 
 /**
- * Whether two runs of Helm on the same files print the same. Any text with an action counts, since `tpl` can evaluate values, flags and
- * the chart's other files.
+ * Whether two runs of Helm on the same files print the same. Any text with an action counts, since `tpl` can evaluate
+ * values, flags and the chart's other files.
  */
 export const isRepeatable: (inputs: HelmInputs) => boolean = memoize((inputs) => {
   const { chart, layers, release } = inputs;
@@ -233,7 +266,8 @@ export const isRepeatable: (inputs: HelmInputs) => boolean = memoize((inputs) =>
 function usesRandomValues(inputs: HelmInputs): boolean {
   const hasRandomCall = (text: string): boolean => randomCallPattern.test(text);
   const isUsedInTemplates = [...inputs.templates.values()].some(
-    (file) => hasRandomCall(getChartFileText(file)) && listTemplateActions(file).some(({ code }) => hasRandomCall(code)),
+    (file) =>
+      hasRandomCall(getChartFileText(file)) && listTemplateActions(file).some(({ code }) => hasRandomCall(code)),
   );
   return isUsedInTemplates || findValuesWithTemplateCode(inputs, hasRandomCall).length > 0;
 }

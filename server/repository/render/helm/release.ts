@@ -1,4 +1,6 @@
-/** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
+/**
+ * A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data.
+ */
 
 import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
 import type { DeployerObject, ResolvedProjectConfig } from "../../../io/files/public.ts";
@@ -8,7 +10,10 @@ import type { ChartIdentity, FileRange } from "../model.ts";
 import type { HelmChoice } from "./helmVersion.ts";
 
 export interface Release {
-  /** The absolute path of the chart's folder or `.tgz`. With `remote`, its folder within that source: "" unless it is a Git repository. */
+  /**
+   * The absolute path of the chart's folder or `.tgz`. With `remote`, its folder within that source: "" unless it is a
+   * Git repository.
+   */
   readonly chart: string;
   readonly remote?: RemoteChart;
   /** The sources of values, in the order of Helm's `--values` flags: later entries override earlier ones. */
@@ -16,16 +21,16 @@ export interface Release {
   /** `--set` and similar flags, passed to Helm unchanged. They win over `values`. */
   readonly flags: readonly string[];
   /**
-   * Helm's `--reset-values`, `--reuse-values` or `--reset-then-reuse-values`. By default, the last release's values are reused only if the
-   * upgrade has no values.
+   * Helm's `--reset-values`, `--reuse-values` or `--reset-then-reuse-values`. By default, the last release's values are
+   * reused only if the upgrade has no values.
    */
   readonly valuesPolicy?: "reset" | "reuse" | "reset-then-reuse";
   readonly upgradeFlags?: UpgradeFlags;
   readonly name: string;
   readonly namespace: string;
   /**
-   * The Helm command to simulate; by default `upgrade`, or `install` if the release is known not to exist. Argo CD and kustomize run
-   * `template`, where `.Release.IsInstall` is true and `lookup` finds nothing.
+   * The Helm command to simulate; by default `upgrade`, or `install` if the release is known not to exist. Argo CD and
+   * kustomize run `template`, where `.Release.IsInstall` is true and `lookup` finds nothing.
    */
   readonly operation?: "upgrade" | "install" | "template";
   /** True if the objects in `crds/` are applied along with the templates. */
@@ -36,7 +41,10 @@ export interface Release {
   readonly skipsCrds?: boolean;
   /** The hooks that a tool which only templates the chart takes from it: all, or those of an install or upgrade. */
   readonly includeHooks?: boolean | "deploying";
-  /** The deployer passes the cluster's version without a vendor's suffix, and some of its versions also without the patch number. */
+  /**
+   * The deployer passes the cluster's version without a vendor's suffix, and some of its versions also without the
+   * patch number.
+   */
   readonly hasUnknownKubePatch?: boolean;
   /** The operations that run no hooks, as with `--no-hooks`. */
   readonly skipsHooksOn?: readonly ("install" | "upgrade")[];
@@ -54,7 +62,8 @@ export interface Release {
   /** Overrides the cluster's capabilities. */
   readonly capabilities?: HelmCapabilities;
   /**
-   * For a release declared in `.field-ownership.yaml`, the settings that the file gives it. They may differ between releases of one chart.
+   * For a release declared in `.field-ownership.yaml`, the settings that the file gives it. They may differ between
+   * releases of one chart.
    */
   readonly rules?: ResolvedProjectConfig;
   /** Set if no file or flag names the release, and it was chosen as the cluster's only release of this chart. */
@@ -81,7 +90,10 @@ export interface UpgradeFlags {
 
 export interface RemoteChart {
   readonly source: RemoteSource;
-  /** The line that declares the chart's version, or else its name. Findings caused only by the chart's own content are reported here. */
+  /**
+   * The line that declares the chart's version, or else its name. Findings caused only by the chart's own content are
+   * reported here.
+   */
   readonly declaredAt: DeclarationLocation;
 }
 

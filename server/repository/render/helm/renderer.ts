@@ -1,4 +1,7 @@
-/** Renders a release: reads the chart and its values, runs Helm on copies of them, and locates the objects or all their fields. */
+/**
+ * Renders a release: reads the chart and its values, runs Helm on copies of them, and locates the objects or all their
+ * fields.
+ */
 
 import { createHash } from "node:crypto";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
@@ -33,7 +36,10 @@ import { traceFieldSources } from "./trace.ts";
 import { readValuesLayers } from "./values.ts";
 import { createValuesProbe } from "./valuesProbe.ts";
 
-export interface ChartOptions extends RenderContext, Pick<ChartLoadOptions, "isHelmCommand">, Omit<IsolationOptions, "signal"> {
+export interface ChartOptions
+  extends RenderContext,
+    Pick<ChartLoadOptions, "isHelmCommand">,
+    Omit<IsolationOptions, "signal"> {
   /** The repository's root, which the chart's links and dependencies may not leave. */
   readonly top: string;
   /** Nothing is run until the workspace is trusted. */
@@ -52,33 +58,61 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
   const getManifest = createLatestResultCache<ReleaseManifest>(maxCachedReleases);
   const getTracedObjects = createLatestResultCache<readonly RenderedObject[]>(maxCachedReleases);
   const getOversizedRelease = createLatestResultCache<Rendering["oversizedRelease"]>(maxCachedReleases);
-  const lookupCache = new LRUCache<string, { readonly digest: string; readonly resolution: LookupResolution }>({ max: maxCachedReleases });
+  const lookupCache = new LRUCache<string, { readonly digest: string; readonly resolution: LookupResolution }>({
+    max: maxCachedReleases,
+  });
 
-  async function addLookups(inputs: HelmInputs, key: string, digest: string, options: ChartOptions): Promise<HelmInputs> {
+  async function addLookups(
+    inputs: HelmInputs,
+    key: string,
+    digest: string,
+    options: ChartOptions,
+  ): Promise<HelmInputs> {
     if (options.readLookup === undefined) return inputs;
     const cached = lookupCache.get(key);
     const previous = cached?.digest === digest ? cached.resolution : undefined;
-    const resolution = await resolveLookups(inputs, options.readLookup, (...args) => runHelm(...args, options), previous);
+    const resolution = await resolveLookups(
+      inputs,
+      options.readLookup,
+      (...args) => runHelm(...args, options),
+      previous,
+    );
     if (resolution !== undefined) lookupCache.set(key, { digest, resolution });
     return { ...inputs, lookups: resolution?.lookups };
   }
 
-  async function renderLoadedChart(offlineInputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
+  async function renderLoadedChart(
+    offlineInputs: HelmInputs,
+    options: ChartOptions,
+  ): Promise<Omit<Rendering, "files">> {
     const { release, chart, layers } = offlineInputs;
     // The Helm program is part of the cache key, because the editor's setting can change it at any time.
     const program = options.env?.[toolPathEnvVariables.helm];
-    const key = JSON.stringify([program, chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
+    const key = JSON.stringify([
+      program,
+      chart.location,
+      release.namespace,
+      release.name,
+      layers.map(({ file }) => file),
+    ]);
     const offlineDigest = hashHelmInputs(offlineInputs);
     const inputs = await addLookups(offlineInputs, key, offlineDigest, options);
     const digest = sha256(offlineDigest + JSON.stringify(inputs.lookups?.edits ?? []));
     const run: HelmRunner = (changes) =>
-      runHelm(inputs, changes, options, options.sharedHelmRuns && isRepeatable(inputs) ? options.sharedHelmRuns : undefined);
+      runHelm(
+        inputs,
+        changes,
+        options,
+        options.sharedHelmRuns && isRepeatable(inputs) ? options.sharedHelmRuns : undefined,
+      );
     const manifestPromise = getManifest(key, digest, async () =>
       markNullDependentFields(await renderManifest(inputs, run), inputs, options),
     );
     const traceObjects = async (): Promise<readonly RenderedObject[]> => {
       const output = manifestPromise.then(({ output }) => output);
-      const sources = await runAlongsideFirstHelmRun(inputs, manifestPromise, run, (runner) => traceFieldSources(output, inputs, runner));
+      const sources = await runAlongsideFirstHelmRun(inputs, manifestPromise, run, (runner) =>
+        traceFieldSources(output, inputs, runner),
+      );
       return locateObjects(await manifestPromise, inputs, sources);
     };
     const objectsPromise =
@@ -88,7 +122,8 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, idleHooks, hookOutlines, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
-    const oversizedRelease = isInSecret && (await getOversizedRelease(key, digest, () => findOversizedRelease(inputs, manifest.output)));
+    const oversizedRelease =
+      isInSecret && (await getOversizedRelease(key, digest, () => findOversizedRelease(inputs, manifest.output)));
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
     const metadata = readChartMetadata(chart.files, "");
@@ -109,18 +144,27 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     async render(requestedRelease, options) {
       const remoteDeclaration = requestedRelease.remote?.declaredAt;
       let files: Rendering["files"] = new Map(remoteDeclaration && [[remoteDeclaration.file, remoteDeclaration.text]]);
-      /** Whether the real Helm may get another chart, other values or another operation, so that a failure here proves nothing. */
+      /**
+       * Whether the real Helm may get another chart, other values or another operation, so that a failure here proves
+       * nothing.
+       */
       let hasGuessedInputs = false;
       let mayReuseValues = false;
       try {
-        const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open, options.gitSource) };
+        const loadOptions = {
+          ...options,
+          fetchedChartCache,
+          reader: createChartReader(options.open, options.gitSource),
+        };
         const chart = await loadChart(requestedRelease, loadOptions);
         const templates = listChartFilesInFolder(chart, "templates/");
         const givenLayers = await readValuesLayers(requestedRelease, chart, loadOptions);
         const mayBeInstall =
-          requestedRelease.operation === undefined && dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
+          requestedRelease.operation === undefined &&
+          dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
         const hasHooks =
-          requestedRelease.operation === undefined && [...templates.values()].some(({ content }) => content.includes(hookAnnotation));
+          requestedRelease.operation === undefined &&
+          [...templates.values()].some(({ content }) => content.includes(hookAnnotation));
         const hasRelease = mayBeInstall || hasHooks ? await options.hasRelease?.().catch(() => undefined) : undefined;
         const isInstall = hasRelease === false;
         const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
@@ -132,11 +176,18 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         // Only the plain helm command reuses stored values: helmfile passes --reset-values.
         mayReuseValues = storedValuesFacts.storedValues === "unread" && options.isHelmCommand !== false;
         if (!options.trusted)
-          throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", chart.declaredAt);
+          throw new RenderError(
+            "kubectl",
+            "a chart needs helm, which runs in trusted workspaces only",
+            chart.declaredAt,
+          );
         const mayBeDeployed = release.deployer !== undefined || release.operation === "template";
         const target = mayBeDeployed ? await options.capabilities?.() : undefined;
         const helm = target?.helm && (await chooseHelm(target.helm, options));
-        const capabilities = await resolveCapabilities(loadedInputs, target ? async () => target : options.capabilities);
+        const capabilities = await resolveCapabilities(
+          loadedInputs,
+          target ? async () => target : options.capabilities,
+        );
         const inputs = { ...loadedInputs, capabilities, release: { ...release, ...(helm && { helm }) } };
         const [rendering, helmMajor] = await Promise.all([
           renderLoadedChart(inputs, options),
@@ -152,7 +203,11 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         };
       } catch (error) {
         if (options.signal?.aborted)
-          return { objects: [], files, refusal: new RenderError("kubectl", "it was cancelled", requestedRelease.chart).refusal };
+          return {
+            objects: [],
+            files,
+            refusal: new RenderError("kubectl", "it was cancelled", requestedRelease.chart).refusal,
+          };
         const refusal = toRenderProblem(error);
         if (refusal.failure === undefined) return { objects: [], files, refusal };
         const reusesValues = mayReuseValues && (await options.hasRelease?.().catch(() => undefined)) !== false;
@@ -189,7 +244,10 @@ const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content, has
   createHash("sha256").update(`${file}\0${hasLocalCrlf}\0`).update(content).digest(),
 );
 
-/** Hashes everything that a rendering depends on. That includes the positions of inline values, since source locations hold offsets. */
+/**
+ * Hashes everything that a rendering depends on. That includes the positions of inline values, since source locations
+ * hold offsets.
+ */
 function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): string {
   const { deployer: _deployer, values, ...settings } = release;
   const valuesWithPositions = values.map((source) =>

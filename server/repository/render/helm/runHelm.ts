@@ -1,6 +1,6 @@
 /**
- * Runs `helm template` once. Invariant: Helm sees only temporary copies of the files that were read. It fetches nothing and contacts no
- * cluster.
+ * Runs `helm template` once. Invariant: Helm sees only temporary copies of the files that were read. It fetches nothing
+ * and contacts no cluster.
  */
 
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -20,8 +20,8 @@ import { editTemplate } from "./templateSyntax.ts";
 import { isValuesSchemaFile, makeOfflineSchema } from "./valuesSchema.ts";
 
 /**
- * Runs Helm and returns its output or its failure. The promise rejects only if the signal aborts. Pass `sharedRuns` only if every run with
- * these inputs has the same output.
+ * Runs Helm and returns its output or its failure. The promise rejects only if the signal aborts. Pass `sharedRuns`
+ * only if every run with these inputs has the same output.
  */
 export async function runHelm(
   inputs: HelmInputs,
@@ -33,15 +33,22 @@ export async function runHelm(
   const tool = await findTool("helm", withHelmProgram(options, inputs.release.helm?.program));
   if ("problem" in tool) return { stderr: "", notRunReason: tool.problem };
   const args = createArguments(inputs, changes);
-  const stdinText = changes.values?.get(stdinLayerName) ?? inputs.layers.find(({ name }) => name === stdinLayerName)?.content;
+  const stdinText =
+    changes.values?.get(stdinLayerName) ?? inputs.layers.find(({ name }) => name === stdinLayerName)?.content;
   const files = createHelmInputFiles(inputs, changes);
-  const run = () => withPrivateFolder(files, (folder) => runIsolated(tool, args, folder, { ...options, input: stdinText }));
-  const result = await (sharedRuns ? reuseOrRun(sharedRuns, { program: tool.path, args, stdinText, files }, run, signal) : run());
+  const run = () =>
+    withPrivateFolder(files, (folder) => runIsolated(tool, args, folder, { ...options, input: stdinText }));
+  const result = await (sharedRuns
+    ? reuseOrRun(sharedRuns, { program: tool.path, args, stdinText, files }, run, signal)
+    : run());
   signal?.throwIfAborted();
   if ("unusable" in result) return { stderr: "", notRunReason: result.unusable };
-  if (result.failureCode !== undefined) return { stderr: "", notRunReason: `helm ${describeProgramFailure(result.failureCode, maxMs)}` };
+  if (result.failureCode !== undefined)
+    return { stderr: "", notRunReason: `helm ${describeProgramFailure(result.failureCode, maxMs)}` };
   if (result.exitCode !== 0) return { stderr: result.stderr };
-  return inputs.release.includeCrds ? { output: result.output.toString("utf8") } : separateCrdFiles(result.output, inputs.chart);
+  return inputs.release.includeCrds
+    ? { output: result.output.toString("utf8") }
+    : separateCrdFiles(result.output, inputs.chart);
 }
 
 function createArguments(inputs: HelmInputs, { validatesSchema, listsExtras }: HelmRunChanges): readonly string[] {
@@ -65,15 +72,22 @@ function createHelmInputFiles(
   { edits = [], values, validatesSchema }: HelmRunChanges,
 ): ReadonlyMap<string, string | Buffer> {
   // Of overlapping edits the first wins, so an answered `lookup` is not replaced by a stub or a trap.
-  const editsByFile = groupBy([...(inputs.lookups?.edits ?? []), ...hideUnservedApiVersions(inputs), ...edits], ({ name }) => name);
+  const editsByFile = groupBy(
+    [...(inputs.lookups?.edits ?? []), ...hideUnservedApiVersions(inputs), ...edits],
+    ({ name }) => name,
+  );
   const copies = new Map<string, string | Buffer>();
   for (const [name, file] of inputs.chart.files) {
     const fileEdits = editsByFile.get(name);
     if (!isValuesSchemaFile(name))
-      copies.set(`chart/${name}`, toDeployedContent(file, fileEdits && editTemplate(getChartFileText(file), fileEdits)));
+      copies.set(
+        `chart/${name}`,
+        toDeployedContent(file, fileEdits && editTemplate(getChartFileText(file), fileEdits)),
+      );
     else if (validatesSchema) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
   }
-  for (const { name, content } of inputs.layers) if (name !== stdinLayerName) copies.set(name, values?.get(name) ?? content);
+  for (const { name, content } of inputs.layers)
+    if (name !== stdinLayerName) copies.set(name, values?.get(name) ?? content);
   const files = [...packSubcharts(copies)];
   if (!isPassedAsArchive(inputs)) return new Map(files);
   const archive = packTgzArchive(new Map(files.filter(([name]) => name.startsWith("chart/"))));
@@ -85,8 +99,8 @@ function toDeployedContent(file: ChartFile, content: string | Buffer = file.cont
 }
 
 /**
- * Whether the chart is passed to Helm as one archive, which is much cheaper to write. A chart folder is passed as a folder, so that its
- * .helmignore applies.
+ * Whether the chart is passed to Helm as one archive, which is much cheaper to write. A chart folder is passed as a
+ * folder, so that its .helmignore applies.
  */
 function isPassedAsArchive({ release: { chart, remote } }: HelmInputs): boolean {
   return remote?.source.kind === "chart" || chart.endsWith(".tgz");
@@ -95,20 +109,23 @@ function isPassedAsArchive({ release: { chart, remote } }: HelmInputs): boolean 
 const byteOrderMark = Buffer.from("\uFEFF");
 
 /**
- * Splits off the `crds/` files, which Helm prints first and verbatim. They are taken from the output because only Helm knows which subcharts
- * are enabled, and are not parsed because that can take seconds. Each is skipped by its byte length, since it may contain `# Source:`
- * comments of its own.
+ * Splits off the `crds/` files, which Helm prints first and verbatim. They are taken from the output because only Helm
+ * knows which subcharts are enabled, and are not parsed because that can take seconds. Each is skipped by its byte
+ * length, since it may contain `# Source:` comments of its own.
  */
 function separateCrdFiles(output: Buffer, chart: Chart): HelmResult {
   const crds = new Set<string>();
   let remainingOutput = output;
   for (;;) {
-    const [header = "", printedName = ""] = /^---\n# Source: (.*)\n/.exec(remainingOutput.toString("utf8", 0, 4096)) ?? [];
+    const [header = "", printedName = ""] =
+      /^---\n# Source: (.*)\n/.exec(remainingOutput.toString("utf8", 0, 4096)) ?? [];
     const { name, scope, file } = findTemplate(chart, printedName.replaceAll("\\", "/")) ?? {};
     if (file === undefined || !name?.startsWith(`${scope?.folder}crds/`))
       return { output: remainingOutput.toString("utf8"), crds: [...crds] };
     crds.add(getChartFileText(file));
     const bomLength = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
-    remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + Buffer.byteLength(toDeployedContent(file)) - bomLength + 1);
+    remainingOutput = remainingOutput.subarray(
+      Buffer.byteLength(header) + Buffer.byteLength(toDeployedContent(file)) - bomLength + 1,
+    );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Lists the values of a release that may end up in a Secret: those that a Secret's template refers to, and those whose key suggests a
- * secret.
+ * Lists the values of a release that may end up in a Secret: those that a Secret's template refers to, and those whose
+ * key suggests a secret.
  */
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -10,18 +10,22 @@ import type { HelmInputs } from "./model.ts";
 const secretNamePattern = /pass|secret|token|key|credential|auth|cert|dsn/i;
 
 export function listSecretValues({ templates, layers, release }: HelmInputs): readonly string[] {
-  const secretTemplates = [...templates.values()].map(getChartFileText).filter((text) => /\bkind: *["']?Secret\b/.test(text));
+  const secretTemplates = [...templates.values()]
+    .map(getChartFileText)
+    .filter((text) => /\bkind: *["']?Secret\b/.test(text));
   // Only the last key of a reference counts, so that `.Values.db.password` does not make `db.host` secret.
   const keysInSecretTemplates = new Set(secretTemplates.flatMap((text) => text.match(/(?<=\.)\w+(?![\w.])/g) ?? []));
   const isSecretName = (name: string): boolean => secretNamePattern.test(name) || keysInSecretTemplates.has(name);
 
   function collectSecretScalars(value: Value, isSecret: boolean): readonly string[] {
-    if (isMap(value)) return [...value].flatMap(([name, child]) => collectSecretScalars(child, isSecret || isSecretName(name)));
+    if (isMap(value))
+      return [...value].flatMap(([name, child]) => collectSecretScalars(child, isSecret || isSecretName(name)));
     if (isList(value)) return value.flatMap((item) => collectSecretScalars(item, isSecret));
     return isSecret && value !== null && typeof value !== "boolean" ? [String(value)] : [];
   }
 
-  // Skip the defaults of fetched or packed charts: they are public, and masking their words would garble Helm's error message.
+  // Skip the defaults of fetched or packed charts: they are public, and masking their words would garble Helm's error
+  // message.
   const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
   return [
     ...editableLayers.flatMap((layer) => layer.documents().flatMap(({ value }) => collectSecretScalars(value, false))),
@@ -29,7 +33,10 @@ export function listSecretValues({ templates, layers, release }: HelmInputs): re
   ];
 }
 
-/** Lists the secret texts of a `--set` flag or one of its variants. The flag may be malformed, and Helm's error then quotes it. */
+/**
+ * Lists the secret texts of a `--set` flag or one of its variants. The flag may be malformed, and Helm's error then
+ * quotes it.
+ */
 function listSecretsInFlag(flag: string, hasSecretName: (path: string) => boolean): readonly string[] {
   const [flagName, argument = ""] = splitAssignment(flag);
   // A JSON value has names at any depth, so one secret name makes all of it secret.

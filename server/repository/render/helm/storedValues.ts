@@ -1,6 +1,7 @@
 /**
  * Adds the stored values that `helm upgrade` reuses from the last release. Counterpart in Go: `Upgrade.reuseValues`.
- * Invariant: stored values may be secret, so they reach Helm through stdin, and no rendered field reveals one that was only in a Secret.
+ * Invariant: stored values may be secret, so they reach Helm through stdin, and no rendered field reveals one that was
+ * only in a Secret.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -34,11 +35,13 @@ export async function addStoredValues(
     layer.documents().every(({ value }) => isMap(value) && !value.size) &&
     parseDocumentTrees(layer.content).error === undefined;
   // Argo CD and kustomize have no release, and Flux resets its values.
-  if ((release.operation ?? "upgrade") !== "upgrade" || release.deployer !== undefined || policy === "reset") return { layers };
+  if ((release.operation ?? "upgrade") !== "upgrade" || release.deployer !== undefined || policy === "reset")
+    return { layers };
 
   const lastRelease = await readLastRelease?.(release);
   if (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty))) {
-    if (lastRelease?.values === undefined) return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
+    if (lastRelease?.values === undefined)
+      return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
     return { layers, droppedValues: listDroppedValues(lastRelease.values.supplied, release, layers) };
   }
   if (lastRelease?.values === undefined) {
@@ -46,7 +49,9 @@ export async function addStoredValues(
     if (policy === undefined)
       return userLayers.some(({ text }) => text.trim() === "null") ? { layers } : { layers, storedValues: "unread" };
     const unknownValues = { unknown: "the last release", nextStep: "Read them with --read-release" };
-    return { layers: [...defaultLayers, { ...createLayer("stored.yaml", new Map()), unknown: unknownValues }, ...userLayers] };
+    return {
+      layers: [...defaultLayers, { ...createLayer("stored.yaml", new Map()), unknown: unknownValues }, ...userLayers],
+    };
   }
   const { supplied, chartDefaults } = lastRelease.values;
   if (policy !== "reuse" && supplied.size === 0) return { layers };
@@ -69,12 +74,16 @@ function createLayer(name: string, values: Value): ValuesLayer {
 
 /** Shorter values are not treated as secret, since they match other text by chance. */
 const minSecretLength = 4;
-/** The limit on the characters searched for stored values. Beyond it, every text that the last release did not show counts as secret. */
+/**
+ * The limit on the characters searched for stored values. Beyond it, every text that the last release did not show
+ * counts as secret.
+ */
 const maxSearchedCharacters = 1_000_000_000;
 
 /**
- * Replaces a rendered field with a placeholder if it would reveal a stored value that the last release had only in Secrets, or did not
- * render at all. Map entries whose keys would reveal one become one placeholder entry, so that the object does not count as unchanged.
+ * Replaces a rendered field with a placeholder if it would reveal a stored value that the last release had only in
+ * Secrets, or did not render at all. Map entries whose keys would reveal one become one placeholder entry, so that the
+ * object does not count as unchanged.
  */
 export function maskSecretStoredValues(
   objects: readonly ObjectWithUnknownInputs[],
@@ -85,14 +94,19 @@ export function maskSecretStoredValues(
   const lastObjects = parseHelmOutput(lastRelease.manifest).objects.map(({ locatedValue }) => locatedValue.value);
   const publicValues = lastObjects.flatMap((object) => (hasSecretKind(object) ? [] : listScalarTexts(object)));
   const revealsSecret = createRevealsSecretPredicate(lastRelease, publicValues);
-  const isSecretKey = createRevealsSecretPredicate(lastRelease, [...publicValues, ...lastObjects.flatMap(listNestedMapKeys)]);
+  const isSecretKey = createRevealsSecretPredicate(lastRelease, [
+    ...publicValues,
+    ...lastObjects.flatMap(listNestedMapKeys),
+  ]);
   return objects.map((object) => {
     const hiddenPointers: string[] = [];
     const incompletePointers: string[] = [];
     function hideSecrets(value: Value, pointer: string): Value {
       if (isMap(value)) {
         const shownEntries = [...value].filter(([key]) => !isSecretKey(key));
-        const map = new Map(shownEntries.map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]));
+        const map = new Map(
+          shownEntries.map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]),
+        );
         if (map.size === value.size) return map;
         incompletePointers.push(pointer);
         hiddenPointers.push(appendToPointer(pointer, unknownValuePlaceholder));
@@ -105,7 +119,9 @@ export function maskSecretStoredValues(
     }
     const value = hasSecretKind(object.value) ? object.value : hideSecrets(object.value, "");
     const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: incompletePointers };
-    return hiddenPointers.length === 0 ? object : { ...object, value, unknownInputs: [...(object.unknownInputs ?? []), input] };
+    return hiddenPointers.length === 0
+      ? object
+      : { ...object, value, unknownInputs: [...(object.unknownInputs ?? []), input] };
   });
 }
 
@@ -113,12 +129,17 @@ export function maskSecretStoredValues(
  * Creates a test for whether a text reveals a stored value that the last release did not show. `shownTexts`: the texts
  * that anyone who may read its objects can see.
  */
-function createRevealsSecretPredicate({ values }: StoredRelease, shownTexts: readonly string[]): (text: string) => boolean {
+function createRevealsSecretPredicate(
+  { values }: StoredRelease,
+  shownTexts: readonly string[],
+): (text: string) => boolean {
   const publicTexts = new Set(shownTexts);
   const joinedPublicTexts = [...publicTexts].join("\n");
   // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
   const encodedForms = listScalarTexts(values?.supplied ?? null).flatMap((text) =>
-    text.length < minSecretLength ? [] : [...text.split("\n"), JSON.stringify(text).slice(1, -1), Buffer.from(text).toString("base64")],
+    text.length < minSecretLength
+      ? []
+      : [...text.split("\n"), JSON.stringify(text).slice(1, -1), Buffer.from(text).toString("base64")],
   );
   const candidates = [...new Set(encodedForms.map((form) => form.trim()))].filter(
     (form) => form.length >= minSecretLength && !publicTexts.has(form),
@@ -132,7 +153,8 @@ function createRevealsSecretPredicate({ values }: StoredRelease, shownTexts: rea
     !publicTexts.has(text) &&
     candidates.some(
       (candidate) =>
-        isOverLimit(text) || (text.includes(candidate) && (isOverLimit(joinedPublicTexts) || !joinedPublicTexts.includes(candidate))),
+        isOverLimit(text) ||
+        (text.includes(candidate) && (isOverLimit(joinedPublicTexts) || !joinedPublicTexts.includes(candidate))),
     );
 }
 
@@ -146,8 +168,8 @@ function listNestedMapKeys(value: Value): readonly string[] {
 }
 
 /**
- * Lists the stored values that an upgrade with other values discards, as dotted key paths and never with their values. A value that equals
- * the chart's default is no loss.
+ * Lists the stored values that an upgrade with other values discards, as dotted key paths and never with their values.
+ * A value that equals the chart's default is no loss.
  */
 function listDroppedValues(storedValues: Value, { flags }: Release, layers: readonly ValuesLayer[]): readonly string[] {
   const userLayers = layers.filter(({ name }) => !name.startsWith("chart/"));
@@ -156,7 +178,8 @@ function listDroppedValues(storedValues: Value, { flags }: Release, layers: read
   function visit(storedValue: Value, keys: readonly string[]): readonly (readonly string[])[] {
     const givenValue = findEffectiveChartValue(userLayers, keys)?.locatedValue.value;
     const isMerged = isMap(storedValue) && (givenValue === undefined || isMap(givenValue) || keys.length === 0);
-    if ((givenValue !== undefined && !isMerged) || flagPaths.some((flagPath) => startsWithKeys(keys, flagPath))) return [];
+    if ((givenValue !== undefined && !isMerged) || flagPaths.some((flagPath) => startsWithKeys(keys, flagPath)))
+      return [];
     const newValue = findEffectiveChartValue(layers, keys)?.locatedValue.value;
     const isPartlySet = flagPaths.some((flagPath) => startsWithKeys(flagPath, keys));
     if (!isMerged) return isPartlySet || equalValues(newValue ?? null, storedValue) ? [] : [keys];

@@ -1,6 +1,6 @@
 /**
- * Taint analysis of templates: finds the lines that depend on an input that is unknown offline, such as the result of `lookup`. It follows
- * variables, blocks and named templates, and treats a line as tainted when in doubt.
+ * Taint analysis of templates: finds the lines that depend on an input that is unknown offline, such as the result of
+ * `lookup`. It follows variables, blocks and named templates, and treats a line as tainted when in doubt.
  */
 
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
@@ -9,8 +9,8 @@ import { findYamlKeyLines, type YamlKeyLine } from "./templateLines.ts";
 import { type ParsedTemplateLine, parseTemplate, readControlKeyword, type TemplateAction } from "./templateSyntax.ts";
 
 /**
- * How much of a field is tainted. `value`: the field and everything below it is unknown. `children`: it may have more keys or items than
- * were rendered.
+ * How much of a field is tainted. `value`: the field and everything below it is unknown. `children`: it may have more
+ * keys or items than were rendered.
  */
 export type TaintExtent = "value" | "children";
 
@@ -54,15 +54,17 @@ interface TemplateBodyInFile extends TemplateBody {
 const maxIncludeDepth = 100;
 
 /**
- * Finds what depends on an unknown input in each template. `isTaintSource` recognizes actions that read the input. Blocks for which
- * `isConditionFalse` holds are skipped, since the known values rule them out.
+ * Finds what depends on an unknown input in each template. `isTaintSource` recognizes actions that read the input.
+ * Blocks for which `isConditionFalse` holds are skipped, since the known values rule them out.
  */
 export function analyzeTaint(
   templates: ChartFiles,
   isTaintSource: TemplateActionPredicate,
   isConditionFalse: TemplateActionPredicate = () => false,
 ): readonly TaintedTemplateBody[] {
-  const bodies = [...templates].flatMap(([name, file]) => splitTemplateBodies(file).map((body) => ({ ...body, name, file })));
+  const bodies = [...templates].flatMap(([name, file]) =>
+    splitTemplateBodies(file).map((body) => ({ ...body, name, file })),
+  );
   const bodiesByName = groupBy(bodies, ({ definedName, name }) => definedName ?? getBaseName(name));
   const taintByBody = new Map<TemplateBodyInFile, TaintedTemplateBody>();
 
@@ -109,7 +111,8 @@ const splitTemplateBodies: (file: ChartFile) => readonly TemplateBody[] = memoiz
   for (const line of parseTemplate(file)) {
     let offset = 0;
     for (const action of line.actions) {
-      if (line.textWithActionsBlanked.slice(offset, action.start - line.start).trim() !== "") currentBody.tokens.push({ line });
+      if (line.textWithActionsBlanked.slice(offset, action.start - line.start).trim() !== "")
+        currentBody.tokens.push({ line });
       offset = action.end - line.start;
       const keyword = readControlKeyword(action);
       if (keyword !== undefined && keyword !== "else") depth += keyword === "end" ? -1 : 1;
@@ -135,12 +138,16 @@ interface ControlBlock {
   readonly isTainted: boolean;
   readonly isSkipped: boolean;
   /**
-   * The innermost key line when the block began. It is restored when the block ends, since key lines inside the block may not be printed.
+   * The innermost key line when the block began. It is restored when the block ends, since key lines inside the block
+   * may not be printed.
    */
   readonly parent: EnclosingKeyLine | undefined;
 }
 
-/** Matches an `include` whose lines are printed unchanged apart from indentation, so that marker comments on them survive. */
+/**
+ * Matches an `include` whose lines are printed unchanged apart from indentation, so that marker comments on them
+ * survive.
+ */
 const verbatimIncludePattern = /^\{\{-?\s*(?:include|template) [^|]*(?:\| *(?:n?indent \d+|trim) *){0,3}-?\}\}$/;
 
 function propagateTaint(
@@ -160,7 +167,8 @@ function propagateTaint(
 
   function markTainted(keyLine: YamlKeyLine | undefined, extent: TaintExtent): void {
     taintedBody.hasTaintedOutput = true;
-    if (keyLine === undefined) taintedBody.topLevelTaintExtent = taintedBody.topLevelTaintExtent === "value" ? "value" : extent;
+    if (keyLine === undefined)
+      taintedBody.topLevelTaintExtent = taintedBody.topLevelTaintExtent === "value" ? "value" : extent;
     else if (taintedBody.taintedLines.get(keyLine) !== "value") taintedBody.taintedLines.set(keyLine, extent);
   }
 
@@ -175,7 +183,10 @@ function propagateTaint(
     markTainted(keyLine ?? parent?.keyLine, extent);
     const isConditional = openBlocks.at(-1)?.isTainted === true;
     if (keyLine !== undefined && isConditional) markTainted(parent?.keyLine, "children");
-    if (isConditional && (line.textWithActionsBlanked.startsWith("kind:") || (taintedBody.isTopLevel && !keyLine && !parent)))
+    if (
+      isConditional &&
+      (line.textWithActionsBlanked.startsWith("kind:") || (taintedBody.isTopLevel && !keyLine && !parent))
+    )
       taintedBody.conditionalObjectLines.add(line);
   }
 
@@ -189,7 +200,8 @@ function propagateTaint(
     if (keyword === "end" || keyword === "else") innermostKeyLine = openBlocks.pop()?.parent;
     if (keyword === "end") continue;
     if (openBlocks.at(-1)?.isSkipped || isConditionFalse(action, fileName)) {
-      if (keyword !== undefined) openBlocks.push({ isTainted: inTaintedBlock, isSkipped: true, parent: innermostKeyLine });
+      if (keyword !== undefined)
+        openBlocks.push({ isTainted: inTaintedBlock, isSkipped: true, parent: innermostKeyLine });
       continue;
     }
     const taintedIncludes = findIncludedBodies(action).filter(({ hasTaintedOutput }) => hasTaintedOutput);
@@ -212,7 +224,9 @@ function propagateTaint(
       isDirectlyTainted ||
       (isTainted && !verbatimIncludePattern.test(action.code)) ||
       taintedIncludes.some(({ topLevelTaintExtent }) => topLevelTaintExtent === "value");
-    const includedExtent = taintedIncludes.find(({ topLevelTaintExtent }) => topLevelTaintExtent !== undefined)?.topLevelTaintExtent;
+    const includedExtent = taintedIncludes.find(
+      ({ topLevelTaintExtent }) => topLevelTaintExtent !== undefined,
+    )?.topLevelTaintExtent;
     visitOutput(line, isWholeOutputTainted ? "value" : includedExtent);
   }
 }
@@ -225,7 +239,9 @@ function findAssignedNames({ code, text }: TemplateAction): readonly string[] {
   return [...assignedVariables, modifiedVariable, map && `${map}.${key}`].filter((name) => name !== undefined);
 }
 
-/** The indentation of a line's output. A list item counts as deeper than a key in the same column, which is its parent. */
+/**
+ * The indentation of a line's output. A list item counts as deeper than a key in the same column, which is its parent.
+ */
 function findOutputIndent({ textWithActionsBlanked, actions }: ParsedTemplateLine, isKeyLine: boolean): number {
   const indent = isKeyLine ? undefined : /\bn?indent (\d+)/.exec(actions.map(({ code }) => code).join(""))?.[1];
   return indent === undefined

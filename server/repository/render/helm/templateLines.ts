@@ -1,7 +1,8 @@
 /**
- * Line sentinels are comments added after each template line that writes a YAML key or list item. Helm prints them, which shows the line
- * that wrote each field.
- * Invariant: a line gets no sentinel if the comment could become part of a value. Its field is attributed to the parent's line.
+ * Line sentinels are comments added after each template line that writes a YAML key or list item. Helm prints them,
+ * which shows the line that wrote each field.
+ * Invariant: a line gets no sentinel if the comment could become part of a value. Its field is attributed to the
+ * parent's line.
  */
 
 import type { Range } from "../../../../shared/manifest/model.ts";
@@ -38,7 +39,11 @@ export function createLineSentinels(): LineSentinels {
     createSentinelEdits: (file) =>
       [...findYamlKeyLines(file).values()]
         .slice(0, maxSentinelLines - lines.length)
-        .map(({ commentOffset, ...line }) => ({ start: commentOffset, end: commentOffset, text: ` #ownline${lines.push(line) - 1};` })),
+        .map(({ commentOffset, ...line }) => ({
+          start: commentOffset,
+          end: commentOffset,
+          text: ` #ownline${lines.push(line) - 1};`,
+        })),
     findLineBySentinel(text) {
       const id = /#ownline(\d+);/.exec(text)?.[1];
       return id === undefined ? undefined : lines[Number(id)];
@@ -62,7 +67,10 @@ export const findYamlKeyLines: (file: ChartFile) => ReadonlyMap<ParsedTemplateLi
 
 const keyOrItemPattern = /^(\s*(?:- +)*)(?:([\w./$-]+|"[^"\n]+"|'[^'\n]+')\s*:(?=\s|$)|- |-$)/;
 
-function parseKeyLine(file: ChartFile, { start, end, textWithActionsBlanked, actions }: ParsedTemplateLine): YamlKeyLine | undefined {
+function parseKeyLine(
+  file: ChartFile,
+  { start, end, textWithActionsBlanked, actions }: ParsedTemplateLine,
+): YamlKeyLine | undefined {
   const match = keyOrItemPattern.exec(textWithActionsBlanked);
   if (match === null || wouldCommentCorruptValue(getChartFileText(file), start, end)) return undefined;
   const [matchedText, indentAndDashes = "", key] = match;
@@ -87,8 +95,8 @@ function parseKeyLine(file: ChartFile, { start, end, textWithActionsBlanked, act
 }
 
 /**
- * Whether a trailing comment would corrupt the line's value: `-}}` joins the comment to the value, and a comment cuts off a scalar that
- * continues on the next line.
+ * Whether a trailing comment would corrupt the line's value: `-}}` joins the comment to the value, and a comment cuts
+ * off a scalar that continues on the next line.
  */
 function wouldCommentCorruptValue(text: string, start: number, end: number): boolean {
   if (/-\}\}\s*$/.test(text.slice(Math.max(start, end - 20), end))) return true;

@@ -27,7 +27,9 @@ export interface TextReplacement extends Range {
   readonly text: string;
 }
 
-export const parseTemplate: (file: ChartFile) => readonly ParsedTemplateLine[] = memoize((file) => splitLines(getChartFileText(file)));
+export const parseTemplate: (file: ChartFile) => readonly ParsedTemplateLine[] = memoize((file) =>
+  splitLines(getChartFileText(file)),
+);
 
 export const listTemplateActions: (file: ChartFile) => readonly TemplateAction[] = memoize((file) =>
   parseTemplate(file).flatMap(({ actions }) => actions),
@@ -35,7 +37,8 @@ export const listTemplateActions: (file: ChartFile) => readonly TemplateAction[]
 
 const actionOrNewlinePattern = /\{\{|\r?\n/g;
 const literalOrEndPattern = /"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|'(?:[^'\\\n]|\\.)*'?|\}\}/g;
-const nonPrintingActionPattern = /^\{\{-?\s*(?:(?:if|else|end|range|with|define|block|break|continue)\b|\$\w*\s*(?:,\s*\$\w+\s*)?:?=)/;
+const nonPrintingActionPattern =
+  /^\{\{-?\s*(?:(?:if|else|end|range|with|define|block|break|continue)\b|\$\w*\s*(?:,\s*\$\w+\s*)?:?=)/;
 
 function splitLines(text: string): readonly ParsedTemplateLine[] {
   const lines: ParsedTemplateLine[] = [];
@@ -48,7 +51,9 @@ function splitLines(text: string): readonly ParsedTemplateLine[] {
     const literalEnd = match?.index ?? text.length;
     blankedText += text.slice(offset, literalEnd);
     if (match?.[0] === "{{") {
-      const action = /^\{\{(?:- )?\/\*/.test(text.slice(literalEnd, literalEnd + 6)) ? undefined : readAction(text, literalEnd);
+      const action = /^\{\{(?:- )?\/\*/.test(text.slice(literalEnd, literalEnd + 6))
+        ? undefined
+        : readAction(text, literalEnd);
       offset = action?.end ?? findCommentEnd(text, literalEnd);
       if (action !== undefined) actions.push(action);
       blankedText += (action?.hasOutput ? "x" : " ").repeat(offset - literalEnd);
@@ -76,14 +81,23 @@ function readAction(text: string, start: number): TemplateAction {
     code += text.slice(start + code.length, match.index) + '"'.padEnd(match[0].length - 1).padEnd(match[0].length, '"');
   const end = match === null ? text.length : literalOrEndPattern.lastIndex;
   code += text.slice(start + code.length, end);
-  return { start, end, text: text.slice(start, end), code, hasOutput: !nonPrintingActionPattern.test(code.slice(0, 120)) };
+  return {
+    start,
+    end,
+    text: text.slice(start, end),
+    code,
+    hasOutput: !nonPrintingActionPattern.test(code.slice(0, 120)),
+  };
 }
 
 export function readControlKeyword({ code }: TemplateAction): string | undefined {
   return /^\{\{-?\s*(if|with|range|block|define|else|end)\b/.exec(code)?.[1];
 }
 
-/** Lists the blocks that are open after these actions, outermost first. Each has its opening action and then its `else` actions. */
+/**
+ * Lists the blocks that are open after these actions, outermost first. Each has its opening action and then its `else`
+ * actions.
+ */
 export function listOpenBlocks(actions: readonly TemplateAction[]): readonly (readonly TemplateAction[])[] {
   const openBlocks: TemplateAction[][] = [];
   for (const action of actions) {

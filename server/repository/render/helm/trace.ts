@@ -8,7 +8,12 @@ import type { HelmInputs, HelmRunChanges, HelmRunner } from "./model.ts";
 import { createLineSentinels } from "./templateLines.ts";
 import { disableFailCalls } from "./unknownInputs.ts";
 import { createChartValueSearch } from "./valueSearch.ts";
-import { canReplaceWithSentinel, createValueSentinels, hasVersionOrTagKey, isEmptyStringOrNull } from "./valueSentinels.ts";
+import {
+  canReplaceWithSentinel,
+  createValueSentinels,
+  hasVersionOrTagKey,
+  isEmptyStringOrNull,
+} from "./valueSentinels.ts";
 import type { ChartValueNode } from "./values.ts";
 import { findValueUsage } from "./valueUsage.ts";
 import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput } from "./yaml.ts";
@@ -16,8 +21,8 @@ import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput } from "./yaml
 const maxTraceAttempts = 8;
 
 /**
- * Finds the source of each field of each object in `output`. The first traced runs start immediately, in parallel with the run that
- * produces `output`.
+ * Finds the source of each field of each object in `output`. The first traced runs start immediately, in parallel with
+ * the run that produces `output`.
  */
 export async function traceFieldSources(
   output: Promise<string>,
@@ -27,7 +32,10 @@ export async function traceFieldSources(
   const { chart, templates, layers } = inputs;
   const plainObjectsPromise = output.then((text) => parseHelmOutput(text).objects);
 
-  /** Runs Helm with sentinels. A sentinel can make a template fail, so each retry omits the sentinels that Helm's error points to. */
+  /**
+   * Runs Helm with sentinels. A sentinel can make a template fail, so each retry omits the sentinels that Helm's error
+   * points to.
+   */
   async function runHelmWithSentinels<T>(
     instrument: (rejectedTargets: ReadonlySet<T>) => HelmRunChanges | undefined,
     findFailingSentinels: (stderr: string) => readonly T[],
@@ -46,7 +54,9 @@ export async function traceFieldSources(
   }
 
   const lineSentinels = createLineSentinels();
-  const edits = [...templates].flatMap(([name, file]) => lineSentinels.createSentinelEdits(file).map((edit) => ({ name, ...edit })));
+  const edits = [...templates].flatMap(([name, file]) =>
+    lineSentinels.createSentinelEdits(file).map((edit) => ({ name, ...edit })),
+  );
   const lineTraceRun = runHelmWithSentinels<string>(
     (rejectedTemplates) => ({ edits: edits.filter(({ name }) => !rejectedTemplates.has(name)) }),
     (stderr) => findTemplatesInHelmError(stderr, chart).flatMap((template) => template?.name ?? []),
@@ -59,7 +69,10 @@ export async function traceFieldSources(
       (rejectedNodes) => {
         const contentByLayer = new Map<string, string>();
         for (const layer of layers) {
-          const content = valueSentinels.insertIntoLayer(layer, (value) => select(value) && !rejectedNodes.has(value.locatedValue.node));
+          const content = valueSentinels.insertIntoLayer(
+            layer,
+            (value) => select(value) && !rejectedNodes.has(value.locatedValue.node),
+          );
           if (content !== undefined) contentByLayer.set(layer.name, content);
         }
         return contentByLayer.size === 0 ? undefined : { values: contentByLayer, edits: disableFailEdits };
@@ -68,7 +81,11 @@ export async function traceFieldSources(
     ),
   );
 
-  const [objects, lineTracedObjects, ...objectsPerValueRun] = await Promise.all([plainObjectsPromise, lineTraceRun, ...valueTraceRuns]);
+  const [objects, lineTracedObjects, ...objectsPerValueRun] = await Promise.all([
+    plainObjectsPromise,
+    lineTraceRun,
+    ...valueTraceRuns,
+  ]);
   const getLocator = createTemplateSourceLocator(inputs);
   const valueSearch = createChartValueSearch(inputs);
   return objects.map((object, index) => {
@@ -84,14 +101,19 @@ export async function traceFieldSources(
 function listSentinelValueSelectors({ templates }: HelmInputs): readonly ((value: ChartValueNode) => boolean)[] {
   const { comparedKeys, loopCountKeys, keysWithDefault } = findValueUsage(templates);
   const isCount = ({ name, parent, locatedValue }: ChartValueNode): boolean =>
-    typeof locatedValue.value === "number" && (loopCountKeys.has(name) || (parent !== undefined && loopCountKeys.has(parent.name)));
-  // Values can hold whole Kubernetes objects. Those are matched between runs by kind, so `apiVersion` and `kind` get no sentinel.
+    typeof locatedValue.value === "number" &&
+    (loopCountKeys.has(name) || (parent !== undefined && loopCountKeys.has(parent.name)));
+  // Values can hold whole Kubernetes objects. Those are matched between runs by kind, so `apiVersion` and `kind` get no
+  // sentinel.
   const canTakeSentinel = (value: ChartValueNode): boolean =>
     canReplaceWithSentinel(value.locatedValue.value) && !["apiVersion", "kind"].includes(value.name) && !isCount(value);
   return [
     canTakeSentinel,
     ...(comparedKeys.size > 0
-      ? [(value: ChartValueNode): boolean => canTakeSentinel(value) && (hasVersionOrTagKey(value) || !comparedKeys.has(value.name))]
+      ? [
+          (value: ChartValueNode): boolean =>
+            canTakeSentinel(value) && (hasVersionOrTagKey(value) || !comparedKeys.has(value.name)),
+        ]
       : []),
     ({ name, locatedValue }) => isEmptyStringOrNull(locatedValue.value) && keysWithDefault.has(name),
   ];

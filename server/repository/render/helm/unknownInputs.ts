@@ -1,4 +1,7 @@
-/** The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend on it. */
+/**
+ * The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend
+ * on it.
+ */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../../shared/fieldpath/value.ts";
@@ -38,7 +41,9 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
 
   function createReadsValuesPredicate(test: (keys: readonly string[]) => boolean): TemplateActionPredicate {
     return ({ code }, name) =>
-      findValueReferences(code).some((keys) => findChartScopesOfFile(chart, name).some((scope) => test(toReleaseKeyPath(scope, keys))));
+      findValueReferences(code).some((keys) =>
+        findChartScopesOfFile(chart, name).some((scope) => test(toReleaseKeyPath(scope, keys))),
+      );
   }
 
   const areValuesKnown = layers.every((layer) => layer.unknown === undefined);
@@ -58,7 +63,8 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
       matches(action.code) && !(input.kind === "lookup" && inputs.lookups?.actions.has(`${action.start} ${name}`));
     const templatedValuePaths = findValuesWithTemplateCode(inputs, matches);
     const isUsed = [...templates].some(
-      ([name, file]) => matches(getChartFileText(file)) && listTemplateActions(file).some((action) => isUsedIn(action, name)),
+      ([name, file]) =>
+        matches(getChartFileText(file)) && listTemplateActions(file).some((action) => isUsedIn(action, name)),
     );
     if (!isUsed && templatedValuePaths.length === 0) return;
     const readsTemplatedValue = createReadsValuesPredicate((keys) =>
@@ -77,7 +83,10 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
   if (release.hasUnknownVersion) taintedInputs.push({ kind: "chartVersion", name: chartDigestInputName, bodies: [] });
   addInputIfUsed(/(?<![\w.$])now\b/, { kind: "time", name: "the time of the apply" });
   if (release.helm?.mismatch)
-    addInputIfUsed(/\.HelmVersion\b|\bto(?:Yaml|Json) \$?\.Chart(?![.\w])/, { kind: "capabilities", ...release.helm.mismatch });
+    addInputIfUsed(/\.HelmVersion\b|\bto(?:Yaml|Json) \$?\.Chart(?![.\w])/, {
+      kind: "capabilities",
+      ...release.helm.mismatch,
+    });
   if (capabilities.kubeVersion === undefined)
     addInputIfUsed(/\.KubeVersion\b/, {
       kind: "capabilities",
@@ -86,10 +95,13 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     });
   // A comparison of versions rarely depends on the patch number, so only an action that just prints the version counts.
   else if (release.hasUnknownKubePatch)
-    addInputIfUsed(/(?:^|\{\{)[-\s]{0,9}\$?\.Capabilities\.KubeVersion(?:\.(?:Git)?Version)?(?: ?\| ?s?quote)?[-\s]{0,9}(?:$|\}\})/, {
-      kind: "capabilities",
-      name: kubePatchInputName,
-    });
+    addInputIfUsed(
+      /(?:^|\{\{)[-\s]{0,9}\$?\.Capabilities\.KubeVersion(?:\.(?:Git)?Version)?(?: ?\| ?s?quote)?[-\s]{0,9}(?:$|\}\})/,
+      {
+        kind: "capabilities",
+        name: kubePatchInputName,
+      },
+    );
   if (capabilities.apiVersions === undefined)
     addInputIfUsed(/\.APIVersions\b/, {
       kind: "capabilities",
@@ -102,7 +114,8 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     const isOverridden = (keys: readonly string[]): boolean =>
       !isMap(findEffectiveChartValue(layers.slice(index + 1), keys)?.locatedValue.value ?? new Map());
     const readsUnknownValue = createReadsValuesPredicate(
-      (keys) => (unknown.paths ?? [[]]).some((unknownPath) => doKeyPathsOverlap(unknownPath, keys)) && !isOverridden(keys),
+      (keys) =>
+        (unknown.paths ?? [[]]).some((unknownPath) => doKeyPathsOverlap(unknownPath, keys)) && !isOverridden(keys),
     );
     // `tpl` renders a string as a template, which may read any value.
     const isTaintSource: TemplateActionPredicate = (action, name) =>
@@ -139,12 +152,17 @@ function doKeyPathsOverlap(keys: readonly string[], otherKeys: readonly string[]
 }
 
 /** Finds the key paths of values that contain a matching template action. A chart may pass such values to `tpl`. */
-export function findValuesWithTemplateCode({ layers }: HelmInputs, matches: (text: string) => boolean): readonly (readonly string[])[] {
+export function findValuesWithTemplateCode(
+  { layers }: HelmInputs,
+  matches: (text: string) => boolean,
+): readonly (readonly string[])[] {
   const hasAction = (text: string): boolean =>
     text.split("{{").some((afterBraces, index) => index > 0 && matches(afterBraces.split("}}", 1)[0] ?? ""));
   const visit = (value: ChartValueNode): readonly (readonly string[])[] => {
     if (isMap(value.locatedValue.value)) return [...getChildValuesByKey(value).values()].flatMap(visit);
-    return hasAction(printJson(value.locatedValue.value)) ? [toReleaseKeyPath(value.layer.scope, getValueKeyPath(value))] : [];
+    return hasAction(printJson(value.locatedValue.value))
+      ? [toReleaseKeyPath(value.layer.scope, getValueKeyPath(value))]
+      : [];
   };
   return layers
     .filter(({ content }) => hasAction(content))
@@ -158,7 +176,12 @@ type ActionsInTemplate = { readonly name: string; readonly actions: Iterable<Tem
 export function replaceInActions(bodies: readonly ActionsInTemplate[], pattern: RegExp, text: string): TemplateEdits {
   return bodies.flatMap(({ name, actions }) =>
     [...actions].flatMap(({ start, code }) =>
-      [...code.matchAll(pattern)].map(({ index, 0: match }) => ({ name, start: start + index, end: start + index + match.length, text })),
+      [...code.matchAll(pattern)].map(({ index, 0: match }) => ({
+        name,
+        start: start + index,
+        end: start + index + match.length,
+        text,
+      })),
     ),
   );
 }
@@ -171,11 +194,17 @@ function listAllActions({ templates }: HelmInputs): readonly ActionsInTemplate[]
 export function disableFailAndRequiredCalls(bodies: readonly ActionsInTemplate[]): TemplateEdits {
   return [
     ...replaceInActions(bodies, failCallPattern, 'and ""'),
-    ...replaceInActions(bodies, /(?<![\w.$])required +(?:" *"|\([^()]{0,500}\)|\$\w+)/g, `default "${unknownValuePlaceholder}"`),
+    ...replaceInActions(
+      bodies,
+      /(?<![\w.$])required +(?:" *"|\([^()]{0,500}\)|\$\w+)/g,
+      `default "${unknownValuePlaceholder}"`,
+    ),
   ];
 }
 
-/** Disables the `fail` and `required` calls next to a `lookup`, which fail only because `lookup` finds nothing offline. */
+/**
+ * Disables the `fail` and `required` calls next to a `lookup`, which fail only because `lookup` finds nothing offline.
+ */
 export function disableLookupValidations(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
   return listLookupTaintedBodies(taintedInputs).flatMap(disableLookupValidationsInBody);
 }
@@ -186,12 +215,14 @@ export function listLookupTaintedBodies(taintedInputs: readonly UnknownChartInpu
 
 function disableLookupValidationsInBody(body: TaintedTemplateBody): TemplateEdits {
   if (![...body.actions].some(({ code }) => code.search(lookupCallPattern) >= 0)) return [];
-  // For an upgrade-only helper that only validates, disable this call rather than the helper itself, which must keep failing for its other
-  // callers.
+  // For an upgrade-only helper that only validates, disable this call rather than the helper itself, which must keep
+  // failing for its other callers.
   const upgradeHelpers = [...body.includedTemplates].filter(({ allActions }) =>
     allActions().some(({ code }) => code.includes(".IsUpgrade")),
   );
-  const skippedHelperNames = new Set(upgradeHelpers.filter(isValidationOnlyTemplate).map(({ definedName }) => definedName));
+  const skippedHelperNames = new Set(
+    upgradeHelpers.filter(isValidationOnlyTemplate).map(({ definedName }) => definedName),
+  );
   const skippedIncludes = [...body.actions].filter(({ text }) =>
     skippedHelperNames.has(/^\{\{-? *include "([^"]*)"/.exec(text)?.[1] ?? ""),
   );
@@ -200,18 +231,26 @@ function disableLookupValidationsInBody(body: TaintedTemplateBody): TemplateEdit
     ...skippedIncludes.flatMap((action) =>
       replaceInActions([{ name: body.name, actions: [action] }], /\binclude\b/g, 'and ""').slice(0, 1),
     ),
-    ...disableFailAndRequiredCalls([body, ...printingHelpers.map(({ name, allActions }) => ({ name, actions: allActions() }))]),
+    ...disableFailAndRequiredCalls([
+      body,
+      ...printingHelpers.map(({ name, allActions }) => ({ name, actions: allActions() })),
+    ]),
   ];
 }
 
 function isValidationOnlyTemplate({ allActions, hasLiteralText }: TaintedTemplateBody): boolean {
-  return !hasLiteralText && allActions().every(({ hasOutput, code }) => !hasOutput || code.search(failCallPattern) >= 0);
+  return (
+    !hasLiteralText && allActions().every(({ hasOutput, code }) => !hasOutput || code.search(failCallPattern) >= 0)
+  );
 }
 
 /**
- * Finds the templates that reach a `fail` or `required` call next to a `lookup`. The real upgrade runs those checks and may fail on them.
+ * Finds the templates that reach a `fail` or `required` call next to a `lookup`. The real upgrade runs those checks and
+ * may fail on them.
  */
-export function findBodiesValidatingLookups(taintedInputs: readonly UnknownChartInput[]): ReadonlySet<TaintedTemplateBody> {
+export function findBodiesValidatingLookups(
+  taintedInputs: readonly UnknownChartInput[],
+): ReadonlySet<TaintedTemplateBody> {
   const bodies = listLookupTaintedBodies(taintedInputs);
   const callersByBody = groupByEachKey(bodies, ({ includedTemplates }) => includedTemplates);
   const checkingBodies = bodies.filter((body) => disableLookupValidationsInBody(body).length > 0);
@@ -220,7 +259,9 @@ export function findBodiesValidatingLookups(taintedInputs: readonly UnknownChart
 
 /** Disables the `fail` and `required` calls that depend on `.Release.IsUpgrade` or `.Release.IsInstall`. */
 export function disableUpgradeValidations({ templates }: HelmInputs): TemplateEdits {
-  return disableFailAndRequiredCalls(analyzeTaint(templates, ({ code }) => /\.Release\.Is(?:Upgrade|Install)\b/.test(code)));
+  return disableFailAndRequiredCalls(
+    analyzeTaint(templates, ({ code }) => /\.Release\.Is(?:Upgrade|Install)\b/.test(code)),
+  );
 }
 
 /** Disables all `fail` calls for traced runs, since a chart that validates its values would reject the sentinels. */
@@ -229,8 +270,8 @@ export function disableFailCalls(inputs: HelmInputs): TemplateEdits {
 }
 
 /**
- * Returns edits that make the render fail if it reaches a `lookup`. Undefined if the values contain a `lookup`, since that one cannot be
- * edited.
+ * Returns edits that make the render fail if it reaches a `lookup`. Undefined if the values contain a `lookup`, since
+ * that one cannot be edited.
  */
 export function replaceLookupsWithFail(inputs: HelmInputs): TemplateEdits | undefined {
   if (findValuesWithTemplateCode(inputs, (text) => text.search(lookupCallPattern) >= 0).length > 0) return undefined;
@@ -245,14 +286,17 @@ export function stubLookups(taintedInputs: readonly UnknownChartInput[]): Templa
 }
 
 /**
- * Builds a replacement for `lookup` that returns a stub object with every key that these actions mention. It uses `or`, which returns the
- * stub and ignores the original arguments.
+ * Builds a replacement for `lookup` that returns a stub object with every key that these actions mention. It uses `or`,
+ * which returns the stub and ignores the original arguments.
  */
 function createLookupStub(actions: ReadonlySet<TemplateAction>): string {
   const keys = new Set(
-    [...actions].flatMap(({ text }) => [...text.matchAll(/\.(\w+)|"([\w./-]{1,253})"/g)].map(([, field, key]) => field ?? key)),
+    [...actions].flatMap(({ text }) =>
+      [...text.matchAll(/\.(\w+)|"([\w./-]{1,253})"/g)].map(([, field, key]) => field ?? key),
+    ),
   );
-  const mapAllKeysTo = (value: string): Record<string, string> => Object.fromEntries([...keys].slice(0, 200).map((key) => [key, value]));
+  const mapAllKeysTo = (value: string): Record<string, string> =>
+    Object.fromEntries([...keys].slice(0, 200).map((key) => [key, value]));
   const stringStubs = mapAllKeysTo("unknown");
   const stub = {
     data: mapAllKeysTo(btoa("unknown")),

@@ -1,4 +1,7 @@
-/** Finds the value behind a field that no sentinel reached, such as a boolean or a loop count, by the names in its template line. */
+/**
+ * Finds the value behind a field that no sentinel reached, such as a boolean or a loop count, by the names in its
+ * template line.
+ */
 
 import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -21,8 +24,8 @@ import {
 
 export interface ChartValueSearch {
   /**
-   * Finds the value that a template line refers to and that equals the rendered value. If the line computes its key, a value named like the
-   * field also qualifies.
+   * Finds the value that a template line refers to and that equals the rendered value. If the line computes its key, a
+   * value named like the field also qualifies.
    */
   findValueReferencedOnLine(
     line: TemplateLine,
@@ -34,7 +37,10 @@ export interface ChartValueSearch {
   findOnlyValueUsedOnLine(line: TemplateLine, scope: ChartScope | undefined): ChartValueNode | undefined;
   /** The keys of the value that a line prints with a fallback, as in `.Values.replicas | default 1`. */
   findKeyPathWithDefault(line: TemplateLine, scope: ChartScope | undefined): readonly string[] | undefined;
-  /** If the line starts a conditional block, finds the user's value that the condition tests, such as `persistence.enabled`. */
+  /**
+   * If the line starts a conditional block, finds the user's value that the condition tests, such as
+   * `persistence.enabled`.
+   */
   findEnablingValue(line: TemplateLine, scope: ChartScope | undefined): ChartValueNode | undefined;
   /** Finds the effective value whose last key is `name`; undefined unless there is exactly one. */
   findValueByLastKey(name: string, scope: ChartScope | undefined): ChartValueNode | undefined;
@@ -43,10 +49,13 @@ export interface ChartValueSearch {
 export function createChartValueSearch({ templates, layers, release }: HelmInputs): ChartValueSearch {
   const templatesByFile = new Map([...templates.values()].map((file) => [file.file, file]));
   const scalarsByName = groupBy(layers.flatMap(listRootValues).flatMap(listScalars), ({ name }) => name);
-  const getQualifiedKeys = (value: ChartValueNode): readonly string[] => toReleaseKeyPath(value.layer.scope, getValueKeyPath(value));
+  const getQualifiedKeys = (value: ChartValueNode): readonly string[] =>
+    toReleaseKeyPath(value.layer.scope, getValueKeyPath(value));
 
   function findReferencedValues(code: string, scope: ChartScope | undefined): readonly ChartValueNode[] {
-    return findValueReferences(code).flatMap((keys) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) ?? []);
+    return findValueReferences(code).flatMap(
+      (keys) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) ?? [],
+    );
   }
 
   function findEffectiveValues(name: string, scope: ChartScope | undefined): readonly ChartValueNode[] {
@@ -69,13 +78,18 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
     ]);
     return [
       ...lineActions,
-      ...setterMarkers.flatMap((text) => actions.findLast(({ end, code }) => end <= value.start && code.includes(text))?.code ?? []),
+      ...setterMarkers.flatMap(
+        (text) => actions.findLast(({ end, code }) => end <= value.start && code.includes(text))?.code ?? [],
+      ),
     ];
   }
 
   function hasComputedKey({ file, key }: TemplateLine): boolean {
     const template = templatesByFile.get(file);
-    return template !== undefined && listTemplateActions(template).some(({ start, end }) => start === key.start && end === key.end);
+    return (
+      template !== undefined &&
+      listTemplateActions(template).some(({ start, end }) => start === key.start && end === key.end)
+    );
   }
 
   return {
@@ -85,7 +99,9 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
         !isList(locatedValue.value) && String(locatedValue.value) === String(renderedValue);
       const referencedValue = findReferencedValues(code, scope).find(isEqual);
       if (referencedValue !== undefined) return referencedValue;
-      const relativeReferences = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
+      const relativeReferences = (code.match(/[$.][\w.]*/g) ?? []).filter(
+        (chain) => !/\.[A-Z]/.test(chain) && chain.includes("."),
+      );
       const names = relativeReferences.map((chain) => chain.slice(chain.lastIndexOf(".") + 1));
       const candidates = [...names, ...(name !== "" && hasComputedKey(line) ? [name] : [])]
         .flatMap((candidateName) => findEffectiveValues(candidateName, scope))
@@ -94,7 +110,9 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
     },
     findOnlyValueUsedOnLine(line, scope) {
       const [keys, secondReference] = findValueReferences(readLineActions(line).join(" "));
-      return keys && secondReference === undefined ? findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) : undefined;
+      return keys && secondReference === undefined
+        ? findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys))
+        : undefined;
     },
     findKeyPathWithDefault(line, scope) {
       const [code = "", secondAction] = readLineActions(line);
@@ -107,7 +125,8 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
       if (!isSimpleDefault || !isWholeValue || keys === undefined || secondReference !== undefined) return undefined;
       // A `--set` flag or a stored value would override an edit of the values files, so return no keys to edit.
       const qualifiedKeys = toReleaseKeyPath(scope, keys);
-      return mayBeSetByFlag(release, qualifiedKeys) || findEffectiveChartValue(layers, qualifiedKeys)?.layer.storedRelease
+      return mayBeSetByFlag(release, qualifiedKeys) ||
+        findEffectiveChartValue(layers, qualifiedKeys)?.layer.storedRelease
         ? undefined
         : qualifiedKeys;
     },
@@ -116,7 +135,8 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
       const conditions = template === undefined ? [] : readConditionsBefore(template, key.start);
       return findReferencedValues(conditions.join(" "), scope).find(
         (value) =>
-          !isMap(value.locatedValue.value) && (value.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(value))),
+          !isMap(value.locatedValue.value) &&
+          (value.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(value))),
       );
     },
     findValueByLastKey(name, scope) {
@@ -128,7 +148,10 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
 
 const maxCandidates = 200;
 
-/** If a branch of an `if` begins right before the offset, returns its condition and the conditions of the earlier branches. */
+/**
+ * If a branch of an `if` begins right before the offset, returns its condition and the conditions of the earlier
+ * branches.
+ */
 function readConditionsBefore(template: ChartFile, offset: number): readonly string[] {
   const actions = listTemplateActions(template);
   const index = actions.findLastIndex(({ end }) => end <= offset);

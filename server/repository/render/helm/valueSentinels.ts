@@ -1,16 +1,25 @@
 /**
- * Value sentinels are unique strings and numbers that replace a chart's values, to show which value each field comes from. Templates may
- * compare or compute with values, so a sentinel counts only if the plain run printed the original value in its place.
+ * Value sentinels are unique strings and numbers that replace a chart's values, to show which value each field comes
+ * from. Templates may compare or compute with values, so a sentinel counts only if the plain run printed the original
+ * value in its place.
  */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import type { FieldSource } from "../model.ts";
-import { type ChartValueNode, getChildValuesByKey, listItemValues, listRootValues, type ValuesLayer } from "./values.ts";
+import {
+  type ChartValueNode,
+  getChildValuesByKey,
+  listItemValues,
+  listRootValues,
+  type ValuesLayer,
+} from "./values.ts";
 
 export interface ChartValueMatch {
   readonly written: ChartValueNode;
-  /** The text before and after the chart value in the rendered field; undefined if the template transformed the value. */
+  /**
+   * The text before and after the chart value in the rendered field; undefined if the template transformed the value.
+   */
   readonly around: FieldSource["around"];
 }
 
@@ -45,7 +54,10 @@ export function createValueSentinels(): ValueSentinels {
 
   function locateSentinels(text: string): readonly ({ readonly written: ChartValueNode } & Range)[] {
     return [...text.matchAll(sentinelPattern)].flatMap((match) => {
-      const written = match[1] === undefined ? replacedNumbers[Number(match[2]) - firstSentinelNumber] : replacedStrings[Number(match[1])];
+      const written =
+        match[1] === undefined
+          ? replacedNumbers[Number(match[2]) - firstSentinelNumber]
+          : replacedStrings[Number(match[1])];
       return written === undefined ? [] : [{ written, start: match.index, end: match.index + match[0].length }];
     });
   }
@@ -56,7 +68,10 @@ export function createValueSentinels(): ValueSentinels {
       const replaceWithSentinels = (writtenValue: ChartValueNode): Value => {
         const { value } = writtenValue.locatedValue;
         if (isList(value)) return listItemValues(writtenValue).map(replaceWithSentinels);
-        if (isMap(value)) return new Map([...getChildValuesByKey(writtenValue)].map(([key, child]) => [key, replaceWithSentinels(child)]));
+        if (isMap(value))
+          return new Map(
+            [...getChildValuesByKey(writtenValue)].map(([key, child]) => [key, replaceWithSentinels(child)]),
+          );
         return select(writtenValue) ? createSentinel(writtenValue) : value;
       };
       const documents = listRootValues(layer).map(replaceWithSentinels);
@@ -69,18 +84,21 @@ export function createValueSentinels(): ValueSentinels {
       const tracedText = String(tracedValue);
       const plainText = String(renderedValue);
       const sentinels = tracedText === plainText ? [] : locateSentinels(tracedText);
-      // If a field combines several values, choose the last: in an image reference that is the tag, which is what users change.
+      // If a field combines several values, choose the last: in an image reference that is the tag, which is what users
+      // change.
       const lastSentinel = sentinels.at(-1);
       if (lastSentinel === undefined) return undefined;
       let before = "";
       let offset = 0;
       for (const sentinel of sentinels) {
-        before += tracedText.slice(offset, sentinel.start) + (sentinel === lastSentinel ? "" : String(sentinel.written.locatedValue.value));
+        before +=
+          tracedText.slice(offset, sentinel.start) +
+          (sentinel === lastSentinel ? "" : String(sentinel.written.locatedValue.value));
         offset = sentinel.end;
       }
       const { written } = lastSentinel;
-      // If an earlier value is empty, such as an image's repository, the plain run printed its default. Take the prefix from the plain run,
-      // up to the separator before the last value.
+      // If an earlier value is empty, such as an image's repository, the plain run printed its default. Take the prefix
+      // from the plain run, up to the separator before the last value.
       const previousSentinel = sentinels.at(-2);
       if (
         previousSentinel !== undefined &&
@@ -88,7 +106,8 @@ export function createValueSentinels(): ValueSentinels {
         sentinels.slice(0, -1).some((sentinel) => isEmptyStringOrNull(sentinel.written.locatedValue.value))
       ) {
         const separator = tracedText.slice(previousSentinel.end, lastSentinel.start);
-        if (plainText.includes(separator)) before = plainText.slice(0, plainText.lastIndexOf(separator) + separator.length);
+        if (plainText.includes(separator))
+          before = plainText.slice(0, plainText.lastIndexOf(separator) + separator.length);
       }
       const after = tracedText.slice(offset);
       // Multi-line text is attributed to the template rather than to the value.
@@ -112,7 +131,9 @@ export function isEmptyStringOrNull(value: Value): boolean {
   return value === "" || value === null;
 }
 
-/** Whether a value can be replaced by a sentinel. Empty, zero and boolean values cannot, since templates branch on them. */
+/**
+ * Whether a value can be replaced by a sentinel. Empty, zero and boolean values cannot, since templates branch on them.
+ */
 export function canReplaceWithSentinel(value: Value): boolean {
   if (typeof value === "string") return value !== "" && value !== "true" && value !== "false";
   return typeof value === "number" && Number.isInteger(value) && value > 0;

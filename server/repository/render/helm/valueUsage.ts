@@ -1,4 +1,6 @@
-/** Finds out from the templates' text which values can take a sentinel. Values are identified by their last key only. */
+/**
+ * Finds out from the templates' text which values can take a sentinel. Values are identified by their last key only.
+ */
 import type { ChartFiles } from "./chartFiles.ts";
 import { listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 
@@ -11,7 +13,8 @@ export interface ChartValueUsage {
   readonly keysWithDefault: ReadonlySet<string>;
 }
 
-const comparisonPattern = /\b(?:eq|ne|lt|gt|le|ge|has|contains|semver\w*|regex\w*|hasPrefix|hasSuffix|int|int64|atoi|until)\b/;
+const comparisonPattern =
+  /\b(?:eq|ne|lt|gt|le|ge|has|contains|semver\w*|regex\w*|hasPrefix|hasSuffix|int|int64|atoi|until)\b/;
 const repetitionPattern = /\b(?:until|untilStep|seq|repeat|rand[A-Z]\w*)\b|\bn?indent +[^\d ]/;
 const maxDataFlowHops = 6;
 
@@ -37,7 +40,10 @@ function listIdentifiersInAction({ text }: TemplateAction): readonly string[] {
   );
 }
 
-/** Finds the values used as loop counts, by following loop arguments back through variables, `with`, dict entries and named templates. */
+/**
+ * Finds the values used as loop counts, by following loop arguments back through variables, `with`, dict entries and
+ * named templates.
+ */
 function findLoopCountKeys(templates: ChartFiles): ReadonlySet<string> {
   const loopCountKeys = new Set<string>();
   const dataFlows: { readonly to: readonly string[]; readonly from: readonly string[] }[] = [];
@@ -49,7 +55,8 @@ function findLoopCountKeys(templates: ChartFiles): ReadonlySet<string> {
       if (/\bdefine\b/.test(code)) {
         templateName = names[0] ?? "";
         dotContextNames = [`argument of ${templateName}`];
-      } else if (/\b(?:with|range)\b/.test(code)) dotContextNames = [...names, `argument of ${templateName}`].slice(0, 20);
+      } else if (/\b(?:with|range)\b/.test(code))
+        dotContextNames = [...names, `argument of ${templateName}`].slice(0, 20);
       if (repetitionPattern.test(code) || (/\brange\b/.test(code) && /\bint(?:64)?\b/.test(code)))
         for (const name of names) loopCountKeys.add(name);
       const assignedVariables = code.slice(0, Math.max(code.indexOf("="), 0)).match(/\$\w+/g) ?? [];
@@ -65,6 +72,7 @@ function findLoopCountKeys(templates: ChartFiles): ReadonlySet<string> {
     }
   }
   for (let hop = 0; hop < maxDataFlowHops; hop++)
-    for (const { to, from } of dataFlows) if (to.some((name) => loopCountKeys.has(name))) for (const name of from) loopCountKeys.add(name);
+    for (const { to, from } of dataFlows)
+      if (to.some((name) => loopCountKeys.has(name))) for (const name of from) loopCountKeys.add(name);
   return loopCountKeys;
 }

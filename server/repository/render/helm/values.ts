@@ -1,4 +1,7 @@
-/** Represents a release's values as layers, one per values file, and finds where the effective value of a key is written. */
+/**
+ * Represents a release's values as layers, one per values file, and finds where the effective value of a key is
+ * written.
+ */
 
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -44,14 +47,24 @@ export interface ChartValueNode {
 export const unknownValuePlaceholder = "<made by Helm>";
 
 /**
- * Reads a release's values layers in increasing precedence: the subcharts' defaults, the chart's defaults, then the release's values.
- * Throws `RenderError`.
+ * Reads a release's values layers in increasing precedence: the subcharts' defaults, the chart's defaults, then the
+ * release's values. Throws `RenderError`.
  */
-export async function readValuesLayers(release: Release, chart: Chart, { reader, top }: ChartLoadOptions): Promise<readonly ValuesLayer[]> {
+export async function readValuesLayers(
+  release: Release,
+  chart: Chart,
+  { reader, top }: ChartLoadOptions,
+): Promise<readonly ValuesLayer[]> {
   const layers = chart.scopes.toReversed().flatMap((scope) => {
     const file = chart.files.get(`${scope.folder}values.yaml`);
     const isReplaced = release.replacesDefaults === true && scope.folder === "";
-    return file ? createLayer(`chart/${scope.folder}values.yaml`, isReplaced ? { file: "", content: Buffer.from("{}") } : file, scope) : [];
+    return file
+      ? createLayer(
+          `chart/${scope.folder}values.yaml`,
+          isReplaced ? { file: "", content: Buffer.from("{}") } : file,
+          scope,
+        )
+      : [];
   });
   for (const [index, source] of release.values.entries()) {
     const name = `values${String(index).padStart(3, "0")}.yaml`;
@@ -72,18 +85,24 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
         (keys) => typeof (findEffectiveChartValue(layers, keys)?.locatedValue.value ?? "") === "string",
       );
       const content = printJson(
-        stringKeyPaths.reduce<Value>((values, keys) => withValueAtKeyPath(values, keys, unknownValuePlaceholder), new Map()),
+        stringKeyPaths.reduce<Value>(
+          (values, keys) => withValueAtKeyPath(values, keys, unknownValuePlaceholder),
+          new Map(),
+        ),
       );
       layers.push({ name, content, file: "", text: "", unknown: source, documents: () => [] });
     } else {
       try {
-        const file = chart.files.get(source.inChart) ?? (await reader.readFile(path.join(chart.location, source.inChart), chart.root));
+        const file =
+          chart.files.get(source.inChart) ??
+          (await reader.readFile(path.join(chart.location, source.inChart), chart.root));
         layers.push(createLayer(name, file, chart.scopes[0]?.isReadOnly ? chart.scopes[0] : undefined));
       } catch (error) {
         if (!(error instanceof RenderError)) throw error;
         if (source.optional === true && error.refusal.code === "broken") continue;
         const missingPath = path.join(chart.location, source.inChart);
-        const failure = error.refusal.code === "broken" && !(await pathExists(missingPath)) ? { missingPath } : undefined;
+        const failure =
+          error.refusal.code === "broken" && !(await pathExists(missingPath)) ? { missingPath } : undefined;
         throw new RenderError(error.refusal.code, error.message, chart.declaredAt, { failure });
       }
     }
@@ -103,22 +122,38 @@ export const listRootValues: (layer: ValuesLayer) => readonly ChartValueNode[] =
 
 export const getChildValuesByKey: (parent: ChartValueNode) => ReadonlyMap<string, ChartValueNode> = memoize(
   (parent) =>
-    new Map([...getFields(parent.locatedValue)].map(([name, part]) => [name, { locatedValue: part, name, parent, layer: parent.layer }])),
+    new Map(
+      [...getFields(parent.locatedValue)].map(([name, part]) => [
+        name,
+        { locatedValue: part, name, parent, layer: parent.layer },
+      ]),
+    ),
 );
 
 export function listItemValues(parent: ChartValueNode): readonly ChartValueNode[] {
-  return listItems(parent.locatedValue).map((locatedValue) => ({ locatedValue, name: "", parent, layer: parent.layer }));
+  return listItems(parent.locatedValue).map((locatedValue) => ({
+    locatedValue,
+    name: "",
+    parent,
+    layer: parent.layer,
+  }));
 }
 
 /** The value at these keys of the release's values, in the last layer that sets it. */
-export function findEffectiveChartValue(layers: readonly ValuesLayer[], keys: readonly string[]): ChartValueNode | undefined {
+export function findEffectiveChartValue(
+  layers: readonly ValuesLayer[],
+  keys: readonly string[],
+): ChartValueNode | undefined {
   for (const layer of layers.toReversed()) {
     const prefix = layer.scope?.valuesPath ?? [];
     if (!startsWithKeys(keys, prefix)) continue;
     for (const root of listRootValues(layer).toReversed()) {
       const writtenValue = keys
         .slice(prefix.length)
-        .reduce<ChartValueNode | undefined>((parentValue, key) => parentValue && getChildValuesByKey(parentValue).get(key), root);
+        .reduce<ChartValueNode | undefined>(
+          (parentValue, key) => parentValue && getChildValuesByKey(parentValue).get(key),
+          root,
+        );
       if (writtenValue !== undefined) return writtenValue;
     }
   }
@@ -135,7 +170,10 @@ export function toReleaseKeyPath(scope: ChartScope | undefined, keys: readonly s
   return scope === undefined || keys[0] === "global" ? keys : [...scope.valuesPath, ...keys];
 }
 
-/** Whether a flag such as `--set` may set the value at `keys`. Flags are not parsed, so any flag that contains all the keys counts. */
+/**
+ * Whether a flag such as `--set` may set the value at `keys`. Flags are not parsed, so any flag that contains all the
+ * keys counts.
+ */
 export function mayBeSetByFlag({ flags }: Release, keys: readonly string[]): boolean {
   return flags.some((flag) => keys.every((key) => flag.includes(key)));
 }

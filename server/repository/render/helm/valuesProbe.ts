@@ -10,18 +10,30 @@ import { locateKey } from "../locatedValues.ts";
 import type { GivenValue, ValuesProbe } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
-import { type ChartValueNode, getChildValuesByKey, listRootValues, mayBeSetByFlag, startsWithKeys, type ValuesLayer } from "./values.ts";
+import {
+  type ChartValueNode,
+  getChildValuesByKey,
+  listRootValues,
+  mayBeSetByFlag,
+  startsWithKeys,
+  type ValuesLayer,
+} from "./values.ts";
 
 const maxRuns = 20;
 const maxDepth = 10;
 const maxValues = 20_000;
 
 export function createValuesProbe({ release, chart, templates, layers }: HelmInputs, run: HelmRunner): ValuesProbe {
-  const userLayers = layers.filter(({ name, file, scope }) => !name.startsWith("chart/") && file !== "" && scope === undefined);
+  const userLayers = layers.filter(
+    ({ name, file, scope }) => !name.startsWith("chart/") && file !== "" && scope === undefined,
+  );
   const defaults = listValues(layers.filter(({ name, scope }) => name.startsWith("chart/") || scope !== undefined));
   const mentions = new Set(
     [...templates.values()].flatMap((file) =>
-      Array.from(getChartFileText(file).matchAll(/\.(\w{1,99})\)?(?=\.(\w{1,99}))/g), ([, parent, key]) => `${parent}.${key}`),
+      Array.from(
+        getChartFileText(file).matchAll(/\.(\w{1,99})\)?(?=\.(\w{1,99}))/g),
+        ([, parent, key]) => `${parent}.${key}`,
+      ),
     ),
   );
   let runCount = 0;
@@ -37,7 +49,10 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
         .documents()
         .map(({ value }) => printJson(changeAt(value, keys, change) ?? null))
         .join("\n---\n");
-    const result = await run({ values: new Map(userLayers.map((layer) => [layer.name, print(layer)])), listsExtras: true });
+    const result = await run({
+      values: new Map(userLayers.map((layer) => [layer.name, print(layer)])),
+      listsExtras: true,
+    });
     return "output" in result ? result.output.split("\n") : result.notRunReason === undefined ? undefined : null;
   }
   let baselines: Promise<(readonly string[] | null | undefined)[]> | undefined;
@@ -51,7 +66,11 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
     for (const change of [alterValue, () => undefined]) {
       const lines = await renderLines(keys, change);
       if (lines === null) return undefined;
-      if (lines?.length !== first.length || first.some((line, index) => line === second[index] && line !== lines[index])) return true;
+      if (
+        lines?.length !== first.length ||
+        first.some((line, index) => line === second[index] && line !== lines[index])
+      )
+        return true;
     }
     return false;
   }
@@ -60,14 +79,19 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
     given: listValues(userLayers).filter(({ keys }) => !mayBeSetByFlag(release, keys)),
     defaults: new Map(defaults.map((value) => [value.keys.join("\n"), value])),
     isMentioned(keys) {
-      const isAtRoot = chart.scopes.some(({ valuesPath }) => valuesPath.length === keys.length - 1 && startsWithKeys(keys, valuesPath));
+      const isAtRoot = chart.scopes.some(
+        ({ valuesPath }) => valuesPath.length === keys.length - 1 && startsWithKeys(keys, valuesPath),
+      );
       return mentions.has(`${isAtRoot ? "Values" : keys.at(-2)}.${keys.at(-1)}`);
     },
     hasEffect: (keys) => getOrCompute(effectsByKey, keys.join("\n"), () => proveEffect(keys)),
   };
 }
 
-/** Lists the values at all depths, each map before its children. A value with an anchor may exist only for its aliases, and is left out. */
+/**
+ * Lists the values at all depths, each map before its children. A value with an anchor may exist only for its aliases,
+ * and is left out.
+ */
 function listValues(layers: readonly ValuesLayer[]): readonly GivenValue[] {
   const values: GivenValue[] = [];
   function visit(parent: ChartValueNode, parentKeys: readonly string[]): void {
@@ -83,7 +107,11 @@ function listValues(layers: readonly ValuesLayer[]): readonly GivenValue[] {
   return values;
 }
 
-function changeAt(value: Value, [key, ...innerKeys]: readonly string[], change: (value: Value) => Value | undefined): Value | undefined {
+function changeAt(
+  value: Value,
+  [key, ...innerKeys]: readonly string[],
+  change: (value: Value) => Value | undefined,
+): Value | undefined {
   if (key === undefined) return change(value);
   if (!isMap(value) || !value.has(key)) return value;
   return withEntry(value, key, changeAt(value.get(key) ?? null, innerKeys, change));

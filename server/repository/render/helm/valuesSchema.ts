@@ -1,4 +1,7 @@
-/** Lets Helm validate values against values.schema.json without following the schema's references to other files or hosts. */
+/**
+ * Lets Helm validate values against values.schema.json without following the schema's references to other files or
+ * hosts.
+ */
 
 import { splitJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
@@ -21,7 +24,9 @@ export function isValuesSchemaFile(name: string): boolean {
 
 const builtInDraftPattern = /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09|2020-12)\/)?schema#?$/;
 const referenceKeywords: ReadonlySet<string> = new Set(["$ref", "$dynamicRef", "$recursiveRef"]);
-/** Under these keywords, loosening a subschema can make the whole schema stricter, so removing a reference is not safe. */
+/**
+ * Under these keywords, loosening a subschema can make the whole schema stricter, so removing a reference is not safe.
+ */
 const nonMonotonicKeywords: ReadonlySet<string> = new Set([
   "not",
   "oneOf",
@@ -37,7 +42,8 @@ export const makeOfflineSchema: (file: ChartFile) => OfflineSchema = memoize(({ 
   const sanitize = (key: string, value: unknown): unknown => {
     if (nonMonotonicKeywords.has(key)) isMonotonic = false;
     if (typeof value !== "string") return value;
-    const isExternal = (referenceKeywords.has(key) && !value.startsWith("#")) || (key === "$schema" && !builtInDraftPattern.test(value));
+    const isExternal =
+      (referenceKeywords.has(key) && !value.startsWith("#")) || (key === "$schema" && !builtInDraftPattern.test(value));
     if (isExternal) isComplete = false;
     // Remove `$id` and `id` too, since they change the base URL against which local references are resolved.
     return isExternal || key === "$id" || key === "id" ? undefined : value;
@@ -55,12 +61,17 @@ export function isValuesSchemaFailure(stderr: string): boolean {
 }
 
 /** Parses the schema violations that Helm printed, and locates each at the value in the user's files. */
-export function parseValuesSchemaViolations(stderr: string, { chart, layers }: HelmInputs): NonNullable<Rendering["errors"]> {
+export function parseValuesSchemaViolations(
+  stderr: string,
+  { chart, layers }: HelmInputs,
+): NonNullable<Rendering["errors"]> {
   let subchartKeys: readonly string[] = [];
   return stderr.split("\n").flatMap((line, lineIndex, lines) => {
-    if (/^[\w.-]+:$/.test(line)) subchartKeys = chart.scopes.find(({ valuesPath }) => `${valuesPath.at(-1)}:` === line)?.valuesPath ?? [];
+    if (/^[\w.-]+:$/.test(line))
+      subchartKeys = chart.scopes.find(({ valuesPath }) => `${valuesPath.at(-1)}:` === line)?.valuesPath ?? [];
     // Before 3.18.5, Helm prints dotted paths.
-    const [, jsonPointer, dottedPath, problem] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(findReasonLine(lines, lineIndex)) ?? [];
+    const [, jsonPointer, dottedPath, problem] =
+      /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(findReasonLine(lines, lineIndex)) ?? [];
     if (problem === undefined) return [];
     const keysInChart = jsonPointer === undefined ? (dottedPath ?? "").split(".") : splitJsonPointer(jsonPointer);
     const unexpectedKey = /^additional propert(?:y|ies) '?([^' ]+)/i.exec(problem)?.[1];
@@ -70,8 +81,11 @@ export function parseValuesSchemaViolations(stderr: string, { chart, layers }: H
       ...(unexpectedKey === undefined ? [] : [unexpectedKey]),
     ];
     const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
-    const nearestValue = keys.flatMap((_, index) => findEffectiveChartValue(editableLayers, keys.slice(0, index + 1)) ?? []).at(-1);
-    const { file, range } = nearestValue && !nearestValue.layer.storedRelease ? locateKey(nearestValue.locatedValue) : chart.declaredAt;
+    const nearestValue = keys
+      .flatMap((_, index) => findEffectiveChartValue(editableLayers, keys.slice(0, index + 1)) ?? [])
+      .at(-1);
+    const { file, range } =
+      nearestValue && !nearestValue.layer.storedRelease ? locateKey(nearestValue.locatedValue) : chart.declaredAt;
     const subject = keys.length === 0 ? "the values" : keys.join(".");
     return {
       keys,
@@ -82,24 +96,34 @@ export function parseValuesSchemaViolations(stderr: string, { chart, layers }: H
   });
 }
 
-/** Below a line such as "'oneOf' failed", Helm indents the reasons. The one about the deepest value is the most specific. */
+/**
+ * Below a line such as "'oneOf' failed", Helm indents the reasons. The one about the deepest value is the most
+ * specific.
+ */
 function findReasonLine(lines: readonly string[], index: number): string {
   const line = lines[index] ?? "";
   let end = index + 1;
   while (line.startsWith("- at ") && /^ +- at '/.test(lines[end] ?? "")) end++;
-  const reasons = lines.slice(index + 1, end).flatMap((reason) => (/': (?:validation|'\w+') failed/.test(reason) ? [] : reason.trim()));
+  const reasons = lines
+    .slice(index + 1, end)
+    .flatMap((reason) => (/': (?:validation|'\w+') failed/.test(reason) ? [] : reason.trim()));
   const measureDepth = (reason: string): number => (reason.split("'")[1] ?? "").split("/").length;
   return reasons.sort((a, b) => measureDepth(b) - measureDepth(a))[0] ?? line;
 }
 
 /**
- * Describes a schema violation without the offending value, which may be a password. Only messages that never quote the value are passed on
- * unchanged.
+ * Describes a schema violation without the offending value, which may be a password. Only messages that never quote the
+ * value are passed on unchanged.
  */
 function describeSchemaViolation(problem: string): string {
-  if (/^(?:got \w+, want |missing propert|value must be |Invalid type\.|\S+ is required$|\S+ must be one of)/.test(problem))
+  if (
+    /^(?:got \w+, want |missing propert|value must be |Invalid type\.|\S+ is required$|\S+ must be one of)/.test(
+      problem,
+    )
+  )
     return problem.slice(0, 200);
-  if (/^(?:false schema|'\w+' failed[, \w]*)$/.test(problem)) return problem === "false schema" ? "not allowed here" : problem;
+  if (/^(?:false schema|'\w+' failed[, \w]*)$/.test(problem))
+    return problem === "false schema" ? "not allowed here" : problem;
   const [, format] = / is not valid ([\w-]{1,30})(?::|$)/.exec(problem) ?? [];
   if (format !== undefined) return `not a valid ${format}`;
   const [, keyword, limit] = /^(\w+): got [^ ]+ want (.*)$/.exec(problem) ?? [];

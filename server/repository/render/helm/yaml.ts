@@ -1,10 +1,20 @@
-/** Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to report. */
+/**
+ * Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to
+ * report.
+ */
 
 import { isList, isMap, listAt, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { evaluateTrees, parseDocumentTrees, splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { YamlError } from "../../../../shared/yaml/node.ts";
-import { getFields, type LocatedValue, listItems, locateWholeFile, shiftLocation, type TextLocation } from "../locatedValues.ts";
+import {
+  getFields,
+  type LocatedValue,
+  listItems,
+  locateWholeFile,
+  shiftLocation,
+  type TextLocation,
+} from "../locatedValues.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 
 /** An object as Helm prints it. */
@@ -25,7 +35,9 @@ export interface HelmOutput {
 /** The valid, non-empty documents of a file. */
 export const parseChartYamlFile: (file: ChartFile) => readonly LocatedValue[] = memoize((file) => {
   const location = locateWholeFile(file.file, getChartFileText(file));
-  return splitDocuments(getChartFileText(file)).flatMap(({ text, start }) => parseDocument(text, shiftLocation(location, start)) ?? []);
+  return splitDocuments(getChartFileText(file)).flatMap(
+    ({ text, start }) => parseDocument(text, shiftLocation(location, start)) ?? [],
+  );
 });
 
 /** Parses Helm's output into objects. Documents that are identical in `previousObjects` are not parsed again. */
@@ -34,7 +46,8 @@ export function parseHelmOutput(output: string, previousObjects: readonly HelmOb
   const unparsableTemplates: string[] = [];
   let template = "";
   const objects = splitDocuments(output).flatMap(({ text }) => {
-    // A file in crds/ has one `# Source:` comment for all its documents, so a document without one keeps the previous template.
+    // A file in crds/ has one `# Source:` comment for all its documents, so a document without one keeps the previous
+    // template.
     template = /^# Source: (.*)$/m.exec(text)?.[1] ?? template;
     const previousMatches = previousByText.get(text);
     if (previousMatches?.length === 1) return previousMatches;
@@ -50,23 +63,31 @@ export function matchObjectsAcrossRuns(
   objects: readonly HelmObject[],
   otherRunObjects: readonly HelmObject[],
 ): readonly (HelmObject | undefined)[] {
-  const getKindKey = ({ locatedValue, template }: HelmObject): string => `${template} ${stringAt(locatedValue.value, "kind")}`;
+  const getKindKey = ({ locatedValue, template }: HelmObject): string =>
+    `${template} ${stringAt(locatedValue.value, "kind")}`;
   const getNameKey = (object: HelmObject): string =>
-    [getKindKey(object), ...["namespace", "name"].map((key) => stringAt(object.locatedValue.value, "metadata", key))].join(" ");
+    [
+      getKindKey(object),
+      ...["namespace", "name"].map((key) => stringAt(object.locatedValue.value, "metadata", key)),
+    ].join(" ");
   const objectsByKind = groupBy(objects, getKindKey);
   const othersByKind = groupBy(otherRunObjects, getKindKey);
   const othersByName = groupBy(otherRunObjects, getNameKey);
   return objects.map((object) => {
     const namesakes = othersByName.get(getNameKey(object));
     if (namesakes?.length === 1) return namesakes[0];
-    // If the name does not identify one object, match by position, since a sentinel or a random value may be part of the name.
+    // If the name does not identify one object, match by position, since a sentinel or a random value may be part of
+    // the name.
     const own = objectsByKind.get(getKindKey(object));
     const others = othersByKind.get(getKindKey(object));
     return own !== undefined && own.length === others?.length ? others[own.indexOf(object)] : undefined;
   });
 }
 
-/** Returns the rest of the line on which a field begins, which is where an instrumented template prints its marker comments. */
+/**
+ * Returns the rest of the line on which a field begins, which is where an instrumented template prints its marker
+ * comments.
+ */
 export function readRestOfFieldLine(text: string, { key, node }: LocatedValue): string {
   const keyEnd = key?.end ?? node.start;
   const newlineOffset = text.indexOf("\n", keyEnd);

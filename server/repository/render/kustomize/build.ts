@@ -18,10 +18,14 @@ import { reuseOrBuild } from "./sharedOutputs.ts";
 import { attachFieldSources } from "./sources.ts";
 
 export interface KustomizeBuild {
-  /** Runs kustomize without sentinels. Rejects with `RenderError`, whose message names files relative to `repositoryRoot`. */
+  /**
+   * Runs kustomize without sentinels. Rejects with `RenderError`, whose message names files relative to
+   * `repositoryRoot`.
+   */
   runWithoutSentinels(repositoryRoot: string): Promise<readonly Value[]>;
   /**
-   * Finds where each object begins in the source files, without another run of kustomize. Undefined if the objects' names are ambiguous.
+   * Finds where each object begins in the source files, without another run of kustomize. Undefined if the objects'
+   * names are ambiguous.
    */
   locateObjects(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[] | undefined>;
   /** Finds where each field is written, by building a copy with sentinels in parallel with the plain build. */
@@ -45,7 +49,10 @@ export function createKustomizeBuild(
 
   async function runWithSentinels(addsSentinelKeys: boolean) {
     const sentinels = createSentinels({ addsSentinelKeys, ...collectFieldsUsedInSelectors(layers) });
-    return { sentinels, ...(await build(`traced ${addsSentinelKeys}`, createSanitizedTree(root, isOmittedFromCopy, sentinels))) };
+    return {
+      sentinels,
+      ...(await build(`traced ${addsSentinelKeys}`, createSanitizedTree(root, isOmittedFromCopy, sentinels))),
+    };
   }
 
   async function runWithOrigins() {
@@ -57,17 +64,23 @@ export function createKustomizeBuild(
     const [objects, firstAttempt] = await Promise.all([plainObjects, runWithSentinels(true)]);
     // Some transformers reject the sentinel keys added to maps, so retry without them.
     const tracedBuild = "objects" in firstAttempt ? firstAttempt : await runWithSentinels(false);
-    if ("objects" in tracedBuild) return attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, layers);
+    if ("objects" in tracedBuild)
+      return attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, layers);
     const annotated = await runWithOrigins();
-    return locateByOriginAnnotation(objects, "objects" in annotated ? annotated.objects : [], annotated.findOriginal, root);
+    return locateByOriginAnnotation(
+      objects,
+      "objects" in annotated ? annotated.objects : [],
+      annotated.findOriginal,
+      root,
+    );
   }
 
   return {
     async runWithoutSentinels(repositoryRoot) {
       const plainOutput = await build("plain", createSanitizedTree(root, isOmittedFromCopy));
       if ("objects" in plainOutput) return plainOutput.objects;
-      // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to learn which file is
-      // broken.
+      // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to
+      // learn which file is broken.
       const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem) ? await runWithOrigins() : plainOutput;
       if (root.isComponent && !plainOutput.isToolUnavailable)
         throw new RenderError("failed", "no kustomization uses this component", root.file);

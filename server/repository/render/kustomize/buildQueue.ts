@@ -1,6 +1,6 @@
 /**
- * Queues the builds of one renderer. Once many wait at the same time, as in a check of a repository, they share runs of kustomize.
- * Invariant: a failure is always that of a build's own run.
+ * Queues the builds of one renderer. Once many wait at the same time, as in a check of a repository, they share runs of
+ * kustomize. Invariant: a failure is always that of a build's own run.
  */
 import { availableParallelism } from "node:os";
 import type { KustomizeFiles } from "./copies.ts";
@@ -36,7 +36,9 @@ export function createBuildQueue(): QueueBuild {
   let isMerging = false;
   let isWatchingIdleness = false;
 
-  /** While this process has other work, more builds are likely to follow, and a run that is not full can wait for them. */
+  /**
+   * While this process has other work, more builds are likely to follow, and a run that is not full can wait for them.
+   */
   function startRunsWhenIdle(): void {
     if (isWatchingIdleness) return;
     isWatchingIdleness = true;
@@ -73,7 +75,8 @@ export function createBuildQueue(): QueueBuild {
     const builds = waitingBuilds.splice(0, 1);
     let objectCount = builds[0]?.objectCount ?? 0;
     for (const build of isMerging ? waitingBuilds : []) {
-      if (objectCount + build.objectCount > maxObjectsPerRun || !hasSameOptions(build.options, builds[0]?.options)) continue;
+      if (objectCount + build.objectCount > maxObjectsPerRun || !hasSameOptions(build.options, builds[0]?.options))
+        continue;
       objectCount += build.objectCount;
       builds.push(build);
     }
@@ -114,7 +117,13 @@ export function createBuildQueue(): QueueBuild {
     objectCount === undefined || objectCount > maxObjectsPerRun / 2
       ? runKustomize(copy, options)
       : new Promise((resolve) => {
-          waitingBuilds.push({ copy, objectCount: Math.max(1, objectCount), options, queuedAt: performance.now(), resolve });
+          waitingBuilds.push({
+            copy,
+            objectCount: Math.max(1, objectCount),
+            options,
+            queuedAt: performance.now(),
+            resolve,
+          });
           // The builds that are requested in this turn of the event loop can then join.
           setImmediate(() => startRuns());
         });
@@ -122,5 +131,11 @@ export function createBuildQueue(): QueueBuild {
 
 /** Whether two builds use the same program, within the same limits. */
 function hasSameOptions(a: KustomizeRunOptions, b: KustomizeRunOptions | undefined): boolean {
-  return a.env === b?.env && a.signal === b?.signal && a.maxMs === b?.maxMs && a.top === b?.top && a.roots.join() === b?.roots.join();
+  return (
+    a.env === b?.env &&
+    a.signal === b?.signal &&
+    a.maxMs === b?.maxMs &&
+    a.top === b?.top &&
+    a.roots.join() === b?.roots.join()
+  );
 }

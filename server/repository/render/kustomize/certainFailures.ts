@@ -1,12 +1,28 @@
-/** Recognizes the errors that every version of kustomize reports for the user's own files, and finds the line that causes them. */
+/**
+ * Recognizes the errors that every version of kustomize reports for the user's own files, and finds the line that
+ * causes them.
+ */
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import { getFields, type LocatedValue, listFieldsAt, listItems, locateKey, parseInlineDocuments } from "../locatedValues.ts";
+import {
+  getFields,
+  type LocatedValue,
+  listFieldsAt,
+  listItems,
+  locateKey,
+  parseInlineDocuments,
+} from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { listDuplicateKeys } from "./duplicateKeys.ts";
 import { type KustomizeLayer, listDocuments, listEntries } from "./layerModel.ts";
 
-/** Returns what to add to the refusal. `problem` is kustomize's error with Secret values masked. It still has the copy's file names. */
-export function explainCertainFailure(problem: string, layers: readonly KustomizeLayer[]): Partial<RenderProblem> | undefined {
+/**
+ * Returns what to add to the refusal. `problem` is kustomize's error with Secret values masked. It still has the copy's
+ * file names.
+ */
+export function explainCertainFailure(
+  problem: string,
+  layers: readonly KustomizeLayer[],
+): Partial<RenderProblem> | undefined {
   const documents = layers.flatMap(({ resources }) => listDocuments(resources));
   const patches = layers.flatMap(listPatches);
   const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined) => {
@@ -15,9 +31,12 @@ export function explainCertainFailure(problem: string, layers: readonly Kustomiz
     if (getFields(cause).has("sops")) return undefined;
     return { failure: { detail }, nextStep, ...(cause && locateKey(cause)) };
   };
-  const [, kind = "", name = ""] = /(?:id:|Id|patch) (\w{1,99})\.[^\s/]{1,300}\/(\S{1,300})\.[^\s.]+/.exec(problem) ?? [];
+  const [, kind = "", name = ""] =
+    /(?:id:|Id|patch) (\w{1,99})\.[^\s/]{1,300}\/(\S{1,300})\.[^\s.]+/.exec(problem) ?? [];
   const findName = (candidates: readonly LocatedValue[]): LocatedValue | undefined => {
-    const object = candidates.findLast(({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name") === name);
+    const object = candidates.findLast(
+      ({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name") === name,
+    );
     return object && listFieldsAt(object, "metadata").get("name");
   };
   const findEntryName = (entryName: string, ...fieldNames: readonly string[]): LocatedValue | undefined =>
@@ -27,7 +46,9 @@ export function explainCertainFailure(problem: string, layers: readonly Kustomiz
       .find((nameField) => nameField?.value === entryName);
 
   if (/mapping key .{1,300} already defined/.test(problem)) {
-    const patchDocuments = patches.flatMap((patch) => (typeof patch.value === "string" ? parseInlineDocuments(patch) : patch));
+    const patchDocuments = patches.flatMap((patch) =>
+      typeof patch.value === "string" ? parseInlineDocuments(patch) : patch,
+    );
     const duplicates = [...documents, ...patchDocuments].flatMap(listDuplicateKeys);
     const named = duplicates.filter((duplicate) => problem.includes(`"${duplicate.name}"`));
     const cause = named.find(({ isRefused }) => isRefused) ?? named[0] ?? duplicates.find(({ isRefused }) => isRefused);
@@ -37,13 +58,24 @@ export function explainCertainFailure(problem: string, layers: readonly Kustomiz
     return explain(`${kind} ${name} is included twice`, "Remove or rename one of them", findName(documents));
   if (/missing (?:Resource metadata|metadata\.name|kind)/.test(problem)) {
     const stray = documents.find(
-      ({ value }) => !stringAt(value, "kind") || !(stringAt(value, "metadata", "name") || stringAt(value, "kind")?.endsWith("List")),
+      ({ value }) =>
+        !stringAt(value, "kind") || !(stringAt(value, "metadata", "name") || stringAt(value, "kind")?.endsWith("List")),
     );
     if (stray === undefined || getFields(stray).has("sops")) return undefined;
-    const detail = stringAt(stray.value, "kind") ? "this object has no metadata.name" : "this document is not a Kubernetes object";
-    return explain(detail, "Complete it, or keep the file out of the build", [...getFields(stray).values()][0] ?? stray);
+    const detail = stringAt(stray.value, "kind")
+      ? "this object has no metadata.name"
+      : "this document is not a Kubernetes object";
+    return explain(
+      detail,
+      "Complete it, or keep the file out of the build",
+      [...getFields(stray).values()][0] ?? stray,
+    );
   }
-  if (problem.includes("failed to find unique target for patch") && problem.includes("no matches for Id") && name !== "") {
+  if (
+    problem.includes("failed to find unique target for patch") &&
+    problem.includes("no matches for Id") &&
+    name !== ""
+  ) {
     const cause = findName(patches) ?? patches.find(({ value }) => typeof value === "string" && value.includes(name));
     return explain(
       `a patch is for ${kind} ${name}, which the build does not have`,
@@ -57,19 +89,31 @@ export function explainCertainFailure(problem: string, layers: readonly Kustomiz
       typeof patch.value === "string" ? patch : listItems(patch).flatMap((item) => getFields(item).get("path") ?? []),
     );
     const cause = pathFields.find(({ value }) => String(value).includes(pointer));
-    return explain(`a patch changes ${pointer}, which its target does not have`, "Correct the path, or remove the operation", cause);
+    return explain(
+      `a patch changes ${pointer}, which its target does not have`,
+      "Correct the path, or remove the operation",
+      cause,
+    );
   }
   const [, generated, complaint] =
     /Name:"([^"]{1,300})".{0,400}(cannot merge or replace|behavior must be merge or replace)/.exec(problem) ?? [];
   if (generated !== undefined) {
     const cause = findEntryName(generated, "configMapGenerator", "secretGenerator");
     return complaint === "cannot merge or replace"
-      ? explain(`no base has ${generated} to merge or replace`, "Correct the name and namespace, or remove behavior", cause)
+      ? explain(
+          `no base has ${generated} to merge or replace`,
+          "Correct the name and namespace, or remove behavior",
+          cause,
+        )
       : explain(`${generated} is generated, and exists already`, "Set behavior to merge or replace", cause);
   }
   const [, scaled] = /resource with name (\S{1,300}) does not match a config/.exec(problem) ?? [];
   if (scaled === undefined) return undefined;
-  return explain(`replicas names ${scaled}, which the build does not have`, "Correct the name", findEntryName(scaled, "replicas"));
+  return explain(
+    `replicas names ${scaled}, which the build does not have`,
+    "Correct the name",
+    findEntryName(scaled, "replicas"),
+  );
 }
 
 /** Lists the documents of a layer's patch files, and the texts of its inline patches. */

@@ -1,6 +1,6 @@
 /**
- * Builds the sanitized copy of a kustomization tree that kustomize runs on. Kustomizations are regenerated from their parsed form
- * and files are renamed, so that nothing can reference a path outside the copy.
+ * Builds the sanitized copy of a kustomization tree that kustomize runs on. Kustomizations are regenerated from their
+ * parsed form and files are renamed, so that nothing can reference a path outside the copy.
  */
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -9,7 +9,14 @@ import { getOwnProperty } from "../../../../shared/schema/bundled.ts";
 import { getFields, type LocatedValue, listItems, parseInlineDocuments } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
-import { isLayer, type KustomizeLayer, listDocuments, listKustomizeLayers, listTreePaths, type ReferencedFile } from "./layerModel.ts";
+import {
+  isLayer,
+  type KustomizeLayer,
+  listDocuments,
+  listKustomizeLayers,
+  listTreePaths,
+  type ReferencedFile,
+} from "./layerModel.ts";
 import type { SentinelOptions, Sentinels } from "./sentinels.ts";
 
 const maxJsonPatchCopyOperations = 12;
@@ -27,8 +34,8 @@ interface SanitizedKustomizeTree extends KustomizeFiles {
 }
 
 /**
- * Creates the sanitized copy. Files for which `isOmittedFromCopy` holds are omitted. If `tracing` is given, values are replaced with sentinels
- * that identify their source; with "origins", objects get origin annotations instead.
+ * Creates the sanitized copy. Files for which `isOmittedFromCopy` holds are omitted. If `tracing` is given, values are
+ * replaced with sentinels that identify their source; with "origins", objects get origin annotations instead.
  */
 export function createSanitizedTree(
   root: KustomizeLayer,
@@ -106,14 +113,20 @@ export function createSanitizedTree(
     const copyGenerator: Copier = (entry) => {
       const generator = copyGeneratorFields(entry);
       if (sentinels === undefined || !isMap(generator)) return generator;
-      return new Map(generator).set("literals", [...listAt(generator, "literals"), `${sentinels.createSentinelKey(entry)}=`]);
+      return new Map(generator).set("literals", [
+        ...listAt(generator, "literals"),
+        `${sentinels.createSentinelKey(entry)}=`,
+      ]);
     };
     const copyTransformer = copyMap({ ...metadataCopiers, imageTag: copyImageEntry, replica: copyReplicasEntry });
     /** Regenerate transformers too, so that kustomize sees only what we parsed. */
     const copyTransformerFile: Copier = ({ value }) => {
       const { file = "", documents = [] } = layer.inputs.get(String(value)) ?? {};
       const name = `transformer${numbers.get(file)}.yaml`;
-      files.set(`${getFolderName(layer)}/${name}`, documents.map((document) => `${printJson(copyTransformer(document))}\n`).join("---\n"));
+      files.set(
+        `${getFolderName(layer)}/${name}`,
+        documents.map((document) => `${printJson(copyTransformer(document))}\n`).join("---\n"),
+      );
       return `./${name}`;
     };
     const copiersByField: Readonly<Record<string, Copier>> = {
@@ -122,7 +135,9 @@ export function createSanitizedTree(
       openapi: copyMap({ path: copyOtherFile }),
       patches: copyList(copyPatchEntry),
       patchesJson6902: copyList(copyPatchEntry),
-      patchesStrategicMerge: copyList((entry) => (isInlinePatch(entry.value) ? copyInlinePatch(entry) : copyPatchFile(entry))),
+      patchesStrategicMerge: copyList((entry) =>
+        isInlinePatch(entry.value) ? copyInlinePatch(entry) : copyPatchFile(entry),
+      ),
       replacements: copyList(copyMap({ path: copyOtherFile })),
       configMapGenerator: copyList(copyGenerator),
       secretGenerator: copyList(copyGenerator),
@@ -153,7 +168,11 @@ export function createSanitizedTree(
   }
 
   writeLayer(root);
-  return { folder: getFolderName(root), files, findOriginal: (name) => originalsByPath.get(path.posix.join(getFolderName(root), name)) };
+  return {
+    folder: getFolderName(root),
+    files,
+    findOriginal: (name) => originalsByPath.get(path.posix.join(getFolderName(root), name)),
+  };
 }
 
 /** Concatenates consecutive files, since many small files are slow to write, read and delete. */
@@ -173,8 +192,9 @@ function joinConsecutiveFiles(resources: KustomizeLayer["resources"]): Kustomize
 }
 
 /**
- * Whether concatenation preserves a file's meaning. It doesn't if a trailing newline would join a value or the bytes differ from
- * the decoded text. kustomize also treats a lone List, and content after `---` on the first line, differently.
+ * Whether concatenation preserves a file's meaning. It doesn't if a trailing newline would join a value or the bytes
+ * differ from the decoded text. kustomize also treats a lone List, and content after `---` on the first line,
+ * differently.
  */
 function canConcatenate({ text, documents }: ReferencedFile): boolean {
   const areObjects = documents.every(({ value }) => stringAt(value, "kind")?.endsWith("List") === false);
@@ -195,19 +215,24 @@ function copyList(copyItem: Copier): Copier {
 function copyMap(copiers: Readonly<Record<string, Copier>>, copyOtherField = keepValue): Copier {
   return (map) =>
     isMap(map.value)
-      ? new Map([...getFields(map)].map(([name, field]) => [name, (getOwnProperty(copiers, name) ?? copyOtherField)(field)]))
+      ? new Map(
+          [...getFields(map)].map(([name, field]) => [name, (getOwnProperty(copiers, name) ?? copyOtherField)(field)]),
+        )
       : map.value;
 }
 
 /** Collects the fields and delimiters that sentinels must preserve because the tree matches on them. */
-export function collectFieldsUsedInSelectors(layers: Iterable<KustomizeLayer>): Omit<SentinelOptions, "addsSentinelKeys"> {
+export function collectFieldsUsedInSelectors(
+  layers: Iterable<KustomizeLayer>,
+): Omit<SentinelOptions, "addsSentinelKeys"> {
   const preservedFields = new Set<string>();
   const delimiters = new Set<string>();
   const scanField = (value: Value | undefined, name = ""): void => {
     if (name === "labelSelector" && value !== "") preservedFields.add("labels");
     if (name === "annotationSelector" && value !== "") preservedFields.add("annotations");
     if (name === "delimiter" && typeof value === "string" && value !== "") delimiters.add(value);
-    if (typeof value === "string") for (const [, key = ""] of value.matchAll(/\[([\w./-]+)=/g)) preservedFields.add(key);
+    if (typeof value === "string")
+      for (const [, key = ""] of value.matchAll(/\[([\w./-]+)=/g)) preservedFields.add(key);
     if (isMap(value) || isList(value)) for (const [key, child] of value.entries()) scanField(child, String(key));
   };
   for (const { fields, inputs } of layers) {

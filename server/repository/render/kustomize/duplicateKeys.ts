@@ -20,7 +20,8 @@ export function listDuplicateKeys(document: LocatedValue): readonly DuplicateKey
   return overriddenKeys.map(({ name, entry }) => {
     const key = entry.key ?? entry.value;
     const isAnnotation =
-      name === "annotations" || (annotations !== undefined && annotations.start <= key.start && key.end <= annotations.end);
+      name === "annotations" ||
+      (annotations !== undefined && annotations.start <= key.start && key.end <= annotations.end);
     const problem = {
       code: "failed",
       message: `"${name}" is written twice, which kustomize refuses`,

@@ -7,8 +7,8 @@ const tempFileNamePattern =
   /(?:\.\.?[\\/])?(?:layer\d+[\\/])?\b(?:object|patch|other|content|variables|transformer)(\d+)\.yaml|(?:\.\.[\\/])?\blayer(\d+)\b/g;
 
 /**
- * Extracts the root cause from kustomize's error. kustomize wraps the cause once per layer, and adds a second error from trying each file
- * as a folder.
+ * Extracts the root cause from kustomize's error. kustomize wraps the cause once per layer, and adds a second error
+ * from trying each file as a folder.
  */
 export function findRootCause(stderr: string): string {
   const innermostError =

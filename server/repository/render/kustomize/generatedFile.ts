@@ -1,4 +1,7 @@
-/** Passes rendered objects through kustomize as a file that exists only in memory. A field that kustomize leaves alone keeps its source. */
+/**
+ * Passes rendered objects through kustomize as a file that exists only in memory. A field that kustomize leaves alone
+ * keeps its source.
+ */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
 import type { FieldSource, RenderedObject } from "../model.ts";
@@ -28,7 +31,11 @@ export function createInMemoryManifestFile(file: string, objects: readonly Rende
   return { file, text, restoreOriginalSources: (builtObject) => restoreSources(builtObject, file, originsByOffset) };
 }
 
-function restoreSources(builtObject: RenderedObject, file: string, originsByOffset: ReadonlyMap<number, FieldOrigin>): RenderedObject {
+function restoreSources(
+  builtObject: RenderedObject,
+  file: string,
+  originsByOffset: ReadonlyMap<number, FieldOrigin>,
+): RenderedObject {
   const sources = new Map<string, FieldSource>();
   const newPointerByOld = new Map<string, string>();
   const transformedPointers: string[] = [];
@@ -37,7 +44,8 @@ function restoreSources(builtObject: RenderedObject, file: string, originsByOffs
     const origin = source.file === file ? originsByOffset.get(source.value.start) : undefined;
     const originalSource = source.file === file ? origin?.object?.sources.get(origin.pointer) : source;
     const isChanged = origin !== undefined && (source.around?.before !== "" || source.around.after !== "");
-    if (originalSource !== undefined) sources.set(field, isChanged ? { ...originalSource, around: undefined } : originalSource);
+    if (originalSource !== undefined)
+      sources.set(field, isChanged ? { ...originalSource, around: undefined } : originalSource);
     if (isChanged || source.file !== file) transformedPointers.push(field);
     if (origin !== undefined) newPointerByOld.set(origin.pointer, field);
     if (field === "") originalObject = origin?.object;

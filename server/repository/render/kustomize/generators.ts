@@ -12,7 +12,9 @@ import { listExternalReferences } from "./localPart.ts";
 /** Reads a file that a kustomization or its generator names. Throws `RenderError`. */
 type ReadInput = (name: string, role: "yaml" | "raw") => Promise<ReferencedFile>;
 
-/** Fails as kustomize does without plugins, if an entry of `generators`, `transformers` or `validators` configures one. */
+/**
+ * Fails as kustomize does without plugins, if an entry of `generators`, `transformers` or `validators` configures one.
+ */
 export async function refusePlugin(entry: LocatedValue, tool: string, readInput: ReadInput): Promise<void> {
   const isPlugin = (config: Value): boolean => /^(?!builtin$)[\w./-]+$/.test(stringAt(config, "apiVersion") ?? "");
   const plugin = (await readConfigs(entry, readInput))?.find(({ value }) => isPlugin(value))?.value;
@@ -39,7 +41,10 @@ function ignoreRenderError(error: unknown): undefined {
  * Replaces an entry of `generators` with the files that can be built as resources instead, and a problem for each
  * output that is missing.
  */
-export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput): Promise<readonly (ReferencedFile | RenderProblem)[]> {
+export async function replaceGenerator(
+  entry: LocatedValue,
+  readInput: ReadInput,
+): Promise<readonly (ReferencedFile | RenderProblem)[]> {
   const describeUnknown = (name: string): RenderProblem => ({
     code: "plugin",
     message: `the generator ${name.slice(0, 100)} is a plugin, which is never run, so objects and deletions may be missing`,
@@ -55,13 +60,24 @@ export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput
       const input = await readInput(name, secret === undefined ? "yaml" : "raw").catch(ignoreRenderError);
       if (input === undefined) results.push(describeUnknown(`that reads ${name}`));
       else if (!isEncrypted(input))
-        results.push(describePlainFile(name, stringAt(config, "kind") ?? "", entry), ...(secret === undefined ? [input] : []));
-      else if (secret === undefined && input.documents.every(({ value }) => canBuildEncrypted(value))) results.push(input);
+        results.push(
+          describePlainFile(name, stringAt(config, "kind") ?? "", entry),
+          ...(secret === undefined ? [input] : []),
+        );
+      else if (secret === undefined && input.documents.every(({ value }) => canBuildEncrypted(value)))
+        results.push(input);
       else {
         const message = `${secret === undefined ? name : `Secret ${secret}`} is encrypted with SOPS`;
         const isSecret =
-          secret !== undefined || input.documents.every(({ value }) => /^(?:Secret$|ENC\[)/.test(stringAt(value, "kind") ?? ""));
-        results.push({ code: "encrypted", message, file: input.file, range: { start: 0, end: 0 }, ...(isSecret && { kinds: ["Secret"] }) });
+          secret !== undefined ||
+          input.documents.every(({ value }) => /^(?:Secret$|ENC\[)/.test(stringAt(value, "kind") ?? ""));
+        results.push({
+          code: "encrypted",
+          message,
+          file: input.file,
+          range: { start: 0, end: 0 },
+          ...(isSecret && { kinds: ["Secret"] }),
+        });
       }
     }
   }
@@ -70,7 +86,9 @@ export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput
 
 /** SOPS always writes an encrypted checksum, in any format. In a manifest it lies below the key `sops`. */
 function isEncrypted({ text, documents }: ReferencedFile): boolean {
-  return text.includes("ENC[") && (documents.length === 0 || documents.some(({ value }) => isMap(valueAt(value, "sops"))));
+  return (
+    text.includes("ENC[") && (documents.length === 0 || documents.some(({ value }) => isMap(valueAt(value, "sops"))))
+  );
 }
 
 /**
@@ -81,24 +99,36 @@ function describePlainFile(name: string, generatorKind: string, entry: LocatedVa
   return {
     code: "broken",
     message: `${name} is not encrypted with SOPS, so ${generatorKind} cannot decrypt it`,
-    nextStep: "Encrypt it with sops --encrypt --in-place. If it was pushed, Git has its secrets as plain text: replace them",
+    nextStep:
+      "Encrypt it with sops --encrypt --in-place. If it was pushed, Git has its secrets as plain text: replace them",
     failure: {},
     ...locateValueOnly(entry),
   };
 }
 
-/** The files that KSOPS or SopsSecretGenerator decrypts: manifests, or the data of `secret`. Undefined for any other generator. */
-function listEncryptedSources(config: Value): readonly { readonly name: string; readonly secret?: string }[] | undefined {
+/**
+ * The files that KSOPS or SopsSecretGenerator decrypts: manifests, or the data of `secret`. Undefined for any other
+ * generator.
+ */
+function listEncryptedSources(
+  config: Value,
+): readonly { readonly name: string; readonly secret?: string }[] | undefined {
   const listData = (generator: Value) =>
     ["files", "binaryFiles", "envs"]
       .flatMap((key) => stringsAt(generator, key))
-      .map((source) => ({ name: parseGeneratorFileEntry(source).path, secret: stringAt(generator, "metadata", "name") ?? "" }));
+      .map((source) => ({
+        name: parseGeneratorFileEntry(source).path,
+        secret: stringAt(generator, "metadata", "name") ?? "",
+      }));
   if (stringAt(config, "kind") === "SopsSecretGenerator") return listData(config);
   if (stringAt(config, "kind") !== "ksops" || !isList(valueAt(config, "files") ?? [])) return undefined;
   return [...stringsAt(config, "files").map((name) => ({ name })), ...listAt(config, "secretFrom").flatMap(listData)];
 }
 
-/** Whether the object's identity is readable, and kustomize neither hashes nor merges it, which it does only for a generator's output. */
+/**
+ * Whether the object's identity is readable, and kustomize neither hashes nor merges it, which it does only for a
+ * generator's output.
+ */
 function canBuildEncrypted(object: Value): boolean {
   const annotations = valueAt(object, "metadata", "annotations");
   const identity = [["apiVersion"], ["kind"], ["metadata", "name"]].map((keys) => stringAt(object, ...keys) ?? "ENC[");
@@ -109,9 +139,14 @@ function canBuildEncrypted(object: Value): boolean {
   );
 }
 
-/** Marks the references to objects that the build lacks as unknown, since kustomize gives a generated object a prefix or a hash. */
+/**
+ * Marks the references to objects that the build lacks as unknown, since kustomize gives a generated object a prefix or
+ * a hash.
+ */
 export function markGeneratedReferences(objects: readonly RenderedObject[]): readonly RenderedObject[] {
-  const builtNames = new Set(objects.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`));
+  const builtNames = new Set(
+    objects.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
+  );
   return objects.map((object) => {
     const fields = listExternalReferences(object.value, builtNames).map(({ pointer }) => pointer);
     const input = { name: "a generator plugin", fields, incomplete: [] };

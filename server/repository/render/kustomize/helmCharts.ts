@@ -1,10 +1,28 @@
-/** Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go: `HelmChartInflationGenerator`. */
+/**
+ * Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go:
+ * `HelmChartInflationGenerator`.
+ */
 import path from "node:path";
-import { asMap, isMap, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  isMap,
+  stringAt,
+  stringsAt,
+  type Value,
+  valueAt,
+  withEntry,
+} from "../../../../shared/fieldpath/value.ts";
 import { isWithin, pathExists } from "../../../io/files/public.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
-import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue, locateValueOnly } from "../locatedValues.ts";
+import {
+  assembleLocatedMap,
+  getFields,
+  type LocatedValue,
+  listItems,
+  locateValue,
+  locateValueOnly,
+} from "../locatedValues.ts";
 import type { FieldSource, RenderedObject, Rendering } from "../model.ts";
 import { readVersionField, throwRenderError, throwRenderErrorAt } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
@@ -51,14 +69,25 @@ export function createChartInflater(
     async inflate(chart) {
       const { entry, top } = chart;
       if (overrides !== undefined && !overrides.inflatesCharts)
-        throwRenderErrorAt(entry, "its deployer does not support helmCharts", "Deploy the chart as a release of its own", "helm");
+        throwRenderErrorAt(
+          entry,
+          "its deployer does not support helmCharts",
+          "Deploy the chart as a release of its own",
+          "helm",
+        );
       if (++chartCount > maxHelmCharts)
-        throwRenderErrorAt(entry, `it has more than ${maxHelmCharts} helmCharts`, "Check its bases one by one", "tooLarge");
+        throwRenderErrorAt(
+          entry,
+          `it has more than ${maxHelmCharts} helmCharts`,
+          "Check its bases one by one",
+          "tooLarge",
+        );
       const release = await toRelease(chart, overrides);
       const rendering = await helm.render(release, { ...helmOptions, top });
       if (rendering.refusal !== undefined) throwRenderError(rendering.refusal);
       const isSkipped = ({ value }: RenderedObject): boolean =>
-        valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
+        valueAt(entry.value, "skipTests") === true &&
+        /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
       const chartEntry = { file: entry.text.file, value: entry.value };
       const objects = rendering.objects
         .filter((object) => !isSkipped(object))
@@ -68,15 +97,23 @@ export function createChartInflater(
           value: setHelmGeneratedAnnotation(object.value, true),
         }));
       const entryPosition = entry.text.getLineIndex().positionAt(locateValue(entry).value.start);
-      const generatedFile = createInMemoryManifestFile(`${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`, objects);
+      const generatedFile = createInMemoryManifestFile(
+        `${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`,
+        objects,
+      );
       restorers.push((builtRendering) => restoreSourcesOfChart(builtRendering, rendering, generatedFile));
       return generatedFile;
     },
-    restoreChartSources: (builtRendering) => restorers.reduce((rendering, restore) => restore(rendering), builtRendering),
+    restoreChartSources: (builtRendering) =>
+      restorers.reduce((rendering, restore) => restore(rendering), builtRendering),
   };
 }
 
-function restoreSourcesOfChart(builtRendering: Rendering, rendering: Rendering, generatedFile: InMemoryManifestFile): Rendering {
+function restoreSourcesOfChart(
+  builtRendering: Rendering,
+  rendering: Rendering,
+  generatedFile: InMemoryManifestFile,
+): Rendering {
   const { files, leftOut, errors, notes } = rendering;
   return {
     ...builtRendering,
@@ -91,8 +128,8 @@ function restoreSourcesOfChart(builtRendering: Rendering, rendering: Rendering, 
 }
 
 /**
- * Converts a `helmCharts` entry to a release. `overrides` is set if a deployer runs the build. Hooks are then left out, since the deployer
- * runs them itself.
+ * Converts a `helmCharts` entry to a release. `overrides` is set if a deployer runs the build. Hooks are then left out,
+ * since the deployer runs them itself.
  */
 async function toRelease(chart: HelmChartsEntry, overrides: DeployerBuildOptions | undefined): Promise<Release> {
   const { value } = chart.entry;
@@ -116,8 +153,8 @@ async function toRelease(chart: HelmChartsEntry, overrides: DeployerBuildOptions
 }
 
 /**
- * Locates an entry's chart: in `chartHome` if it is there, for example from an earlier pull by kustomize, and otherwise in its remote
- * repository.
+ * Locates an entry's chart: in `chartHome` if it is there, for example from an earlier pull by kustomize, and otherwise
+ * in its remote repository.
  */
 async function locateChart({ entry, text, chartHome }: HelmChartsEntry): Promise<Pick<Release, "chart" | "remote">> {
   const fields = getFields(entry);
@@ -133,12 +170,21 @@ async function locateChart({ entry, text, chartHome }: HelmChartsEntry): Promise
       "helm",
     );
   const declaredAt = { ...locateValueOnly(fields.get("version") ?? fields.get("name") ?? entry), text };
-  return { chart: "", remote: { source: { kind: "chart", repository, chart, ...(version && { version }) }, declaredAt } };
+  return {
+    chart: "",
+    remote: { source: { kind: "chart", repository, chart, ...(version && { version }) }, declaredAt },
+  };
 }
 
-async function listValuesSources({ entry, text, resolveValuesFile }: HelmChartsEntry): Promise<readonly ValuesSource[]> {
+async function listValuesSources({
+  entry,
+  text,
+  resolveValuesFile,
+}: HelmChartsEntry): Promise<readonly ValuesSource[]> {
   const fields = getFields(entry);
-  const [valuesFile, valuesInline, additionalFiles] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
+  const [valuesFile, valuesInline, additionalFiles] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map(
+    (key) => fields.get(key),
+  );
   const mainValuesPaths = valuesFile?.value ? [await resolveValuesFile(valuesFile)] : [];
   const additionalPaths = await Promise.all(listItems(additionalFiles).map(resolveValuesFile));
   if (valuesInline === undefined || getFields(valuesInline).size === 0) return [...mainValuesPaths, ...additionalPaths];
@@ -150,7 +196,9 @@ async function listValuesSources({ entry, text, resolveValuesFile }: HelmChartsE
     : [...mainValuesPaths, inlineSource, ...additionalPaths];
 }
 
-/** Removes null values. kustomize drops them when it merges `valuesInline`, so they never unset a default of the chart. */
+/**
+ * Removes null values. kustomize drops them when it merges `valuesInline`, so they never unset a default of the chart.
+ */
 function withoutNulls(locatedValue: LocatedValue): LocatedValue {
   const fields = [...getFields(locatedValue)].filter(([, { value }]) => value !== null);
   return isMap(locatedValue.value)
@@ -158,20 +206,33 @@ function withoutNulls(locatedValue: LocatedValue): LocatedValue {
     : locatedValue;
 }
 
-/** Adds or removes the `helm-generated` annotation. Removal is needed because older versions of kustomize leave it on the object. */
+/**
+ * Adds or removes the `helm-generated` annotation. Removal is needed because older versions of kustomize leave it on
+ * the object.
+ */
 function setHelmGeneratedAnnotation(object: Value, isMarked: boolean): Value {
   const metadata = valueAt(object, "metadata");
   const oldAnnotations = asMap(valueAt(metadata, "annotations"));
   if (!isMap(object) || !isMap(metadata) || oldAnnotations.has(helmGeneratedAnnotation) === isMarked) return object;
   const annotations = withEntry(oldAnnotations, helmGeneratedAnnotation, isMarked ? "true" : undefined);
-  return withEntry(object, "metadata", withEntry(metadata, "annotations", annotations.size > 0 ? annotations : undefined));
+  return withEntry(
+    object,
+    "metadata",
+    withEntry(metadata, "annotations", annotations.size > 0 ? annotations : undefined),
+  );
 }
 
 /**
- * kustomize keeps the charts that it pulls in `chartHome`. They are downloads, so no finding or fix may point into them.
- * Relocates the fields that come only from a pulled chart to the `version` line of its `helmCharts` entry, as is done for a fetched chart.
+ * kustomize keeps the charts that it pulls in `chartHome`. They are downloads, so no finding or fix may point into
+ * them.
+ * Relocates the fields that come only from a pulled chart to the `version` line of its `helmCharts` entry, as is done
+ * for a fetched chart.
  */
-function relocatePulledChartSources(object: RenderedObject, { chart, remote }: Release, entry: LocatedValue): RenderedObject {
+function relocatePulledChartSources(
+  object: RenderedObject,
+  { chart, remote }: Release,
+  entry: LocatedValue,
+): RenderedObject {
   if (remote !== undefined || !stringAt(entry.value, "repo")) return object;
   const fields = getFields(entry);
   const declaration = locateDeclaration(locateValueOnly(fields.get("version") ?? fields.get("name") ?? entry));

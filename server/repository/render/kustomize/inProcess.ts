@@ -1,13 +1,21 @@
 /**
- * Renders simple kustomizations without running kustomize: those that only list resources, set a namespace, labels or images, or have
- * the patches of `inProcessPatches.ts`.
+ * Renders simple kustomizations without running kustomize: those that only list resources, set a namespace, labels or
+ * images, or have the patches of `inProcessPatches.ts`.
  * Whatever `knownShapes.ts` does not list, and special cases of these fields, fall back to kustomize.
  * Models a subset of kustomize's namespace, label and image filters.
  */
 
 import path from "node:path";
 import { appendToPointer, splitJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { hasChildren, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  hasChildren,
+  isList,
+  isMap,
+  listAt,
+  stringAt,
+  type Value,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import { removeSelectedFields } from "../../../../shared/ownership/consequences/comparison/normalize.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
@@ -47,19 +55,24 @@ interface RenderScope {
 const needsKustomizeError = new Error("kustomize is needed");
 
 /**
- * Renders the objects without running kustomize; undefined if the kustomization needs kustomize. Unless `tracesSchemas`, the fields in a
- * CRD's schema are located on demand.
+ * Renders the objects without running kustomize; undefined if the kustomization needs kustomize. Unless
+ * `tracesSchemas`, the fields in a CRD's schema are located on demand.
  */
-export function renderWithoutKustomize(root: KustomizeLayer, tracesSchemas = true): readonly RenderedObject[] | undefined {
+export function renderWithoutKustomize(
+  root: KustomizeLayer,
+  tracesSchemas = true,
+): readonly RenderedObject[] | undefined {
   return tryRender({ root, onlyCrds: false, tracesSchemas });
 }
 
 /**
- * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times faster
- * without them. Returns undefined if one needs kustomize.
+ * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times
+ * faster without them. Returns undefined if one needs kustomize.
  */
 export function renderCrdFiles(root: KustomizeLayer, tracesSchemas: boolean): readonly RenderedObject[] | undefined {
-  return [...listKustomizeLayers(root)].some(mayTargetCrds) ? undefined : tryRender({ root, onlyCrds: true, tracesSchemas });
+  return [...listKustomizeLayers(root)].some(mayTargetCrds)
+    ? undefined
+    : tryRender({ root, onlyCrds: true, tracesSchemas });
 }
 
 /** Whether a file contains only CRDs. */
@@ -73,12 +86,19 @@ function isCrd(object: Value): boolean {
 
 /** Whether a patch or replacement may target a CRD: it names that kind, or no kind. */
 function mayTargetCrds({ fields, inputs }: KustomizeLayer): boolean {
-  const mayMatchCrd = (target: Value | undefined): boolean => /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
-  const listValues = (...names: readonly string[]): readonly Value[] => listEntries(fields, ...names).map(({ value }) => value);
+  const mayMatchCrd = (target: Value | undefined): boolean =>
+    /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
+  const listValues = (...names: readonly string[]): readonly Value[] =>
+    listEntries(fields, ...names).map(({ value }) => value);
   const documents = listDocuments(inputs.values()).map(({ value }) => value);
   const patchEntries = listValues("patches", "patchesJson6902");
-  const inlinePatches = [...listValues("patchesStrategicMerge"), ...patchEntries.map((entry) => valueAt(entry, "patch"))];
-  const targets = [...listValues("replacements"), ...documents.flat()].flatMap((replacement) => listAt(replacement, "targets"));
+  const inlinePatches = [
+    ...listValues("patchesStrategicMerge"),
+    ...patchEntries.map((entry) => valueAt(entry, "patch")),
+  ];
+  const targets = [...listValues("replacements"), ...documents.flat()].flatMap((replacement) =>
+    listAt(replacement, "targets"),
+  );
   return (
     documents.some(isCrd) ||
     inlinePatches.some((text) => typeof text === "string" && text.includes("CustomResourceDefinition")) ||
@@ -93,7 +113,11 @@ function tryRender(scope: RenderScope): readonly RenderedObject[] | undefined {
     assertNoDuplicateObjects(objects);
     for (const { problem } of objects) if (problem !== undefined) throwRenderError(problem);
     if (hasReferenceToRewrite(objects)) throw needsKustomizeError;
-    return objects.map(({ value, sources, locateInSchema }) => ({ value, sources, ...(locateInSchema && { locateInSchema }) }));
+    return objects.map(({ value, sources, locateInSchema }) => ({
+      value,
+      sources,
+      ...(locateInSchema && { locateInSchema }),
+    }));
   } catch (error) {
     if (error === needsKustomizeError) return undefined;
     throw error;
@@ -110,11 +134,18 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
     const earlierFile = filesByObjectId.get(id);
     if (earlierFile !== undefined) {
       const locationText =
-        earlierFile === file ? `twice in ${path.basename(file)}` : `in ${path.basename(earlierFile)} and ${path.basename(file)}`;
+        earlierFile === file
+          ? `twice in ${path.basename(file)}`
+          : `in ${path.basename(earlierFile)} and ${path.basename(file)}`;
       const message = `${name} is defined ${locationText}, which kustomize refuses`;
       const nameSource = sources.get("/metadata/name");
       const range = nameSource?.file === file ? (nameSource.key ?? nameSource.value) : { start: 0, end: 0 };
-      throw new RenderError("failed", message, { file, range }, { nextStep: "Remove or rename one of them", failure: {} });
+      throw new RenderError(
+        "failed",
+        message,
+        { file, range },
+        { nextStep: "Remove or rename one of them", failure: {} },
+      );
     }
     filesByObjectId.set(id, file);
   }
@@ -123,11 +154,23 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
 /** To kustomize, two versions of an object are two objects, and no namespace is the same as `default`. */
 function getResourceId(object: Value): string {
   const namespace = isClusterScoped(object) ? "" : stringAt(object, "metadata", "namespace") || "default";
-  return [stringAt(object, "apiVersion"), stringAt(object, "kind"), namespace, stringAt(object, "metadata", "name")].join(" ");
+  return [
+    stringAt(object, "apiVersion"),
+    stringAt(object, "kind"),
+    namespace,
+    stringAt(object, "metadata", "name"),
+  ].join(" ");
 }
 
-/** Renders one kustomization. For a component, `parentObjects` are the including layer's objects, which the component also modifies. */
-function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedObject[], scope: RenderScope): readonly TransformedObject[] {
+/**
+ * Renders one kustomization. For a component, `parentObjects` are the including layer's objects, which the component
+ * also modifies.
+ */
+function renderLayer(
+  layer: KustomizeLayer,
+  parentObjects: readonly TransformedObject[],
+  scope: RenderScope,
+): readonly TransformedObject[] {
   const { onlyCrds, tracesSchemas } = scope;
   if (!isKnownKustomization(layer, onlyCrds ? fieldsNotAffectingCrds : new Set())) throw needsKustomizeError;
   const ownObjects = layer.resources.flatMap((resource) => {
@@ -164,15 +207,21 @@ function toTransformedObject(document: LocatedValue, tracesSchemas: boolean): Tr
 
 function locatePointer(document: LocatedValue, pointer: string): FieldSource | undefined {
   let field: LocatedValue | undefined = document;
-  for (const segment of splitJsonPointer(pointer)) field = getFields(field).get(segment) ?? listItems(field)[Number(segment)];
+  for (const segment of splitJsonPointer(pointer))
+    field = getFields(field).get(segment) ?? listItems(field)[Number(segment)];
   return field && toValueSource(field, field.value);
 }
 
 function dropEmptyAnnotations(object: Value): Value {
-  return hasChildren(valueAt(object, "metadata", "annotations")) ? object : removeSelectedFields(object, ["metadata", "annotations"]);
+  return hasChildren(valueAt(object, "metadata", "annotations"))
+    ? object
+    : removeSelectedFields(object, ["metadata", "annotations"]);
 }
 
-/** The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where there is none. */
+/**
+ * The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where
+ * there is none.
+ */
 const clusterScopedKinds: readonly RegExp[] = [
   /^v1 (?:Namespace|Node|PersistentVolume|ComponentStatus)$/,
   /^rbac\.authorization\.k8s\.io\/v1(?:beta1)? ClusterRole(?:Binding)?$/,
@@ -210,11 +259,13 @@ function setNamespace(object: TransformedObject, namespaceField: LocatedValue): 
 /** Lists an object's references whose namespace kustomize may rewrite. */
 function listReferences(object: Value): readonly Value[] {
   const kind = stringAt(object, "kind") ?? "";
-  const referenceAt = (parent: Value, ...names: readonly string[]): readonly Value[] => [valueAt(parent, ...names) ?? []].flat();
+  const referenceAt = (parent: Value, ...names: readonly string[]): readonly Value[] =>
+    [valueAt(parent, ...names) ?? []].flat();
   if (kind.endsWith("RoleBinding")) return referenceAt(object, "subjects");
   if (kind.endsWith("WebhookConfiguration"))
     return referenceAt(object, "webhooks").flatMap((hook) => referenceAt(hook, "clientConfig", "service"));
-  if (kind === "CustomResourceDefinition") return referenceAt(object, "spec", "conversion", "webhook", "clientConfig", "service");
+  if (kind === "CustomResourceDefinition")
+    return referenceAt(object, "spec", "conversion", "webhook", "clientConfig", "service");
   if (kind === "Node") return referenceAt(object, "spec", "configSource", "configMap");
   return kind === "APIService" ? referenceAt(object, "spec", "service") : [];
 }
@@ -241,7 +292,8 @@ function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, o
   const fields = getFields(entry);
   if (!onlyCrds && [...fields.values()].some(({ value }) => value === true)) throw needsKustomizeError;
   for (const [name, label] of getFields(fields.get("pairs")))
-    for (const object of objects) setFieldWithSource(object, ["metadata", "labels", name], label.value, toValueSource(label, label.value));
+    for (const object of objects)
+      setFieldWithSource(object, ["metadata", "labels", name], label.value, toValueSource(label, label.value));
 }
 
 function setImage(object: TransformedObject, entry: LocatedValue): void {
@@ -260,12 +312,17 @@ function setImage(object: TransformedObject, entry: LocatedValue): void {
     const version = newTag + digest === "" ? oldVersion : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
     const sourceField = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
     const value = (newName || name) + version;
-    if (sourceField !== undefined && value !== image) setFieldWithSource(object, path, value, toValueSource(sourceField, value));
+    if (sourceField !== undefined && value !== image)
+      setFieldWithSource(object, path, value, toValueSource(sourceField, value));
   }
 }
 
 /** Yields the images of all containers at any depth. `name` is the value's key in its parent map. */
-function* listImages(value: Value, path: readonly string[], name: string): Generator<{ path: readonly string[]; image: string }> {
+function* listImages(
+  value: Value,
+  path: readonly string[],
+  name: string,
+): Generator<{ path: readonly string[]; image: string }> {
   const isContainers = isList(value) && (name === "containers" || name === "initContainers");
   // kustomize fills in an empty value on its way to an image.
   if (value === null && /^(?:spec|template|containers|initContainers|volumes)$/.test(name)) throw needsKustomizeError;
@@ -281,14 +338,21 @@ function* listImages(value: Value, path: readonly string[], name: string): Gener
 }
 
 /** Sets a value, creating missing parent maps. */
-export function setFieldWithSource(object: TransformedObject, path: readonly string[], value: Value, source: FieldSource): void {
+export function setFieldWithSource(
+  object: TransformedObject,
+  path: readonly string[],
+  value: Value,
+  source: FieldSource,
+): void {
   const writeInto = (parentValue: Value | undefined, depth: number, pointer: string): Value => {
     const name = path[depth];
     if (!object.sources.has(pointer)) object.sources.set(pointer, source);
     if (name === undefined) return value;
     const childPointer = appendToPointer(pointer, name);
     if (isList(parentValue))
-      return parentValue.map((item, index) => (String(index) === name ? writeInto(item, depth + 1, childPointer) : item));
+      return parentValue.map((item, index) =>
+        String(index) === name ? writeInto(item, depth + 1, childPointer) : item,
+      );
     if (parentValue !== undefined && parentValue !== null && !isMap(parentValue)) throw needsKustomizeError;
     return new Map([...(parentValue ?? []), [name, writeInto(parentValue?.get(name), depth + 1, childPointer)]]);
   };

@@ -1,11 +1,19 @@
 /**
- * Applies the patches that only set fields in the spec of custom resources, such as a cluster's defaults for all its HelmReleases.
- * kustomize has no schema for these kinds, so its merge is a plain one. Any other patch, and any special case, is left to kustomize.
- * Models a subset of kustomize's PatchTransformer.
+ * Applies the patches that only set fields in the spec of custom resources, such as a cluster's defaults for all its
+ * HelmReleases. kustomize has no schema for these kinds, so its merge is a plain one. Any other patch, and any special
+ * case, is left to kustomize. Models a subset of kustomize's PatchTransformer.
  */
 
 import { appendToPointer, splitJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, isList, isMap, someString, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  isCollection,
+  isList,
+  isMap,
+  someString,
+  stringAt,
+  type Value,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems, parseIfValid, parseInlineDocuments } from "../locatedValues.ts";
 import type { FieldSource } from "../model.ts";
 import { isKnownManifest, isKnownYamlValue, isSafeText } from "./knownShapes.ts";
@@ -28,16 +36,25 @@ type Patch = (object: PatchedObject) => boolean;
  */
 const schemaCommentPattern = /#[# \t]{0,99}\{/;
 
-/** Applies a layer's `patches` to its objects. Returns false if they need kustomize. `root` is the tree that the objects come from. */
+/**
+ * Applies a layer's `patches` to its objects. Returns false if they need kustomize. `root` is the tree that the objects
+ * come from.
+ */
 export function applyPatches(layer: KustomizeLayer, objects: readonly PatchedObject[], root: KustomizeLayer): boolean {
   const entries = listEntries(layer.fields, "patches");
   if (entries.length === 0) return true;
   // A patch may be meant for an object that is missing.
   if (root.isIncomplete) return false;
-  const steps = entries.map((entry) => ({ isTarget: readTarget(valueAt(entry.value, "target")), patch: readPatch(entry, layer) }));
-  if (steps.some(({ isTarget, patch }) => isTarget === undefined || patch === undefined) || hasSchemaComment(root)) return false;
+  const steps = entries.map((entry) => ({
+    isTarget: readTarget(valueAt(entry.value, "target")),
+    patch: readPatch(entry, layer),
+  }));
+  if (steps.some(({ isTarget, patch }) => isTarget === undefined || patch === undefined) || hasSchemaComment(root))
+    return false;
   return steps.every(({ isTarget, patch }) =>
-    objects.every((object) => !isTarget?.(object.value) || (isPlainCustomResource(object.value) && patch?.(object) === true)),
+    objects.every(
+      (object) => !isTarget?.(object.value) || (isPlainCustomResource(object.value) && patch?.(object) === true),
+    ),
   );
 }
 
@@ -59,7 +76,8 @@ function readTarget(target: Value | undefined): ((object: Value) => boolean) | u
     const read = readersByTargetField.get(name);
     if (read === undefined || typeof pattern !== "string" || !/^[\w.-]{1,253}$/.test(pattern)) return undefined;
     const matches = (text: string): boolean =>
-      text.length === pattern.length && [...pattern].every((character, index) => character === "." || character === text[index]);
+      text.length === pattern.length &&
+      [...pattern].every((character, index) => character === "." || character === text[index]);
     tests.push((object) => matches(read(object)));
   }
   return (object) => tests.every((test) => test(object));
@@ -96,12 +114,18 @@ function readPatch(entry: LocatedValue, { inputs }: KustomizeLayer): Patch | und
   const file = inputs.get(stringAt(entry.value, "path") ?? "");
   const text = inline === undefined ? file?.text : inline.value;
   // kustomize trims an inline patch, and reads one that starts with a bracket as strict JSON.
-  if (fields.size !== 2 || typeof text !== "string" || /^[\s[]/.test(text) || schemaCommentPattern.test(text)) return undefined;
-  const [document, otherDocument] = (inline === undefined ? file?.documents : parseIfValid(() => parseInlineDocuments(inline))) ?? [];
+  if (fields.size !== 2 || typeof text !== "string" || /^[\s[]/.test(text) || schemaCommentPattern.test(text))
+    return undefined;
+  const [document, otherDocument] =
+    (inline === undefined ? file?.documents : parseIfValid(() => parseInlineDocuments(inline))) ?? [];
   if (document === undefined || otherDocument !== undefined || document.overriddenKeys !== undefined) return undefined;
   if (!isKnownYamlValue(document) || someString(document.value, (value) => value.includes("\n"))) return undefined;
   // kustomize takes only the first document of a JSON patch, even if that is empty.
-  return !isList(document.value) ? readMergePatch(document) : /^---/m.test(text.slice(1)) ? undefined : readJsonPatch(document);
+  return !isList(document.value)
+    ? readMergePatch(document)
+    : /^---/m.test(text.slice(1))
+      ? undefined
+      : readJsonPatch(document);
 }
 
 function readMergePatch(document: LocatedValue): Patch | undefined {
@@ -109,7 +133,8 @@ function readMergePatch(document: LocatedValue): Patch | undefined {
   const spec = fields.get("spec");
   const isPlain = (value: Value): boolean =>
     isMap(value)
-      ? value.size > 0 && [...value].every(([key, child]) => !key.startsWith("$") && key !== "apiVersion" && isPlain(child))
+      ? value.size > 0 &&
+        [...value].every(([key, child]) => !key.startsWith("$") && key !== "apiVersion" && isPlain(child))
       : value !== null && !isList(value);
   const hasOnlySpec = fields.size === 4 && getFields(fields.get("metadata")).size === 1 && isKnownManifest(document);
   if (!hasOnlySpec || spec === undefined || !isMap(spec.value) || !isPlain(spec.value)) return undefined;
@@ -122,23 +147,28 @@ function mergeField(object: PatchedObject, path: readonly string[], patch: Locat
     return [...getFields(patch)].every(([name, field]) => mergeField(object, [...path, name], field));
   // A new scalar takes over the quoting of the old one, which can change its type.
   const keepsType = !isCollection(patch.value) && typeof current === typeof patch.value;
-  if (current !== undefined && !(keepsType && (typeof patch.value !== "string" || isSafeText(patch.value)))) return false;
+  if (current !== undefined && !(keepsType && (typeof patch.value !== "string" || isSafeText(patch.value))))
+    return false;
   return writeField(object, path, patch, true);
 }
 
 function readJsonPatch(document: LocatedValue): Patch | undefined {
-  const hasNull = (value: Value): boolean => value === null || (isCollection(value) && [...value.values()].some(hasNull));
+  const hasNull = (value: Value): boolean =>
+    value === null || (isCollection(value) && [...value.values()].some(hasNull));
   const additions = listItems(document).flatMap((operation) => {
     const fields = getFields(operation);
     const [pointer = "", value] = [stringAt(operation.value, "path"), fields.get("value")];
-    const isAddition = fields.size === 3 && fields.get("op")?.value === "add" && /^\/spec(?:\/[\w.-]{1,253}){1,99}$/.test(pointer);
+    const isAddition =
+      fields.size === 3 && fields.get("op")?.value === "add" && /^\/spec(?:\/[\w.-]{1,253}){1,99}$/.test(pointer);
     return isAddition && value !== undefined && !hasNull(value.value) ? { path: splitJsonPointer(pointer), value } : [];
   });
   if (additions.length === 0 || additions.length !== listItems(document).length) return undefined;
   return (object) => additions.every(({ path, value }) => writeField(object, path, value, false));
 }
 
-/** Sets a field of an existing map, or appends to a list if the path ends with a dash. Returns false for any other path. */
+/**
+ * Sets a field of an existing map, or appends to a list if the path ends with a dash. Returns false for any other path.
+ */
 function writeField(object: PatchedObject, path: readonly string[], field: LocatedValue, isMerged: boolean): boolean {
   const [parentPath, name = ""] = [path.slice(0, -1), path.at(-1)];
   const parent = valueAt(object.value, ...parentPath);

@@ -33,11 +33,16 @@ import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
 export interface KustomizeInputReader {
   /** The texts of all files that were read. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Reads a file. `referrer` is the kustomization entry that references it, where errors are reported. Throws `RenderError`. */
+  /**
+   * Reads a file. `referrer` is the kustomization entry that references it, where errors are reported. Throws
+   * `RenderError`.
+   */
   read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile>;
   /** Adds a file that exists only in memory. */
   addInMemoryFile(file: string, text: string): ReferencedFile;
-  /** Resolves symlinks in the path of a folder in the repository, since kustomize resolves `..` from the real location. */
+  /**
+   * Resolves symlinks in the path of a folder in the repository, since kustomize resolves `..` from the real location.
+   */
   resolveSymlinks(folder: string): Promise<string>;
 }
 
@@ -58,13 +63,20 @@ export async function createKustomizeInputReader(
   let totalBytes = 0;
   let totalValues = 0;
 
-  async function readInputFile(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile> {
+  async function readInputFile(
+    file: string,
+    isYaml: boolean,
+    referrer: LocatedValue | undefined,
+  ): Promise<ReferencedFile> {
     const unsavedText = open.get(file);
     const scope = { root: findFetchedRoot(file) ?? top, gitSource };
     const onReadError = (error: unknown): never => throwReadError(error, referrer, file);
     const refusal = await findReadRefusal(file, scope).catch(onReadError);
     if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file, referrer));
-    const content = unsavedText === undefined ? await readRegularFile(file, maxInputBytes).catch(onReadError) : Buffer.from(unsavedText);
+    const content =
+      unsavedText === undefined
+        ? await readRegularFile(file, maxInputBytes).catch(onReadError)
+        : Buffer.from(unsavedText);
     totalBytes += content.length;
     if (totalBytes > maxInputBytes || readCache.size > maxInputFiles)
       throwInputError("tooLarge", "the files of this kustomization are too many or too large", referrer ?? file);
@@ -81,10 +93,17 @@ export async function createKustomizeInputReader(
   return {
     texts,
     read: (file, isYaml, referrer) =>
-      getOrCompute(readCache, `${isYaml} ${file}`, () => readSemaphore.run(() => readInputFile(file, isYaml, referrer))),
+      getOrCompute(readCache, `${isYaml} ${file}`, () =>
+        readSemaphore.run(() => readInputFile(file, isYaml, referrer)),
+      ),
     addInMemoryFile(file, text) {
       texts.set(file, text);
-      return { file, content: Buffer.from(text), text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
+      return {
+        file,
+        content: Buffer.from(text),
+        text,
+        documents: parseLocatedDocuments(text, locateWholeFile(file, text)),
+      };
     },
     async resolveSymlinks(folder) {
       const realPath = isWithin(folder, top) ? await resolveRealPath(folder).catch(() => undefined) : undefined;
@@ -119,8 +138,8 @@ function parseInput(file: string, text: string): readonly LocatedValue[] {
 }
 
 /**
- * Drops the syntax trees of the schemas of a CRD in a large file, which take five times the memory of their values. The document is parsed
- * again if a field in them has to be located.
+ * Drops the syntax trees of the schemas of a CRD in a large file, which take five times the memory of their values. The
+ * document is parsed again if a field in them has to be located.
  */
 export function releaseSchemaTrees(document: LocatedValue): void {
   const text = parseByDocument.get(document)?.text;
@@ -143,7 +162,12 @@ function listSchemaNodes(crd: LocatedValue): readonly MapNode[] {
 }
 
 /** `at` is the entry at which the error is reported, or else a file. */
-export function throwInputError(code: RenderProblem["code"], reason: string, at: LocatedValue | string, failure?: CertainFailure): never {
+export function throwInputError(
+  code: RenderProblem["code"],
+  reason: string,
+  at: LocatedValue | string,
+  failure?: CertainFailure,
+): never {
   const nextStep = failure?.missingPath && "Restore it, or correct the entry";
   throw new RenderError(code, reason, typeof at === "string" ? at : locateValueOnly(at), { nextStep, failure });
 }

@@ -1,6 +1,6 @@
 /**
- * The allowlist of kustomizations and manifests that are rendered in process. kustomize rejects much that is not listed here, and reads some
- * of it differently from kubectl, so only kustomize itself can say what it means.
+ * The allowlist of kustomizations and manifests that are rendered in process. kustomize rejects much that is not listed
+ * here, and reads some of it differently from kubectl, so only kustomize itself can say what it means.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { resolveAlias, type YamlNode } from "../../../../shared/yaml/node.ts";
@@ -10,7 +10,10 @@ import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 
 type Shape = (value: Value) => boolean;
 
-/** kustomize converts its output from JSON to YAML, which loses these characters and fails if the first of several lines begins with a tab. */
+/**
+ * kustomize converts its output from JSON to YAML, which loses these characters and fails if the first of several lines
+ * begins with a tab.
+ */
 const unpreservedText = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]|^\t.*\n/;
 
 const isString: Shape = (value) => typeof value === "string" && !unpreservedText.test(value);
@@ -28,7 +31,8 @@ function listOf(itemShape: Shape): Shape {
 /** A map with no other keys than these. Each may be absent or null. */
 function mapOf(shapes: Readonly<Record<string, Shape>>): Shape {
   return (value) =>
-    isMap(value) && [...value].every(([name, child]) => Object.hasOwn(shapes, name) && (child === null || shapes[name]?.(child)));
+    isMap(value) &&
+    [...value].every(([name, child]) => Object.hasOwn(shapes, name) && (child === null || shapes[name]?.(child)));
 }
 
 const isEmptyList = listOf(() => false);
@@ -51,7 +55,12 @@ const hasKnownFields = mapOf({
     }),
   ),
   images: listOf(mapOf({ name: isString, newName: isString, newTag: isString, digest: isString })),
-  generatorOptions: mapOf({ labels: isStringMap, annotations: isStringMap, disableNameSuffixHash: isBoolean, immutable: isBoolean }),
+  generatorOptions: mapOf({
+    labels: isStringMap,
+    annotations: isStringMap,
+    disableNameSuffixHash: isBoolean,
+    immutable: isBoolean,
+  }),
   sortOptions: (value) => isSortOptions(value) && oneOf("fifo", "legacy")(valueAt(value, "order") ?? null),
   namePrefix: oneOf(""),
   nameSuffix: oneOf(""),
@@ -59,9 +68,14 @@ const hasKnownFields = mapOf({
   commonAnnotations: mapOf({}),
 });
 
-/** Whether a kustomization's fields, apart from the ignored ones, have known shapes, and those that it includes are of the right kinds. */
+/**
+ * Whether a kustomization's fields, apart from the ignored ones, have known shapes, and those that it includes are of
+ * the right kinds.
+ */
 export function isKnownKustomization(layer: KustomizeLayer, ignoredFields: ReadonlySet<string>): boolean {
-  const fields = new Map([...layer.fields].flatMap(([name, { value }]) => (ignoredFields.has(name) ? [] : [[name, value] as const])));
+  const fields = new Map(
+    [...layer.fields].flatMap(([name, { value }]) => (ignoredFields.has(name) ? [] : [[name, value] as const])),
+  );
   const apiVersion = `kustomize.config.k8s.io/${layer.isComponent ? "v1alpha1" : "v1beta1"}`;
   return (
     hasKnownFields(fields) &&
@@ -98,14 +112,22 @@ export function isKnownYamlValue({ node }: LocatedValue): boolean {
   return isKnownYaml(node, false);
 }
 
-/** kustomize reads YAML 1.2 and kubectl YAML 1.1. They differ on `yes`, dates, numbers in other notations, and keys that are not strings. */
+/**
+ * kustomize reads YAML 1.2 and kubectl YAML 1.1. They differ on `yes`, dates, numbers in other notations, and keys that
+ * are not strings.
+ */
 function isKnownYaml(nodeOrAlias: YamlNode, isKey: boolean): boolean {
   const node = resolveAlias(nodeOrAlias);
   if (node.tag !== undefined || (isKey && nodeOrAlias.kind !== "scalar")) return false;
   // An omitted value between braces becomes an empty string.
-  if (node.kind === "map" && node.flow && node.entries.some(({ value }) => value.kind === "scalar" && value.style === "absent"))
+  if (
+    node.kind === "map" &&
+    node.flow &&
+    node.entries.some(({ value }) => value.kind === "scalar" && value.style === "absent")
+  )
     return false;
-  if (node.kind === "map") return node.entries.every(({ key, value }) => key && isKnownYaml(key, true) && isKnownYaml(value, false));
+  if (node.kind === "map")
+    return node.entries.every(({ key, value }) => key && isKnownYaml(key, true) && isKnownYaml(value, false));
   if (node.kind === "list") return node.entries.every(({ value }) => !isNull(value) && isKnownYaml(value, false));
   if (unpreservedText.test(node.text)) return false;
   // Folded text with indented lines gains line breaks.
@@ -113,18 +135,22 @@ function isKnownYaml(nodeOrAlias: YamlNode, isKey: boolean): boolean {
   if (node.style === "absent") return !isKey;
   if (node.style !== "plain" && node.style !== "json") return node.text !== "<<";
   return (
-    isSafeText(node.text) || (!isKey && /^(?:true|false|null|~|0|-?[1-9]\d{0,14}|-?(?:0|[1-9]\d{0,5})\.\d{0,5}[1-9])$/.test(node.text))
+    isSafeText(node.text) ||
+    (!isKey && /^(?:true|false|null|~|0|-?[1-9]\d{0,14}|-?(?:0|[1-9]\d{0,5})\.\d{0,5}[1-9])$/.test(node.text))
   );
 }
 
 function isNull(nodeOrAlias: YamlNode): boolean {
   const node = resolveAlias(nodeOrAlias);
-  return node.kind === "scalar" && (node.style === "absent" || (node.style === "plain" && /^(?:null|~)$/.test(node.text)));
+  return (
+    node.kind === "scalar" && (node.style === "absent" || (node.style === "plain" && /^(?:null|~)$/.test(node.text)))
+  );
 }
 
 /** Whether every YAML version reads this text as a string if it is not quoted. */
 export function isSafeText(text: string): boolean {
-  if (unpreservedText.test(text) || /^(?:|y|n|yes|no|on|off|true|false|null|~|<<|[-+]?\.(?:inf|nan))$/i.test(text)) return false;
+  if (unpreservedText.test(text) || /^(?:|y|n|yes|no|on|off|true|false|null|~|<<|[-+]?\.(?:inf|nan))$/i.test(text))
+    return false;
   const mayBeNumberOrDate = /^[-+.]{0,2}\d/.test(text) && /^[-+.\d_:eEtTzZ ]*$|^[-+]?0[xob]/i.test(text);
   // Text with several dots, such as an IP address or a version, is not a number.
   return !mayBeNumberOrDate || /^\d+\.\d+\.\d/.test(text);

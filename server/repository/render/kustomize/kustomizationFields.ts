@@ -13,7 +13,10 @@ import { listEntries } from "./layerModel.ts";
 export interface PathReference {
   /** The path as written in the kustomization. */
   readonly path: string;
-  /** What the path is used as. `yaml`: a patch or other YAML input. `raw`: a file that is not parsed, such as a generator's input. */
+  /**
+   * What the path is used as. `yaml`: a patch or other YAML input. `raw`: a file that is not parsed, such as a
+   * generator's input.
+   */
   readonly role: "resource" | "component" | "yaml" | "raw";
   readonly entry: LocatedValue;
 }
@@ -26,7 +29,10 @@ export function isRemoteReference(name: string): boolean {
 /** Keys that would run programs or fetch content, with the refusal for each. */
 const unsupportedKeyErrors: ReadonlyMap<string, readonly [RenderProblem["code"], string]> = new Map([
   ["validators", ["plugin", "validators are plugins, which are never run"]],
-  ["helmChartInflationGenerator", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
+  [
+    "helmChartInflationGenerator",
+    ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"],
+  ],
 ]);
 
 /** Whether a transformer is built in and references no file. An annotation could turn it into a plugin. */
@@ -34,7 +40,9 @@ export function isSafeBuiltinTransformer(value: Value): boolean {
   const metadata = valueAt(value, "metadata");
   return (
     stringAt(value, "apiVersion") === "builtin" &&
-    /^(?:Label|Annotations|Namespace|Prefix|Suffix|PrefixSuffix|ImageTag|ReplicaCount)Transformer$/.test(stringAt(value, "kind") ?? "") &&
+    /^(?:Label|Annotations|Namespace|Prefix|Suffix|PrefixSuffix|ImageTag|ReplicaCount)Transformer$/.test(
+      stringAt(value, "kind") ?? "",
+    ) &&
     hasOnlyKeys(value, transformerKeys) &&
     hasOnlyKeys(metadata, ["name", "namespace"])
   );
@@ -45,24 +53,70 @@ function hasOnlyKeys(value: Value | undefined, keys: readonly string[]): boolean
 }
 
 const transformerKeys: readonly string[] = [
-  ...["apiVersion", "kind", "metadata", "fieldSpecs", "labels", "annotations", "prefix", "suffix", "imageTag", "replica"],
+  ...[
+    "apiVersion",
+    "kind",
+    "metadata",
+    "fieldSpecs",
+    "labels",
+    "annotations",
+    "prefix",
+    "suffix",
+    "imageTag",
+    "replica",
+  ],
   ...["unsetOnly", "setRoleBindingSubjects"],
 ];
-const generatorKeys: readonly string[] = ["name", "namespace", "behavior", "type", "literals", "files", "envs", "env", "options"];
+const generatorKeys: readonly string[] = [
+  "name",
+  "namespace",
+  "behavior",
+  "type",
+  "literals",
+  "files",
+  "envs",
+  "env",
+  "options",
+];
 const chartKeys: readonly string[] = [
-  ...["name", "version", "repo", "releaseName", "nameTemplate", "namespace", "includeCRDs", "skipHooks", "skipTests", "debug", "devel"],
+  ...[
+    "name",
+    "version",
+    "repo",
+    "releaseName",
+    "nameTemplate",
+    "namespace",
+    "includeCRDs",
+    "skipHooks",
+    "skipTests",
+    "debug",
+    "devel",
+  ],
   ...["valuesFile", "additionalValuesFiles", "valuesInline", "valuesMerge", "apiVersions", "kubeVersion"],
 ];
 const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
 
 /** The fields that hold lists. */
 export const listFieldNames: readonly string[] = [
-  ...["resources", "bases", "components", "crds", "configurations", "transformers", "generators", "validators", "buildMetadata"],
+  ...[
+    "resources",
+    "bases",
+    "components",
+    "crds",
+    "configurations",
+    "transformers",
+    "generators",
+    "validators",
+    "buildMetadata",
+  ],
   ...["patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "configMapGenerator", "secretGenerator"],
   ...["labels", "images", "imageTags", "replicas", "vars", "helmCharts"],
 ];
 
-/** kustomize matches keys case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the build. */
+/**
+ * kustomize matches keys case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the
+ * build.
+ */
 const allowedKeys: ReadonlySet<string> = new Set([
   ...listFieldNames,
   ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions"],
@@ -88,9 +142,16 @@ export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue
   for (const [name, field] of fields) {
     const refusal = unsupportedKeyErrors.get(name);
     if (refusal !== undefined && !isBlank(field.value)) throwInputError(...refusal, field);
-    if (!allowedKeys.has(name) && refusal === undefined) throwInputError("broken", `"${name}" is not a key of a kustomization`, field);
-    // The other buildMetadata options would record paths of our temporary copy. kustomize reads them only at the root of a build.
-    if (isRoot && name === "buildMetadata" && isList(field.value) && field.value.some((option) => option !== "managedByLabel"))
+    if (!allowedKeys.has(name) && refusal === undefined)
+      throwInputError("broken", `"${name}" is not a key of a kustomization`, field);
+    // The other buildMetadata options would record paths of our temporary copy. kustomize reads them only at the root
+    // of a build.
+    if (
+      isRoot &&
+      name === "buildMetadata" &&
+      isList(field.value) &&
+      field.value.some((option) => option !== "managedByLabel")
+    )
       throwInputError("broken", "its buildMetadata would write into each object where it comes from", field);
     const allowedSubKeys = allowedSubKeysByKey.get(name);
     if (allowedSubKeys === undefined) continue;
@@ -111,7 +172,8 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
   refuseNonLists(fields, listFieldNames);
   for (const [name, field] of fields) {
     for (const entry of listItems(field)) {
-      if (name === "configMapGenerator" || name === "secretGenerator") refuseNonLists(getFields(entry), ["literals", "files", "envs"]);
+      if (name === "configMapGenerator" || name === "secretGenerator")
+        refuseNonLists(getFields(entry), ["literals", "files", "envs"]);
       const isPathList = name === "resources" || name === "bases" || name === "components";
       if (isPathList && (typeof entry.value !== "string" || entry.value === ""))
         throwInputError("broken", `each entry of ${name} must be a path`, entry);
@@ -125,7 +187,11 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
 export function hasNoContent(fields: ReadonlyMap<string, LocatedValue>): boolean {
   return [...fields].every(
     ([name, { value }]) =>
-      name === "apiVersion" || name === "kind" || value === null || value === "" || (name === "bases" && isBlank(value)),
+      name === "apiVersion" ||
+      name === "kind" ||
+      value === null ||
+      value === "" ||
+      (name === "bases" && isBlank(value)),
   );
 }
 
@@ -138,8 +204,10 @@ export function listPathReferences(fields: ReadonlyMap<string, LocatedValue>): r
     entries.flatMap((entry) =>
       typeof entry?.value === "string" && entry.value !== "" ? { path: extractPath(entry.value), role, entry } : [],
     );
-  const pickField = (name: string, entries: readonly (LocatedValue | undefined)[]): readonly (LocatedValue | undefined)[] =>
-    entries.map((entry) => getFields(entry).get(name));
+  const pickField = (
+    name: string,
+    entries: readonly (LocatedValue | undefined)[],
+  ): readonly (LocatedValue | undefined)[] => entries.map((entry) => getFields(entry).get(name));
   const generators = listEntries(fields, "configMapGenerator", "secretGenerator");
   const mergePatchPaths = listEntries(fields, "patchesStrategicMerge").filter(({ value }) => !isInlinePatch(value));
   return [
@@ -148,7 +216,11 @@ export function listPathReferences(fields: ReadonlyMap<string, LocatedValue>): r
     // Raw inputs come first, so that a file that is also a patch is read as a patch.
     ...toReferences("raw", pickField("path", [fields.get("openapi")])),
     ...toReferences("raw", [...pickField("envs", generators).flatMap(listItems), ...pickField("env", generators)]),
-    ...toReferences("raw", pickField("files", generators).flatMap(listItems), (text) => parseGeneratorFileEntry(text).path),
+    ...toReferences(
+      "raw",
+      pickField("files", generators).flatMap(listItems),
+      (text) => parseGeneratorFileEntry(text).path,
+    ),
     ...toReferences("yaml", [...listEntries(fields, "crds", "configurations", "transformers"), ...mergePatchPaths]),
     ...toReferences("yaml", pickField("path", listEntries(fields, "patches", "patchesJson6902", "replacements"))),
   ];

@@ -79,7 +79,10 @@ export function listKustomizeLayers(root: KustomizeLayer): ReadonlySet<Kustomize
   return collectReachable([root], (layer) => [...layer.resources, ...layer.components].filter(isLayer));
 }
 
-/** The folders and files of a tree. In the sanitized copy each is named by its index, which depends on nothing but the tree. */
+/**
+ * The folders and files of a tree. In the sanitized copy each is named by its index, which depends on nothing but the
+ * tree.
+ */
 export function listTreePaths(layers: Iterable<KustomizeLayer>): readonly string[] {
   const paths = [...layers].flatMap(({ file, inputs, resources }) => [
     path.dirname(file),

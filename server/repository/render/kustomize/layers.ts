@@ -1,4 +1,7 @@
-/** Reads the tree of kustomizations below a folder, with all files that they name. Remote entries and charts become ordinary resources. */
+/**
+ * Reads the tree of kustomizations below a folder, with all files that they name. Remote entries and charts become
+ * ordinary resources.
+ */
 
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -70,7 +73,10 @@ export interface ExternalInputs {
   readonly charts?: ChartInflater;
 }
 
-/** Reads the kustomization in a folder and everything that it references. Throws `RenderError` if the tree cannot be built. */
+/**
+ * Reads the kustomization in a folder and everything that it references. Throws `RenderError` if the tree cannot be
+ * built.
+ */
 export async function readKustomizationTree(
   folder: string,
   options: KustomizeReadOptions,
@@ -79,11 +85,17 @@ export async function readKustomizationTree(
   const inputReader = await createKustomizeInputReader(options, external.remoteResolver.findFetchedRoot);
   const readLayer = createLayerReader(options, inputReader, external);
   const unresolvedByFolder = new Map<string, UnresolvedLayer>();
-  for (let pendingFolders = new Map<string, LocatedValue | undefined>([[folder, undefined]]); pendingFolders.size > 0; ) {
+  for (
+    let pendingFolders = new Map<string, LocatedValue | undefined>([[folder, undefined]]);
+    pendingFolders.size > 0;
+  ) {
     const layers = await awaitInOrder(
-      [...pendingFolders].map(([name, referrer]) => readLayer(name, referrer, name === folder ? options.overrides : undefined)),
+      [...pendingFolders].map(([name, referrer]) =>
+        readLayer(name, referrer, name === folder ? options.overrides : undefined),
+      ),
     );
-    for (const [index, name] of [...pendingFolders.keys()].entries()) unresolvedByFolder.set(name, layers[index] as UnresolvedLayer);
+    for (const [index, name] of [...pendingFolders.keys()].entries())
+      unresolvedByFolder.set(name, layers[index] as UnresolvedLayer);
     pendingFolders = new Map(layers.flatMap(({ folders }) => folders));
     for (const layerFolder of unresolvedByFolder.keys()) pendingFolders.delete(layerFolder);
     const [referrer] = pendingFolders.values();
@@ -99,22 +111,38 @@ export async function readKustomizationTree(
     const layer = unresolvedByFolder.get(layerFolder) as UnresolvedLayer;
     // Including an ancestor folder also counts as a cycle.
     if (includingFolders.some((includingFolder) => isWithin(includingFolder, layerFolder)))
-      throwInputError("broken", "kustomize refuses a kustomization that uses itself or a folder around it", layer.file, {});
+      throwInputError(
+        "broken",
+        "kustomize refuses a kustomization that uses itself or a folder around it",
+        layer.file,
+        {},
+      );
     const includeChain = [...includingFolders, layerFolder];
-    const resources = layer.resources.map((resource) => (typeof resource === "string" ? assembleLayer(resource, includeChain) : resource));
+    const resources = layer.resources.map((resource) =>
+      typeof resource === "string" ? assembleLayer(resource, includeChain) : resource,
+    );
     const components = layer.components.map((componentFolder) => assembleLayer(componentFolder, includeChain));
-    const childSizes = [...resources, ...components].map((child) => (isLayer(child) ? child.size : child.content.length));
+    const childSizes = [...resources, ...components].map((child) =>
+      isLayer(child) ? child.size : child.content.length,
+    );
     const size = childSizes.reduce((sum, childSize) => sum + childSize, layerOverheadBytes);
-    if (size > maxInputBytes) throw new RenderError("tooLarge", "this kustomization uses others too many times over", layer.file);
-    const isIncomplete = layer.leftOut !== undefined || [...resources, ...components].some((child) => isLayer(child) && child.isIncomplete);
+    if (size > maxInputBytes)
+      throw new RenderError("tooLarge", "this kustomization uses others too many times over", layer.file);
+    const isIncomplete =
+      layer.leftOut !== undefined ||
+      [...resources, ...components].some((child) => isLayer(child) && child.isIncomplete);
     const assembledLayer = { ...layer, resources, components, size, isIncomplete };
     layersByFolder.set(layerFolder, assembledLayer);
     return assembledLayer;
   };
   const layers = [...unresolvedByFolder.values()];
-  const generatorGaps = layers.flatMap((layer) => layer.generatorGaps).sort((a, b) => (a.file + a.message < b.file + b.message ? -1 : 1));
+  const generatorGaps = layers
+    .flatMap((layer) => layer.generatorGaps)
+    .sort((a, b) => (a.file + a.message < b.file + b.message ? -1 : 1));
   const leftOut = layers.find((layer) => layer.leftOut !== undefined)?.leftOut;
-  const unreadSecretInputs = layers.flatMap((layer) => layer.unreadSecretInputs).sort((a, b) => (a.marker < b.marker ? -1 : 1));
+  const unreadSecretInputs = layers
+    .flatMap((layer) => layer.unreadSecretInputs)
+    .sort((a, b) => (a.marker < b.marker ? -1 : 1));
   return { root: assembleLayer(folder, []), files: inputReader.texts, leftOut, generatorGaps, unreadSecretInputs };
 }
 
@@ -131,7 +159,11 @@ function toGap(error: unknown): RenderError {
 }
 
 /** Returns the function that reads the kustomization in a folder. */
-function createLayerReader(options: KustomizeReadOptions, inputReader: KustomizeInputReader, { remoteResolver, charts }: ExternalInputs) {
+function createLayerReader(
+  options: KustomizeReadOptions,
+  inputReader: KustomizeInputReader,
+  { remoteResolver, charts }: ExternalInputs,
+) {
   /** The namespace that each folder's `helmCharts` inherit from the including kustomization. */
   const namespaceByFolder = new Map<string, string | undefined>();
   const namespaceConflictFolders = new Set<string>();
@@ -145,7 +177,11 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
     return target;
   }
 
-  async function inflateCharts(fields: KustomizationFields, folder: string, namespace?: string): Promise<(ReferencedFile | RenderError)[]> {
+  async function inflateCharts(
+    fields: KustomizationFields,
+    folder: string,
+    namespace?: string,
+  ): Promise<(ReferencedFile | RenderError)[]> {
     const chartHomePath = stringAt(fields.get("helmGlobals")?.value, "chartHome") || "charts";
     const resolveValuesFile = async (valuesFileEntry: LocatedValue): Promise<string> =>
       (await readInput({ path: String(valuesFileEntry.value), role: "raw", entry: valuesFileEntry }, folder)).file;
@@ -155,10 +191,17 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
       if (namespaceConflictFolders.has(folder) && !stringAt(entry.value, "namespace"))
         throwInputError("helm", "the chart inherits several namespaces in one build", entry);
       const chartHome = await resolveReference({ path: chartHomePath, role: "raw", entry }, folder);
-      const [text = "", top = options.top] = [inputReader.texts.get(entry.text.file), remoteResolver.findFetchedRoot(folder)];
-      const generatedFile = await charts.inflate({ entry, text, chartHome, top, namespace, resolveValuesFile }).catch(toGap);
+      const [text = "", top = options.top] = [
+        inputReader.texts.get(entry.text.file),
+        remoteResolver.findFetchedRoot(folder),
+      ];
+      const generatedFile = await charts
+        .inflate({ entry, text, chartHome, top, namespace, resolveValuesFile })
+        .catch(toGap);
       files.push(
-        generatedFile instanceof RenderError ? generatedFile : inputReader.addInMemoryFile(generatedFile.file, generatedFile.text),
+        generatedFile instanceof RenderError
+          ? generatedFile
+          : inputReader.addInMemoryFile(generatedFile.file, generatedFile.text),
       );
     }
     return files;
@@ -176,25 +219,43 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
   async function readInput(reference: PathReference, folder: string): Promise<ReferencedFile> {
     const file = await resolveReference(reference, folder);
     if (!options.loadsOutsideRoot && !isRemoteReference(reference.path) && !isWithin(file, folder))
-      throwInputError("outside", `kubectl refuses ${reference.path}, which lies outside of the kustomization's folder`, reference.entry);
+      throwInputError(
+        "outside",
+        `kubectl refuses ${reference.path}, which lies outside of the kustomization's folder`,
+        reference.entry,
+      );
     return inputReader.read(file, reference.role !== "raw", reference.entry);
   }
 
   /** Returns a file, or the path of a nested kustomization's folder. */
   async function readResource(reference: PathReference, folder: string): Promise<ReferencedFile | string> {
     const resourcePath = await resolveReference(reference, folder);
-    return options.open?.has(resourcePath) || (await isFile(resourcePath)) ? readInput(reference, folder) : resourcePath;
+    return options.open?.has(resourcePath) || (await isFile(resourcePath))
+      ? readInput(reference, folder)
+      : resourcePath;
   }
 
   async function assertNotPluginTransformer(entry: LocatedValue, folder: string): Promise<void> {
     const reference: PathReference = { path: String(entry.value), role: "yaml", entry };
     const isOneFile =
-      typeof entry.value === "string" && !isInlinePatch(entry.value) && (await isFile(await resolveReference(reference, folder)));
-    if (!isOneFile || !(await readInput(reference, folder)).documents.every(({ value }) => isSafeBuiltinTransformer(value)))
-      throwInputError("plugin", "of transformers only kustomize's own for labels, annotations, names, images and replicas are run", entry);
+      typeof entry.value === "string" &&
+      !isInlinePatch(entry.value) &&
+      (await isFile(await resolveReference(reference, folder)));
+    if (
+      !isOneFile ||
+      !(await readInput(reference, folder)).documents.every(({ value }) => isSafeBuiltinTransformer(value))
+    )
+      throwInputError(
+        "plugin",
+        "of transformers only kustomize's own for labels, annotations, names, images and replicas are run",
+        entry,
+      );
   }
 
-  /** Reads the kustomization file in a folder, or generates a kustomization if there is none and the deployer would do so. */
+  /**
+   * Reads the kustomization file in a folder, or generates a kustomization if there is none and the deployer would do
+   * so.
+   */
   async function readKustomization(
     folder: string,
     referrer: LocatedValue | undefined,
@@ -202,7 +263,8 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
   ): Promise<Pick<KustomizeLayer, "file" | "fields">> {
     // Flux generates a kustomization if its artifact lacks one, as it does if Git ignores the file.
     const scope = { root: options.top, gitSource: overrides?.listResources && options.gitSource };
-    const isPresent = async (file: string): Promise<boolean> => (await isFile(file)) && !(await isLackedByDeployer(file, scope));
+    const isPresent = async (file: string): Promise<boolean> =>
+      (await isFile(file)) && !(await isLackedByDeployer(file, scope));
     const existenceFlags = await Promise.all(kustomizationNames.map((name) => isPresent(path.join(folder, name))));
     const [name, secondName] = kustomizationNames.filter((_, index) => existenceFlags[index]);
     if (name === undefined) {
@@ -228,7 +290,11 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
     return { file, fields: getFields(document) };
   }
 
-  return async (folder: string, referrer: LocatedValue | undefined, overrides?: DeployerBuildOptions): Promise<UnresolvedLayer> => {
+  return async (
+    folder: string,
+    referrer: LocatedValue | undefined,
+    overrides?: DeployerBuildOptions,
+  ): Promise<UnresolvedLayer> => {
     const { file, fields: originalFields } = await readKustomization(folder, referrer, overrides);
     const fields = overrides?.editKustomization(originalFields) ?? originalFields;
     const { toolWithoutPlugins } = options.overrides ?? {};
@@ -237,7 +303,8 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
         await refusePlugin(entry, toolWithoutPlugins, (name, role) => readInput({ path: name, role, entry }, folder));
     assertOnlySupportedKeys(fields, referrer === undefined);
     refuseMalformedLists(fields);
-    if (referrer !== undefined && hasNoContent(fields)) throw new RenderError("broken", "kustomize refuses an empty kustomization", file);
+    if (referrer !== undefined && hasNoContent(fields))
+      throw new RenderError("broken", "kustomize refuses an empty kustomization", file);
     for (const entry of listEntries(fields, "transformers")) await assertNotPluginTransformer(entry, folder);
     const references = listPathReferences(fields);
     const folders: (readonly [string, LocatedValue])[] = [];
@@ -248,7 +315,9 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
     const generatedFiles = await inflateCharts(fields, folder, namespace);
     const generatorGaps: RenderProblem[] = [];
     for (const entry of listEntries(fields, "generators"))
-      for (const result of await replaceGenerator(entry, (name, role) => readInput({ path: name, role, entry }, folder)))
+      for (const result of await replaceGenerator(entry, (name, role) =>
+        readInput({ path: name, role, entry }, folder),
+      ))
         if ("code" in result) generatorGaps.push(result);
         else generatedFiles.push(result);
     const resourceReferences = references.filter(({ role }) => role === "resource");
@@ -259,7 +328,10 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
       const inputPath = await resolveReference(reference, folder);
       // kustomize refuses a file outside of the folder, whether or not it exists.
       if (!options.loadsOutsideRoot && !isWithin(inputPath, folder)) throw error;
-      const input = await standInForSecretInput(error, inputPath, reference.entry, { root: options.top, gitSource: options.gitSource });
+      const input = await standInForSecretInput(error, inputPath, reference.entry, {
+        root: options.top,
+        gitSource: options.gitSource,
+      });
       unreadSecretInputs.push(input);
       return input.standIn;
     }
@@ -267,7 +339,10 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
       .filter(({ role }) => role === "yaml" || role === "raw")
       .map(
         async (reference) =>
-          [reference.path, await readInput(reference, folder).catch((error: unknown) => standInOrThrow(error, reference))] as const,
+          [
+            reference.path,
+            await readInput(reference, folder).catch((error: unknown) => standInOrThrow(error, reference)),
+          ] as const,
       );
     await awaitInOrder<unknown>([...resources, ...inputs]);
     const parts = [...(await Promise.all(resources)), ...generatedFiles];

@@ -1,14 +1,21 @@
 /**
  * Extracts the part of a kustomization tree that can be rendered without its unavailable remote resources.
- * Invariant: each remaining object renders exactly as in the full tree. If that is uncertain, the object or the whole result is
- * dropped.
+ * Invariant: each remaining object renders exactly as in the full tree. If that is uncertain, the object or the whole
+ * result is dropped.
  */
 
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { collectReachable, memoize } from "../../../../shared/util/collections.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
-import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
+import {
+  assembleLocatedList,
+  getFields,
+  type LocatedValue,
+  listItems,
+  locateValueOnly,
+  parseInlineDocuments,
+} from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";
 import { isLayer, type KustomizeLayer, listDocuments, listEntries, listKustomizeLayers } from "./layerModel.ts";
@@ -19,7 +26,9 @@ interface TreeWithoutRemotes {
   readonly leftOut: readonly RenderProblem[];
 }
 
-/** Kustomization fields that can rename, or copy values from, any object that their layer has, including remote ones. */
+/**
+ * Kustomization fields that can rename, or copy values from, any object that their layer has, including remote ones.
+ */
 const treeWideFieldNames: readonly string[] = [
   "namePrefix",
   "nameSuffix",
@@ -30,7 +39,10 @@ const treeWideFieldNames: readonly string[] = [
   "transformers",
 ];
 
-/** Extracts the part of the tree that needs no remote resource. Returns undefined if every local object may depend on a remote one. */
+/**
+ * Extracts the part of the tree that needs no remote resource. Returns undefined if every local object may depend on a
+ * remote one.
+ */
 export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemotes | undefined {
   const layers = [...listKustomizeLayers(root)];
   // A component works on the objects of the layer that lists it.
@@ -38,7 +50,9 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
     layers.filter(({ isIncomplete }) => isIncomplete),
     ({ components }) => components,
   );
-  const renamingLayers = layers.filter(({ fields }) => treeWideFieldNames.some((name) => !isBlank(fields.get(name)?.value)));
+  const renamingLayers = layers.filter(({ fields }) =>
+    treeWideFieldNames.some((name) => !isBlank(fields.get(name)?.value)),
+  );
   if (renamingLayers.some((layer) => exposedLayers.has(layer))) return undefined;
   const localNames = new Set(layers.flatMap(listLocalObjectNames));
   const namesWithoutKind = new Set([...localNames].map((kindAndName) => kindAndName.replace(/^\S* /, "")));
@@ -49,7 +63,8 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
   /** Whether to keep a patch: it matches a local object, or has a `target`, which may match nothing. */
   function shouldKeepEntry(layer: KustomizeLayer, name: string, entry: LocatedValue): boolean {
     if (name === "replicas") return isLocalName(valueAt(entry.value, "name"));
-    if (name.endsWith("Generator")) return isBlank(valueAt(entry.value, "behavior")) || isLocalName(valueAt(entry.value, "name"));
+    if (name.endsWith("Generator"))
+      return isBlank(valueAt(entry.value, "behavior")) || isLocalName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
     const patchLocalFlags = listPatches(layer, entry).map(({ value }) => localNames.has(formatKindAndName(value)));
     if (patchLocalFlags.includes(true) && patchLocalFlags.includes(false)) hasLocalAndRemotePatch = true;
@@ -84,13 +99,25 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
   const localRoot = toLocalLayer(root);
   // If a layer renames objects, a dropped entry may have targeted a local object by its new name, so the result is
   // uncertain.
-  return hasLocalAndRemotePatch || (renamingLayers.length > 0 && leftOut.length > 0) ? undefined : { root: localRoot, leftOut };
+  return hasLocalAndRemotePatch || (renamingLayers.length > 0 && leftOut.length > 0)
+    ? undefined
+    : { root: localRoot, leftOut };
 }
 
-const objectTargetingFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
+const objectTargetingFields: readonly string[] = [
+  "patches",
+  "patchesStrategicMerge",
+  "replicas",
+  "configMapGenerator",
+  "secretGenerator",
+];
 
 function listPatches({ inputs }: KustomizeLayer, entry: LocatedValue): readonly LocatedValue[] {
-  const inlinePatch = isMap(entry.value) ? getFields(entry).get("patch") : isInlinePatch(entry.value) ? entry : undefined;
+  const inlinePatch = isMap(entry.value)
+    ? getFields(entry).get("patch")
+    : isInlinePatch(entry.value)
+      ? entry
+      : undefined;
   if (inlinePatch !== undefined) return parseInlineDocuments(inlinePatch);
   const file = isMap(entry.value) ? stringAt(entry.value, "path") : entry.value;
   return (typeof file === "string" && inputs.get(file)?.documents) || [];
@@ -99,7 +126,9 @@ function listPatches({ inputs }: KustomizeLayer, entry: LocatedValue): readonly 
 /** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
 function listLocalObjectNames({ resources, fields }: KustomizeLayer): readonly string[] {
   const listGeneratedNames = (name: string, kind: string): readonly string[] =>
-    listEntries(fields, name).flatMap(({ value }) => (isBlank(valueAt(value, "behavior")) ? `${kind} ${stringAt(value, "name")}` : []));
+    listEntries(fields, name).flatMap(({ value }) =>
+      isBlank(valueAt(value, "behavior")) ? `${kind} ${stringAt(value, "name")}` : [],
+    );
   return [
     ...listDocuments(resources).map(({ value }) => formatKindAndName(value)),
     ...listGeneratedNames("configMapGenerator", "ConfigMap"),
@@ -112,30 +141,43 @@ const kindByReferenceKey: ReadonlyMap<string, string> = new Map([
   ...["configMap", "configMapRef", "configMapKeyRef"].map((key) => [key, "ConfigMap"] as const),
   ...["secret", "secretRef", "secretKeyRef", "imagePullSecrets", "secrets"].map((key) => [key, "Secret"] as const),
   // These references include a namespace, which kustomize rewrites along with the target's.
-  ...[["service", "Service"] as const, ["claimRef", "PersistentVolumeClaim"] as const, ["subjects", "ServiceAccount"] as const],
+  ...[
+    ["service", "Service"] as const,
+    ["claimRef", "PersistentVolumeClaim"] as const,
+    ["subjects", "ServiceAccount"] as const,
+  ],
 ]);
 
-/** Lists the references to objects that are not local, as in "Secret db", with their JSON pointers. `key` is the value's key in its parent. */
+/**
+ * Lists the references to objects that are not local, as in "Secret db", with their JSON pointers. `key` is the value's
+ * key in its parent.
+ */
 export function listExternalReferences(
   value: Value,
   localNames: ReadonlySet<string>,
   key = "",
   pointer = "",
 ): readonly { readonly name: string; readonly pointer: string }[] {
-  if (isList(value)) return value.flatMap((item, index) => listExternalReferences(item, localNames, key, `${pointer}/${index}`));
+  if (isList(value))
+    return value.flatMap((item, index) => listExternalReferences(item, localNames, key, `${pointer}/${index}`));
   if (!isMap(value)) return [];
   const kind = kindByReferenceKey.get(key);
   const name = stringAt(value, "name");
   const secretName = stringAt(value, "secretName");
-  // Only some of these keys are references that kustomize rewrites: not an Ingress's `service`, which has no namespace, nor a subject that
-  // is a user.
-  const isReference = key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
+  // Only some of these keys are references that kustomize rewrites: not an Ingress's `service`, which has no namespace,
+  // nor a subject that is a user.
+  const isReference =
+    key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
   const references = [
-    ...(kind === undefined || name === undefined || !isReference ? [] : [{ name: `${kind} ${name}`, pointer: `${pointer}/name` }]),
+    ...(kind === undefined || name === undefined || !isReference
+      ? []
+      : [{ name: `${kind} ${name}`, pointer: `${pointer}/name` }]),
     ...(secretName === undefined ? [] : [{ name: `Secret ${secretName}`, pointer: `${pointer}/secretName` }]),
   ];
   return [
     ...references.filter((reference) => !localNames.has(reference.name)),
-    ...[...value].flatMap(([fieldKey, field]) => listExternalReferences(field, localNames, fieldKey, appendToPointer(pointer, fieldKey))),
+    ...[...value].flatMap(([fieldKey, field]) =>
+      listExternalReferences(field, localNames, fieldKey, appendToPointer(pointer, fieldKey)),
+    ),
   ];
 }

@@ -1,10 +1,11 @@
 /**
- * Merges the copies of several kustomizations into one, so that one run of kustomize builds them all. Starting kustomize and loading its
- * schemas costs ten times as much as building a usual application.
+ * Merges the copies of several kustomizations into one, so that one run of kustomize builds them all. Starting
+ * kustomize and loading its schemas costs ten times as much as building a usual application.
  *
- * Invariant: each member gets the objects, in the order, that a run of its own gives. After a member is built, a last transformer
- * prefixes its namespaces with its number. What kustomize still does at the top (name hashes, name references, sorting) works within one
- * namespace and ignores the namespace's name. `countMergeableObjects` excludes whatever reaches across namespaces.
+ * Invariant: each member gets the objects, in the order, that a run of its own gives. After a member is built, a last
+ * transformer prefixes its namespaces with its number. What kustomize still does at the top (name hashes, name
+ * references, sorting) works within one namespace and ignores the namespace's name. `countMergeableObjects` excludes
+ * whatever reaches across namespaces.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -20,7 +21,14 @@ const marker = "ownmember";
 const markedNamespace = new RegExp(`^${marker}(\\d+)-(.*)$`, "s");
 
 /** The fields that count only at the top of a build, or affect all of it. */
-const buildWideFields: readonly string[] = ["sortOptions", "buildMetadata", "openapi", "vars", "configurations", "crds"];
+const buildWideFields: readonly string[] = [
+  "sortOptions",
+  "buildMetadata",
+  "openapi",
+  "vars",
+  "configurations",
+  "crds",
+];
 
 /** How many objects a tree has, or undefined if it needs a run of its own. `layers` begins with the root. */
 export function countMergeableObjects(
@@ -35,7 +43,9 @@ export function countMergeableObjects(
     valueAt(object, "metadata", "namespace") === undefined || Boolean(stringAt(object, "metadata", "namespace"));
   if (layers[0]?.isComponent || !layers.every(isMergeableLayer)) return undefined;
   if (!objects.every((object) => staysInNamespace(object) && hasPlainNamespace(object))) return undefined;
-  return objects.length + layers.flatMap(({ fields }) => listEntries(fields, "configMapGenerator", "secretGenerator")).length;
+  return (
+    objects.length + layers.flatMap(({ fields }) => listEntries(fields, "configMapGenerator", "secretGenerator")).length
+  );
 }
 
 /**
@@ -47,7 +57,9 @@ function isMergeableLayer({ fields, inputs }: KustomizeLayer): boolean {
     ...["patches", "patchesJson6902", "replacements"].map((name) => printJson(fields.get(name)?.value ?? null)),
     ...[...inputs.values()].flatMap(({ documents, text }) => (documents.some(isPatchList) ? text : [])),
   ];
-  return !buildWideFields.some((name) => fields.has(name)) && !patchTexts.some((text) => /metadata[./]namespace/.test(text));
+  return (
+    !buildWideFields.some((name) => fields.has(name)) && !patchTexts.some((text) => /metadata[./]namespace/.test(text))
+  );
 }
 
 function isPatchList({ value }: LocatedValue): boolean {
@@ -77,7 +89,10 @@ export function mergeTrees(members: readonly KustomizeFiles[]): KustomizeFiles {
       prefix: `${folder}-`,
       fieldSpecs: [{ path: "metadata/namespace", create: true }],
     };
-    files.set(`${folder}/kustomization.yaml`, JSON.stringify({ resources: [member.folder], transformers: [JSON.stringify(transformer)] }));
+    files.set(
+      `${folder}/kustomization.yaml`,
+      JSON.stringify({ resources: [member.folder], transformers: [JSON.stringify(transformer)] }),
+    );
     for (const [name, content] of member.files) files.set(`${folder}/${name}`, content);
     return folder;
   });
@@ -90,7 +105,9 @@ export function findFailingMember(stderr: string): number | undefined {
   return index === undefined ? undefined : Number(index);
 }
 
-/** Splits the output of a merged build by member. A member whose result may differ from that of its own run is left out. */
+/**
+ * Splits the output of a merged build by member. A member whose result may differ from that of its own run is left out.
+ */
 export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, readonly Value[]> {
   const objectsByMember = new Map<number, Value[]>();
   for (const object of objects) {
@@ -100,7 +117,9 @@ export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, rea
     // kind. The members may then have affected each other.
     if (member === undefined || !isMap(object) || !isMap(metadata) || !staysInNamespace(object)) return new Map();
     const restoredMetadata = withEntry(metadata, "namespace", namespace || undefined);
-    getOrCompute(objectsByMember, Number(member), (): Value[] => []).push(new Map(object).set("metadata", restoredMetadata));
+    getOrCompute(objectsByMember, Number(member), (): Value[] => []).push(
+      new Map(object).set("metadata", restoredMetadata),
+    );
   }
   return new Map([...objectsByMember].filter(([, memberObjects]) => isUnaffectedByPrefix(memberObjects)));
 }
@@ -111,7 +130,9 @@ function isUnaffectedByPrefix(objects: readonly Value[]): boolean {
     // kustomize treats a missing namespace as `default`, but the two differ once they have the prefix.
     !(namespaces.has(undefined) && namespaces.has("default")) &&
     // The prefix turns any scalar into a string, and an unusual first character sorts differently.
-    [...namespaces].every((namespace) => namespace === undefined || (/^[a-z$]/.test(namespace) && isSafeText(namespace))) &&
+    [...namespaces].every(
+      (namespace) => namespace === undefined || (/^[a-z$]/.test(namespace) && isSafeText(namespace)),
+    ) &&
     // A YAML alias of the namespace would have the prefix too.
     !someString(objects, (text) => text.includes(marker))
   );

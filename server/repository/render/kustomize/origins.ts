@@ -1,6 +1,6 @@
 /**
- * Locates objects without sentinels: by their names, or by kustomize's origin annotations. A field is located only where the object's own
- * file has the same value.
+ * Locates objects without sentinels: by their names, or by kustomize's origin annotations. A field is located only
+ * where the object's own file has the same value.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -13,8 +13,8 @@ import { type KustomizeLayer, listDocuments, listEntries, type ReferencedFile } 
 import { toValueSource } from "./sources.ts";
 
 /**
- * Locates objects by kustomize's origin annotations. `annotatedObjects` are the same objects built with those annotations; empty if that
- * build failed too. `findOriginal` maps a path in the copy to its original.
+ * Locates objects by kustomize's origin annotations. `annotatedObjects` are the same objects built with those
+ * annotations; empty if that build failed too. `findOriginal` maps a path in the copy to its original.
  */
 export function locateByOriginAnnotation(
   plainObjects: readonly Value[],
@@ -23,7 +23,8 @@ export function locateByOriginAnnotation(
   root: KustomizeLayer,
 ): readonly RenderedObject[] {
   return plainObjects.map((value, index) => {
-    const originAnnotation = stringAt(annotatedObjects[index], "metadata", "annotations", "config.kubernetes.io/origin") ?? "";
+    const originAnnotation =
+      stringAt(annotatedObjects[index], "metadata", "annotations", "config.kubernetes.io/origin") ?? "";
     const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(originAnnotation) ?? [];
     const origin = findOriginal(path) ?? root;
     const sources = new Map<string, FieldSource>([["", { ...unknownSource, file: origin.file }]]);
@@ -34,8 +35,8 @@ export function locateByOriginAnnotation(
 }
 
 /**
- * Finds where each object begins and where its `kind` is written, by matching its kind and name, without another run of kustomize.
- * Undefined if a match is missing or ambiguous.
+ * Finds where each object begins and where its `kind` is written, by matching its kind and name, without another run of
+ * kustomize. Undefined if a match is missing or ambiguous.
  */
 export function locateObjectsByKindAndName(
   objects: readonly Value[],
@@ -46,10 +47,16 @@ export function locateObjectsByKindAndName(
   const matchedObjects: RenderedObject[] = [];
   for (const value of objects) {
     const [bestMatch, secondBestMatch] = rankDeclarations(value, declarationsByKind.get(stringAt(value, "kind")) ?? []);
-    if (bestMatch === undefined || secondBestMatch?.name.length === bestMatch.name.length || usedDeclarations.has(bestMatch))
+    if (
+      bestMatch === undefined ||
+      secondBestMatch?.name.length === bestMatch.name.length ||
+      usedDeclarations.has(bestMatch)
+    )
       return undefined;
     usedDeclarations.add(bestMatch);
-    const sources = new Map<string, FieldSource>([["", { ...locateValue(bestMatch.locatedValue), isText: false, around: undefined }]]);
+    const sources = new Map<string, FieldSource>([
+      ["", { ...locateValue(bestMatch.locatedValue), isText: false, around: undefined }],
+    ]);
     const kindField = getFields(bestMatch.locatedValue).get("kind");
     if (kindField !== undefined) sources.set("/kind", toValueSource(kindField, kindField.value));
     matchedObjects.push({ value, sources });
@@ -66,7 +73,11 @@ interface ObjectDeclaration {
 
 function listObjectDeclarations({ resources, fields }: KustomizeLayer): readonly ObjectDeclaration[] {
   const listGeneratorDeclarations = (field: string, kind: string): readonly ObjectDeclaration[] =>
-    listEntries(fields, field).map((entry) => ({ kind, name: stringAt(entry.value, "name") ?? "", locatedValue: entry }));
+    listEntries(fields, field).map((entry) => ({
+      kind,
+      name: stringAt(entry.value, "name") ?? "",
+      locatedValue: entry,
+    }));
   return [
     ...listDocuments(resources).map(toDeclaration),
     ...listGeneratorDeclarations("configMapGenerator", "ConfigMap"),
@@ -78,10 +89,17 @@ function listObjectDeclarations({ resources, fields }: KustomizeLayer): readonly
 const unknownSource = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
 
 function toDeclaration(document: LocatedValue): ObjectDeclaration {
-  return { kind: stringAt(document.value, "kind"), name: stringAt(document.value, "metadata", "name") ?? "", locatedValue: document };
+  return {
+    kind: stringAt(document.value, "kind"),
+    name: stringAt(document.value, "metadata", "name") ?? "",
+    locatedValue: document,
+  };
 }
 
-/** Lists the matches, the longest name first. They match by substring, since kustomize may add a prefix, a suffix or a hash to a name. */
+/**
+ * Lists the matches, the longest name first. They match by substring, since kustomize may add a prefix, a suffix or a
+ * hash to a name.
+ */
 function rankDeclarations(object: Value, declarations: readonly ObjectDeclaration[]): readonly ObjectDeclaration[] {
   const [objectKind, objectName = ""] = [stringAt(object, "kind"), stringAt(object, "metadata", "name")];
   return declarations
@@ -89,14 +107,21 @@ function rankDeclarations(object: Value, declarations: readonly ObjectDeclaratio
     .sort((a, b) => b.name.length - a.name.length);
 }
 
-function recordUnchangedFieldSources(value: Value, locatedValue: LocatedValue, pointer: string, sources: Map<string, FieldSource>): void {
+function recordUnchangedFieldSources(
+  value: Value,
+  locatedValue: LocatedValue,
+  pointer: string,
+  sources: Map<string, FieldSource>,
+): void {
   if (!isCollection(value) && !equalValues(value, locatedValue.value)) return;
   sources.set(pointer, { ...locateValue(locatedValue), isText: false, around: undefined });
   for (const [name, field] of getFields(locatedValue)) {
     const childValue = valueAt(value, name);
-    if (childValue !== undefined) recordUnchangedFieldSources(childValue, field, appendToPointer(pointer, name), sources);
+    if (childValue !== undefined)
+      recordUnchangedFieldSources(childValue, field, appendToPointer(pointer, name), sources);
   }
   const items = listItems(locatedValue);
   if (isList(value) && items.length === value.length)
-    for (const [index, item] of items.entries()) recordUnchangedFieldSources(value[index] ?? null, item, `${pointer}/${index}`, sources);
+    for (const [index, item] of items.entries())
+      recordUnchangedFieldSources(value[index] ?? null, item, `${pointer}/${index}`, sources);
 }

@@ -1,4 +1,7 @@
-/** Resolves the remote entries of a kustomization from the download cache, so that kustomize itself never sees a remote address. */
+/**
+ * Resolves the remote entries of a kustomization from the download cache, so that kustomize itself never sees a remote
+ * address.
+ */
 import { isWithin, joinWithin } from "../../../io/files/public.ts";
 import type { RemoteSource } from "../../../io/remoteSources/public.ts";
 import { type LocatedValue, locateValue } from "../locatedValues.ts";
@@ -24,8 +27,13 @@ export function createRemoteResourceResolver({ sources, signal }: RenderContext)
       const { source, folder } = parseRemoteResourceUrl(address);
       const resolvedSource = await sources?.resolve(source, signal);
       if (resolvedSource === undefined)
-        throwInputError("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, entry);
-      if (resolvedSource.state === "missing") throwRenderErrorAt(entry, resolvedSource.reason, resolvedSource.nextStep, "remote");
+        throwInputError(
+          "remote",
+          `${address} is elsewhere, and nothing is fetched. Copy it into the repository`,
+          entry,
+        );
+      if (resolvedSource.state === "missing")
+        throwRenderErrorAt(entry, resolvedSource.reason, resolvedSource.nextStep, "remote");
       if (resolvedSource.note !== undefined) notes.add(resolvedSource.note);
       if (!entriesByFetchedPath.has(resolvedSource.path)) entriesByFetchedPath.set(resolvedSource.path, entry);
       return joinWithin(resolvedSource.path, folder);
@@ -37,16 +45,23 @@ export function createRemoteResourceResolver({ sources, signal }: RenderContext)
         (partlyRelocated, [root, entry]) => relocateSourcesToEntry(partlyRelocated, root, entry, true),
         rendering,
       );
-      return notes.size === 0 ? relocatedRendering : { ...relocatedRendering, notes: [...(relocatedRendering.notes ?? []), ...notes] };
+      return notes.size === 0
+        ? relocatedRendering
+        : { ...relocatedRendering, notes: [...(relocatedRendering.notes ?? []), ...notes] };
     },
   };
 }
 
 /**
- * Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache. `isBase`: a
- * kustomization names the path, and can therefore patch its objects.
+ * Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache.
+ * `isBase`: a kustomization names the path, and can therefore patch its objects.
  */
-export function relocateSourcesToEntry(rendering: Rendering, root: string, entry: LocatedValue, isBase = false): Rendering {
+export function relocateSourcesToEntry(
+  rendering: Rendering,
+  root: string,
+  entry: LocatedValue,
+  isBase = false,
+): Rendering {
   const location = locateValue(entry);
   const fetchedFiles = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
   const declaration = { ...location, isText: false, around: undefined, isDeclaration: true } as const;
@@ -61,7 +76,8 @@ export function relocateSourcesToEntry(rendering: Rendering, root: string, entry
     ...rendering,
     objects: objects.map((object) => ({
       ...object,
-      ...(object.chartEntry && fetchedFiles.has(object.chartEntry.file) && { chartEntry: { ...object.chartEntry, isFetched: true } }),
+      ...(object.chartEntry &&
+        fetchedFiles.has(object.chartEntry.file) && { chartEntry: { ...object.chartEntry, isFetched: true } }),
       sources: new Map([...object.sources].map(([field, source]) => [field, moveSource(source)])),
     })),
     ...(refusal && { refusal: moveRefusal(refusal) }),
@@ -70,8 +86,8 @@ export function relocateSourcesToEntry(rendering: Rendering, root: string, entry
 }
 
 /**
- * Parses a remote address into its source and subfolder. kustomize tries an address as a file and then as a repository, whereas this
- * decides by its syntax. Counterpart in Go: `NewRepoSpecFromURL`.
+ * Parses a remote address into its source and subfolder. kustomize tries an address as a file and then as a repository,
+ * whereas this decides by its syntax. Counterpart in Go: `NewRepoSpecFromURL`.
  */
 export function parseRemoteResourceUrl(address: string): { readonly source: RemoteSource; readonly folder: string } {
   const [base = "", query] = address.replace(/^git::/i, "").split("?", 2);
@@ -81,10 +97,17 @@ export function parseRemoteResourceUrl(address: string): { readonly source: Remo
   const [host = ""] = /^(?:[a-z]+:\/\/[^/]*\/|[\w.-]+@[^:/]*[:/])/i.exec(url) ?? [];
   const urlPath = url.slice(host.length);
   const repositoryEndMatch = /_git\/[^/]+/.exec(urlPath) ?? /(?=\/\/)/.exec(urlPath) ?? /\.git(?=\/|$)/.exec(urlPath);
-  if (/^https?:/.test(base) && repositoryEndMatch === null && !parameters.has("ref") && /\.(?:ya?ml|json)$/.test(urlPath))
+  if (
+    /^https?:/.test(base) &&
+    repositoryEndMatch === null &&
+    !parameters.has("ref") &&
+    /\.(?:ya?ml|json)$/.test(urlPath)
+  )
     return { source: { kind: "file", url: address }, folder: "" };
   const repositoryEnd =
-    repositoryEndMatch === null ? urlPath.split("/", 2).join("/").length : repositoryEndMatch.index + repositoryEndMatch[0].length;
+    repositoryEndMatch === null
+      ? urlPath.split("/", 2).join("/").length
+      : repositoryEndMatch.index + repositoryEndMatch[0].length;
   return {
     source: { kind: "git", url: host + urlPath.slice(0, repositoryEnd), ...(ref && { ref }) },
     folder: urlPath.slice(repositoryEnd).replace(/^\/+/, ""),

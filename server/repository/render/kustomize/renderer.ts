@@ -1,7 +1,7 @@
 /**
  * Renders a kustomization into objects, with the source location of each field.
- * Invariants: kustomize sees only sanitized copies, never the user's folder; it runs only in trusted workspaces, and only if
- * in-process rendering is not enough.
+ * Invariants: kustomize sees only sanitized copies, never the user's folder; it runs only in trusted workspaces, and
+ * only if in-process rendering is not enough.
  */
 
 import { createHash } from "node:crypto";
@@ -40,7 +40,11 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
   const helm = createChartRenderer();
   const queueBuild = createBuildQueue();
 
-  async function renderTree(folder: string, options: KustomizeRenderOptions, external: ExternalInputs): Promise<Rendering> {
+  async function renderTree(
+    folder: string,
+    options: KustomizeRenderOptions,
+    external: ExternalInputs,
+  ): Promise<Rendering> {
     const tree = await readKustomizationTree(folder, options, external);
     const { generatorGaps, unreadSecretInputs } = tree;
     const firstGap = generatorGaps[0] ?? unreadSecretInputs[0]?.problem;
@@ -51,7 +55,8 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       if (generatorGaps.length > 0 || hasReplacements(tree.root)) throwRenderError(firstGap);
       throw error;
     });
-    const rendering = unreadSecretInputs.length === 0 ? builtRendering : withUnknownSecretValues(builtRendering, unreadSecretInputs);
+    const rendering =
+      unreadSecretInputs.length === 0 ? builtRendering : withUnknownSecretValues(builtRendering, unreadSecretInputs);
     if (generatorGaps.length === 0) return rendering;
     return addRenderOmissions({ ...rendering, objects: markGeneratedReferences(rendering.objects) }, generatorGaps);
   }
@@ -66,15 +71,24 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       files,
       // Gaps caused by a missing remote base inherit its next step, since fetching the base resolves them too.
       ...(leftOut && {
-        leftOut: [leftOut.refusal, ...extraGaps.map((gap) => ({ ...leftOut.refusal, ...gap, code: leftOut.refusal.code }))],
+        leftOut: [
+          leftOut.refusal,
+          ...extraGaps.map((gap) => ({ ...leftOut.refusal, ...gap, code: leftOut.refusal.code })),
+        ],
       }),
     });
     const inProcessObjects = renderWithoutKustomize(root, options.trace === undefined);
-    const treeWithoutRemotes = leftOut === undefined || inProcessObjects !== undefined ? undefined : extractTreeWithoutRemotes(root);
-    if (leftOut !== undefined && (inProcessObjects ?? []).length === 0 && treeWithoutRemotes === undefined) throw leftOut;
+    const treeWithoutRemotes =
+      leftOut === undefined || inProcessObjects !== undefined ? undefined : extractTreeWithoutRemotes(root);
+    if (leftOut !== undefined && (inProcessObjects ?? []).length === 0 && treeWithoutRemotes === undefined)
+      throw leftOut;
     if (inProcessObjects !== undefined) return toRendering(inProcessObjects);
     if (!options.trusted)
-      throw new RenderError("kubectl", "this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
+      throw new RenderError(
+        "kubectl",
+        "this kustomization needs kubectl, which runs in trusted workspaces only",
+        root.file,
+      );
     const rootToBuild = treeWithoutRemotes?.root ?? root;
     // Units that build a folder without deployer edits share one cached build.
     const buildKey = root.isEditedByDeployer ? `${folder}\n${options.cacheKey}` : folder;
@@ -112,7 +126,10 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
         return { objects: [], files: new Map(), refusal: isUncertain ? withoutCertainty(problem) : problem };
       };
       return remotes.relocateFetchedSources(
-        await renderTree(folder, options, { remoteResolver: remotes, charts }).then(charts.restoreChartSources, toRefusedRendering),
+        await renderTree(folder, options, { remoteResolver: remotes, charts }).then(
+          charts.restoreChartSources,
+          toRefusedRendering,
+        ),
       );
     },
   };
@@ -128,7 +145,10 @@ export function canRenderWithoutRemotes(root: KustomizeLayer): boolean {
 }
 
 /** Explains why an object's rendering is uncertain, if it depends on a remote object. */
-function explainRemoteDependency({ value, sources }: RenderedObject, localNames: ReadonlySet<string>): RenderProblem | undefined {
+function explainRemoteDependency(
+  { value, sources }: RenderedObject,
+  localNames: ReadonlySet<string>,
+): RenderProblem | undefined {
   const name = listExternalReferences(value, localNames)[0]?.name;
   const source = sources.get("");
   if (name === undefined) return undefined;
@@ -138,21 +158,28 @@ function explainRemoteDependency({ value, sources }: RenderedObject, localNames:
 }
 
 /**
- * Hashes everything that a build depends on: the input files and the deployer's edits to the root kustomization. Paths count from `top`,
- * so that the digest is the same in another revision's folder.
+ * Hashes everything that a build depends on: the input files and the deployer's edits to the root kustomization. Paths
+ * count from `top`, so that the digest is the same in another revision's folder.
  */
 function hashBuildInputs(layers: readonly KustomizeLayer[], files: ReadonlyMap<string, string>, top: string): string {
   const shorten = (file: string): string => (file.startsWith(top) ? `.${file.slice(top.length)}` : file);
   const hash = createHash("sha256");
   // A symbolic link can change which files a kustomization gets, while all of them are still read.
   for (const { file, resources, components, inputs } of layers)
-    hash.update(JSON.stringify([{ file }, ...resources, ...components, ...inputs.values()].map((part) => shorten(part.file))));
-  for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${shorten(file)}\0${text.length}\0${text}`);
+    hash.update(
+      JSON.stringify([{ file }, ...resources, ...components, ...inputs.values()].map((part) => shorten(part.file))),
+    );
+  for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1)))
+    hash.update(`${shorten(file)}\0${text.length}\0${text}`);
   // Hash the raw bytes too, since inputs may be binary.
   for (const { inputs } of layers)
-    for (const { file, content } of inputs.values()) hash.update(`${shorten(file)}\0${content.length}\0`).update(content);
+    for (const { file, content } of inputs.values())
+      hash.update(`${shorten(file)}\0${content.length}\0`).update(content);
   for (const [name, field] of layers[0]?.fields ?? []) {
-    const positions = Array.from(mapFieldSourcesAsWritten(field).values(), ({ file, value }) => [shorten(file), value.start]);
+    const positions = Array.from(mapFieldSourcesAsWritten(field).values(), ({ file, value }) => [
+      shorten(file),
+      value.start,
+    ]);
     hash.update(JSON.stringify([name, printJson(field.value), positions]));
   }
   return hash.digest("base64");

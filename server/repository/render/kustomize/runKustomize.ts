@@ -2,30 +2,51 @@
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { findTool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "../../../io/files/public.ts";
-import { describeLastStderrLine, describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
+import {
+  describeLastStderrLine,
+  describeProgramFailure,
+  type IsolationOptions,
+  runIsolated,
+  withPrivateFolder,
+} from "../runIsolated.ts";
 import type { KustomizeFiles } from "./copies.ts";
 import { findRootCause } from "./errorText.ts";
 
 export interface KustomizeRunOptions extends IsolationOptions, Pick<ToolSearchOptions, "top"> {}
 
 /**
- * The objects as kustomize prints them, or why there are none. `isComplete` is false if a part of the output is unreadable.
- * `shortProblem` is set if `problem` quotes the tool's error. `stderr` may hold Secret values, and is never shown.
+ * The objects as kustomize prints them, or why there are none. `isComplete` is false if a part of the output is
+ * unreadable. `shortProblem` is set if `problem` quotes the tool's error. `stderr` may hold Secret values, and is never
+ * shown.
  */
 export type KustomizeOutput =
   | { readonly objects: readonly Value[]; readonly isComplete: boolean }
-  | { readonly problem: string; readonly shortProblem?: string; readonly stderr?: string; readonly isToolUnavailable: boolean };
+  | {
+      readonly problem: string;
+      readonly shortProblem?: string;
+      readonly stderr?: string;
+      readonly isToolUnavailable: boolean;
+    };
 
 export async function runKustomize(copy: KustomizeFiles, options: KustomizeRunOptions): Promise<KustomizeOutput> {
-  const buildOutput = await withPrivateFolder(copy.files, (folder) => runFirstWorkingTool(folder, copy.folder, options));
+  const buildOutput = await withPrivateFolder(copy.files, (folder) =>
+    runFirstWorkingTool(folder, copy.folder, options),
+  );
   return "unusable" in buildOutput ? { problem: buildOutput.unusable, isToolUnavailable: true } : buildOutput;
 }
 
-async function runFirstWorkingTool(folder: string, layerFolder: string, options: KustomizeRunOptions): Promise<KustomizeOutput> {
+async function runFirstWorkingTool(
+  folder: string,
+  layerFolder: string,
+  options: KustomizeRunOptions,
+): Promise<KustomizeOutput> {
   const { env = process.env, maxMs } = options;
   const toolNames: readonly ToolName[] = env[toolPathEnvVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
   const advice = `install one, or name it in ${toolPathEnvVariables.kubectl} or the setting fieldOwnership.tools.kubectl`;
-  let lastFailure: KustomizeOutput = { problem: `neither kubectl nor kustomize was found in PATH: ${advice}`, isToolUnavailable: true };
+  let lastFailure: KustomizeOutput = {
+    problem: `neither kubectl nor kustomize was found in PATH: ${advice}`,
+    isToolUnavailable: true,
+  };
   for (const name of toolNames) {
     const tool = await findTool(name, options);
     if ("problem" in tool) {
@@ -45,8 +66,10 @@ async function runFirstWorkingTool(folder: string, layerFolder: string, options:
       stderr,
       isToolUnavailable: failureCode !== undefined,
     };
-    // Do not try the next program after an error in the kustomization itself, since kubectl and kustomize would report the same.
-    if (failureCode === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return lastFailure;
+    // Do not try the next program after an error in the kustomization itself, since kubectl and kustomize would report
+    // the same.
+    if (failureCode === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr))
+      return lastFailure;
   }
   return lastFailure;
 }

@@ -1,6 +1,6 @@
 /**
- * Builds without the files of a secretGenerator that are missing or that Git ignores: a script often fetches them just before the apply.
- * Each gets a stand-in with a marker, which shows afterwards what depends on the file.
+ * Builds without the files of a secretGenerator that are missing or that Git ignores: a script often fetches them just
+ * before the apply. Each gets a stand-in with a marker, which shows afterwards what depends on the file.
  */
 import { createHash } from "node:crypto";
 import path from "node:path";
@@ -24,7 +24,11 @@ export interface UnreadSecretInput {
 export function isSecretInput(fields: KustomizationFields, entry: LocatedValue): boolean {
   return listEntries(fields, "secretGenerator").some((generator) => {
     const generatorFields = getFields(generator);
-    const entries = [...listItems(generatorFields.get("files")), ...listItems(generatorFields.get("envs")), generatorFields.get("env")];
+    const entries = [
+      ...listItems(generatorFields.get("files")),
+      ...listItems(generatorFields.get("envs")),
+      generatorFields.get("env"),
+    ];
     return entries.some((candidate) => candidate?.node === entry.node);
   });
 }
@@ -57,16 +61,25 @@ export async function standInForSecretInput(
   return { standIn: { file, content: Buffer.from(text), text, documents: [] }, marker, problem };
 }
 
-/** Marks what depends on the stand-ins as unknown. A Secret whose name has a hash of its values is left out, since that name is wrong. */
+/**
+ * Marks what depends on the stand-ins as unknown. A Secret whose name has a hash of its values is left out, since that
+ * name is wrong.
+ */
 export function withUnknownSecretValues(rendering: Rendering, inputs: readonly UnreadSecretInput[]): Rendering {
   const hashedSecrets = new Set<RenderedObject>();
   const gaps: RenderProblem[] = [];
   const unknownTextsByInput = new Map<UnreadSecretInput, readonly string[]>();
   for (const input of inputs) {
-    const secrets = rendering.objects.filter(({ value }) => holdsStandIn(value, input) && /-[24-9bcdfghkmt]{10}$/.test(readName(value)));
+    const secrets = rendering.objects.filter(
+      ({ value }) => holdsStandIn(value, input) && /-[24-9bcdfghkmt]{10}$/.test(readName(value)),
+    );
     for (const secret of secrets) hashedSecrets.add(secret);
     if (secrets.length > 0) gaps.push(input.problem);
-    unknownTextsByInput.set(input, [input.marker, ...listEncodings(input), ...secrets.map(({ value }) => readName(value))]);
+    unknownTextsByInput.set(input, [
+      input.marker,
+      ...listEncodings(input),
+      ...secrets.map(({ value }) => readName(value)),
+    ]);
   }
 
   function markUnknownFields(object: RenderedObject): RenderedObject {
@@ -75,10 +88,17 @@ export function withUnknownSecretValues(rendering: Rendering, inputs: readonly U
       const fields = holdsStandIn(object.value, input) ? ["/data"] : listPointersToTexts(object.value, texts, "");
       const name = `${path.basename(input.standIn.file)}, which is missing or ignored by Git`;
       if (fields.length > 0)
-        unknownInputs.push({ name, fields, incomplete: [], nextStep: "Compare with kubectl diff once the file is there" });
+        unknownInputs.push({
+          name,
+          fields,
+          incomplete: [],
+          nextStep: "Compare with kubectl diff once the file is there",
+        });
     }
     if (unknownInputs.length === 0) return object;
-    const sources = new Map([...object.sources].filter(([, source]) => !inputs.some(({ standIn }) => standIn.file === source.file)));
+    const sources = new Map(
+      [...object.sources].filter(([, source]) => !inputs.some(({ standIn }) => standIn.file === source.file)),
+    );
     return { ...object, sources, unknownInputs: [...(object.unknownInputs ?? []), ...unknownInputs] };
   }
 
@@ -99,11 +119,15 @@ function holdsStandIn(object: Value, input: UnreadSecretInput): boolean {
   if (stringAt(object, "kind") !== "Secret") return false;
   const encodings = listEncodings(input);
   // kustomize breaks long base64 values into lines.
-  return [...asMap(valueAt(object, "data")).values()].some((value) => encodings.includes(String(value).replaceAll("\n", "")));
+  return [...asMap(valueAt(object, "data")).values()].some((value) =>
+    encodings.includes(String(value).replaceAll("\n", "")),
+  );
 }
 
 function listPointersToTexts(value: Value, texts: readonly string[], pointer: string): readonly string[] {
   if (isCollection(value))
-    return [...value.entries()].flatMap(([key, child]) => listPointersToTexts(child, texts, appendToPointer(pointer, String(key))));
+    return [...value.entries()].flatMap(([key, child]) =>
+      listPointersToTexts(child, texts, appendToPointer(pointer, String(key))),
+    );
   return typeof value === "string" && texts.some((text) => value.includes(text)) ? [pointer] : [];
 }

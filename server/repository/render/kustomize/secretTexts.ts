@@ -34,8 +34,8 @@ export function listNonSecretObjectNames(layers: readonly KustomizeLayer[]): rea
 }
 
 /**
- * Lists the `data` and `stringData` values of an object or merge patch, or the values of a JSON patch. The kind is ignored, since a patch
- * need not state it.
+ * Lists the `data` and `stringData` values of an object or merge patch, or the values of a JSON patch. The kind is
+ * ignored, since a patch need not state it.
  */
 function listPossibleSecretData(document: Value): readonly string[] {
   if (isList(document)) return document.flatMap((operation) => listScalarTexts(valueAt(operation, "value")));

@@ -1,12 +1,19 @@
 /**
- * Sentinels are unique values that pass through kustomize and identify their source location. Each replaceable scalar becomes a
- * sentinel, and each map gets a sentinel key, which survives merging.
- * Invariant: values by which kustomize matches objects, list items and images are preserved, so that the traced copy builds like
- * the original.
+ * Sentinels are unique values that pass through kustomize and identify their source location. Each replaceable scalar
+ * becomes a sentinel, and each map gets a sentinel key, which survives merging.
+ * Invariant: values by which kustomize matches objects, list items and images are preserved, so that the traced copy
+ * builds like the original.
  */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
-import { getFields, type LocatedValue, listItems, locateStringSuffix, locateValue, type ValueLocation } from "../locatedValues.ts";
+import {
+  getFields,
+  type LocatedValue,
+  listItems,
+  locateStringSuffix,
+  locateValue,
+  type ValueLocation,
+} from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import type { ReferencedFile } from "./layerModel.ts";
 
@@ -83,16 +90,28 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
   const sources: SentinelSource[] = [];
 
   function registerSource(source: SentinelSource): number {
-    if (sources.length >= maxSentinels) throw new RenderError("tooLarge", "this kustomization is too large", source.file);
+    if (sources.length >= maxSentinels)
+      throw new RenderError("tooLarge", "this kustomization is too large", source.file);
     return sources.push(source) - 1;
   }
   function registerLocatedValue(locatedValue: LocatedValue, isMerged = false): number {
-    return registerSource({ ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue, ...(isMerged && { isMerged }) });
+    return registerSource({
+      ...locateValue(locatedValue),
+      originalValue: locatedValue.value,
+      locatedValue,
+      ...(isMerged && { isMerged }),
+    });
   }
   const formatSentinel = (id: number): string => `${sentinelPrefix}${id}${sentinelSuffix}`;
 
   function mustPreserve(value: Value, { name, parentKey, isInListItem }: ValuePosition): boolean {
-    if (value === null || name.startsWith("$") || typeIdentityKeys.has(name) || preservedFields.has(name) || preservedFields.has(parentKey))
+    if (
+      value === null ||
+      name.startsWith("$") ||
+      typeIdentityKeys.has(name) ||
+      preservedFields.has(name) ||
+      preservedFields.has(parentKey)
+    )
       return true;
     if (parentKey === "metadata" && metadataNameKeys.has(name)) return true;
     if (parentKey === "annotations" && /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(name)) return true;
@@ -107,18 +126,24 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
     // Keep the image name, since kustomize matches images by it.
     if (name === "image") return `${getImageName(value)}:${formatSentinel(id)}`;
     const delimiter = delimiters.find((candidate) => value.includes(candidate));
-    return delimiter === undefined ? formatSentinel(id) : value.split(delimiter).fill(formatSentinel(id)).join(delimiter);
+    return delimiter === undefined
+      ? formatSentinel(id)
+      : value.split(delimiter).fill(formatSentinel(id)).join(delimiter);
   }
 
   function addSentinelsToTree(locatedValue: LocatedValue, position: ValuePosition): Value {
     const { value } = locatedValue;
     const { name, isMerged } = position;
     if (isList(value))
-      return listItems(locatedValue).map((item) => addSentinelsToTree(item, { name: "", parentKey: name, isInListItem: true, isMerged }));
-    if (!isMap(value)) return mustPreserve(value, position) ? value : replaceScalarWithSentinel(locatedValue, name, isMerged);
+      return listItems(locatedValue).map((item) =>
+        addSentinelsToTree(item, { name: "", parentKey: name, isInListItem: true, isMerged }),
+      );
+    if (!isMap(value))
+      return mustPreserve(value, position) ? value : replaceScalarWithSentinel(locatedValue, name, isMerged);
     const map = new Map<string, Value>();
     const childPosition = { parentKey: name, isInListItem: name === "", isMerged };
-    for (const [key, field] of getFields(locatedValue)) map.set(key, addSentinelsToTree(field, { name: key, ...childPosition }));
+    for (const [key, field] of getFields(locatedValue))
+      map.set(key, addSentinelsToTree(field, { name: key, ...childPosition }));
     if (addsSentinelKeys && !value.has("$patch")) map.set(formatSentinel(registerLocatedValue(locatedValue)), "");
     return map;
   }
@@ -130,9 +155,16 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
     if (fields.get("op")?.value === "test") return [];
     if (value === undefined || !isMap(operation.value)) return [operation.value];
     const pathSegments = String(fields.get("path")?.value ?? "").split("/");
-    const [parent = "", name = ""] = pathSegments.slice(-2).map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
+    const [parent = "", name = ""] = pathSegments
+      .slice(-2)
+      .map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
     const isItem = /^(?:\d+|-)$/.test(name);
-    const position = { name: isItem ? "" : name, parentKey: parent, isInListItem: /^\d+$/.test(parent), isMerged: false };
+    const position = {
+      name: isItem ? "" : name,
+      parentKey: parent,
+      isInListItem: /^\d+$/.test(parent),
+      isMerged: false,
+    };
     return [new Map([...operation.value, ["value", addSentinelsToTree(value, position)]])];
   }
 
@@ -140,7 +172,9 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
     printWithSentinels(documents, documentRole) {
       const position = { name: "", parentKey: "", isInListItem: false, isMerged: documentRole === "patches" };
       const tracedDocuments = documents.map((document) =>
-        isList(document.value) ? listItems(document).flatMap(addSentinelsToJsonPatchOp) : addSentinelsToTree(document, position),
+        isList(document.value)
+          ? listItems(document).flatMap(addSentinelsToJsonPatchOp)
+          : addSentinelsToTree(document, position),
       );
       return tracedDocuments.map((value) => `${printJson(value)}\n`).join("---\n");
     },
@@ -152,13 +186,20 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
       const value = text.slice(start);
       const location = locateStringSuffix(literalEntry, start);
       // kustomize strips quotes around a literal's value.
-      if (location === undefined || /^(["']).*\1$/s.test(value)) return formatSentinel(registerLocatedValue(literalEntry));
+      if (location === undefined || /^(["']).*\1$/s.test(value))
+        return formatSentinel(registerLocatedValue(literalEntry));
       return formatSentinel(
-        registerSource({ ...location, key: { start: location.value.start - start, end: location.value.start - 1 }, originalValue: value }),
+        registerSource({
+          ...location,
+          key: { start: location.value.start - start, end: location.value.start - 1 },
+          originalValue: value,
+        }),
       );
     },
     createFileContentSentinel: ({ file, text }) =>
-      formatSentinel(registerSource({ file, value: { start: 0, end: text.length }, key: undefined, originalValue: text })),
+      formatSentinel(
+        registerSource({ file, value: { start: 0, end: text.length }, key: undefined, originalValue: text }),
+      ),
     printEnvFileWithSentinels({ file, text }) {
       let nextLineStart = 0;
       const lines = text.split("\n").map((line) => {
@@ -176,7 +217,9 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
     },
     findSentinelsInValue(value) {
       if (typeof value === "number")
-        return value >= firstSentinelNumber ? [sources[value - firstSentinelNumber]].filter((source) => source !== undefined) : [];
+        return value >= firstSentinelNumber
+          ? [sources[value - firstSentinelNumber]].filter((source) => source !== undefined)
+          : [];
       if (typeof value !== "string") return [];
       return [...value.matchAll(sentinelPattern)].flatMap(([, id]) => sources[Number(id)] ?? []);
     },

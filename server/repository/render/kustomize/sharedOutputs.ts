@@ -19,7 +19,8 @@ export async function reuseOrBuild(
   build: () => Promise<KustomizeOutput>,
 ): Promise<KustomizeOutput> {
   const earlierOutput = outputs?.get(key);
-  if (earlierOutput !== undefined) return earlierOutput.then((output) => ("objects" in output ? output : build()), build);
+  if (earlierOutput !== undefined)
+    return earlierOutput.then((output) => ("objects" in output ? output : build()), build);
   const output = build();
   outputs?.set(key, output);
   return output;

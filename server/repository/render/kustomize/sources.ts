@@ -1,6 +1,6 @@
 /**
- * Builds a source map by comparing a normal build with a sentinel build of the same kustomization. Both have the same paths, and
- * each sentinel identifies the location that set the corresponding value.
+ * Builds a source map by comparing a normal build with a sentinel build of the same kustomization. Both have the same
+ * paths, and each sentinel identifies the location that set the corresponding value.
  */
 
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
@@ -29,16 +29,27 @@ export function attachFieldSources(
   /** Outermost first. */
   layers: readonly KustomizeLayer[],
 ): readonly RenderedObject[] {
-  const tracedById = new Map(sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, false), object]));
-  const tracedByUnhashedId = new Map(sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, true), object]));
+  const tracedById = new Map(
+    sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, false), object]),
+  );
+  const tracedByUnhashedId = new Map(
+    sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, true), object]),
+  );
   return plainObjects.map((value) => {
     const tracedObject =
-      tracedById.get(getBuildIndependentObjectId(value, false)) ?? tracedByUnhashedId.get(getBuildIndependentObjectId(value, true));
-    return { value, sources: tracedObject === undefined ? new Map() : collectFieldSources(value, tracedObject, sentinels, layers) };
+      tracedById.get(getBuildIndependentObjectId(value, false)) ??
+      tracedByUnhashedId.get(getBuildIndependentObjectId(value, true));
+    return {
+      value,
+      sources: tracedObject === undefined ? new Map() : collectFieldSources(value, tracedObject, sentinels, layers),
+    };
   });
 }
 
-/** Identifies an object across both builds. A generated name ends in a content hash, which differs in the sentinel build. */
+/**
+ * Identifies an object across both builds. A generated name ends in a content hash, which differs in the sentinel
+ * build.
+ */
 function getBuildIndependentObjectId(object: Value, withoutHash: boolean): string {
   const name = stringAt(object, "metadata", "name") ?? "";
   const parts = [stringAt(object, "apiVersion"), stringAt(object, "kind"), stringAt(object, "metadata", "namespace")];
@@ -62,7 +73,8 @@ function collectFieldSources(
   layers: readonly KustomizeLayer[],
 ): ReadonlyMap<string, FieldSource> {
   const sources = new Map<string, FieldSource>();
-  // kustomize's order of keys that mix letters and digits varies between runs, so they are put into the order of their numbers.
+  // kustomize's order of keys that mix letters and digits varies between runs, so they are put into the order of their
+  // numbers.
   const listSentinelKeys = (value: Value | undefined): readonly SentinelSource[] =>
     isMap(value)
       ? [...value.keys()]
@@ -83,10 +95,19 @@ function collectFieldSources(
     return source;
   }
 
-  function recordChildSources({ value, traced, pointer }: TracedField, parents: readonly SentinelSource[]): (FieldSource | undefined)[] {
+  function recordChildSources(
+    { value, traced, pointer }: TracedField,
+    parents: readonly SentinelSource[],
+  ): (FieldSource | undefined)[] {
     if (isMap(value))
       return Array.from(value, ([name, child]) =>
-        recordSource({ value: child, traced: valueAt(traced, name), pointer: appendToPointer(pointer, name), name, parents }),
+        recordSource({
+          value: child,
+          traced: valueAt(traced, name),
+          pointer: appendToPointer(pointer, name),
+          name,
+          parents,
+        }),
       );
     const items = listAt(value);
     const tracedItems = listAt(traced).length === items.length ? listAt(traced) : [];
@@ -98,7 +119,8 @@ function collectFieldSources(
   function findCollectionSource(field: TracedField): FieldSource | undefined {
     const { traced, pointer, name, parents } = field;
     const ownSources = listSentinelKeys(traced);
-    const mapSources = ownSources.length > 0 ? ownSources : pointer === "" || pointer === "/metadata" ? generatorSources : [];
+    const mapSources =
+      ownSources.length > 0 ? ownSources : pointer === "" || pointer === "/metadata" ? generatorSources : [];
     const firstChildSource = recordChildSources(field, mapSources).find((source) => source !== undefined);
     const [definingSource] = ownSources;
     if (definingSource !== undefined) return locateSentinel(definingSource);
@@ -114,7 +136,9 @@ function collectFieldSources(
 
   function findScalarSource({ value, traced, pointer, name, parents }: TracedField): FieldSource | undefined {
     const isEncoded = isSecret && pointer.startsWith("/data/") && typeof traced === "string";
-    const foundSentinels = sentinels.findSentinelsInValue(isEncoded ? Buffer.from(traced, "base64").toString("utf8") : (traced ?? null));
+    const foundSentinels = sentinels.findSentinelsInValue(
+      isEncoded ? Buffer.from(traced, "base64").toString("utf8") : (traced ?? null),
+    );
     const [sentinel] = foundSentinels;
     if ((name === "namespace" && sentinel?.originalValue !== value) || (isNamespace && pointer === "/metadata/name")) {
       const namespaceField = origin && findNamespaceField(layers, value, origin.file);
@@ -138,15 +162,25 @@ function collectFieldSources(
   return sources;
 }
 
-/** Finds the `namespace` that applies to a file's objects. It cannot be replaced by a sentinel, since objects are matched by namespace. */
-function findNamespaceField(layers: readonly KustomizeLayer[], namespace: Value, file: string): LocatedValue | undefined {
+/**
+ * Finds the `namespace` that applies to a file's objects. It cannot be replaced by a sentinel, since objects are
+ * matched by namespace.
+ */
+function findNamespaceField(
+  layers: readonly KustomizeLayer[],
+  namespace: Value,
+  file: string,
+): LocatedValue | undefined {
   // A component also modifies resources that other layers list.
   const appliesToFile = (layer: KustomizeLayer): boolean => layer.isComponent || listFilesBelow(layer).has(file);
-  return layers.find((layer) => layer.fields.get("namespace")?.value === namespace && appliesToFile(layer))?.fields.get("namespace");
+  return layers
+    .find((layer) => layer.fields.get("namespace")?.value === namespace && appliesToFile(layer))
+    ?.fields.get("namespace");
 }
 
 const listFilesBelow = memoize(
-  (root: KustomizeLayer) => new Set([...listKustomizeLayers(root)].flatMap((layer) => [layer, ...layer.resources].map(({ file }) => file))),
+  (root: KustomizeLayer) =>
+    new Set([...listKustomizeLayers(root)].flatMap((layer) => [layer, ...layer.resources].map(({ file }) => file))),
 );
 
 function listWrittenFields(maps: readonly SentinelSource[], name: string): readonly LocatedValue[] {
@@ -163,16 +197,28 @@ export function toLocatedValue({ value, sources }: RenderedObject, files: Render
       source === undefined || location === undefined
         ? { ...parent, value: fieldValue, text: locateGeneratedText(parent) }
         : locateAtSource(fieldValue, source, location, files.get(source.file) ?? "");
-    return locateChildren(locatedField, (child, key) => buildLocatedValue(child, appendToPointer(pointer, String(key)), locatedField));
+    return locateChildren(locatedField, (child, key) =>
+      buildLocatedValue(child, appendToPointer(pointer, String(key)), locatedField),
+    );
   };
-  const nowhere = { value, node: createScalarNode({ start: 0, end: 0 }), key: undefined, text: locateWholeFile("", "") };
+  const nowhere = {
+    value,
+    node: createScalarNode({ start: 0, end: 0 }),
+    key: undefined,
+    text: locateWholeFile("", ""),
+  };
   return buildLocatedValue(value, "", nowhere);
 }
 
 function locateAtSource(value: Value, source: FieldSource, text: TextLocation, content: string): LocatedValue {
   const { value: range, key, isText, around } = source;
   const style = scalarStyleByIndicator.get(content[range.start] ?? "") ?? "plain";
-  const locatedValue: LocatedValue = { value, node: createScalarNode(range, style, value), key: key && createScalarNode(key), text };
+  const locatedValue: LocatedValue = {
+    value,
+    node: createScalarNode(range, style, value),
+    key: key && createScalarNode(key),
+    text,
+  };
   if (!isText && around?.before === "" && around.after === "") return locatedValue;
   const isWholeFile = isText && key === undefined && range.start === 0 && range.end === content.length;
   return { ...locatedValue, text: { ...locateGeneratedText(locatedValue), ...(isWholeFile && { fileText: content }) } };
@@ -186,7 +232,16 @@ const scalarStyleByIndicator: ReadonlyMap<string, ScalarStyle> = new Map([
 ]);
 
 function createScalarNode({ start, end }: Range, style: ScalarStyle = "plain", value: Value = ""): ScalarNode {
-  return { kind: "scalar", style, text: typeof value === "string" ? value : "", start, end, anchor: undefined, tag: undefined, uses: [] };
+  return {
+    kind: "scalar",
+    style,
+    text: typeof value === "string" ? value : "",
+    start,
+    end,
+    anchor: undefined,
+    tag: undefined,
+    uses: [],
+  };
 }
 
 const noAffixes = { before: "", after: "" };
@@ -205,7 +260,10 @@ function findValueSource(sentinel: SentinelSource, renderedValue: Value): FieldS
 
 /** Returns the source of a rendered value, given the located value that produced it. */
 export function toValueSource(locatedValue: LocatedValue, renderedValue: Value): FieldSource {
-  return findValueSource({ ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue }, renderedValue);
+  return findValueSource(
+    { ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue },
+    renderedValue,
+  );
 }
 
 /** Returns a source that only names where a value comes from, and that no fix may edit. */
@@ -213,12 +271,15 @@ export function locateDeclaration({ file, range }: FileRange): FieldSource {
   return { file, key: range, value: range, isText: false, around: undefined, isDeclaration: true };
 }
 
-/** Returns the source of each field of an object that is applied exactly as written, except at and below `skippedKey`. */
+/**
+ * Returns the source of each field of an object that is applied exactly as written, except at and below `skippedKey`.
+ */
 export function mapFieldSourcesAsWritten(object: LocatedValue, skippedKey?: string): Map<string, FieldSource> {
   const sources = new Map<string, FieldSource>();
   const visit = (locatedValue: LocatedValue, pointer: string): void => {
     sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
-    for (const [name, field] of getFields(locatedValue)) if (name !== skippedKey) visit(field, appendToPointer(pointer, name));
+    for (const [name, field] of getFields(locatedValue))
+      if (name !== skippedKey) visit(field, appendToPointer(pointer, name));
     for (const [index, item] of listItems(locatedValue).entries()) visit(item, `${pointer}/${index}`);
   };
   visit(object, "");
@@ -230,5 +291,7 @@ function findAffixes(sourceValue: Value, renderedValue: Value): FieldSource["aro
   if (sourceValue === renderedValue) return noAffixes;
   if (typeof sourceValue !== "string" || typeof renderedValue !== "string" || sourceValue === "") return undefined;
   const start = renderedValue.indexOf(sourceValue);
-  return start < 0 ? undefined : { before: renderedValue.slice(0, start), after: renderedValue.slice(start + sourceValue.length) };
+  return start < 0
+    ? undefined
+    : { before: renderedValue.slice(0, start), after: renderedValue.slice(start + sourceValue.length) };
 }

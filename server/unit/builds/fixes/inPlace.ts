@@ -1,6 +1,6 @@
 /**
- * Applies a fix for a rendered object by editing the source file that sets its fields. Invariant: after the edits to that one file, the
- * unit renders the fixed object.
+ * Applies a fix for a rendered object by editing the source file that sets its fields. Invariant: after the edits to
+ * that one file, the unit renders the fixed object.
  */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isList, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -12,12 +12,18 @@ import { jsonPointerToFieldPath, valueAtPath } from "../../../../shared/typed/at
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { findObjectOrPatchInFile, listRenderedObjectIndexes } from "../sourceLocations.ts";
 import { removeFieldsFromSourceFile } from "./removals.ts";
-import { doAllUsesMatchLiveValue, type RenderedObjectFix, stripPrefixAndSuffix, type ValueChange } from "./renderedFix.ts";
+import {
+  doAllUsesMatchLiveValue,
+  type RenderedObjectFix,
+  stripPrefixAndSuffix,
+  type ValueChange,
+} from "./renderedFix.ts";
 
 /** Returns the edits that apply the fix in this source file; undefined if editing this file alone is not enough. */
 export function computeSourceFileEdits(fix: RenderedObjectFix, file: OpenFile): readonly TextEdit[] | undefined {
   const { build, object, snapshot, changes } = fix;
-  if (changes.length === 0 || changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.isDeclaration)) return undefined;
+  if (changes.length === 0 || changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.isDeclaration))
+    return undefined;
   if (changes.some(({ isAdditionOrCollection }) => isAdditionOrCollection)) return addValuesToSource(fix, file);
   const { type } = snapshot.kind;
   const removedPaths = changes.flatMap(({ jsonPointer, value }) =>
@@ -40,18 +46,32 @@ function replaceScalarInSource(
   const sourceValue = source && stripPrefixAndSuffix(value, source.around);
   if (source === undefined || source.file !== file.path || sourceValue === undefined) return undefined;
   // A change of quoting alone can't be made in the values, because the template decides whether the value is quoted.
-  if (source.writtenBy !== undefined && String(value) === String(valueAtKeyPath(fix.object.value, keys))) return undefined;
+  if (source.writtenBy !== undefined && String(value) === String(valueAtKeyPath(fix.object.value, keys)))
+    return undefined;
   const { start, end } = source.value;
-  if (!doAllUsesMatchLiveValue(fix, sourceValue, (otherSource) => otherSource.file === source.file && otherSource.value.start === start))
+  if (
+    !doAllUsesMatchLiveValue(
+      fix,
+      sourceValue,
+      (otherSource) => otherSource.file === source.file && otherSource.value.start === start,
+    )
+  )
     return undefined;
   const isQuoted = typeof sourceValue === "string" && file.text[start] === '"' && end - start < file.text.length;
-  const newText = isQuoted ? JSON.stringify(sourceValue) : source.isText ? String(sourceValue) : printFlowStyleYaml(sourceValue);
+  const newText = isQuoted
+    ? JSON.stringify(sourceValue)
+    : source.isText
+      ? String(sourceValue)
+      : printFlowStyleYaml(sourceValue);
   // A generator's input file is the value itself, however many lines it has.
   const isWholeFile = source.isText && start === 0 && end === file.text.length;
   return file.text.slice(start, end).includes("\n") && !isWholeFile ? undefined : [{ range: source.value, newText }];
 }
 
-/** Adds values to the object's manifest or patch in this file, provided that no other file contributes to the same field. */
+/**
+ * Adds values to the object's manifest or patch in this file, provided that no other file contributes to the same
+ * field.
+ */
 function addValuesToSource(
   { build, object, snapshot, fixedObject, changes }: RenderedObjectFix,
   file: OpenFile,
@@ -59,15 +79,23 @@ function addValuesToSource(
   const { type } = snapshot.kind;
   const { written, part } = findObjectOrPatchInFile(file, object) ?? {};
   // Don't edit a patch that targets several objects.
-  if (written === undefined || part === undefined || listRenderedObjectIndexes(build, file, part).length !== 1) return undefined;
+  if (written === undefined || part === undefined || listRenderedObjectIndexes(build, file, part).length !== 1)
+    return undefined;
   const fieldWrites = concatIfAllDefined(
     changes.map(({ jsonPointer, value }) => {
       const path = jsonPointerToFieldPath(fixedObject, jsonPointer, type);
-      const [valueInFile = null, renderedValue = null] = [written.value, object.value].map((root) => valueAtPath(root, path, type));
+      const [valueInFile = null, renderedValue = null] = [written.value, object.value].map((root) =>
+        valueAtPath(root, path, type),
+      );
       // A patch can't remove a list item by omitting it, because the item is merged back in from the base.
       const losesItems =
-        isList(renderedValue) && isList(value) && value.length < renderedValue.length && object.sources.get("")?.file !== file.path;
-      return value !== undefined && equalValues(valueInFile, renderedValue) && !losesItems ? [{ path, value }] : undefined;
+        isList(renderedValue) &&
+        isList(value) &&
+        value.length < renderedValue.length &&
+        object.sources.get("")?.file !== file.path;
+      return value !== undefined && equalValues(valueInFile, renderedValue) && !losesItems
+        ? [{ path, value }]
+        : undefined;
     }),
   );
   const edits = fieldWrites && buildValueWriteEdits(written, fieldWrites, type);

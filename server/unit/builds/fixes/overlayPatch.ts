@@ -41,17 +41,24 @@ interface LocatedYamlValue extends YamlLocation {
   readonly value: Value;
 }
 
-/** Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this one. */
+/**
+ * Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this
+ * one.
+ */
 export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPath): OverlayOrValuesEdit | undefined {
   const { build, object, snapshot, fixedObject, changes } = fix;
   const [firstChange] = changes;
   const overlay = findOverlayDocument(build, texts);
   if (firstChange === undefined || overlay === undefined) return undefined;
-  const patchedFile = changes.every((change) => canOverlayPatchSetField(fix, overlay, change)) ? writeOverlayPatch(fix, texts) : undefined;
+  const patchedFile = changes.every((change) => canOverlayPatchSetField(fix, overlay, change))
+    ? writeOverlayPatch(fix, texts)
+    : undefined;
   const isRemoval = changes.every(({ value }) => value === undefined);
-  const changedPath = jsonPointerToFieldPath(isRemoval ? object.value : fixedObject, firstChange.jsonPointer, snapshot.kind.type).filter(
-    ({ kind }) => kind !== "index",
-  );
+  const changedPath = jsonPointerToFieldPath(
+    isRemoval ? object.value : fixedObject,
+    firstChange.jsonPointer,
+    snapshot.kind.type,
+  ).filter(({ kind }) => kind !== "index");
   const composeTitle = (name: string): string =>
     `${isRemoval ? "Remove" : "Use the live"} ${name} in ${formatShortOverlayName(build)} only`;
   return patchedFile && { ...patchedFile, title: fitFieldIntoTitle(changedPath, composeTitle) };
@@ -62,12 +69,14 @@ export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): Patc
   const overlay = findOverlayDocument(fix.build, texts);
   const patchHeader = buildPatchHeader(fix);
   if (overlay === undefined || patchHeader === undefined) return undefined;
-  return extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
+  return (
+    extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts)
+  );
 }
 
 /**
- * Writes the changes as a JSON patch, which runs last and merges nothing. It selects the object by its rendered name, and so also serves
- * objects whose written name is unknown, such as those of `helmCharts`.
+ * Writes the changes as a JSON patch, which runs last and merges nothing. It selects the object by its rendered name,
+ * and so also serves objects whose written name is unknown, such as those of `helmCharts`.
  */
 export function writeOverlayJsonPatch(fix: OverlayChanges, texts: TextsByPath): PatchedFile | undefined {
   const overlay = findOverlayDocument(fix.build, texts);
@@ -88,7 +97,9 @@ export function toOverlayPatchTarget(overlay: Value, object: Value): { readonly 
 
 /** Finds the unit's own kustomization. */
 export function findOverlayDocument(unit: RenderedUnit, texts: TextsByPath): LocatedYamlValue | undefined {
-  const file = kustomizationNames.map((name) => path.join(path.dirname(unit.path), name)).find((name) => texts.has(name));
+  const file = kustomizationNames
+    .map((name) => path.join(path.dirname(unit.path), name))
+    .find((name) => texts.has(name));
   return file === undefined ? undefined : readYamlDocuments(file, texts).find(({ value }) => isMap(value));
 }
 
@@ -107,14 +118,15 @@ function readYamlDocuments(file: string, texts: TextsByPath): readonly LocatedYa
 }
 
 /**
- * Builds the apiVersion, kind and metadata of a patch for the object, using the name in its source file. Returns undefined unless these
- * select only this object.
+ * Builds the apiVersion, kind and metadata of a patch for the object, using the name in its source file. Returns
+ * undefined unless these select only this object.
  */
 function buildPatchHeader({ build: { rendering }, object, snapshot }: OverlayChanges): Value | undefined {
   const { apiVersion, kind } = snapshot.object;
   const readSourceMetadata = ({ sources }: RenderedObject): Value | undefined => {
     const origin = unwrapRemoteBaseSource(sources.get(""));
-    const sourceManifest = origin && parseYamlDocumentAt(rendering.files.get(origin.file) ?? "", origin.value.start)?.value;
+    const sourceManifest =
+      origin && parseYamlDocumentAt(rendering.files.get(origin.file) ?? "", origin.value.start)?.value;
     return stringAt(sourceManifest, "kind") === kind ? valueAt(sourceManifest, "metadata") : undefined;
   };
   const [name, namespace] = ["name", "namespace"].map((key) => stringAt(readSourceMetadata(object), key));
@@ -122,14 +134,18 @@ function buildPatchHeader({ build: { rendering }, object, snapshot }: OverlayCha
   const similarlyNamedObjects = rendering.objects.filter(
     ({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name")?.includes(name),
   );
-  if (similarlyNamedObjects.some((otherObject) => otherObject !== object && stringAt(readSourceMetadata(otherObject), "name") === name))
+  if (
+    similarlyNamedObjects.some(
+      (otherObject) => otherObject !== object && stringAt(readSourceMetadata(otherObject), "name") === name,
+    )
+  )
     return undefined;
   return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
 }
 
 /**
- * Whether a patch determines the field's final value. That holds only for values that the overlay takes from its bases, since the overlay's
- * own transformers and the deployer's run after the patch.
+ * Whether a patch determines the field's final value. That holds only for values that the overlay takes from its bases,
+ * since the overlay's own transformers and the deployer's run after the patch.
  */
 function canOverlayPatchSetField(
   { build, object }: OverlayChanges,
@@ -139,14 +155,16 @@ function canOverlayPatchSetField(
   const isOverlayOrDeployerFile = (file: string): boolean =>
     file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.deployer?.file;
   if (isOverlayOrDeployerFile(unwrapRemoteBaseSource(object.sources.get(""))?.file ?? "")) return false;
-  if (["patchesJson6902", "replacements", "transformers"].some((key) => valueAt(overlay.value, key) !== undefined)) return false;
+  if (["patchesJson6902", "replacements", "transformers"].some((key) => valueAt(overlay.value, key) !== undefined))
+    return false;
   return [...object.sources].every(([sourcePointer, source]) => {
     if (sourcePointer !== jsonPointer && !sourcePointer.startsWith(`${jsonPointer}/`)) return true;
     const { file, around, writtenBy } = source.remoteBaseSource ?? source;
     const value = valueAtKeyPath(object.value, keys);
     const isUntransformed =
       around === undefined ? isCollection(value) || String(value).includes("\n") : around.before + around.after === "";
-    const isPatchValueFinal = isUntransformed || (keys.at(-1) === "image" && valueAt(overlay.value, "images") === undefined);
+    const isPatchValueFinal =
+      isUntransformed || (keys.at(-1) === "image" && valueAt(overlay.value, "images") === undefined);
     return isPatchValueFinal && !isOverlayOrDeployerFile(file) && writtenBy === undefined;
   });
 }
@@ -187,7 +205,11 @@ function listMergePatches(overlay: LocatedYamlValue, texts: TextsByPath): readon
       const inlinePatch = stringAt(entry, "patch");
       if (inlinePatch !== undefined)
         return [
-          { ...overlay, keys: [listKey, index, "patch"], value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null },
+          {
+            ...overlay,
+            keys: [listKey, index, "patch"],
+            value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null,
+          },
         ];
       const file = path.join(folder, stringAt(entry, "path") ?? String(entry));
       return file.startsWith(folder + path.sep) ? readYamlDocuments(file, texts) : [];
@@ -196,8 +218,8 @@ function listMergePatches(overlay: LocatedYamlValue, texts: TextsByPath): readon
 }
 
 /**
- * Finds the keys at which a change belongs in a strategic merge patch. Returns undefined if the patch would need a new list item, which
- * kustomize moves to the front of the list, or a whole list, which kustomize may merge.
+ * Finds the keys at which a change belongs in a strategic merge patch. Returns undefined if the patch would need a new
+ * list item, which kustomize moves to the front of the list, or a whole list, which kustomize may merge.
  */
 function findKeysInPatch({ object, snapshot }: OverlayChanges, patch: Value, change: ValueChange): KeyPath | undefined {
   if (isCollection(change.value)) return undefined;
@@ -210,7 +232,9 @@ function findKeysInPatch({ object, snapshot }: OverlayChanges, patch: Value, cha
     keys.push(
       typeof key === "string"
         ? key
-        : items.findIndex(({ element }) => pathElement?.kind === "key" && comparePathElements(element, pathElement) === 0),
+        : items.findIndex(
+            ({ element }) => pathElement?.kind === "key" && comparePathElements(element, pathElement) === 0,
+          ),
     );
   }
   return keys.includes(-1) ? undefined : keys;
@@ -224,8 +248,15 @@ function addPatchToKustomization(
 ): PatchedFile | undefined {
   const { changes, snapshot } = fix;
   const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
-    ? { patch: printPatch(changes.reduce((patch, { keys, value }) => withValueAtKeyPath(patch, keys, value ?? null), patchHeader)) }
-    : { target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") }, patch: printJsonPatch(fix) };
+    ? {
+        patch: printPatch(
+          changes.reduce((patch, { keys, value }) => withValueAtKeyPath(patch, keys, value ?? null), patchHeader),
+        ),
+      }
+    : {
+        target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") },
+        patch: printJsonPatch(fix),
+      };
   return appendPatch(overlay, patchEntry, texts);
 }
 
@@ -235,7 +266,10 @@ function appendPatch(overlay: LocatedYamlValue, patchEntry: object, texts: Texts
   return text === undefined ? undefined : { file: overlay.file, text };
 }
 
-/** Kustomize trims a patch, and with it the last line break of a block scalar at its end. A comment keeps that line break inside. */
+/**
+ * Kustomize trims a patch, and with it the last line break of a block scalar at its end. A comment keeps that line
+ * break inside.
+ */
 function printPatch(patch: Value): string {
   const text = printYaml(patch, { indent: 2, indentSeq: true });
   const endsWithLineBreak = String(listScalars(patch).at(-1)).endsWith("\n");
@@ -247,8 +281,8 @@ function printJsonPatch(fix: OverlayChanges): string {
 }
 
 /**
- * Converts a change to JSON patch operations. These address list items by index, so `test` operations fail the build if the base later has
- * a different item there.
+ * Converts a change to JSON patch operations. These address list items by index, so `test` operations fail the build if
+ * the base later has a different item there.
  */
 function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: ValueChange): readonly Value[] {
   const testItem = (itemKeys: KeyPath, item: Value | undefined): readonly Value[] => {
@@ -272,7 +306,10 @@ function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: Valu
     });
     const removals = findExtraItems(oldValue, value)
       ?.toReversed()
-      .flatMap((index) => [...testItem([...keys, index], oldValue[index]), createPatchOperation("remove", [...keys, index])]);
+      .flatMap((index) => [
+        ...testItem([...keys, index], oldValue[index]),
+        createPatchOperation("remove", [...keys, index]),
+      ]);
     const itemOperations = additions ?? removals;
     if (itemOperations !== undefined) return [...testOperations, ...itemOperations];
   }

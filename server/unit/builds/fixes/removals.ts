@@ -10,8 +10,8 @@ import type { UnitBuild } from "../builds.ts";
 import { findObjectOrPatchInFile } from "../sourceLocations.ts";
 
 /**
- * Returns the edits that remove fields of a rendered object. In the object's own file, the lines are deleted. In a patch, the value is set
- * to null, since deleting the line would restore the base's value.
+ * Returns the edits that remove fields of a rendered object. In the object's own file, the lines are deleted. In a
+ * patch, the value is set to null, since deleting the line would restore the base's value.
  */
 export function removeFieldsFromSourceFile(
   build: UnitBuild,
@@ -28,7 +28,10 @@ export function removeFieldsFromSourceFile(
     const { edits, refused } = dropFields(written, singleSourcePaths, type);
     return {
       edits: shiftEdits(edits, part.start),
-      refused: [...refused, ...[...multiSourcePaths].map((path) => ({ path, reason: "another file sets a part of it" }))],
+      refused: [
+        ...refused,
+        ...[...multiSourcePaths].map((path) => ({ path, reason: "another file sets a part of it" })),
+      ],
     };
   }
   const isForOneObject = ({ value: { start } }: FieldSource): boolean =>
@@ -39,15 +42,19 @@ export function removeFieldsFromSourceFile(
     );
   const nullEdits = paths.map((path) => {
     const source = findFieldSource(object, path, type);
-    return source?.isMerged && source.file === file.path && isForOneObject(source) ? createSetToNullEdit(source) : undefined;
+    return source?.isMerged && source.file === file.path && isForOneObject(source)
+      ? createSetToNullEdit(source)
+      : undefined;
   });
-  const refused = paths.flatMap((path, index) => (nullEdits[index] ? [] : { path, reason: "deleting this line does not remove it" }));
+  const refused = paths.flatMap((path, index) =>
+    nullEdits[index] ? [] : { path, reason: "deleting this line does not remove it" },
+  );
   return { edits: nullEdits.flatMap((edits) => edits ?? []), refused };
 }
 
 /**
- * Sets a value in a strategic merge patch to null, which removes the field whichever file sets it. Returns undefined for a patch inside a
- * quoted string, whose positions are unknown.
+ * Sets a value in a strategic merge patch to null, which removes the field whichever file sets it. Returns undefined
+ * for a patch inside a quoted string, whose positions are unknown.
  */
 function createSetToNullEdit({ key, value, around }: FieldSource): readonly TextEdit[] | undefined {
   return around && key && [{ range: { start: key.end, end: value.end }, newText: ": null" }];

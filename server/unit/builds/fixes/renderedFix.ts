@@ -1,11 +1,18 @@
 /**
- * Represents a fix for a rendered object as a list of value changes, which the other modules in this folder write into the user's source
- * files.
+ * Represents a fix for a rendered object as a list of value changes, which the other modules in this folder write into
+ * the user's source files.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer, toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, isList, isMap, stringAt, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
+import {
+  isCollection,
+  isList,
+  isMap,
+  stringAt,
+  type Value,
+  type ValueList,
+} from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../../shared/manifest/parseDocument.ts";
@@ -60,13 +67,25 @@ export function toRenderedObjectFix(
   const object = build.rendering.objects[documentIndex];
   const snapshot = yamlDocument && analysis.getSnapshots(build.file, yamlDocument)[0];
   if (yamlDocument === undefined || object === undefined || snapshot === undefined) return undefined;
-  const fixedValue = parseDocument(applyEdits(yamlDocument.text, shiftEdits(edits, -yamlDocument.start))).objects[0]?.value;
+  const fixedValue = parseDocument(applyEdits(yamlDocument.text, shiftEdits(edits, -yamlDocument.start))).objects[0]
+    ?.value;
   return fixedValue === undefined
     ? undefined
-    : { analysis, build, object, snapshot, fixedObject: fixedValue, changes: listValueChanges(object.value, fixedValue, []) };
+    : {
+        analysis,
+        build,
+        object,
+        snapshot,
+        fixedObject: fixedValue,
+        changes: listValueChanges(object.value, fixedValue, []),
+      };
 }
 
-export function listValueChanges(before: Value | undefined, after: Value | undefined, keys: KeyPath): readonly ValueChange[] {
+export function listValueChanges(
+  before: Value | undefined,
+  after: Value | undefined,
+  keys: KeyPath,
+): readonly ValueChange[] {
   const createChange = (isStructural: boolean): readonly ValueChange[] => [
     { keys, jsonPointer: toJsonPointer(keys), value: after, isAdditionOrCollection: isStructural },
   ];
@@ -95,8 +114,8 @@ function movesNamedItem(before: ValueList, after: ValueList): boolean {
 }
 
 /**
- * Strips the prefix and suffix that rendering adds, giving the source value that renders as `value`. For an image, that may be only the
- * tag.
+ * Strips the prefix and suffix that rendering adds, giving the source value that renders as `value`. For an image, that
+ * may be only the tag.
  */
 export function stripPrefixAndSuffix(value: Value, around: FieldSource["around"]): Value | undefined {
   if (around === undefined) return undefined;
@@ -107,8 +126,9 @@ export function stripPrefixAndSuffix(value: Value, around: FieldSource["around"]
 }
 
 /**
- * Whether every field that is rendered from the same source would get its live value. One label or image tag can set many fields, but the
- * fix was simulated for only one. `isSameSource` selects those fields, among scalars or among lists and maps, depending on `sourceValue`.
+ * Whether every field that is rendered from the same source would get its live value. One label or image tag can set
+ * many fields, but the fix was simulated for only one. `isSameSource` selects those fields, among scalars or among
+ * lists and maps, depending on `sourceValue`.
  */
 export function doAllUsesMatchLiveValue(
   { analysis, build }: RenderedObjectFix,
@@ -140,5 +160,8 @@ export function doAllUsesMatchLiveValue(
 
 function listValuesWithPointers(value: Value, at: string): readonly (readonly [at: string, value: Value])[] {
   const children = isMap(value) || isList(value) ? [...value.entries()] : [];
-  return [[at, value], ...children.flatMap(([key, child]) => listValuesWithPointers(child, appendToPointer(at, String(key))))];
+  return [
+    [at, value],
+    ...children.flatMap(([key, child]) => listValuesWithPointers(child, appendToPointer(at, String(key)))),
+  ];
 }

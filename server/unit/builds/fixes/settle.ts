@@ -7,7 +7,10 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
-import { findUnsettledField, type UnsettledField } from "../../../../shared/ownership/consequences/comparison/settling.ts";
+import {
+  findUnsettledField,
+  type UnsettledField,
+} from "../../../../shared/ownership/consequences/comparison/settling.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/fixes/public.ts";
 import { findDryRunOption, hasPendingEdit } from "../../../checks/rules/public.ts";
@@ -50,22 +53,34 @@ const maxTrials = 4;
 
 type Proposal = Pick<ControllerFix, "id" | "title"> & { readonly candidates: readonly TextsByPath[] };
 
-function listProposals(unit: RenderedUnit, snapshot: Snapshot, { path, cause, differences }: UnsettledField): readonly Proposal[] {
+function listProposals(
+  unit: RenderedUnit,
+  snapshot: Snapshot,
+  { path, cause, differences }: UnsettledField,
+): readonly Proposal[] {
   const { deployer: controller } = unit;
   const deployer = findDeployer({ controller });
   const { value: object } = snapshot.object;
-  const fields = (cause === "rewritten" ? [{ path }] : differences).map((difference) => findKeys(snapshot, difference.path));
+  const fields = (cause === "rewritten" ? [{ path }] : differences).map((difference) =>
+    findKeys(snapshot, difference.path),
+  );
   const [keys] = fields;
-  if (controller === undefined || keys === undefined || !fields.every((fieldKeys) => fieldKeys !== undefined)) return [];
+  if (controller === undefined || keys === undefined || !fields.every((fieldKeys) => fieldKeys !== undefined))
+    return [];
   if (deployer?.listSettlingEdits === undefined) return [];
   const { dryRun, hide } = deployer.listSettlingEdits(controller.value, object, fields);
   // Hiding the difference is not enough for a rewritten field, which every other sync would still reset.
-  const handover = hasPendingEdit(snapshot, path) ? undefined : deployer.handOverField?.(controller.value, { object, keys });
+  const handover = hasPendingEdit(snapshot, path)
+    ? undefined
+    : deployer.handOverField?.(controller.value, { object, keys });
   const ignore = cause === "rewritten" ? handover?.ignore : hide;
   const dryRunOption = cause === "rewritten" ? undefined : findDryRunOption(snapshot);
   const isGenerated = unit.unit.deployer?.generatedBy !== undefined;
   const target = isGenerated ? "all of the set" : `the ${deployer?.kind}`;
-  const ignoreTitle = fitFieldIntoTitle(path, (name) => `Ignore ${cause === "defaulted" ? "defaults of " : ""}${name} in ${target}`);
+  const ignoreTitle = fitFieldIntoTitle(
+    path,
+    (name) => `Ignore ${cause === "defaulted" ? "defaults of " : ""}${name} in ${target}`,
+  );
   const noEdit = { instruction: "", texts: new Map() };
   return [
     {
@@ -95,7 +110,9 @@ function findKeys({ object, kind }: Snapshot, path: FieldPath): KeyPath | undefi
 function rendersSameObjects(before: RenderedUnit, after: RenderedUnit): boolean {
   // An Application may be one of its own objects.
   const listValues = ({ rendering, deployer }: RenderedUnit): Value =>
-    rendering.objects.map(({ value }) => value).filter((value) => stringAt(value, "kind") !== stringAt(deployer?.value, "kind"));
+    rendering.objects
+      .map(({ value }) => value)
+      .filter((value) => stringAt(value, "kind") !== stringAt(deployer?.value, "kind"));
   return after.rendering.refusal === undefined && equalValues(listValues(before), listValues(after));
 }
 
@@ -106,8 +123,15 @@ function endsDifference(snapshot: Snapshot, { path }: UnsettledField, { deployer
     manifest: object.value,
     live: "live" in live ? live.live : undefined,
   });
-  if (policy?.comparison === undefined || editedPolicy?.comparison === undefined || editedPolicy.comparison.unmodelled !== undefined)
+  if (
+    policy?.comparison === undefined ||
+    editedPolicy?.comparison === undefined ||
+    editedPolicy.comparison.unmodelled !== undefined
+  )
     return false;
   const comparison = { ...editedPolicy.comparison, reportedState: policy.comparison.reportedState };
-  return findUnsettledField({ ...snapshot, policy: { ...policy, ignore: editedPolicy.ignore, comparison } }, path) === undefined;
+  return (
+    findUnsettledField({ ...snapshot, policy: { ...policy, ignore: editedPolicy.ignore, comparison } }, path) ===
+    undefined
+  );
 }

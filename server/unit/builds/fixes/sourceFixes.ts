@@ -1,6 +1,6 @@
 /**
- * Translates the fixes for a rendered unit into edits of the user's files: the file that sets the field, an overlay's patch, or the chart's
- * values.
+ * Translates the fixes for a rendered unit into edits of the user's files: the file that sets the field, an overlay's
+ * patch, or the chart's values.
  */
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -8,7 +8,13 @@ import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import { addDrawbackToTitle, fitFieldIntoTitle, leaveFieldId, maxTitleLength, type SavedFile } from "../../../checks/fixes/public.ts";
+import {
+  addDrawbackToTitle,
+  fitFieldIntoTitle,
+  leaveFieldId,
+  maxTitleLength,
+  type SavedFile,
+} from "../../../checks/fixes/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -31,7 +37,11 @@ interface BuildSource {
 }
 
 /** Lists the fixes for the findings in a range of a source file. For `savedSource`, see `listFixesInRange`. */
-export function listFixesForSourceFile(source: BuildSource, range: Range, savedSource?: SavedFile["source"]): readonly FileFix[] {
+export function listFixesForSourceFile(
+  source: BuildSource,
+  range: Range,
+  savedSource?: SavedFile["source"],
+): readonly FileFix[] {
   const { analysis, build, file } = source;
   const findingsInRange = pairFindingsWithSources(analysis, build, file).filter(({ sourceFinding }) =>
     rangesTouch(sourceFinding.range, range),
@@ -72,16 +82,26 @@ function translateFixToSource(
     ({ jsonPointer }) => renderedFix.object.sources.get(jsonPointer)?.chartValue?.isChartDefault,
   );
   const needsOverride = inPlaceFix === undefined || otherUnitNames.length > 0 || isChartDefault;
-  const override = needsOverride && isClusterSpecificFix(fix) ? buildOverlayOrValuesEdit(renderedFix, build.rendering.files) : undefined;
+  const override =
+    needsOverride && isClusterSpecificFix(fix)
+      ? buildOverlayOrValuesEdit(renderedFix, build.rendering.files)
+      : undefined;
   const overrideFixes =
-    override === undefined || (inPlaceFix && override.file === file.path) ? [] : [overlayOrValuesEditToFix(build, file, fix, override)];
+    override === undefined || (inPlaceFix && override.file === file.path)
+      ? []
+      : [overlayOrValuesEditToFix(build, file, fix, override)];
   if (inPlaceFix === undefined) return overrideFixes;
   const title = addOtherUnitsToTitle(inPlaceFix, otherUnitNames);
   const preferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
   return [...overrideFixes, { ...inPlaceFix, title, preferred }];
 }
 
-function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path: FieldPath, fix: FileFix): FileFix | undefined {
+function buildSourceFileFix(
+  renderedFix: RenderedObjectFix,
+  file: OpenFile,
+  path: FieldPath,
+  fix: FileFix,
+): FileFix | undefined {
   const edits = computeSourceFileEdits(renderedFix, file);
   if (edits === undefined) return undefined;
   const writesNull = renderedFix.changes.some(
@@ -94,18 +114,21 @@ function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path
 }
 
 /**
- * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs in the file that
- * sets the field.
+ * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs
+ * in the file that sets the field.
  */
 export function isClusterSpecificFix({ id }: FileFix): boolean {
   return ["use-live-value", "keep-field", leaveFieldId].includes(id);
 }
 
 /**
- * Builds the fix as a chart values override or an overlay patch, but never copies a Secret's values. `texts` holds the unit's files,
- * including the overrides made before this one.
+ * Builds the fix as a chart values override or an overlay patch, but never copies a Secret's values. `texts` holds the
+ * unit's files, including the overrides made before this one.
  */
-export function buildOverlayOrValuesEdit(fix: RenderedObjectFix, texts: ReadonlyMap<string, string>): OverlayOrValuesEdit | undefined {
+export function buildOverlayOrValuesEdit(
+  fix: RenderedObjectFix,
+  texts: ReadonlyMap<string, string>,
+): OverlayOrValuesEdit | undefined {
   if (fix.snapshot.object.hasMaskedValues) return undefined;
   const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
   return isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
@@ -140,21 +163,30 @@ function addOtherUnitsToTitle(
   return (title.length + suffix.length <= maxTitleLength ? title : shortTitle) + suffix;
 }
 
-/** Lists the safe fixes that can be made by editing this file, one per object. Empty if other units use the file too. */
-export function listSafeFixesForSourceFile({ analysis, build, file }: BuildSource, isExplicitRequest: boolean): readonly FileFix[] {
+/**
+ * Lists the safe fixes that can be made by editing this file, one per object. Empty if other units use the file too.
+ */
+export function listSafeFixesForSourceFile(
+  { analysis, build, file }: BuildSource,
+  isExplicitRequest: boolean,
+): readonly FileFix[] {
   if (listOtherUnitsUsing(build, file).length > 0) return [];
   const mappedFindings = pairFindingsWithSources(analysis, build, file);
   const seenEdits = new Set<string>();
-  return [...groupBy(mappedFindings, ({ renderedFinding }) => renderedFinding.document)].flatMap(([document, documentFindings]) => {
-    const renderedFindings = documentFindings.map(({ renderedFinding }) => renderedFinding);
-    const fix = findSafeFix(analysis, build.file, document, renderedFindings, isExplicitRequest);
-    const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
-    const edits = (renderedFix && computeSourceFileEdits(renderedFix, file))?.filter((edit) => !seenEdits.has(JSON.stringify(edit)));
-    if (fix === undefined || edits === undefined) return [];
-    for (const edit of edits) seenEdits.add(JSON.stringify(edit));
-    const findings = documentFindings.flatMap(({ renderedFinding, sourceFinding }) =>
-      fix.findings.includes(renderedFinding) ? [sourceFinding] : [],
-    );
-    return [{ ...fix, edits, findings, version: file.version }];
-  });
+  return [...groupBy(mappedFindings, ({ renderedFinding }) => renderedFinding.document)].flatMap(
+    ([document, documentFindings]) => {
+      const renderedFindings = documentFindings.map(({ renderedFinding }) => renderedFinding);
+      const fix = findSafeFix(analysis, build.file, document, renderedFindings, isExplicitRequest);
+      const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
+      const edits = (renderedFix && computeSourceFileEdits(renderedFix, file))?.filter(
+        (edit) => !seenEdits.has(JSON.stringify(edit)),
+      );
+      if (fix === undefined || edits === undefined) return [];
+      for (const edit of edits) seenEdits.add(JSON.stringify(edit));
+      const findings = documentFindings.flatMap(({ renderedFinding, sourceFinding }) =>
+        fix.findings.includes(renderedFinding) ? [sourceFinding] : [],
+      );
+      return [{ ...fix, edits, findings, version: file.version }];
+    },
+  );
 }

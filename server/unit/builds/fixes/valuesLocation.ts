@@ -7,7 +7,12 @@ import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, toControllerObject } from "../../../repository/deployers/public.ts";
-import { locateValue, type Release, type RenderedObject, type ValuesSource } from "../../../repository/render/public.ts";
+import {
+  locateValue,
+  type Release,
+  type RenderedObject,
+  type ValuesSource,
+} from "../../../repository/render/public.ts";
 
 /** Where a YAML value is written: a file, a document in it, and the keys within that. */
 export interface YamlLocation {
@@ -23,13 +28,16 @@ export function locateHelmChartsEntryValues(
 ): YamlLocation | undefined {
   if (chartEntry === undefined || chartEntry.isFetched) return undefined;
   const { file, value: entry } = chartEntry;
-  const locateFile = (name: string): YamlLocation | undefined => locateValuesSource(path.resolve(path.dirname(file), name), files);
+  const locateFile = (name: string): YamlLocation | undefined =>
+    locateValuesSource(path.resolve(path.dirname(file), name), files);
   const lastAdditionalFile = stringsAt(entry, "additionalValuesFiles").at(-1);
   if (lastAdditionalFile !== undefined) return locateFile(lastAdditionalFile);
   const valuesFileLocation = locateFile(stringAt(entry, "valuesFile") ?? "");
   // Don't edit a values file next to a Chart.yaml: it came with the chart, and the next pull replaces it.
   const editableValuesFile =
-    valuesFileLocation && files.has(path.join(path.dirname(valuesFileLocation.file), "Chart.yaml")) ? undefined : valuesFileLocation;
+    valuesFileLocation && files.has(path.join(path.dirname(valuesFileLocation.file), "Chart.yaml"))
+      ? undefined
+      : valuesFileLocation;
   const inlineValues = valueAt(entry, "valuesInline");
   const mergeMode = stringAt(entry, "valuesMerge");
   const hasInlineValues = isMap(inlineValues) && inlineValues.size > 0;
@@ -38,7 +46,9 @@ export function locateHelmChartsEntryValues(
   // With `valuesMerge: replace`, adding the first inline value would disable the values file.
   if (mergeMode === "replace" && !hasInlineValues && stringAt(entry, "valuesFile")) return undefined;
   for (const { start, text } of splitDocuments(files.get(file) ?? "")) {
-    const index = listAt(parseYamlDocumentAt(text, 0)?.value, "helmCharts").findIndex((otherEntry) => equalValues(otherEntry, entry));
+    const index = listAt(parseYamlDocumentAt(text, 0)?.value, "helmCharts").findIndex((otherEntry) =>
+      equalValues(otherEntry, entry),
+    );
     if (index >= 0) return { file, offset: start, keys: ["helmCharts", index, "valuesInline"] };
   }
   return undefined;
@@ -49,27 +59,33 @@ export function locateReleaseValues(build: RenderedUnit, release: Release): Yaml
   const { files } = build.rendering;
   const locate = (values: ValuesSource): YamlLocation | undefined => locateValuesSource(values, files);
   const userValuesLocation = release.values.map(locate).findLast((location) => location !== undefined);
-  if (userValuesLocation !== undefined || release.deployer !== undefined) return userValuesLocation ?? locateValuesInDeployer(build);
+  if (userValuesLocation !== undefined || release.deployer !== undefined)
+    return userValuesLocation ?? locateValuesInDeployer(build);
   return release.remote === undefined ? locate(path.join(release.chart, "values.yaml")) : undefined;
 }
 
 function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, string>): YamlLocation | undefined {
-  if (typeof values === "string") return files.has(values) ? { file: values, offset: files.get(values)?.length ?? 0, keys: [] } : undefined;
+  if (typeof values === "string")
+    return files.has(values) ? { file: values, offset: files.get(values)?.length ?? 0, keys: [] } : undefined;
   if (!("part" in values)) return undefined;
   const { file, value: range } = locateValue(values.part);
   const section = parseYamlDocumentAt(files.get(file) ?? "", range.start);
   if (section?.root === undefined) return undefined;
   const keys = findKeyPathAtOffset(section.root, range.start - section.start);
   const sourceValue = valueAtKeyPath(section.value, keys);
-  const valuesMap = typeof sourceValue === "string" ? parseYamlDocumentAt(sourceValue, sourceValue.length)?.value : sourceValue;
-  // Parameters and patches also become inline values, but their source text is not a values map and can't be edited as one.
-  const hasValuesShape = isMap(valuesMap) && [...valuesMap.keys()].every((key) => valueAt(values.part.value, key) !== undefined);
+  const valuesMap =
+    typeof sourceValue === "string" ? parseYamlDocumentAt(sourceValue, sourceValue.length)?.value : sourceValue;
+  // Parameters and patches also become inline values, but their source text is not a values map and can't be edited as
+  // one.
+  const hasValuesShape =
+    isMap(valuesMap) && [...valuesMap.keys()].every((key) => valueAt(values.part.value, key) !== undefined);
   return hasValuesShape ? { file, offset: section.start, keys } : undefined;
 }
 
 function locateValuesInDeployer({ unit: { declaredAt }, rendering }: RenderedUnit): YamlLocation | undefined {
   const section = parseYamlDocumentAt(rendering.files.get(declaredAt.file) ?? "", declaredAt.range.start);
   // An ApplicationSet has no deployer, and so no place for values: its template is shared with other Applications.
-  const keys = section && findDeployer({ controller: toControllerObject(section.value) })?.findHelmValuesKeyPath?.(section.value);
+  const keys =
+    section && findDeployer({ controller: toControllerObject(section.value) })?.findHelmValuesKeyPath?.(section.value);
   return section && keys && { file: declaredAt.file, offset: section.start, keys };
 }

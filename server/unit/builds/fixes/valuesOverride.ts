@@ -1,9 +1,17 @@
-/** Applies a fix for an object of a Helm chart by editing the user's values. Invariant: no file of a fetched or packed chart is edited. */
+/**
+ * Applies a fix for an object of a Helm chart by editing the user's values. Invariant: no file of a fetched or packed
+ * chart is edited.
+ */
 import path from "node:path";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { orderKeysLike } from "../../../../shared/manifest/neighbourStyle.ts";
-import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import {
+  type KeyPath,
+  parseYamlDocumentAt,
+  setValueInYamlText,
+  valueAtKeyPath,
+} from "../../../../shared/manifest/setValue.ts";
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { fitTextIntoTitle } from "../../../checks/fixes/public.ts";
@@ -23,34 +31,58 @@ interface ChartValueEdit {
   readonly source: FieldSource;
 }
 
-/** Writes the fix to the user's chart values. `textsByPath` holds the unit's files, including the overrides made before this one. */
-export function writeFixAsChartValues(fix: RenderedObjectFix, textsByPath: ReadonlyMap<string, string>): OverlayOrValuesEdit | undefined {
+/**
+ * Writes the fix to the user's chart values. `textsByPath` holds the unit's files, including the overrides made before
+ * this one.
+ */
+export function writeFixAsChartValues(
+  fix: RenderedObjectFix,
+  textsByPath: ReadonlyMap<string, string>,
+): OverlayOrValuesEdit | undefined {
   const { build, object } = fix;
   const valuesLocation =
-    build.release === undefined ? locateHelmChartsEntryValues(build, object) : locateReleaseValues(build, build.release);
+    build.release === undefined
+      ? locateHelmChartsEntryValues(build, object)
+      : locateReleaseValues(build, build.release);
   const valueEdits = fix.changes.map((change) => toChartValueEdit(fix, change));
   if (valuesLocation === undefined || !valueEdits.every((valueEdit) => valueEdit !== undefined)) return undefined;
   // A parameter or another file may take precedence over the target.
-  if (valueEdits.some(({ source }) => source.isText || (!source.chartValue?.isChartDefault && source.file !== valuesLocation.file)))
+  if (
+    valueEdits.some(
+      ({ source }) => source.isText || (!source.chartValue?.isChartDefault && source.file !== valuesLocation.file),
+    )
+  )
     return undefined;
   let text = textsByPath.get(valuesLocation.file);
   for (const { keys, value } of valueEdits)
-    text = text === undefined ? undefined : setValueInYamlText(text, valuesLocation.offset, [...valuesLocation.keys, ...keys], value);
+    text =
+      text === undefined
+        ? undefined
+        : setValueInYamlText(text, valuesLocation.offset, [...valuesLocation.keys, ...keys], value);
   const editLabels = [...new Set(valueEdits.map(describeValueEdit))];
   const editSummary = editLabels.length === 1 ? editLabels.join() : formatCount(editLabels.length, "value");
-  const title = fitTextIntoTitle(`${editSummary} in ${path.basename(valuesLocation.file)}`, (fittedText) => `Set ${fittedText}`);
+  const title = fitTextIntoTitle(
+    `${editSummary} in ${path.basename(valuesLocation.file)}`,
+    (fittedText) => `Set ${fittedText}`,
+  );
   // A chart that a kustomize base inflates is shared by every overlay of that base.
   const otherAffectedUnits = object.chartEntry === undefined ? [] : build.listOtherUnitNamesUsing(valuesLocation.file);
   return text === undefined ? undefined : { title, file: valuesLocation.file, text, otherAffectedUnits };
 }
 
 function describeValueEdit({ keys, value }: ChartValueEdit): string {
-  return isMap(value) || isList(value) ? `the live ${keys.join(".")}` : `${keys.join(".")}: ${formatShortValue(value, 24)}`;
+  return isMap(value) || isList(value)
+    ? `the live ${keys.join(".")}`
+    : `${keys.join(".")}: ${formatShortValue(value, 24)}`;
 }
 
-/** Finds the chart value to set for a change: the field's own value, or that of an enclosing list or map that the template copies whole. */
+/**
+ * Finds the chart value to set for a change: the field's own value, or that of an enclosing list or map that the
+ * template copies whole.
+ */
 function toChartValueEdit(fix: RenderedObjectFix, change: ValueChange): ChartValueEdit | undefined {
-  const getSourceAtDepth = (depth: number): FieldSource | undefined => fix.object.sources.get(toJsonPointer(change.keys.slice(0, depth)));
+  const getSourceAtDepth = (depth: number): FieldSource | undefined =>
+    fix.object.sources.get(toJsonPointer(change.keys.slice(0, depth)));
   const depth = change.keys.findLastIndex((_, index) => getSourceAtDepth(index + 1)?.chartValue !== undefined) + 1;
   const source = getSourceAtDepth(depth);
   // A removal can't be made through values, because it is unknown how the template renders a missing value.
@@ -58,7 +90,8 @@ function toChartValueEdit(fix: RenderedObjectFix, change: ValueChange): ChartVal
   if (source.chartValue.isChangedByKustomize) return undefined;
   const { path: keys, around } = source.chartValue;
   const fixedSubtree = valueAtKeyPath(fix.fixedObject, change.keys.slice(0, depth)) ?? null;
-  const newValue = isMap(fixedSubtree) || isList(fixedSubtree) ? fixedSubtree : stripPrefixAndSuffix(fixedSubtree, around);
+  const newValue =
+    isMap(fixedSubtree) || isList(fixedSubtree) ? fixedSubtree : stripPrefixAndSuffix(fixedSubtree, around);
   const usesSameChartValue = (otherSource: FieldSource, { chartEntry }: RenderedObject): boolean =>
     chartEntry === fix.object.chartEntry && toJsonPointer(otherSource.chartValue?.path ?? []) === toJsonPointer(keys);
   // Helm's `default` and `with` treat 0, false and "" as not set.

@@ -1,4 +1,7 @@
-/** Prints the three versions of a contested field for a diff: theirs in the cluster, mine in the files, and the base where it is known. */
+/**
+ * Prints the three versions of a contested field for a diff: theirs in the cluster, mine in the files, and the base
+ * where it is known.
+ */
 
 import { sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -20,13 +23,19 @@ interface FieldValue {
 }
 
 /** Undefined if the field is no longer contested. */
-export async function compareField(context: QueryContext, file: OpenFile, focus: ReviewFocus): Promise<FieldComparison | undefined> {
+export async function compareField(
+  context: QueryContext,
+  file: OpenFile,
+  focus: ReviewFocus,
+): Promise<FieldComparison | undefined> {
   const dispute = await findDisputeInApply(context, file, focus);
   if (dispute === undefined) return undefined;
   const { snapshot, kind, field, leftovers } = dispute;
   const { path, live, sent, managers } = field;
   const liveValues =
-    kind === "extra" ? leftovers.map((leftover) => ({ path: leftover.path, value: leftover.live })) : [{ path, value: live }];
+    kind === "extra"
+      ? leftovers.map((leftover) => ({ path: leftover.path, value: leftover.live }))
+      : [{ path, value: live }];
   const origin = managers.length === 0 ? "" : `, set by ${formatOwnerNames(snapshot, managers)}`;
   const theirs = printVersion(`Theirs: in the cluster${origin}`, liveValues);
   const mine = printVersion("Mine: in your files", [{ path, value: sent }]);
@@ -45,7 +54,9 @@ function printBase({ snapshot, field: { path }, authorship }: Dispute): string |
   const { object } = snapshot;
   if (authorship.changedBy === "unknown" || object.kind === "Secret" || object.hasMaskedValues) return undefined;
   const { proven } = findFieldBase(snapshot, path);
-  return proven && printVersion(`Base: last applied, by ${proven.evidence}`, [{ path, value: proven.value ?? undefined }]);
+  return (
+    proven && printVersion(`Base: last applied, by ${proven.evidence}`, [{ path, value: proven.value ?? undefined }])
+  );
 }
 
 function printVersion(caption: string, values: readonly FieldValue[]): string {
@@ -56,6 +67,9 @@ function printField({ path, value }: FieldValue): string {
   const name = formatShortFieldPath(path);
   if (value === undefined) return `# ${toSanitizedLine(name)} is not set\n`;
   if (isTooLargeToPrint(value)) return `# ${toSanitizedLine(name)} is too large to show\n`;
-  const text = printYaml(new Map([[name, replaceMaskedSecretValues(sortKeysRecursively(value))]]), { indent: 2, indentSeq: false });
+  const text = printYaml(new Map([[name, replaceMaskedSecretValues(sortKeysRecursively(value))]]), {
+    indent: 2,
+    indentSeq: false,
+  });
   return text.split("\n").map(replaceUnsafeCharacters).join("\n");
 }

@@ -36,12 +36,16 @@ export async function readEditedObjects(
   const created: ObjectEffects[] = [];
   const texts = listEditedTexts(files);
   const objectsByScope = texts.size === 0 ? [] : [...groupBy(objects, ({ scope }) => scope)];
-  const plainPaths = new Set(objectsByScope.flatMap(([{ build, file }]) => (build === undefined ? getPlanFileName(file) : [])));
+  const plainPaths = new Set(
+    objectsByScope.flatMap(([{ build, file }]) => (build === undefined ? getPlanFileName(file) : [])),
+  );
   // Any other file is a source of the rendering, or declares the deployer, whose policy applies to plain manifests too.
   const editsOtherFiles = [...texts.keys()].some((path) => !plainPaths.has(path));
   for (const [scope, scopeObjects] of objectsByScope) {
     const isRendered = editsOtherFiles && (scope.build !== undefined || scope.file.deployers.length > 0);
-    const edited = isRendered ? await readRenderedScope(scope, scopeObjects, texts) : readPlainScope(scope, scopeObjects, texts);
+    const edited = isRendered
+      ? await readRenderedScope(scope, scopeObjects, texts)
+      : readPlainScope(scope, scopeObjects, texts);
     if ("failure" in edited) return edited;
     for (const [object, snapshot] of edited.snapshots) snapshots.set(object, snapshot);
     created.push(...edited.created);
@@ -49,7 +53,11 @@ export async function readEditedObjects(
   return { snapshots, created };
 }
 
-function readPlainScope({ context, file, build }: FixScope, objects: readonly UnitObject[], texts: TextsByPath): EditedObjects {
+function readPlainScope(
+  { context, file, build }: FixScope,
+  objects: readonly UnitObject[],
+  texts: TextsByPath,
+): EditedObjects {
   const text = build === undefined ? texts.get(getPlanFileName(file)) : undefined;
   const snapshots = new Map<UnitObject, Snapshot>();
   if (text === undefined) return { snapshots, created: [] };
@@ -69,7 +77,8 @@ async function readRenderedScope(
 ): Promise<EditedObjects | SimulationFailure> {
   const { analysis, builds } = scope.context;
   const unit = await renderScope(scope, texts);
-  if (unit === undefined || unit.rendering.refusal !== undefined) return { failure: "the edited files could not be rendered" };
+  if (unit === undefined || unit.rendering.refusal !== undefined)
+    return { failure: "the edited files could not be rendered" };
   return builds.withTemporaryBuild(unit, undefined, async ({ file }): Promise<EditedObjects | SimulationFailure> => {
     await fetchPendingLiveObjects(scope.context, file);
     const unmatched = new Set(listObjects(analysis, file));
@@ -79,12 +88,14 @@ async function readRenderedScope(
       const before = getSnapshot(object);
       const after = counterpart && analysis.getSnapshot(counterpart);
       if (counterpart === undefined) snapshots.set(object, "renamed");
-      else if (before !== undefined && after !== undefined && !isAppliedAlike(before, after)) snapshots.set(object, after);
+      else if (before !== undefined && after !== undefined && !isAppliedAlike(before, after))
+        snapshots.set(object, after);
     }
     const dropped = objects.find(
       (object) => snapshots.get(object) === "renamed" && !hasGeneratedSuccessor(object.planned.object, unmatched),
     );
-    if (dropped !== undefined) return { failure: `its edit would also remove ${formatObjectKey(dropped.planned.object)}` };
+    if (dropped !== undefined)
+      return { failure: `its edit would also remove ${formatObjectKey(dropped.planned.object)}` };
     const newObjects = [...unmatched].filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
     return { snapshots, created: newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] })) };
   });
@@ -93,7 +104,10 @@ async function readRenderedScope(
 const creation: Consequence = { category: "value", path: [], text: "creates the object" };
 
 /** A plain manifest may lack the namespace that its deployer's rendering has. */
-function takeCounterpart(candidates: Set<LocatedObject>, { kind, name, namespace }: ObjectKey): LocatedObject | undefined {
+function takeCounterpart(
+  candidates: Set<LocatedObject>,
+  { kind, name, namespace }: ObjectKey,
+): LocatedObject | undefined {
   const namesakes = [...candidates].filter(({ summary: { key } }) => key.kind === kind && key.name === name);
   const counterpart = namesakes.find(({ summary: { key } }) => key.namespace === namespace) ?? namesakes[0];
   if (counterpart !== undefined) candidates.delete(counterpart);
@@ -104,7 +118,8 @@ function takeCounterpart(candidates: Set<LocatedObject>, { kind, name, namespace
 function hasGeneratedSuccessor({ kind, name }: ObjectKey, newObjects: ReadonlySet<LocatedObject>): boolean {
   const withoutHash = (text: string): string => text.slice(0, text.lastIndexOf("-") + 1);
   return (
-    name.includes("-") && [...newObjects].some(({ summary: { key } }) => key.kind === kind && withoutHash(key.name) === withoutHash(name))
+    name.includes("-") &&
+    [...newObjects].some(({ summary: { key } }) => key.kind === kind && withoutHash(key.name) === withoutHash(name))
   );
 }
 

@@ -25,7 +25,11 @@ export function findFieldDispute(context: QueryContext, file: OpenFile, focus: R
 }
 
 /** Like `findFieldDispute`, but also among the objects of other files, which a review lists too. */
-export async function findDisputeInApply(context: QueryContext, file: OpenFile, focus: ReviewFocus): Promise<Dispute | undefined> {
+export async function findDisputeInApply(
+  context: QueryContext,
+  file: OpenFile,
+  focus: ReviewFocus,
+): Promise<Dispute | undefined> {
   for (const scope of rankScopes(context, file, focus)) {
     const dispute = await withWholeApply(scope, async (whole) => findInScope(whole, focus)?.target.dispute);
     if (dispute !== undefined) return dispute;

@@ -13,10 +13,19 @@ import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 export interface TriedField extends ContestedField, Pick<DisputeReport, "resolutions"> {}
 
 /** Caches trials while their texts are unchanged, since editors ask for quick fixes whenever the cursor moves. */
-const trialsByDispute = new WeakMap<Dispute, { readonly inputs: readonly unknown[]; readonly result: Promise<ResolvedDispute> }>();
+const trialsByDispute = new WeakMap<
+  Dispute,
+  { readonly inputs: readonly unknown[]; readonly result: Promise<ResolvedDispute> }
+>();
 
-/** Undefined if the field is no longer contested, or while its files are half typed or have changed during the trial. */
-export async function tryField(context: QueryContext, file: OpenFile, focus: ReviewFocus): Promise<TriedField | undefined> {
+/**
+ * Undefined if the field is no longer contested, or while its files are half typed or have changed during the trial.
+ */
+export async function tryField(
+  context: QueryContext,
+  file: OpenFile,
+  focus: ReviewFocus,
+): Promise<TriedField | undefined> {
   const { version } = file;
   const found = findFieldDispute(context, file, focus);
   if (found === undefined) return undefined;
@@ -24,7 +33,11 @@ export async function tryField(context: QueryContext, file: OpenFile, focus: Rev
   const { scope, located } = target.object;
   const { build } = scope;
   if (located.yamlDocument.lastValidParse != null) return undefined;
-  if (build !== undefined && (build.rendering.hasPendingEdits || context.builds.isStaleBuildKeptWhileTyping(build.file))) return undefined;
+  if (
+    build !== undefined &&
+    (build.rendering.hasPendingEdits || context.builds.isStaleBuildKeptWhileTyping(build.file))
+  )
+    return undefined;
   const inputs = [file.text, build?.rendering, scope.file.deployers];
   const known = trialsByDispute.get(target.dispute);
   const result =
@@ -33,5 +46,7 @@ export async function tryField(context: QueryContext, file: OpenFile, focus: Rev
       : resolveDispute(objects, target, { tries: "all", choose: () => undefined });
   trialsByDispute.set(target.dispute, { inputs, result });
   const { contested, dispute } = (await result).finding;
-  return contested === undefined || file.version !== version ? undefined : { ...contested, resolutions: dispute.resolutions };
+  return contested === undefined || file.version !== version
+    ? undefined
+    : { ...contested, resolutions: dispute.resolutions };
 }

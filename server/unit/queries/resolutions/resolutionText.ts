@@ -4,13 +4,22 @@ import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { labelIntent } from "../../../../shared/intents.ts";
 import type { ChangedBy } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
-import { type Consequence, type NextApply, type OptionText, summarizeConsequences } from "../../../checks/resolutions/public.ts";
+import {
+  type Consequence,
+  type NextApply,
+  type OptionText,
+  summarizeConsequences,
+} from "../../../checks/resolutions/public.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, ObjectEffects, Resolution } from "../../types/resolutions.ts";
 
 /** Such as "Keep mine: apply once with --force-conflicts". */
 export function composeResolutionTitle({ intent, editTexts, commands, options }: Resolution): string {
-  const steps = [...editTexts, ...commands.map(({ purpose }) => `run a command to ${purpose}`), ...options.map(describeOptionStep)];
+  const steps = [
+    ...editTexts,
+    ...commands.map(({ purpose }) => `run a command to ${purpose}`),
+    ...options.map(describeOptionStep),
+  ];
   return `${labelIntent(intent)}: ${steps.join(", then ") || "apply as it is"}`;
 }
 
@@ -50,18 +59,27 @@ export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Res
     const isShown = ({ path, category, isDestructive }: Consequence): boolean =>
       isDestructive === true ||
       (isOwnObject &&
-        (commands.length > 0 ? category !== "bookkeeping" : category !== "restart" && paths.some((own) => pathsOverlap(own, path))));
-    return consequences.filter(isShown).map(({ text }) => (isOwnObject ? text : `${text} (${formatObjectKey(object)})`));
+        (commands.length > 0
+          ? category !== "bookkeeping"
+          : category !== "restart" && paths.some((own) => pathsOverlap(own, path))));
+    return consequences
+      .filter(isShown)
+      .map(({ text }) => (isOwnObject ? text : `${text} (${formatObjectKey(object)})`));
   });
   return [...texts, ...describeCaveats(resolution)];
 }
 
 /** What follows from a resolution after its apply. */
 export function describeCaveats({ nextApply, laterEdit }: Resolution): readonly string[] {
-  const remarks = [remarksByNextApply[nextApply], laterEdit === "ignored" ? "your later edits of it are not applied" : undefined];
+  const remarks = [
+    remarksByNextApply[nextApply],
+    laterEdit === "ignored" ? "your later edits of it are not applied" : undefined,
+  ];
   return remarks.filter((remark) => remark !== undefined);
 }
 
 export function summarizeEffects(effects: readonly ObjectEffects[]): readonly string[] {
-  return summarizeConsequences(effects.map(({ object, consequences }) => ({ objectName: formatObjectKey(object), consequences })));
+  return summarizeConsequences(
+    effects.map(({ object, consequences }) => ({ objectName: formatObjectKey(object), consequences })),
+  );
 }

@@ -1,7 +1,7 @@
 /**
  * Tries the resolutions of one dispute.
- * Invariants: a resolution that fails its trial is not listed, and the advice no longer states it. One that destroys another manager's
- * data, or whose edit changes more than its field, is not recommended.
+ * Invariants: a resolution that fails its trial is not listed, and the advice no longer states it. One that destroys
+ * another manager's data, or whose edit changes more than its field, is not recommended.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -52,12 +52,17 @@ export async function resolveDispute(
   const isOpenToTrial = (intent: Intent): boolean =>
     !passed.has(intent) && !failures.has(intent) && listProposals(dispute, intent).length > 0;
   const wanted = request.choose(finding);
-  const listRisky = (): readonly Intent[] => [...passed].flatMap(([intent, result]) => (isSafeToRecommend(result) ? [] : intent));
+  const listRisky = (): readonly Intent[] =>
+    [...passed].flatMap(([intent, result]) => (isSafeToRecommend(result) ? [] : intent));
   const advise = (): AdvisedIntents => selectAdvisedIntents(dispute, { failures, risky: listRisky() });
   const listNeededIntents = (): readonly Intent[] =>
     request.tries === "all" ? intents : [...advise().intents, ...intents.filter((intent) => intent === wanted)];
   // A failure may change what is advised, so the needed intents are listed again after each trial.
-  for (let intent = listNeededIntents().find(isOpenToTrial); intent !== undefined; intent = listNeededIntents().find(isOpenToTrial)) {
+  for (
+    let intent = listNeededIntents().find(isOpenToTrial);
+    intent !== undefined;
+    intent = listNeededIntents().find(isOpenToTrial)
+  ) {
     const result = await tryIntent(objects, target, intent, earlier);
     if ("failure" in result) failures.set(intent, result.failure);
     else passed.set(intent, result);
@@ -76,7 +81,11 @@ export async function resolveDispute(
     return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };
   });
   const advised = adviseAgain(target, passed, { failures, risky: listRisky() });
-  return { target, finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } }, choice };
+  return {
+    target,
+    finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } },
+    choice,
+  };
 }
 
 /** Whether a resolution does more than to edit the files for its field. */
@@ -106,11 +115,19 @@ function isSafeToRecommend(result: PassedProposal): boolean {
   if (result.trial.destroysOthersData || result.choice.hasSideEffects) return false;
   // For a take-over, the evidence shows that the old deployer is gone, but not that the fields it left are unwanted.
   const consequences =
-    result.choice.proposal.intent === "take-over" ? result.trial.preview.effects.flatMap((effect) => effect.consequences) : [];
-  return !consequences.some(({ category, change }) => change?.after === undefined && ["data", "permissions", "traffic"].includes(category));
+    result.choice.proposal.intent === "take-over"
+      ? result.trial.preview.effects.flatMap((effect) => effect.consequences)
+      : [];
+  return !consequences.some(
+    ({ category, change }) => change?.after === undefined && ["data", "permissions", "traffic"].includes(category),
+  );
 }
 
-function toResolution(objects: readonly UnitObject[], { choice, trial }: PassedProposal, isRecommended: boolean): Resolution {
+function toResolution(
+  objects: readonly UnitObject[],
+  { choice, trial }: PassedProposal,
+  isRecommended: boolean,
+): Resolution {
   const { proposal, dispute, nextApply, laterEdit } = choice;
   const conflictCount = objects.reduce((sum, { planned }) => sum + (planned.extent?.conflicts ?? 0), 0);
   const otherConflicts = Math.max(0, conflictCount - Number(dispute.kind === "conflict"));
@@ -127,16 +144,26 @@ function describeDispute({
 }: Dispute): Omit<DisputeReport, "resolutions" | "failures" | "chosen"> {
   const { path, live = null, sent = null, managers } = field;
   const showsValues =
-    (kind === "conflict" || kind === "overwrite") && !isCollection(live) && !isCollection(sent) && !isInjectedValue(snapshot, field);
+    (kind === "conflict" || kind === "overwrite") &&
+    !isCollection(live) &&
+    !isCollection(sent) &&
+    !isInjectedValue(snapshot, field);
   const name = formatFieldPaths(kind === "extra" ? leftovers : [field]);
   // Leave out of the fingerprint a value that a controller keeps rewriting, and one that differs with each rendering.
-  const stableValues = [habit === "rewrites" ? null : live, findUnknownInputAffecting(snapshot, path) === undefined ? sent : null];
+  const stableValues = [
+    habit === "rewrites" ? null : live,
+    findUnknownInputAffecting(snapshot, path) === undefined ? sent : null,
+  ];
   return {
     kind,
     changedBy: authorship.changedBy,
     evidence: authorship.evidence,
     subject: showsValues ? `${name} (${formatLiveAndFileValues(field.live, field.sent)})` : name,
-    fingerprint: printJson([...stableValues, ...leftovers.map((leftover) => leftover.live), ...managers.map(({ manager }) => manager)]),
+    fingerprint: printJson([
+      ...stableValues,
+      ...leftovers.map((leftover) => leftover.live),
+      ...managers.map(({ manager }) => manager),
+    ]),
   };
 }
 
@@ -148,8 +175,13 @@ function adviseAgain(
 ): ObjectFinding<PlanFinding> {
   const { build } = object.scope;
   const leaving = build?.release === undefined ? undefined : passed.get("leave")?.choice.instruction;
-  if (!finding.isFromResolutions || (failures.size === 0 && risky.length === 0 && leaving === undefined)) return finding;
-  const context = build && findAdviceContext(build, build.file.parts.indexOf(object.located.yamlDocument), dispute.snapshot, finding);
-  const allFailures = new Map([...failures, ...[...(context?.failures ?? [])].filter(([intent]) => !passed.has(intent))]);
+  if (!finding.isFromResolutions || (failures.size === 0 && risky.length === 0 && leaving === undefined))
+    return finding;
+  const context =
+    build && findAdviceContext(build, build.file.parts.indexOf(object.located.yamlDocument), dispute.snapshot, finding);
+  const allFailures = new Map([
+    ...failures,
+    ...[...(context?.failures ?? [])].filter(([intent]) => !passed.has(intent)),
+  ]);
   return rewordFinding(finding, adviseOnDispute(dispute, { ...context, leaving, failures: allFailures, risky }));
 }

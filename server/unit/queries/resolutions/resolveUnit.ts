@@ -13,10 +13,15 @@ export interface ResolvedUnit {
   readonly recipe: Recipe | undefined;
 }
 
-export async function resolveUnit(unitId: string, scopes: readonly PlannedScope[], request: ResolutionRequest): Promise<ResolvedUnit> {
+export async function resolveUnit(
+  unitId: string,
+  scopes: readonly PlannedScope[],
+  request: ResolutionRequest,
+): Promise<ResolvedUnit> {
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
   const disputeCount = findings.filter(mayBeDisputed).length;
-  if (disputeCount === 0 || request.admits?.(unitId, disputeCount) === false) return { complete: (object) => object, recipe: undefined };
+  if (disputeCount === 0 || request.admits?.(unitId, disputeCount) === false)
+    return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
   const completedFindings = new Map<PlanFinding, ObjectFinding<PlanFinding>>();
   const choices: Choice[] = [];
@@ -26,12 +31,17 @@ export async function resolveUnit(unitId: string, scopes: readonly PlannedScope[
     if (choice !== undefined) choices.push(choice);
   }
   return {
-    complete: (object) => ({ ...object, findings: object.findings.map((finding) => completedFindings.get(finding) ?? finding) }),
+    complete: (object) => ({
+      ...object,
+      findings: object.findings.map((finding) => completedFindings.get(finding) ?? finding),
+    }),
     recipe: completedFindings.size === 0 ? undefined : await combineChoices(objects, choices),
   };
 }
 
 async function combineChoices(objects: readonly UnitObject[], choices: readonly Choice[]): Promise<Recipe> {
   const trial = await tryChoices(objects, choices, true);
-  return "failure" in trial ? { kind: "failed", reason: trial.failure } : { kind: "tried", ...trial.preview, isAccepted: trial.isAccepted };
+  return "failure" in trial
+    ? { kind: "failed", reason: trial.failure }
+    : { kind: "tried", ...trial.preview, isAccepted: trial.isAccepted };
 }

@@ -1,6 +1,7 @@
 /**
- * Tries one resolution, or all chosen ones of an apply together: writes their edits, renders the unit from them, and simulates the apply.
- * Invariant: the effects cover every object that an edit, a command or an option reaches, and not only the disputed ones.
+ * Tries one resolution, or all chosen ones of an apply together: writes their edits, renders the unit from them, and
+ * simulates the apply. Invariant: the effects cover every object that an edit, a command or an option reaches, and not
+ * only the disputed ones.
  */
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -78,13 +79,18 @@ export async function tryChoices(
   const edited = await readEditedObjects(objects, written.files);
   if ("failure" in edited) return edited;
   const options = [
-    ...new Map(written.choices.flatMap(({ proposal }) => proposal.options ?? []).map((option) => [option.kind, option])).values(),
+    ...new Map(
+      written.choices.flatMap(({ proposal }) => proposal.options ?? []).map((option) => [option.kind, option]),
+    ).values(),
   ];
   const choicesByObject = groupBy(written.choices, ({ object }) => object);
   const isReached = (object: UnitObject): boolean => {
     const { action } = object.planned;
-    if (choicesByObject.has(object) || edited.snapshots.has(object) || options.some(({ kind }) => kind !== "force")) return true;
-    return action === "fail" ? coversWholeApply || options.length > 0 : coversWholeApply && (action === "update" || action === "replace");
+    if (choicesByObject.has(object) || edited.snapshots.has(object) || options.some(({ kind }) => kind !== "force"))
+      return true;
+    return action === "fail"
+      ? coversWholeApply || options.length > 0
+      : coversWholeApply && (action === "update" || action === "replace");
   };
   const results: ObjectTrial[] = [];
   const commands = new Map(earlier.commands);
@@ -103,7 +109,9 @@ export async function tryChoices(
       publicTexts: written.choices.flatMap(listPublicTexts),
       commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
       options: snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options)),
-      effects: [...results.map(({ effects }) => effects), ...edited.created].filter(({ consequences }) => consequences.length > 0),
+      effects: [...results.map(({ effects }) => effects), ...edited.created].filter(
+        ({ consequences }) => consequences.length > 0,
+      ),
     },
     choices: results.flatMap((result) => result.choices),
     isAccepted: results.every(({ isAccepted }) => isAccepted),
@@ -113,7 +121,10 @@ export async function tryChoices(
   };
 }
 
-/** Whether a choice can reach no other object: it edits a plain manifest that no deployer renders, and has no option of the apply. */
+/**
+ * Whether a choice can reach no other object: it edits a plain manifest that no deployer renders, and has no option of
+ * the apply.
+ */
 function staysInObject({ object: { scope }, proposal }: Choice): boolean {
   return scope.build === undefined && scope.file.deployers.length === 0 && proposal.options === undefined;
 }
@@ -126,7 +137,11 @@ interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOt
 /** Undefined for an object that is not compared with a live one, such as a hook. */
 function tryObject(
   object: UnitObject,
-  { edited, earlier, options }: { readonly edited: EditedObjects; readonly earlier: Steps; readonly options: readonly ApplyOption[] },
+  {
+    edited,
+    earlier,
+    options,
+  }: { readonly edited: EditedObjects; readonly earlier: Steps; readonly options: readonly ApplyOption[] },
   choices: readonly WrittenChoice[],
   keepsConflictsOpen: boolean,
 ): ObjectTrial | SimulationFailure | undefined {
@@ -136,7 +151,9 @@ function tryObject(
   const editedSnapshot = edited.snapshots.get(object) ?? snapshot;
   // A generated object gets another name with its content, so nothing contests the new one.
   if (editedSnapshot === "renamed") {
-    const triedChoices = choices.map((choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit: "arrives" }));
+    const triedChoices = choices.map(
+      (choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit: "arrives" }),
+    );
     return {
       choices: triedChoices,
       commands: [],
@@ -152,11 +169,14 @@ function tryObject(
   );
   const commands = ownCommands && [...(earlier.commands.get(object.located.summary.id) ?? []), ...ownCommands];
   const likelyReleased = snapshot.likelyReleased ?? snapshot.object.value;
-  const commanded = commands && withCommands(editedSnapshot === snapshot ? snapshot : { ...editedSnapshot, likelyReleased }, commands);
+  const commanded =
+    commands && withCommands(editedSnapshot === snapshot ? snapshot : { ...editedSnapshot, likelyReleased }, commands);
   if (ownCommands === undefined || commands === undefined || commanded === undefined)
     return { failure: "no command was found that the API server accepts" };
   const isChosen = (path: FieldPath): boolean => choices.some(({ dispute }) => equalPaths(dispute.field.path, path));
-  const openPaths = keepsConflictsOpen ? predict(commanded).conflicts.flatMap(({ path }) => (isChosen(path) ? [] : [path])) : [];
+  const openPaths = keepsConflictsOpen
+    ? predict(commanded).conflicts.flatMap(({ path }) => (isChosen(path) ? [] : [path]))
+    : [];
   const prepared = withApplyOptions(withLiveValues(commanded, openPaths), options);
   const [harm] = ownCommands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
   if (harm !== undefined) return { failure: `its command would ${harm}` };
@@ -167,10 +187,13 @@ function tryObject(
     triedChoices.push({ ...choice, nextApply: outcome.nextApply, laterEdit: outcome.laterEdit });
   }
   const applied = setConflictsAside(prepared);
-  if (choices.length === 0 && causesNewFailure(snapshot, applied)) return { failure: `the apply of ${formatObjectKey(key)} would fail` };
+  if (choices.length === 0 && causesNewFailure(snapshot, applied))
+    return { failure: `the apply of ${formatObjectKey(key)} would fail` };
   const { verdict } = getFinalApplyOutcome(prepared);
   const consequences = verdict === "refused" && choices.length === 0 ? [] : listConsequencesOfApply(snapshot, applied);
-  const destroyedPaths = consequences.flatMap(({ isDestructive, path }) => (isDestructive && isHeldByOthers(snapshot, path) ? [path] : []));
+  const destroyedPaths = consequences.flatMap(({ isDestructive, path }) =>
+    isDestructive && isHeldByOthers(snapshot, path) ? [path] : [],
+  );
   return {
     choices: triedChoices,
     commands,
@@ -198,7 +221,9 @@ function readNamespace({ live }: Snapshot): string | undefined {
  */
 function isHeldByOthers({ live, applier }: Snapshot, path: FieldPath): boolean {
   const entries = live.state === "live" ? live.live.managedFields : [];
-  return entries.some((entry) => hasAtOrBelow(entry.fields, path) && !(applier.decided && isCurrentEntry(applier, entry)));
+  return entries.some(
+    (entry) => hasAtOrBelow(entry.fields, path) && !(applier.decided && isCurrentEntry(applier, entry)),
+  );
 }
 
 function listPublicTexts({ dispute: { snapshot, field }, proposal: { writes = [] } }: Choice): readonly string[] {

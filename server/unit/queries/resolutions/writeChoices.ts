@@ -33,7 +33,10 @@ export interface WrittenChoice extends Choice {
   readonly editText?: string;
   /** The edit that leaves the field, as an instruction, if rendering has found it. */
   readonly instruction?: string;
-  /** Set if the edit also changes other units, which are not simulated, or other fields, which may hold an edit of the user's. */
+  /**
+   * Set if the edit also changes other units, which are not simulated, or other fields, which may hold an edit of the
+   * user's.
+   */
   readonly hasSideEffects?: true;
   /** Set if `editText` names something else that the user must accept, such as one reset of the value. */
   readonly hasDrawback?: true;
@@ -64,15 +67,18 @@ export async function writeChoices(
     writtenChoices.push({ ...choice, ...written });
   }
   const context = choices[0]?.object.scope.context;
-  for (const [path, text] of originalTexts) if (context) filesByPath.set(path, toFileEdits(context, path, text, texts.get(path) ?? text));
+  for (const [path, text] of originalTexts)
+    if (context) filesByPath.set(path, toFileEdits(context, path, text, texts.get(path) ?? text));
   return { files: [...filesByPath.values()], choices: writtenChoices };
 }
 
 async function writeChoice(choice: Choice, texts: TextsByPath): Promise<TextChange | SimulationFailure> {
   const { proposal, object } = choice;
   const { build } = object.scope;
-  if (proposal.writes === undefined && proposal.leaving === undefined) return { proposal, texts: new Map(), textsBefore: new Map() };
-  if (proposal.leaving === "ignore-rule" || (proposal.leaving !== undefined && build !== undefined)) return leaveByRendering(choice, texts);
+  if (proposal.writes === undefined && proposal.leaving === undefined)
+    return { proposal, texts: new Map(), textsBefore: new Map() };
+  if (proposal.leaving === "ignore-rule" || (proposal.leaving !== undefined && build !== undefined))
+    return leaveByRendering(choice, texts);
   return build === undefined ? editPlainFile(choice, texts) : writeByRendering(choice, build, texts);
 }
 
@@ -92,20 +98,38 @@ function editPlainFile(choice: Choice, texts: TextsByPath): TextChange | Simulat
       return { failure: "its place in the file cannot be edited safely, as with a YAML anchor" };
     text = applyEdits(text, shiftEdits(edits, edited.documentStart));
   }
-  return { proposal, editText: describeEdit(choice), texts: new Map([[path, text]]), textsBefore: new Map([[path, textBefore]]) };
+  return {
+    proposal,
+    editText: describeEdit(choice),
+    texts: new Map([[path, text]]),
+    textsBefore: new Map([[path, textBefore]]),
+  };
 }
 
-async function writeByRendering(choice: Choice, build: UnitBuild, earlierTexts: TextsByPath): Promise<TextChange | SimulationFailure> {
+async function writeByRendering(
+  choice: Choice,
+  build: UnitBuild,
+  earlierTexts: TextsByPath,
+): Promise<TextChange | SimulationFailure> {
   const { proposal, dispute, object } = choice;
   const { snapshot } = dispute;
   const { context } = object.scope;
   const objectIndex = build.file.parts.indexOf(object.located.yamlDocument);
-  const targets = (proposal.writes ?? []).map(({ path, value }) => ({ snapshot, objectIndex, field: { path, live: value } }));
+  const targets = (proposal.writes ?? []).map(({ path, value }) => ({
+    snapshot,
+    objectIndex,
+    field: { path, live: value },
+  }));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
-  const { results, texts, textsBefore } = await keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts }, targets);
+  const { results, texts, textsBefore } = await keepLiveValues(
+    { analysis: context.analysis, build, fileAt, earlierTexts },
+    targets,
+  );
   const refusal = results.find((result) => "reason" in result);
   if (refusal !== undefined) return { failure: refusal.reason };
-  const sideEffects = results.flatMap((result) => ("reason" in result ? [] : result.sideEffects)).filter((name) => !isDerivedField(name));
+  const sideEffects = results
+    .flatMap((result) => ("reason" in result ? [] : result.sideEffects))
+    .filter((name) => !isDerivedField(name));
   if (sideEffects.length === 0) return { proposal, editText: describeEdit(choice), texts, textsBefore };
   const editText = `${describeEdit(choice)} (the edit also changes ${formatList(sideEffects)})`;
   return { proposal, editText, hasSideEffects: true, texts, textsBefore };
@@ -124,12 +148,16 @@ async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Prom
   );
   if ("reason" in result) return { failure: result.reason };
   const { texts, textsBefore, keepsField, instruction, drawback, otherUnitNames } = result;
-  const written: Proposal = keepsField ? { intent: proposal.intent, leaving: "ignore-rule" } : { ...proposal, leaving: "removal" };
+  const written: Proposal = keepsField
+    ? { intent: proposal.intent, leaving: "ignore-rule" }
+    : { ...proposal, leaving: "removal" };
   const name = formatShortFieldPath(field.path);
   const fullInstruction = drawback === undefined ? instruction : `${instruction} (${drawback})`;
   return {
     proposal: written,
-    editText: fullInstruction.startsWith("remove it ") ? fullInstruction.replace("it", () => name) : `for ${name}, ${fullInstruction}`,
+    editText: fullInstruction.startsWith("remove it ")
+      ? fullInstruction.replace("it", () => name)
+      : `for ${name}, ${fullInstruction}`,
     instruction: fullInstruction,
     ...(drawback !== undefined && { hasDrawback: true }),
     ...(otherUnitNames.length > 0 && { hasSideEffects: true }),

@@ -5,23 +5,36 @@
 
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
-import { identifyDispute, listProposals, onlyAddsTo, selectAdvisedIntents } from "../../../checks/resolutions/public.ts";
+import {
+  identifyDispute,
+  listProposals,
+  onlyAddsTo,
+  selectAdvisedIntents,
+} from "../../../checks/resolutions/public.ts";
 import type { LocatedUnownedField, ReviewRequest } from "../../types/unowned.ts";
 import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
 import type { Steps } from "../resolutions/trial.ts";
 import { listDisputes, type UnitDispute, type UnitObject } from "../resolutions/unitObjects.ts";
 import type { LineRemovalOptions } from "./lineRemovals.ts";
 
-/** Each dispute costs several simulations, and in a rendered unit a rendering. With more, the unowned fields are only removed. */
+/**
+ * Each dispute costs several simulations, and in a rendered unit a rendering. With more, the unowned fields are only
+ * removed.
+ */
 export const maxDisputes = 100;
 
 /** A review has every dispute that bears on the apply, since force takes the conflicts of all its objects. */
-export function selectDisputes(unitObjects: readonly UnitObject[], options: LineRemovalOptions): readonly UnitDispute[] {
+export function selectDisputes(
+  unitObjects: readonly UnitObject[],
+  options: LineRemovalOptions,
+): readonly UnitDispute[] {
   const { review } = options;
   return unitObjects.flatMap(listDisputes).filter((target) => {
     const { dispute, finding } = target;
-    if (review === undefined) return isInScope(target, options) && (dispute.kind === "conflict" || dispute.kind === "overwrite");
-    if (finding.severity === "error" || dispute.kind === "conflict" || identifyDispute(dispute) === review.focus?.field) return true;
+    if (review === undefined)
+      return isInScope(target, options) && (dispute.kind === "conflict" || dispute.kind === "overwrite");
+    if (finding.severity === "error" || dispute.kind === "conflict" || identifyDispute(dispute) === review.focus?.field)
+      return true;
     return isInScope(target, options) && (finding.severity === "warning" || dispute.kind === "overwrite");
   });
 }
@@ -40,7 +53,12 @@ export async function chooseResolution(
 ): Promise<ResolvedDispute> {
   const { review, skipsCommands } = options;
   if (review !== undefined)
-    return resolveDispute(unitObjects, target, { tries: "all", choose: () => readChoice(review, target, options) }, earlier);
+    return resolveDispute(
+      unitObjects,
+      target,
+      { tries: "all", choose: () => readChoice(review, target, options) },
+      earlier,
+    );
   const wanted = chooseWithoutReview(target, row);
   const resolved = await resolveDispute(unitObjects, target, { tries: "needed", choose: () => wanted }, earlier);
   const { choice, finding } = resolved;
@@ -51,7 +69,11 @@ export async function chooseResolution(
   return { target, choice: undefined, finding: { ...finding, dispute: { ...finding.dispute, chosen: undefined } } };
 }
 
-function readChoice({ choices }: ReviewRequest, target: UnitDispute, options: LineRemovalOptions): Intent | "recommended" | undefined {
+function readChoice(
+  { choices }: ReviewRequest,
+  target: UnitDispute,
+  options: LineRemovalOptions,
+): Intent | "recommended" | undefined {
   const choice = choices.get(identifyDispute(target.dispute));
   if (choice !== undefined) return intents.find((intent) => intent === choice);
   return isInScope(target, options) ? "recommended" : undefined;

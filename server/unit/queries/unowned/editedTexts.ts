@@ -28,7 +28,10 @@ interface EditedObject {
   readonly documentStart: number;
 }
 
-/** Returns a function that finds an object of a plain manifest in its edited text. The edits must keep all documents and objects. */
+/**
+ * Returns a function that finds an object of a plain manifest in its edited text. The edits must keep all documents and
+ * objects.
+ */
 export function simulateEditedFile(
   analysis: FileAnalyzer,
   file: OpenFile,
@@ -39,7 +42,8 @@ export function simulateEditedFile(
   return (object) => {
     const snapshot = analysis.getSnapshot(object);
     const edited = editedDocuments[indexesByDocument.get(object.yamlDocument) ?? -1];
-    if (snapshot === undefined || edited === undefined || editedDocuments.length !== file.parts.length) return undefined;
+    if (snapshot === undefined || edited === undefined || editedDocuments.length !== file.parts.length)
+      return undefined;
     const { text } = snapshot.document;
     const [editedSnapshot] =
       text === edited.text ? [snapshot] : (simulateEdits([snapshot], [computeSpanningEdit(text, edited.text)]) ?? []);
@@ -47,12 +51,20 @@ export function simulateEditedFile(
   };
 }
 
-/** Renders the scope's objects from the edited texts. A plain manifest is rendered by its deployer, whose object may be among the edits. */
+/**
+ * Renders the scope's objects from the edited texts. A plain manifest is rendered by its deployer, whose object may be
+ * among the edits.
+ */
 export async function renderScope(scope: FixScope, texts: TextsByPath): Promise<RenderedUnit | undefined> {
   const { context, file, build } = scope;
-  const [snapshot] = listObjects(context.analysis, file).flatMap((object) => (build ? [] : (context.analysis.getSnapshot(object) ?? [])));
+  const [snapshot] = listObjects(context.analysis, file).flatMap((object) =>
+    build ? [] : (context.analysis.getSnapshot(object) ?? []),
+  );
   const unit = build ?? (snapshot && (await findUnitToEdit(scope, snapshot)));
-  const edited = await unit?.renderEdited({ texts: new Map([...collectUnrenderedTexts(context, unit), ...texts]), trace: "objects" });
+  const edited = await unit?.renderEdited({
+    texts: new Map([...collectUnrenderedTexts(context, unit), ...texts]),
+    trace: "objects",
+  });
   if (edited === undefined) return undefined;
   return build === undefined
     ? keepObjects(edited, (object) => hasFieldSetInFile(object, getPlanFileName(file)))

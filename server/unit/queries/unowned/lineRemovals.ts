@@ -52,15 +52,18 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
   const { analysis, builds, sources } = context;
   const { objects = listObjectsFromFile({ context, file, build }), includesTemplateLines = false } = options;
   const createProblemResult = (problem: string): LineRemoval => ({ ...emptyFieldRemoval, problems: [problem] });
-  const isBroken = (part: YamlDocument): boolean => part.lastValidParse != null || sources.documentCache.summary(part).kind === "broken";
+  const isBroken = (part: YamlDocument): boolean =>
+    part.lastValidParse != null || sources.documentCache.summary(part).kind === "broken";
   const yamlDocuments = options.objects?.length ? options.objects.map(({ yamlDocument }) => yamlDocument) : file.parts;
   if (build === undefined ? yamlDocuments.some(isBroken) : builds.isStaleBuildKeptWhileTyping(build.file))
     return createProblemResult(unparsedMessage);
   if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
-  if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
+  if (file.role.kind === "savedLive")
+    return createProblemResult("This file is a saved live object. Copy it to another folder first");
   const objectRemovals = objects.map((object): LineRemoval => {
     const snapshot = analysis.getSnapshot(object);
-    if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
+    if (snapshot === undefined)
+      return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
     const fieldEditor =
       build === undefined
         ? createManifestFieldEditor(object, snapshot)
@@ -83,7 +86,8 @@ export function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval
   };
 }
 
-export interface LineRemoval extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "edits" | "problems"> {
+export interface LineRemoval
+  extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "edits" | "problems"> {
   readonly pending: readonly PendingField[];
 }
 
@@ -92,7 +96,13 @@ export function getFieldId({ summary }: LocatedObject, path: FieldPath): string 
   return `${summary.id} ${printPath(path)}`;
 }
 
-const emptyFieldRemoval: LineRemoval = { isExportedLiveObject: false, fields: [], edits: [], problems: [], pending: [] };
+const emptyFieldRemoval: LineRemoval = {
+  isExportedLiveObject: false,
+  fields: [],
+  edits: [],
+  problems: [],
+  pending: [],
+};
 export const unparsedMessage = "The file does not parse. Correct its syntax first";
 const noLiveObjectMessage = "There is no live object to compare with. Connect to the cluster first";
 
@@ -107,7 +117,8 @@ interface ObjectFieldEditor {
 
 function createManifestFieldEditor({ yamlDocument }: LocatedObject, { object, kind }: Snapshot): ObjectFieldEditor {
   return {
-    locateField: (path) => findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
+    locateField: (path) =>
+      findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
     removeFields(paths) {
       const { edits, refused } = dropFields(object, paths, kind.type);
       return { refused, edits: shiftEdits(edits, yamlDocument.start) };
@@ -162,7 +173,9 @@ function planObjectFieldRemoval(
   const name = formatObjectKey(object.summary.key);
   const problem = explainUnknownOwners(snapshot);
   const problems = problem === undefined ? [] : [`The owners of ${name} are not known: ${problem}`];
-  const unownedFields = findUnownedFields(snapshot).filter(({ cause }) => problem === undefined || cause === "serverSet");
+  const unownedFields = findUnownedFields(snapshot).filter(
+    ({ cause }) => problem === undefined || cause === "serverSet",
+  );
   if (unownedFields.length === 0) return { ...emptyFieldRemoval, problems };
   const refusalReasonByPath = new Map(
     fieldEditor.removeFields(unownedFields.map(({ path }) => path)).refused.map(({ path, reason }) => [path, reason]),
@@ -181,7 +194,12 @@ function planObjectFieldRemoval(
       // For a controller's field, `field.reason` is about deleting the line. The edit here is another, so name the
       // owner.
       const reason = isKeptWriting ? `set by ${formatOwnerNames(snapshot, field.owners)}` : field.reason;
-      const pendingRow = { ...row, reason, state: "unticked", isSafeToRemove: field.state === "ticked" || isKeptWriting } as const;
+      const pendingRow = {
+        ...row,
+        reason,
+        state: "unticked",
+        isSafeToRemove: field.state === "ticked" || isKeptWriting,
+      } as const;
       if (!disputedIds?.has(id)) pending.push({ ...target, row: pendingRow, field: ownedField });
       return [pendingRow];
     }
@@ -191,7 +209,8 @@ function planObjectFieldRemoval(
         : undefined;
     const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
     const isKept =
-      (field.command && skipsCommands) || (keepsManualEdits && field.lack !== undefined && isManualEdit(snapshot, field.owners));
+      (field.command && skipsCommands) ||
+      (keepsManualEdits && field.lack !== undefined && isManualEdit(snapshot, field.owners));
     if (refusalReasonByPath.has(path)) return [{ ...row, reason, state: "locked" }];
     const isSafeToRemove = field.state === "ticked" && sharedFileReason === undefined && !isKept;
     const isTicked = !disputedIds?.has(id) && isRemovalChosen(review, id, isSafeToRemove);
@@ -216,7 +235,10 @@ function needsRendering(
   return (isShared || build?.release !== undefined) && mayKeepWritingField(snapshot, ownedField);
 }
 
-/** Explains why an object's field owners are unknown. Returns undefined if they are known, or if the object does not exist yet. */
+/**
+ * Explains why an object's field owners are unknown. Returns undefined if they are known, or if the object does not
+ * exist yet.
+ */
 function explainUnknownOwners({ live }: Snapshot): string | undefined {
   switch (live.state) {
     case "live":

@@ -25,7 +25,10 @@ export function isRemovalChosen(review: ReviewRequest | undefined, id: string, i
   return choice === undefined ? isSafeToRemove : choice === removeChoice;
 }
 
-/** Settles the pending rows one after another, each on the texts that the ticked rows before it produced. `files` includes the earlier edits. */
+/**
+ * Settles the pending rows one after another, each on the texts that the ticked rows before it produced. `files`
+ * includes the earlier edits.
+ */
 export async function leavePendingFields(
   context: QueryContext,
   pendingFields: readonly PendingField[],
@@ -41,9 +44,16 @@ export async function leavePendingFields(
     const unit = index < maxFieldSearches ? await findUnitToEdit({ context, file, build }, snapshot) : undefined;
     const editedTexts = listEditedTexts([...filesByPath.values()]);
     const reason =
-      index < maxFieldSearches ? "its deployer's files cannot be rendered" : `only ${maxFieldSearches} such fields are tried at a time`;
+      index < maxFieldSearches
+        ? "its deployer's files cannot be rendered"
+        : `only ${maxFieldSearches} such fields are tried at a time`;
     const result = unit
-      ? await leaveFieldToOwner(unit, snapshot, field, new Map([...collectUnrenderedTexts(context, unit), ...editedTexts]))
+      ? await leaveFieldToOwner(
+          unit,
+          snapshot,
+          field,
+          new Map([...collectUnrenderedTexts(context, unit), ...editedTexts]),
+        )
       : { reason };
     if ("reason" in result) {
       rowsById.set(row.id, { ...row, state: "locked", reason: `${row.reason}; ${result.reason}` });
@@ -62,7 +72,10 @@ export async function leavePendingFields(
       lack: keepsField ? undefined : row.lack,
     });
     for (const [path, text] of isTicked ? texts : [])
-      filesByPath.set(path, toFileEdits(context, path, filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "", text));
+      filesByPath.set(
+        path,
+        toFileEdits(context, path, filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "", text),
+      );
   }
   return { rowsById, files: [...filesByPath.values()] };
 }

@@ -1,6 +1,6 @@
 /**
- * "Remove Fields I Don't Own" for a whole plain file, overlay or release, which is also the editor's review. Fields that nobody contests
- * are removed first, and the resolutions of the others are written on top of that.
+ * "Remove Fields I Don't Own" for a whole plain file, overlay or release, which is also the editor's review. Fields
+ * that nobody contests are removed first, and the resolutions of the others are written on top of that.
  */
 
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
@@ -50,7 +50,10 @@ export async function planUnitRemoval(scope: FixScope, options: LineRemovalOptio
   const removal = { ...(await removeFields(scope, removesFields ? lineRemovals : [], options)), problems };
   if (problems.includes(unparsedMessage)) return removal;
   if (allDisputes.length > maxDisputes)
-    removal.problems = [...problems, `More than ${maxDisputes} fields are contested: choose for them with kubectl ownership resolve`];
+    removal.problems = [
+      ...problems,
+      `More than ${maxDisputes} fields are contested: choose for them with kubectl ownership resolve`,
+    ];
 
   const removed = toSteps(removal);
   const resolved: ResolvedDispute[] = [];
@@ -77,15 +80,22 @@ function getDisputedFieldId({ object, dispute }: UnitDispute): string {
 }
 
 function toSteps({ fields, files }: UnitRemoval): Steps {
-  const commands = fields.flatMap(({ state, objectId, command }) => (state === "ticked" && command ? { objectId, command } : []));
+  const commands = fields.flatMap(({ state, objectId, command }) =>
+    state === "ticked" && command ? { objectId, command } : [],
+  );
   const groups = [...groupBy(commands, ({ objectId }) => objectId)];
-  return { ...noSteps, files, commands: new Map(groups.map(([id, group]) => [id, group.map(({ command }) => command)])) };
+  return {
+    ...noSteps,
+    files,
+    commands: new Map(groups.map(([id, group]) => [id, group.map(({ command }) => command)])),
+  };
 }
 
 /** Whether the disputed field goes with a list item or map that is removed as a whole. */
 function isRemoved({ object, dispute }: UnitDispute, fields: readonly LocatedUnownedField[]): boolean {
   return fields.some(
-    ({ state, objectId, path }) => state === "ticked" && objectId === object.located.summary.id && isAtOrBelow(dispute.field.path, path),
+    ({ state, objectId, path }) =>
+      state === "ticked" && objectId === object.located.summary.id && isAtOrBelow(dispute.field.path, path),
   );
 }
 
@@ -96,7 +106,9 @@ function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute 
   const leaving = finding.dispute.resolutions.find(({ intent }) => intent === "leave");
   if (choice?.proposal.intent !== "leave") {
     const obstacle = finding.dispute.failures.get("leave") ?? leaving?.editTexts.map((text) => `edit: ${text}`).join();
-    return field.isSafeToRemove && obstacle !== undefined ? { ...field, reason: `${field.reason}; ${obstacle}` } : field;
+    return field.isSafeToRemove && obstacle !== undefined
+      ? { ...field, reason: `${field.reason}; ${obstacle}` }
+      : field;
   }
   return {
     ...field,
@@ -115,19 +127,24 @@ async function combineSteps(
   isReviewed: boolean,
 ): Promise<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">> {
   const choices = resolved.flatMap(({ choice }) => choice ?? []);
-  if (choices.length === 0 && !isReviewed) return { files: removed.files, verdict: await judgeApply(scope, removed, []) };
+  if (choices.length === 0 && !isReviewed)
+    return { files: removed.files, verdict: await judgeApply(scope, removed, []) };
   const trial = await tryChoices(objects, choices, true, removed);
-  if ("failure" in trial) return { files: [], verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` } };
+  if ("failure" in trial)
+    return { files: [], verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` } };
   const steps = trial.hasOpenConflict ? { ...trial.steps, options: [] } : trial.steps;
   const preview = trial.hasOpenConflict ? { ...trial.preview, options: [] } : trial.preview;
-  const verdict = (isReviewed ? askForChoices(resolved) : undefined) ?? (await judgeApply(scope, steps, preview.options, preview.effects));
+  const verdict =
+    (isReviewed ? askForChoices(resolved) : undefined) ??
+    (await judgeApply(scope, steps, preview.options, preview.effects));
   return { files: steps.files, preview, applyLine: composeApplyLine(scope, steps.options), verdict };
 }
 
 /** Undefined unless the apply fails for a field that has choices, of which none is taken. */
 function askForChoices(resolved: readonly ResolvedDispute[]): VerdictAfterEdits | undefined {
   const open = resolved.filter(
-    ({ choice, finding }) => choice === undefined && finding.severity === "error" && finding.dispute.resolutions.length > 0,
+    ({ choice, finding }) =>
+      choice === undefined && finding.severity === "error" && finding.dispute.resolutions.length > 0,
   );
   if (open.length === 0) return undefined;
   const names = new Set(open.map(({ finding }) => formatShortFieldPath(finding.path)));
@@ -160,6 +177,17 @@ export async function removeFields(
 ): Promise<UnitRemoval> {
   const { isExportedLiveObject, fields, problems, pending } = mergeLineRemovals(lineRemovals);
   const lineEdits = lineRemovals.map(({ path, uri, text, edits }) => ({ path, uri, text, edits }));
-  const { rowsById, files } = await leavePendingFields(context, options.skipsRendering ? [] : pending, lineEdits, options);
-  return { isExportedLiveObject, problems, fields: fields.map((row) => rowsById.get(row.id) ?? row), disputes: [], files };
+  const { rowsById, files } = await leavePendingFields(
+    context,
+    options.skipsRendering ? [] : pending,
+    lineEdits,
+    options,
+  );
+  return {
+    isExportedLiveObject,
+    problems,
+    fields: fields.map((row) => rowsById.get(row.id) ?? row),
+    disputes: [],
+    files,
+  };
 }

@@ -67,7 +67,9 @@ export async function judgeApply(
 
 function listDestructiveEffects(effects: readonly ObjectEffects[]): readonly string[] {
   return effects.flatMap(({ object, consequences }) =>
-    consequences.filter(({ isDestructive }) => isDestructive).map(({ text }) => `it ${text} (${formatObjectKey(object)})`),
+    consequences
+      .filter(({ isDestructive }) => isDestructive)
+      .map(({ text }) => `it ${text} (${formatObjectKey(object)})`),
   );
 }
 
@@ -79,7 +81,11 @@ function listLostObjects({ context, file }: FixScope): readonly string[] {
 }
 
 /** Undefined if the edited files cannot be rendered. */
-async function simulateAfterEdits(scope: FixScope, steps: Steps, deletions: PlanFragment): Promise<SimulatedApply | undefined> {
+async function simulateAfterEdits(
+  scope: FixScope,
+  steps: Steps,
+  deletions: PlanFragment,
+): Promise<SimulatedApply | undefined> {
   const { context, file, build } = scope;
   const texts = listEditedTexts(steps.files);
   const path = getPlanFileName(file);
@@ -92,7 +98,12 @@ async function simulateAfterEdits(scope: FixScope, steps: Steps, deletions: Plan
   if (edited === undefined || edited.rendering.refusal !== undefined) return undefined;
   return context.builds.withTemporaryBuild(edited, undefined, async (editedBuild) => {
     await fetchPendingLiveObjects(context, editedBuild.file);
-    return simulateApply({ context, file: editedBuild.file, build: editedBuild }, steps, deletions, context.analysis.getSnapshot);
+    return simulateApply(
+      { context, file: editedBuild.file, build: editedBuild },
+      steps,
+      deletions,
+      context.analysis.getSnapshot,
+    );
   });
 }
 
@@ -102,7 +113,12 @@ function decidePlan({ context, file, build }: FixScope, fragments: readonly Plan
   return toPlan(runUnit(placeAndDecide(context, plan, file, facts)));
 }
 
-function simulateApply(scope: FixScope, steps: Steps, deletions: PlanFragment, getEditedSnapshot: SnapshotFinder): SimulatedApply {
+function simulateApply(
+  scope: FixScope,
+  steps: Steps,
+  deletions: PlanFragment,
+  getEditedSnapshot: SnapshotFinder,
+): SimulatedApply {
   const { file, context } = scope;
   const { analysis } = context;
   const outcomesByKey = new Map<PlannedObject["object"], ObjectOutcome>();
@@ -124,7 +140,9 @@ function simulateApply(scope: FixScope, steps: Steps, deletions: PlanFragment, g
   const fragment = planScope(scope, outline);
   const objects = (fragment.objects ?? []).map((planned): PlannedObject => {
     const outcome = outcomesByKey.get(planned.object);
-    return outcome === undefined ? planned : { ...outcome, object: planned.object, file: planned.file, range: planned.range, findings: [] };
+    return outcome === undefined
+      ? planned
+      : { ...outcome, object: planned.object, file: planned.file, range: planned.range, findings: [] };
   });
   const plan = decidePlan(scope, [{ ...fragment, objects }, deletions]);
   const obstacles = {
@@ -139,7 +157,11 @@ function simulateApply(scope: FixScope, steps: Steps, deletions: PlanFragment, g
   return { plan, obstacles };
 }
 
-function findObstaclesOfObject(object: string, snapshot: Snapshot, { action, notChecked, caveats = [] }: ObjectOutcome): Obstacles {
+function findObstaclesOfObject(
+  object: string,
+  snapshot: Snapshot,
+  { action, notChecked, caveats = [] }: ObjectOutcome,
+): Obstacles {
   const { failures, losses, doubts } = readFindings(object, snapshot);
   const conflicts = action === "fail" ? predict(snapshot).conflicts : [];
   const isUnexplained = action === "fail" && conflicts.length + failures.length === 0;
@@ -157,8 +179,12 @@ function readFindings(object: string, snapshot: Snapshot): Obstacles {
     checkSnapshot(snapshot).flatMap((finding) => (isWanted(finding) ? `${object}: ${finding.detail}` : []));
   return {
     conflicts: [],
-    failures: describe(({ verdict, path }) => failureVerdicts.includes(verdict) && findConflict(snapshot, path) === undefined),
-    losses: describe(({ verdict, dataLoss }) => verdict === "losesData" || verdict === "mayLoseData" || dataLoss === true),
+    failures: describe(
+      ({ verdict, path }) => failureVerdicts.includes(verdict) && findConflict(snapshot, path) === undefined,
+    ),
+    losses: describe(
+      ({ verdict, dataLoss }) => verdict === "losesData" || verdict === "mayLoseData" || dataLoss === true,
+    ),
     doubts: describe(({ verdict }) => doubtVerdicts.includes(verdict)),
   };
 }

@@ -1,4 +1,7 @@
-/** Words what an apply does after the steps of a review. `subject` starts the sentence, as in "After these edits, the apply of prod". */
+/**
+ * Words what an apply does after the steps of a review. `subject` starts the sentence, as in "After these edits, the
+ * apply of prod".
+ */
 
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
@@ -32,24 +35,35 @@ export function describeObstacles(subject: string, obstacles: Obstacles): Verdic
   if (failures.length > 0) return { outcome: "fails", text: `${subject} will still fail: ${failures[0]}` };
   if (conflicts.length > 0) {
     const names = formatList([...new Set(conflicts)]);
-    return { outcome: "fails", text: `${subject} will still fail with ${formatCount(conflicts.length, "conflict")}: ${names}` };
+    return {
+      outcome: "fails",
+      text: `${subject} will still fail with ${formatCount(conflicts.length, "conflict")}: ${names}`,
+    };
   }
   if (losses.length > 0) return { outcome: "losesData", text: `${subject} may lose data: ${losses[0]}` };
-  return doubts.length === 0 ? undefined : { outcome: "notChecked", text: `${subject} is not fully checked: ${doubts[0]}` };
+  return doubts.length === 0
+    ? undefined
+    : { outcome: "notChecked", text: `${subject} is not fully checked: ${doubts[0]}` };
 }
 
 /** The only source of "will succeed". */
 export function describePlan(subject: string, plan: Plan, options: readonly OptionText[]): VerdictAfterEdits {
   const summary = summarize([plan]);
   if (summary.outcome === "fail" || plan.decision?.verdict === "blocked") {
-    const reason = plan.findings.find(isUnitFailure)?.detail ?? (describeUnexpectedVerdict([plan]) || describeSummary(summary));
+    const reason =
+      plan.findings.find(isUnitFailure)?.detail ?? (describeUnexpectedVerdict([plan]) || describeSummary(summary));
     return { outcome: "fails", text: `${subject} will still fail: ${reason}` };
   }
   if (!summary.isConclusive) {
-    const [reason = describeSummary(summary)] = [...listReasonsNotChecked([plan]), ...listSkippedInputs(plan).map((input) => input.reason)];
+    const [reason = describeSummary(summary)] = [
+      ...listReasonsNotChecked([plan]),
+      ...listSkippedInputs(plan).map((input) => input.reason),
+    ];
     return { outcome: "notChecked", text: `${subject} is not fully checked: ${reason}` };
   }
-  const deletedNames = plan.objects.flatMap(({ action, object }) => (action === "delete" ? formatObjectKey(object) : []));
+  const deletedNames = plan.objects.flatMap(({ action, object }) =>
+    action === "delete" ? formatObjectKey(object) : [],
+  );
   const condition = options.length === 0 ? "" : ` if you ${options.map(describeOptionStep).join(", and ")}`;
   return {
     outcome: "succeeds",

@@ -1,6 +1,6 @@
 /**
- * The defaults that are compiled into a client. They are the server's, without what it adds while it converts or serializes an object.
- * Counterpart in Go: `patchDefaultValues` of gitops-engine's pkg/diff.
+ * The defaults that are compiled into a client. They are the server's, without what it adds while it converts or
+ * serializes an object. Counterpart in Go: `patchDefaultValues` of gitops-engine's pkg/diff.
  */
 import { normalizeAsServerStores } from "../../../apply/asStored.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
@@ -11,7 +11,11 @@ import { getFieldType, getListItemType, resolveSchemaType } from "../../../schem
 import { type DefaultsContext, withDefaults } from "../../model/defaults.ts";
 
 /** Adds the defaults to both sides of a comparison. A default that is not known keeps its live value. */
-export function addClientDefaults(context: DefaultsContext, live: Value, expected: Value): Readonly<Record<"live" | "expected", Value>> {
+export function addClientDefaults(
+  context: DefaultsContext,
+  live: Value,
+  expected: Value,
+): Readonly<Record<"live" | "expected", Value>> {
   const { type } = context.kind;
   const normalizedLive = normalizeAsServerStores(live, null, type);
   const normalizedExpected = normalizeAsServerStores(expected, null, type);
@@ -32,7 +36,9 @@ function withoutServerAdditions(
 ): Value {
   if (defaulted === original || type === undefined) return defaulted;
   if (isList(defaulted) && isList(original))
-    return defaulted.map((item, index) => withoutServerAdditions(item, original[index], getListItemType(type), keepsZeroValues));
+    return defaulted.map((item, index) =>
+      withoutServerAdditions(item, original[index], getListItemType(type), keepsZeroValues),
+    );
   if (!isMap(defaulted) || !isMap(original)) return defaulted;
   const { zeroValuesByField } = getGoSerializationRules(type.type);
   const result = new Map<string, Value>();
@@ -40,15 +46,20 @@ function withoutServerAdditions(
     const originalChild = original.get(key);
     const zeroValue = zeroValuesByField.get(key);
     if (originalChild === undefined) {
-      const isTypeMeta = type.type.named?.endsWith(".PersistentVolumeClaim") === true && (key === "apiVersion" || key === "kind");
-      if (!isTypeMeta && (keepsZeroValues || zeroValue === undefined || !equalValues(child, zeroValue))) result.set(key, child);
+      const isTypeMeta =
+        type.type.named?.endsWith(".PersistentVolumeClaim") === true && (key === "apiVersion" || key === "kind");
+      if (!isTypeMeta && (keepsZeroValues || zeroValue === undefined || !equalValues(child, zeroValue)))
+        result.set(key, child);
       continue;
     }
-    const reduce = (keeps: boolean): Value => withoutServerAdditions(child, originalChild, getFieldType(type, key), keeps);
+    const reduce = (keeps: boolean): Value =>
+      withoutServerAdditions(child, originalChild, getFieldType(type, key), keeps);
     const reducedChild = reduce(keepsZeroValues);
     // The defaults arrive as a patch, which replaces a list without a merge key by its whole serialization.
     const isReplaced =
-      !keepsZeroValues && isList(child) && !resolveSchemaType(type)?.map?.fields.get(key)?.patch?.strategy.includes("merge");
+      !keepsZeroValues &&
+      isList(child) &&
+      !resolveSchemaType(type)?.map?.fields.get(key)?.patch?.strategy.includes("merge");
     result.set(key, isReplaced && !equalValues(reducedChild, originalChild) ? reduce(true) : reducedChild);
   }
   return result;

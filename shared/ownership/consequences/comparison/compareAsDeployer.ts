@@ -1,7 +1,8 @@
 /**
  * Compares a manifest with a live object as its deployer does, to decide whether an apply is due.
  * Invariant: a difference is reported only if it depends on no unknown schema, default, placeholder or ignore rule.
- * Counterparts in Go: `Diff` of gitops-engine's pkg/diff, `StateDiffs` of Argo CD, and `Unstructured` of Flux's ssa/jsondiff.
+ * Counterparts in Go: `Diff` of gitops-engine's pkg/diff, `StateDiffs` of Argo CD, and `Unstructured` of Flux's
+ * ssa/jsondiff.
  */
 
 import { withoutLastApplied } from "../../../apply/lastApplied.ts";
@@ -33,14 +34,23 @@ import { withDefaults } from "../../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { addTrackingMetadata, getNormalizedSentObject } from "../../prediction/sentObject.ts";
 import { addClientDefaults } from "./clientDefaults.ts";
-import { applyComparisonRules, hasClientType, keepFieldsOf, normalizeKind, remarshal, removeSelectedFields } from "./normalize.ts";
+import {
+  applyComparisonRules,
+  hasClientType,
+  keepFieldsOf,
+  normalizeKind,
+  remarshal,
+  removeSelectedFields,
+} from "./normalize.ts";
 
 /** Compares the snapshot's manifest with its live object. Undefined if no deployer that compares applies it. */
 export const compareAsDeployer: (snapshot: Snapshot) => DeployerComparison | undefined = memoize((snapshot) => {
   const { live, policy } = snapshot;
   if (policy?.comparison === undefined) return undefined;
-  if (live.state === "absent") return { state: "differs", differences: [{ path: [], live: undefined, expected: snapshot.object.value }] };
-  if (live.state !== "live" || live.stale !== undefined) return { state: "unknown", reason: "there is no live object to compare with" };
+  if (live.state === "absent")
+    return { state: "differs", differences: [{ path: [], live: undefined, expected: snapshot.object.value }] };
+  if (live.state !== "live" || live.stale !== undefined)
+    return { state: "unknown", reason: "there is no live object to compare with" };
   return compareWithObject(snapshot, live.live, policy.comparison);
 });
 
@@ -50,7 +60,8 @@ export function compareWithObject(snapshot: Snapshot, live: LiveObject, policy: 
   const desired = getDesiredObject(snapshot, live.object);
   const inputs = { snapshot, policy, desired, live, trustedFields: findTrustedFields(snapshot, desired, live, policy) };
   const sides = comparersByMethod[policy.method](inputs);
-  if ("state" in sides) return sides.state === "fails" && containsPlaceholder(object) ? { ...sides, state: "unknown" } : sides;
+  if ("state" in sides)
+    return sides.state === "fails" && containsPlaceholder(object) ? { ...sides, state: "unknown" } : sides;
   const allDifferences = listDifferences({ path: [], ...sides }, kind.type);
   if (allDifferences.length === 0) return { state: "same" };
   if (policy.unmodelled !== undefined) return { state: "unknown", reason: policy.unmodelled };
@@ -59,26 +70,52 @@ export function compareWithObject(snapshot: Snapshot, live: LiveObject, policy: 
   const differences = allDifferences.filter(
     ({ path, live: liveValue, expected }) =>
       !hasPlaceholderAtOrBelow(object, path, kind.type) &&
-      !(isListGuessed && (expected === undefined || (isList(liveValue) && isList(expected) && liveValue.length > expected.length))),
+      !(
+        isListGuessed &&
+        (expected === undefined || (isList(liveValue) && isList(expected) && liveValue.length > expected.length))
+      ),
   );
   if (differences.length > 0) return { state: "differs", differences };
-  return { state: "unknown", reason: isListGuessed ? `no schema was found for ${object.kind}` : "some values are set at apply time" };
+  return {
+    state: "unknown",
+    reason: isListGuessed ? `no schema was found for ${object.kind}` : "some values are set at apply time",
+  };
 }
 
-/** The manifest with the deployer's tracking metadata. Ignored fields have the manifest's values, whatever an apply would send. */
+/**
+ * The manifest with the deployer's tracking metadata. Ignored fields have the manifest's values, whatever an apply
+ * would send.
+ */
 function getDesiredObject(snapshot: Snapshot, live: Value): Value {
   const { policy, applier, kind } = snapshot;
   const sendsLiveValues = policy?.ignore !== undefined && policy.ignore.liveValuePatchType !== "none";
-  const sent = getNormalizedSentObject(sendsLiveValues ? { ...snapshot, policy: { ...policy, ignore: undefined } } : snapshot);
-  const fields = computeFieldSet(new Map([["metadata", valueAt(withoutManagedFields(live), "metadata") ?? null]]), kind.type);
-  return withoutManagedFields(addTrackingMetadata(sent, { manager: applier.decided ? applier.manager : "", fields }, live, policy));
+  const sent = getNormalizedSentObject(
+    sendsLiveValues ? { ...snapshot, policy: { ...policy, ignore: undefined } } : snapshot,
+  );
+  const fields = computeFieldSet(
+    new Map([["metadata", valueAt(withoutManagedFields(live), "metadata") ?? null]]),
+    kind.type,
+  );
+  return withoutManagedFields(
+    addTrackingMetadata(sent, { manager: applier.decided ? applier.manager : "", fields }, live, policy),
+  );
 }
 
 /** The changed values that an ignored manager owns. Counterpart in Go: Argo CD's util/argo/managedfields. */
-function findTrustedFields({ kind }: Snapshot, desired: Value, live: LiveObject, { ignoredManagers }: ComparisonPolicy): FieldSet {
-  const ownedFields = live.managedFields.filter(({ manager }) => ignoredManagers.includes(manager)).map(({ fields }) => fields);
+function findTrustedFields(
+  { kind }: Snapshot,
+  desired: Value,
+  live: LiveObject,
+  { ignoredManagers }: ComparisonPolicy,
+): FieldSet {
+  const ownedFields = live.managedFields
+    .filter(({ manager }) => ignoredManagers.includes(manager))
+    .map(({ fields }) => fields);
   if (ownedFields.length === 0 || validate(desired, kind.type, { allowDuplicates: false }).length > 0) return emptySet;
-  return intersection(ownedFields.reduce(union), compare(withoutManagedFields(live.object), desired, kind.type).modified);
+  return intersection(
+    ownedFields.reduce(union),
+    compare(withoutManagedFields(live.object), desired, kind.type).modified,
+  );
 }
 
 interface ComparisonInputs {
@@ -89,7 +126,9 @@ interface ComparisonInputs {
   readonly trustedFields: FieldSet;
 }
 
-type ComparedSides = Readonly<Record<"live" | "expected", Value>> | Extract<DeployerComparison, { readonly reason: string }>;
+type ComparedSides =
+  | Readonly<Record<"live" | "expected", Value>>
+  | Extract<DeployerComparison, { readonly reason: string }>;
 
 const comparersByMethod: Readonly<Record<ComparisonPolicy["method"], (inputs: ComparisonInputs) => ComparedSides>> = {
   "three-way": compareByPatch,
@@ -101,9 +140,11 @@ function compareByPatch(inputs: ComparisonInputs): ComparedSides {
   const { snapshot, policy } = inputs;
   const live = asMap(normalizeSide(inputs, withoutManagedFields(inputs.live.object)));
   const modified = asMap(withoutEmptyAnnotations(normalizeSide(inputs, inputs.desired)));
-  // The last-applied configuration does not pass through the Go type. An empty value that it still has is therefore patched away.
+  // The last-applied configuration does not pass through the Go type. An empty value that it still has is therefore
+  // patched away.
   const lastApplied = parseLastApplied(inputs.live.object).value;
-  const original = lastApplied && asMap(withoutEmptyAnnotations(applyComparisonRules(normalizeCommonParts(lastApplied), policy)));
+  const original =
+    lastApplied && asMap(withoutEmptyAnnotations(applyComparisonRules(normalizeCommonParts(lastApplied), policy)));
   const patchedFromOriginal = original && patchLiveObject(snapshot, { original, modified, live });
   const patched =
     patchedFromOriginal !== undefined && "value" in patchedFromOriginal
@@ -124,7 +165,9 @@ function patchLiveObject(
   }
   const keys = ["spec", "volumeClaimTemplates"];
   const templates = valueAt(live, ...keys);
-  const current = isList(templates) ? asMap(withValueAtKeyPath(live, keys, keepFieldsOf(valueAt(original, ...keys), templates))) : live;
+  const current = isList(templates)
+    ? asMap(withValueAtKeyPath(live, keys, keepFieldsOf(valueAt(original, ...keys), templates)))
+    : live;
   const patch = createStrategicPatch({ original, modified, current }, kind.type);
   return "problem" in patch ? patch : applyStrategicPatch(live, patch.value, kind.type);
 }
@@ -153,7 +196,10 @@ function compareByDryRun(inputs: ComparisonInputs): ComparedSides {
   if (outcome.verdict !== "accepted") return { state: "unknown", reason: "its dry run cannot be predicted" };
   const liveObject = withoutManagedFields(live.object);
   const stored = withDefaults(snapshot, [], outcome.object, liveObject).value;
-  return { live: withoutLastApplied(normalizeSide(inputs, liveObject)), expected: withoutLastApplied(normalizeSide(inputs, stored)) };
+  return {
+    live: withoutLastApplied(normalizeSide(inputs, liveObject)),
+    expected: withoutLastApplied(normalizeSide(inputs, stored)),
+  };
 }
 
 /** Only the cluster's own schema proves that a field is wrong. */
@@ -161,18 +207,28 @@ function failBySchema({ kind }: Snapshot, reason: string): ComparedSides {
   return { state: kind.schemaSource === "server" ? "fails" : "unknown", reason };
 }
 
-function toApplyRequest({ snapshot: { kind }, policy: { manager } }: ComparisonInputs, config: Value, live: LiveObject): ApplyRequest {
+function toApplyRequest(
+  { snapshot: { kind }, policy: { manager } }: ComparisonInputs,
+  config: Value,
+  live: LiveObject,
+): ApplyRequest {
   const { type, typeAt, resetFields } = kind;
   return { live, config, type, typeAt, resetFields, manager, force: true, subresource: "" };
 }
 
 function normalizeSide({ snapshot: { object, kind }, policy, trustedFields }: ComparisonInputs, value: Value): Value {
   const untrusted = isEmpty(trustedFields) ? value : removeItems(value, trustedFields, kind.type);
-  return applyComparisonRules(normalizeCommonParts(hasClientType(object) ? remarshal(untrusted, kind.type) : untrusted), policy);
+  return applyComparisonRules(
+    normalizeCommonParts(hasClientType(object) ? remarshal(untrusted, kind.type) : untrusted),
+    policy,
+  );
 }
 
 function normalizeCommonParts(object: Value): Value {
-  return ["creationTimestamp", "namespace"].reduce((value, key) => removeSelectedFields(value, ["metadata", key]), normalizeKind(object));
+  return ["creationTimestamp", "namespace"].reduce(
+    (value, key) => removeSelectedFields(value, ["metadata", key]),
+    normalizeKind(object),
+  );
 }
 
 function withoutEmptyAnnotations(object: Value): Value {
@@ -183,21 +239,33 @@ function withoutEmptyAnnotations(object: Value): Value {
 
 /** A custom resource gets no defaults, since they are in its CRD. */
 function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): ComparedSides {
-  return hasClientType(snapshot.object) && !equalValues(live, expected) ? addClientDefaults(snapshot, live, expected) : { live, expected };
+  return hasClientType(snapshot.object) && !equalValues(live, expected)
+    ? addClientDefaults(snapshot, live, expected)
+    : { live, expected };
 }
 
-/** Lists the innermost fields in which two objects differ. Unlike the merge's comparison, it looks inside atomic values and sees order. */
+/**
+ * Lists the innermost fields in which two objects differ. Unlike the merge's comparison, it looks inside atomic values
+ * and sees order.
+ */
 function listDifferences(pair: FieldDifference, type: SchemaType | undefined): readonly FieldDifference[] {
   const { path, live, expected } = pair;
   if (live !== undefined && expected !== undefined && (live === expected || equalValues(live, expected))) return [];
   const liveChildren = indexChildren(live, type);
   const expectedChildren = indexChildren(expected, type);
-  const isByIndex = [...liveChildren.values(), ...expectedChildren.values()].some(({ element }) => element.kind === "index");
+  const isByIndex = [...liveChildren.values(), ...expectedChildren.values()].some(
+    ({ element }) => element.kind === "index",
+  );
   const haveSameShape =
-    (isMap(live) && isMap(expected)) || (isList(live) && isList(expected) && (!isByIndex || live.length === expected.length));
+    (isMap(live) && isMap(expected)) ||
+    (isList(live) && isList(expected) && (!isByIndex || live.length === expected.length));
   if (!haveSameShape) return [pair];
   const differences = [...new Map([...liveChildren, ...expectedChildren])].flatMap(([key, child]) => {
-    const childPair = { path: [...path, child.element], live: liveChildren.get(key)?.value, expected: expectedChildren.get(key)?.value };
+    const childPair = {
+      path: [...path, child.element],
+      live: liveChildren.get(key)?.value,
+      expected: expectedChildren.get(key)?.value,
+    };
     return listDifferences(childPair, child.type);
   });
   return differences.length > 0 ? differences : [pair];

@@ -1,4 +1,7 @@
-/** Why a deployer cannot compare an existing object. The comparison is a request of its own, and can fail where the apply would not. */
+/**
+ * Why a deployer cannot compare an existing object. The comparison is a request of its own, and can fail where the
+ * apply would not.
+ */
 import { stringAt } from "../../../fieldpath/value.ts";
 import { containsPlaceholder } from "../../../manifest/placeholders.ts";
 import { printValidationProblems, validate } from "../../../typed/validate.ts";
@@ -19,13 +22,20 @@ export function findComparisonError(snapshot: Snapshot): ComparisonError | undef
   return findErrorWithFormerSchema(snapshot) ?? findDryRunError(snapshot) ?? findErrorOfSkippedObject(snapshot);
 }
 
-/** Argo CD never applies such an object, but compares it. The caller must check that the object exists, and is compared by its schema. */
+/**
+ * Argo CD never applies such an object, but compares it. The caller must check that the object exists, and is compared
+ * by its schema.
+ */
 function findErrorOfSkippedObject({ applier, kind, object }: Snapshot): ComparisonError | undefined {
-  const isSkipped = !applier.decided && stringAt(object.value, "metadata", "annotations", "argocd.argoproj.io/hook") === "Skip";
+  const isSkipped =
+    !applier.decided && stringAt(object.value, "metadata", "annotations", "argocd.argoproj.io/hook") === "Skip";
   if (!isSkipped || kind.schemaSource !== "server" || containsPlaceholder(object)) return undefined;
   const problems = validate(object.value, kind.type, { allowDuplicates: false });
   if (problems.length === 0) return undefined;
-  return { reason: printValidationProblems(problems), advice: "Correct the manifest: hook: Skip only keeps it from being applied" };
+  return {
+    reason: printValidationProblems(problems),
+    advice: "Correct the manifest: hook: Skip only keeps it from being applied",
+  };
 }
 
 /** All objects are compared before any is applied, so a CRD of the same apply is not yet in force. */
@@ -34,10 +44,16 @@ function findErrorWithFormerSchema(snapshot: Snapshot): ComparisonError | undefi
   if (kind.typeBeforeApply === undefined) return undefined;
   const comparison = compareAsDeployer({ ...snapshot, kind: { ...kind, type: kind.typeBeforeApply } });
   if (comparison?.state !== "fails") return undefined;
-  return { reason: `with the CRD that the cluster has now, ${comparison.reason}`, advice: "Push the change of the CRD first" };
+  return {
+    reason: `with the CRD that the cluster has now, ${comparison.reason}`,
+    advice: "Push the change of the CRD first",
+  };
 }
 
-/** The dry run is a plain server-side apply, whatever the real apply is: it recreates nothing, and takes over no other manager's fields. */
+/**
+ * The dry run is a plain server-side apply, whatever the real apply is: it recreates nothing, and takes over no other
+ * manager's fields.
+ */
 function findDryRunError(snapshot: Snapshot): ComparisonError | undefined {
   const { applier, policy, live } = snapshot;
   if (policy?.comparison?.method !== "dry-run" || !applier.decided || live.state !== "live") return undefined;

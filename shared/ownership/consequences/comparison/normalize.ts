@@ -18,10 +18,15 @@ import { dropUndeclaredFields } from "../predictWrite.ts";
 
 /** Whether client-go has a Go type for the kind. CRDs and APIServices are built in, but their types live elsewhere. */
 export function hasClientType({ apiVersion, kind }: Pick<Snapshot["object"], "apiVersion" | "kind">): boolean {
-  return findBundledKind(apiVersion, kind) !== undefined && !/^api(extensions|registration)\.k8s\.io\//.test(apiVersion);
+  return (
+    findBundledKind(apiVersion, kind) !== undefined && !/^api(extensions|registration)\.k8s\.io\//.test(apiVersion)
+  );
 }
 
-/** Passes an object through its Go type, which drops empty values. With an unknown field, the object stays as it is written. */
+/**
+ * Passes an object through its Go type, which drops empty values. With an unknown field, the object stays as it is
+ * written.
+ */
 export function remarshal(object: Value, type: SchemaType): Value {
   const isDecodable = listValidationErrors(object, type).every(({ kind, path }) => {
     const name = path.at(-1);
@@ -47,7 +52,10 @@ export function normalizeKind(object: Value): Value {
 /** Removes the ignored fields, and passes the fields with a known type through it. */
 export function applyComparisonRules(object: Value, { ignoredFields, typedFields = [] }: ComparisonPolicy): Value {
   const withoutIgnored = ignoredFields.reduce(removeSelectedFields, object);
-  return typedFields.reduce((value, { keys, typeName }) => remarshalField(value, keys, findBundledType(typeName)), withoutIgnored);
+  return typedFields.reduce(
+    (value, { keys, typeName }) => remarshalField(value, keys, findBundledType(typeName)),
+    withoutIgnored,
+  );
 }
 
 export function removeSelectedFields(object: Value, selector: FieldSelector): Value {
@@ -61,12 +69,16 @@ function remarshalField(value: Value, keys: readonly string[], type: SchemaType 
   if (isList(value)) return value.map((item) => remarshalField(item, keys, type));
   if (key === undefined) return normalizeAsGoClientSends(dropUndeclaredFields(value, type), type);
   const child = valueAt(value, key);
-  return isMap(value) && child !== undefined ? new Map(value).set(key, remarshalField(child, remainingKeys, type)) : value;
+  return isMap(value) && child !== undefined
+    ? new Map(value).set(key, remarshalField(child, remainingKeys, type))
+    : value;
 }
 
 /** Reduces `live` to the map keys that `shape` has, at any depth. Counterpart in Go: `RemoveMapFields`. */
 export function keepFieldsOf(shape: Value | undefined, live: Value): Value {
   if (isList(shape) && isList(live)) return live.map((item, index) => keepFieldsOf(shape[index], item));
   if (!isMap(shape) || !isMap(live)) return live;
-  return new Map([...live].filter(([key]) => shape.has(key)).map(([key, child]) => [key, keepFieldsOf(shape.get(key), child)]));
+  return new Map(
+    [...live].filter(([key]) => shape.has(key)).map(([key, child]) => [key, keepFieldsOf(shape.get(key), child)]),
+  );
 }

@@ -1,6 +1,6 @@
 /**
- * Whether an apply settles: runs the deployer's comparison again on the predicted result, and says why a difference remains.
- * Invariant: what the deployer reports about the live object outweighs this model of it.
+ * Whether an apply settles: runs the deployer's comparison again on the predicted result, and says why a difference
+ * remains. Invariant: what the deployer reports about the live object outweighs this model of it.
  */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
@@ -40,7 +40,10 @@ export interface RemainingDifference extends FieldDifference {
   readonly managers: readonly ManagedFieldsEntry[];
 }
 
-/** The differences that the deployer still sees after it has applied the object. Empty if there are none, or if that cannot be known. */
+/**
+ * The differences that the deployer still sees after it has applied the object. Empty if there are none, or if that
+ * cannot be known.
+ */
 export const listRemainingDifferences: (snapshot: Snapshot) => readonly RemainingDifference[] = memoize((snapshot) => {
   const comparison = snapshot.policy?.comparison;
   if (comparison === undefined) return [];
@@ -54,9 +57,11 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
     ...listDifferencesFromStored(snapshot, comparison),
   ];
   if (differences.length === 0 || comparison.reportedState !== "same") return differences;
-  // The deployer sees no difference now, so options that are not known here hide those that the last apply already left.
+  // The deployer sees no difference now, so options that are not known here hide those that the last apply already
+  // left.
   const currentPaths = new Set(getDifferences(compareAsDeployer(snapshot)).map(({ path }) => printPath(path)));
-  // A rewritten field is Synced for a moment after each apply, so there only unknown ignore rules are a reason for doubt.
+  // A rewritten field is Synced for a moment after each apply, so there only unknown ignore rules are a reason for
+  // doubt.
   return differences.filter(
     (difference) =>
       (difference.cause === "rewritten" && comparison.hasAllIgnoreRules) ||
@@ -78,27 +83,43 @@ export function findUnsettledField(snapshot: Snapshot, path: FieldPath): Unsettl
   return indexUnsettledFields(snapshot).get(printPath(path));
 }
 
-/** Whether all fields of the map that holds this one are dropped. Without them it must be written as `{}`, or it would be null. */
+/**
+ * Whether all fields of the map that holds this one are dropped. Without them it must be written as `{}`, or it would
+ * be null.
+ */
 export function emptiesParent(snapshot: Snapshot, path: FieldPath): boolean {
   const parentPath = path.slice(0, -1);
-  const parent = parentPath.at(-1)?.kind === "field" ? valueAtPath(snapshot.object.value, parentPath, snapshot.kind.type) : undefined;
-  return isMap(parent) && [...parent.keys()].every((key) => findUnsettledField(snapshot, [...parentPath, field(key)])?.cause === "dropped");
+  const parent =
+    parentPath.at(-1)?.kind === "field"
+      ? valueAtPath(snapshot.object.value, parentPath, snapshot.kind.type)
+      : undefined;
+  return (
+    isMap(parent) &&
+    [...parent.keys()].every((key) => findUnsettledField(snapshot, [...parentPath, field(key)])?.cause === "dropped")
+  );
 }
 
 /** Whether the deployer itself removes the field, when it applies the unit that the object declares. */
 export function isDiscardedField({ policy }: Snapshot, path: FieldPath): boolean {
   const last = path.at(-1);
-  return last?.kind === "field" && (policy?.comparison?.discardedFields ?? []).some((keys) => keys.at(-1) === last.name);
+  return (
+    last?.kind === "field" && (policy?.comparison?.discardedFields ?? []).some((keys) => keys.at(-1) === last.name)
+  );
 }
 
-/** Whether the field would keep the deployer from settling, should its owners, which are programs of unknown habits, write it again. */
+/**
+ * Whether the field would keep the deployer from settling, should its owners, which are programs of unknown habits,
+ * write it again.
+ */
 export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConflict): boolean {
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
   // The ApplicationSet controller owns a set's generators only because it once wrote them back with empty defaults.
   const arePrograms = managers.every(
     (owner) => !isSetWriteBack(owner) && ["program", "platform"].includes(classifyManager(snapshot, owner).kind),
   );
-  return arePrograms && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path));
+  return (
+    arePrograms && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path))
+  );
 }
 
 const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, UnsettledField> => {
@@ -116,7 +137,8 @@ const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, U
 /** The defaults of one list belong together, as do the parts of one field that another manager owns. */
 function locateCause(snapshot: Snapshot, { path, cause }: RemainingDifference): FieldPath {
   if (cause === "defaulted") return getOutermostAtomicList(path) ?? path.slice(0, -1);
-  const wholeFields = cause === "rewritten" ? listOverwrittenFields(snapshot) : cause === "kept" ? findListsWithLostEdits(snapshot) : [];
+  const wholeFields =
+    cause === "rewritten" ? listOverwrittenFields(snapshot) : cause === "kept" ? findListsWithLostEdits(snapshot) : [];
   return wholeFields.find((whole) => isAtOrBelow(path, whole.path))?.path ?? path;
 }
 
@@ -150,7 +172,10 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
   });
 }
 
-function classifyDifference({ path, live, expected }: FieldDifference, written: Value | undefined): RemainingDifference["cause"] {
+function classifyDifference(
+  { path, live, expected }: FieldDifference,
+  written: Value | undefined,
+): RemainingDifference["cause"] {
   // The server neither drops list items nor reorders them, but a patch can fail to do what the manifest says.
   if (path.at(-1)?.kind !== "field" || (isList(live) && isList(expected) && expected.length > 0)) return "kept";
   if (live === undefined) return "dropped";
@@ -158,16 +183,25 @@ function classifyDifference({ path, live, expected }: FieldDifference, written: 
   return isTruthy(written) ? "converted" : "filled";
 }
 
-/** Whether an atomic list or map differs outside the parts that are ignored for its other manager's sake, which is taken for an edit. */
+/**
+ * Whether an atomic list or map differs outside the parts that are ignored for its other manager's sake, which is taken
+ * for an edit.
+ */
 export function hasEditBesideIgnoredFields(snapshot: Snapshot, path: FieldPath): boolean {
   return (
-    listIgnoredPaths(snapshot).some((ignoredPath) => ignoredPath.length > path.length && isAtOrBelow(ignoredPath, path)) &&
-    getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path))
+    listIgnoredPaths(snapshot).some(
+      (ignoredPath) => ignoredPath.length > path.length && isAtOrBelow(ignoredPath, path),
+    ) && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path))
   );
 }
 
-/** The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back. */
-function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: ComparisonPolicy): readonly RemainingDifference[] {
+/**
+ * The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back.
+ */
+function listRewrittenFields(
+  snapshot: Snapshot,
+  { wasJustCorrected }: ComparisonPolicy,
+): readonly RemainingDifference[] {
   const contestedPaths = new Set(listContestedChanges(snapshot.live).map(({ path }) => printPath(path)));
   const writesAgain = (owner: ManagedFieldsEntry): boolean => {
     const revertsChanges = classifyManager(snapshot, owner).revertsChanges;
@@ -175,7 +209,8 @@ function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: Compariso
   };
   const rewrittenFields = listOverwrittenFields(snapshot).filter(
     ({ path, managers }) =>
-      (contestedPaths.has(printPath(path)) || managers.every(writesAgain)) && !hasEditBesideIgnoredFields(snapshot, path),
+      (contestedPaths.has(printPath(path)) || managers.every(writesAgain)) &&
+      !hasEditBesideIgnoredFields(snapshot, path),
   );
   if (rewrittenFields.length === 0) return [];
   return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) => {
@@ -184,13 +219,18 @@ function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: Compariso
   });
 }
 
-/** An ApplicationSet that its controller has written back once is refreshed by a webhook, and so gets the empty templates at each push. */
+/**
+ * An ApplicationSet that its controller has written back once is refreshed by a webhook, and so gets the empty
+ * templates at each push.
+ */
 function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy): readonly RemainingDifference[] {
   const { live, object } = snapshot;
   if (object.kind !== "ApplicationSet" || method === "three-way" || live.state !== "live") return [];
   const managers = live.live.managedFields.filter(isSetWriteBack);
   return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) =>
-    managers.length > 0 && isEmptyGeneratorTemplate(difference.live) ? { ...difference, cause: "defaulted" as const, managers } : [],
+    managers.length > 0 && isEmptyGeneratorTemplate(difference.live)
+      ? { ...difference, cause: "defaulted" as const, managers }
+      : [],
   );
 }
 
@@ -207,8 +247,8 @@ function listMutatedFields(snapshot: Snapshot, comparison: ComparisonPolicy): re
 }
 
 /**
- * Admission runs after ownership is recorded. So a value that only the applier owns, and that it did not send, comes from a webhook.
- * `isSameValue` is set if the manifest is known to still have the value that was sent.
+ * Admission runs after ownership is recorded. So a value that only the applier owns, and that it did not send, comes
+ * from a webhook. `isSameValue` is set if the manifest is known to still have the value that was sent.
  */
 export function listSuspectedMutations(
   snapshot: Snapshot,
@@ -216,14 +256,20 @@ export function listSuspectedMutations(
   const { live, applier, kind, object, policy } = snapshot;
   const { reportedState, method, unsettledApply } = policy?.comparison ?? {};
   // A commit that changes how the deployer compares voids the reported state, but not what the last apply has shown.
-  if ((reportedState !== "differs" && unsettledApply === undefined) || method === "dry-run" || live.state !== "live" || !applier.decided)
+  if (
+    (reportedState !== "differs" && unsettledApply === undefined) ||
+    method === "dry-run" ||
+    live.state !== "live" ||
+    !applier.decided
+  )
     return [];
   const lastApplied = applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
   const differences = getDifferences(compareAsDeployer(snapshot));
   const ownDifferences = differences.filter(({ path, live: liveValue, expected }) => {
     const owners = live.live.managedFields.filter((entry) => ownsField(entry, path));
     // The last apply may have used another method, under the same name.
-    const isOwn = (entry: ManagedFieldsEntry): boolean => isEntryOfApplier(snapshot, entry) || entry.manager === applier.manager;
+    const isOwn = (entry: ManagedFieldsEntry): boolean =>
+      isEntryOfApplier(snapshot, entry) || entry.manager === applier.manager;
     return liveValue !== undefined && expected !== undefined && owners.length > 0 && owners.every(isOwn);
   });
   return ownDifferences.flatMap((difference) => {
@@ -233,7 +279,9 @@ export function listSuspectedMutations(
     if (typeof liveValue === "object" || object.hasMaskedValues) return [];
     if (lastApplied !== undefined) {
       const isRewritten =
-        sent !== undefined && sent !== liveValue && !findScalarNotationDifference(sent, liveValue, typeAtPath(kind.type, path));
+        sent !== undefined &&
+        sent !== liveValue &&
+        !findScalarNotationDifference(sent, liveValue, typeAtPath(kind.type, path));
       return isRewritten ? { difference, isSameValue: false } : [];
     }
     if (unsettledApply === undefined) return [];

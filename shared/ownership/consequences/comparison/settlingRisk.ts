@@ -19,19 +19,32 @@ export interface SettlingRisk {
 export function findSettlingRisk(snapshot: Snapshot): SettlingRisk | undefined {
   const randomPaths = listComparedRandomFields(snapshot);
   const randomPath = randomPaths.find((path) => !isAtOrBelow(path, fieldPath("metadata"))) ?? randomPaths[0];
-  if (randomPath !== undefined) return { path: randomPath, reason: "each new rendering of its chart has another random value" };
+  if (randomPath !== undefined)
+    return { path: randomPath, reason: "each new rendering of its chart has another random value" };
   const rewritten = listOverwrittenFields(snapshot).find((conflict) => mayBeRewritten(snapshot, conflict));
   if (rewritten !== undefined) return { path: rewritten.path, reason: "another program may write to it again" };
   const { path } =
-    listSuspectedMutations(snapshot).find(({ difference }) => !findUnsettledField(snapshot, difference.path))?.difference ?? {};
+    listSuspectedMutations(snapshot).find(({ difference }) => !findUnsettledField(snapshot, difference.path))
+      ?.difference ?? {};
   if (path !== undefined)
-    return { path, reason: `admission seems to have changed ${formatShortFieldPath(path)} at the last sync`, isByAdmission: true };
+    return {
+      path,
+      reason: `admission seems to have changed ${formatShortFieldPath(path)} at the last sync`,
+      isByAdmission: true,
+    };
   // For some seconds after a CRD changes, the server's open watches still drop the fields that the old schema lacks.
   const { kind, live } = snapshot;
   if (kind.typeBeforeApply === undefined || live.state !== "live") return undefined;
-  const countUnknownFields = (state: Snapshot): number => findValidationErrors(state).filter((error) => error.kind === "undeclared").length;
-  if (countUnknownFields({ ...snapshot, kind: { ...kind, type: kind.typeBeforeApply } }) <= countUnknownFields(snapshot)) return undefined;
-  return { path: fieldPath("kind"), reason: "the deployer's cache may miss a field that its CRD gains in the same sync" };
+  const countUnknownFields = (state: Snapshot): number =>
+    findValidationErrors(state).filter((error) => error.kind === "undeclared").length;
+  if (
+    countUnknownFields({ ...snapshot, kind: { ...kind, type: kind.typeBeforeApply } }) <= countUnknownFields(snapshot)
+  )
+    return undefined;
+  return {
+    path: fieldPath("kind"),
+    reason: "the deployer's cache may miss a field that its CRD gains in the same sync",
+  };
 }
 
 /** The values that the chart generates at random, and that no ignore rule hides. */

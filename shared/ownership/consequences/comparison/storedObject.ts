@@ -1,4 +1,7 @@
-/** The object as the API server returns it after the predicted apply: the prediction's result, with defaults and allocated values. */
+/**
+ * The object as the API server returns it after the predicted apply: the prediction's result, with defaults and
+ * allocated values.
+ */
 import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../../apply/asStored.ts";
 import { withoutManagedFields } from "../../../apply/liveObject.ts";
 import { withoutNulls } from "../../../clientside/jsonMerge.ts";
@@ -30,22 +33,35 @@ function predictCreatedObject(snapshot: Snapshot): Value {
   const method = applier.decided ? applier.with : undefined;
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   const request =
-    method === "client-side" ? withoutNulls(withLastApplied(sent)) : isBuiltIn || method === "server-side" ? sent : withoutNulls(sent);
+    method === "client-side"
+      ? withoutNulls(withLastApplied(sent))
+      : isBuiltIn || method === "server-side"
+        ? sent
+        : withoutNulls(sent);
   const decoded = convertMaskedStringData(dropUndeclaredFields(request, kind.type));
   return (isBuiltIn ? normalizeAsServerStores : normalizeCustomResourceMetadata)(decoded, null, kind.type);
 }
 
-/** Gives a Service the address and node ports that the server allocates. Only their presence matters, so the values are arbitrary. */
+/**
+ * Gives a Service the address and node ports that the server allocates. Only their presence matters, so the values are
+ * arbitrary.
+ */
 function withAllocatedValues(object: Value): Value {
   const spec = valueAt(object, "spec");
-  if (!isMap(object) || !isMap(spec) || object.get("apiVersion") !== "v1" || object.get("kind") !== "Service") return object;
+  if (!isMap(object) || !isMap(spec) || object.get("apiVersion") !== "v1" || object.get("kind") !== "Service")
+    return object;
   const type = stringAt(spec, "type");
   const allocatedSpec = new Map(spec);
   if (type !== "ExternalName" && !spec.has("clusterIP")) allocatedSpec.set("clusterIP", "192.0.2.1");
-  if (spec.has("ports") && (type === "NodePort" || (type === "LoadBalancer" && spec.get("allocateLoadBalancerNodePorts") !== false)))
+  if (
+    spec.has("ports") &&
+    (type === "NodePort" || (type === "LoadBalancer" && spec.get("allocateLoadBalancerNodePorts") !== false))
+  )
     allocatedSpec.set(
       "ports",
-      listAt(spec, "ports").map((port) => (isMap(port) && !port.has("nodePort") ? new Map(port).set("nodePort", 30000) : port)),
+      listAt(spec, "ports").map((port) =>
+        isMap(port) && !port.has("nodePort") ? new Map(port).set("nodePort", 30000) : port,
+      ),
     );
   return new Map(object).set("spec", allocatedSpec);
 }

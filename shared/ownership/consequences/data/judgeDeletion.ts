@@ -1,4 +1,7 @@
-/** Decides whether deleting an object, or deleting and creating it again, loses stored data. Nothing else keeps a list of such kinds. */
+/**
+ * Decides whether deleting an object, or deleting and creating it again, loses stored data. Nothing else keeps a list
+ * of such kinds.
+ */
 
 import { asMap, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../fieldpath/value.ts";
 import type { ObjectKey } from "../../../manifest/model.ts";
@@ -62,7 +65,12 @@ function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEviden
   // The garbage collector deletes an owned claim, whatever the spec says.
   if (claims.length > 0 && dependsOnOwnedClaims(writtenObject)) {
     const names = formatList(claims.map(({ name }) => name));
-    return judgeRetainedVolumes(claims) ?? { kind: "lost", suffix: ` with its ${pluralize(claims.length, "claim", "claims")} ${names}` };
+    return (
+      judgeRetainedVolumes(claims) ?? {
+        kind: "lost",
+        suffix: ` with its ${pluralize(claims.length, "claim", "claims")} ${names}`,
+      }
+    );
   }
   const object = withDefaultSpec(writtenObject, type);
   return findOperatorModel(getApiGroup(key.apiVersion), key.kind)?.(object) ?? judgeUnknownKind(object);
@@ -71,7 +79,11 @@ function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEviden
 function judgeRetainedVolumes(claims: readonly DeletedClaim[]): DataFate | undefined {
   const volumes = claims.flatMap(({ retainedVolume }) => retainedVolume ?? []);
   if (claims.length === 0 || volumes.length < claims.length) return undefined;
-  const reason = pluralize(volumes.length, `its volume ${volumes[0]} is retained`, `its volumes ${formatList(volumes)} are retained`);
+  const reason = pluralize(
+    volumes.length,
+    `its volume ${volumes[0]} is retained`,
+    `its volumes ${formatList(volumes)} are retained`,
+  );
   return { kind: "retained", reason, isInVolumes: true };
 }
 
@@ -96,7 +108,11 @@ const builtInModels: ReadonlyMap<string, (object: Value) => DataFate> = new Map<
         ? { kind: "lost", suffix: " with its storage" }
         : { kind: "retained", reason: "its storage is retained", isInVolumes: false },
   ],
-  ["StatefulSet", (statefulSet) => (deletesClaims(statefulSet, "whenDeleted") ? { kind: "lost", suffix: " with its claims" } : noData)],
+  [
+    "StatefulSet",
+    (statefulSet) =>
+      deletesClaims(statefulSet, "whenDeleted") ? { kind: "lost", suffix: " with its claims" } : noData,
+  ],
   ["Namespace", () => ({ kind: "lost", suffix: " with all that is in it" })],
   ["CustomResourceDefinition", () => ({ kind: "lost", suffix: " with all objects of its kind" })],
 ]);
@@ -110,13 +126,17 @@ export function deletesClaims(statefulSet: Value | undefined, occasion: "whenDel
 
 export function listClaimTemplateNames(statefulSet: Value | undefined): readonly string[] {
   if (stringAt(statefulSet, "kind") !== "StatefulSet") return [];
-  return listAt(statefulSet, "spec", "volumeClaimTemplates").flatMap((template) => stringAt(template, "metadata", "name") ?? []);
+  return listAt(statefulSet, "spec", "volumeClaimTemplates").flatMap(
+    (template) => stringAt(template, "metadata", "name") ?? [],
+  );
 }
 
 /** A live object has its defaults already, but one from the base of a change may be as it was written. */
 function withDefaultSpec(object: Value, type: SchemaType | undefined): Value {
   const specType = type && getFieldType(type, "spec");
-  return specType === undefined ? object : withEntry(asMap(object), "spec", withDefaults(asMap(valueAt(object, "spec")), specType));
+  return specType === undefined
+    ? object
+    : withEntry(asMap(object), "spec", withDefaults(asMap(valueAt(object, "spec")), specType));
 }
 
 function withDefaults(value: Value, type: SchemaType): Value {

@@ -1,4 +1,7 @@
-/** Reads from the name and API group of a custom kind whether it stands for a database, bucket or volume, or only configures one. */
+/**
+ * Reads from the name and API group of a custom kind whether it stands for a database, bucket or volume, or only
+ * configures one.
+ */
 
 import { stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { getApiGroup } from "../../../schema/kindNames.ts";
@@ -30,7 +33,9 @@ const engineKindPattern = /(?:^postgres(?:ql)?|sql|db|^elasticsearch|^opensearch
 
 export function isAuxiliaryKind(object: Value): boolean {
   const kind = stringAt(object, "kind") ?? "";
-  return auxiliaryKindPattern.test(kind) || (kind.endsWith("Backup") && valueAt(object, "spec", "schedule") !== undefined);
+  return (
+    auxiliaryKindPattern.test(kind) || (kind.endsWith("Backup") && valueAt(object, "spec", "schedule") !== undefined)
+  );
 }
 
 /** Names the store that an object stands for, such as "a database"; undefined if its kind suggests none. */
@@ -43,7 +48,8 @@ export function nameDataStore(object: Value): string | undefined {
   if (/Snapshot(?:Content)?$/.test(kind)) return "a snapshot";
   if (kind.endsWith("Database") || engineKindPattern.test(kind)) return "a database";
   if (serverKindPattern.test(kind) && databaseEnginePattern.test(fullName)) return "a database";
-  if (/(?:Topic|Queue|Stream|Vhost|KeyValue|ObjectStore)$/.test(kind) && brokerPattern.test(fullName)) return "stored messages";
+  if (/(?:Topic|Queue|Stream|Vhost|KeyValue|ObjectStore)$/.test(kind) && brokerPattern.test(fullName))
+    return "stored messages";
   const isInCloud = cloudGroupPattern.test(group) || valueAt(object, "spec", "forProvider") !== undefined;
   return isInCloud ? nameCloudStore(kind, fullName) : undefined;
 }

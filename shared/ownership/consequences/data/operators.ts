@@ -1,6 +1,6 @@
 /**
- * What well-known operators do with data when their object is deleted. A kind is listed only if its spec and name would mislead, or if the
- * loss is certain. Retention settings need no entry: `retention.ts` reads them for every kind.
+ * What well-known operators do with data when their object is deleted. A kind is listed only if its spec and name would
+ * mislead, or if the loss is certain. Retention settings need no entry: `retention.ts` reads them for every kind.
  */
 
 import { stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
@@ -20,7 +20,11 @@ function deletesUnlessRetained(what: string): OperatorModel {
   return (object) => {
     const retention = readObjectRetention(object);
     if (!retention?.keepsData) return { kind: "lost", suffix: ` with ${what}` };
-    return { kind: "retained", reason: `its data is retained by ${retention.setting}`, isInVolumes: what === "its claims" };
+    return {
+      kind: "retained",
+      reason: `its data is retained by ${retention.setting}`,
+      isInVolumes: what === "its claims",
+    };
   };
 }
 
@@ -32,7 +36,9 @@ const retainsClaimsByDefault: OperatorModel = (object) => {
 };
 
 const deletesClaimsByFinalizer: OperatorModel = (object) =>
-  stringsAt(object, "metadata", "finalizers").some((name) => /delete-[a-z]{1,20}-pvc$/.test(name)) ? lostClaims : retainedClaims;
+  stringsAt(object, "metadata", "finalizers").some((name) => /delete-[a-z]{1,20}-pvc$/.test(name))
+    ? lostClaims
+    : retainedClaims;
 
 const deletesBackupByFinalizer: OperatorModel = (object) =>
   stringsAt(object, "metadata", "finalizers").some((name) => /delete-(?:s3-)?backup$/.test(name))
@@ -67,7 +73,8 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
   ["Elasticsearch.elasticsearch.k8s.elastic.co", deletesUnlessRetained("its claims")],
   [
     "RabbitmqCluster.rabbitmq.com",
-    (object) => (/^0(?:[A-Z]i?)?$/.test(String(valueAt(object, "spec", "persistence", "storage"))) ? noData : lostClaims),
+    (object) =>
+      /^0(?:[A-Z]i?)?$/.test(String(valueAt(object, "spec", "persistence", "storage"))) ? noData : lostClaims,
   ],
 
   ["Kafka.kafka.strimzi.io", retainsClaimsByDefault],
@@ -84,7 +91,8 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
 
   // VolSync's own claims are caches and copies.
   ["volsync.backube", holdsNothing],
-  // A source only reads its Bucket. A deployer's object may quote storage in its values, but what it deployed is judged by itself.
+  // A source only reads its Bucket. A deployer's object may quote storage in its values, but what it deployed is judged
+  // by itself.
   ["source.toolkit.fluxcd.io", holdsNothing],
   ["helm.toolkit.fluxcd.io", holdsNothing],
   ["kustomize.toolkit.fluxcd.io", holdsNothing],

@@ -1,4 +1,7 @@
-/** Reads the settings with which a custom resource keeps its data when it is deleted. Operators spell them in a few common ways. */
+/**
+ * Reads the settings with which a custom resource keeps its data when it is deleted. Operators spell them in a few
+ * common ways.
+ */
 
 import { isMap, stringAt, stringsAt, type Value, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
 
@@ -8,14 +11,19 @@ export interface Retention {
   readonly setting: string;
 }
 
-const policyKeyPattern = /^(?:pvc|volume|volumeClaim|database|storage)?(?:deletion|delete|reclaim|cleanup|termination|lifecycle)Policy$/i;
-const keepingPolicyPattern = /^(?:retain|orphan|keep|skip|abandon|halt|DoNotTerminate|KeepAfterDeletion|DeleteOnScaledownOnly)$/i;
+const policyKeyPattern =
+  /^(?:pvc|volume|volumeClaim|database|storage)?(?:deletion|delete|reclaim|cleanup|termination|lifecycle)Policy$/i;
+const keepingPolicyPattern =
+  /^(?:retain|orphan|keep|skip|abandon|halt|DoNotTerminate|KeepAfterDeletion|DeleteOnScaledownOnly)$/i;
 const claimPolicyKeyPattern = /^(?:pvc|persistentVolumeClaim)RetentionPolicy$/;
 const keepingFlagPattern =
   /^(?:keepAfterDelet(?:e|ion)|(?:keep|retain|preserve)(?:Data|Pvcs?|Volumes?|Pools|Filesystem)?OnDelet(?:e|ion))$/i;
 const deletingFlagPattern = /^(?:deleteClaim|dropOnDelete)$/;
 
-/** The annotations of AWS Controllers for Kubernetes, Config Connector, Azure Service Operator and Strimzi, with the values that keep. */
+/**
+ * The annotations of AWS Controllers for Kubernetes, Config Connector, Azure Service Operator and Strimzi, with the
+ * values that keep.
+ */
 const keepingValuesByAnnotation: ReadonlyMap<string, readonly string[]> = new Map([
   ["services.k8s.aws/deletion-policy", ["retain"]],
   ["cnrm.cloud.google.com/deletion-policy", ["abandon"]],
@@ -25,7 +33,9 @@ const keepingValuesByAnnotation: ReadonlyMap<string, readonly string[]> = new Ma
 
 export function isRetentionKey(key: string): boolean {
   const patterns = [policyKeyPattern, claimPolicyKeyPattern, keepingFlagPattern, deletingFlagPattern];
-  return key === "managementPolicies" || keepingValuesByAnnotation.has(key) || patterns.some((pattern) => pattern.test(key));
+  return (
+    key === "managementPolicies" || keepingValuesByAnnotation.has(key) || patterns.some((pattern) => pattern.test(key))
+  );
 }
 
 /** Reads the retention that a map's own fields set. If they disagree, the one that deletes counts. */
@@ -39,9 +49,12 @@ function readSetting(key: string, value: Value): Retention | undefined {
     return { keepsData: keepingPolicyPattern.test(value), setting: `${key}: ${value}` };
   // A flag that is off is often a default beside the one that the user has set, so it decides nothing.
   if (value === true && keepingFlagPattern.test(key)) return { keepsData: true, setting: `${key}: true` };
-  if (typeof value === "boolean" && deletingFlagPattern.test(key)) return { keepsData: !value, setting: `${key}: ${value}` };
+  if (typeof value === "boolean" && deletingFlagPattern.test(key))
+    return { keepsData: !value, setting: `${key}: ${value}` };
   const whenDeleted = claimPolicyKeyPattern.test(key) ? stringAt(value, "whenDeleted") : undefined;
-  return whenDeleted === undefined ? undefined : { keepsData: whenDeleted === "Retain", setting: `whenDeleted: ${whenDeleted}` };
+  return whenDeleted === undefined
+    ? undefined
+    : { keepsData: whenDeleted === "Retain", setting: `whenDeleted: ${whenDeleted}` };
 }
 
 /** Reads the retention that holds for a whole object: from its annotations, or from the top of its spec. */

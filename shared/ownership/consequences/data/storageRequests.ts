@@ -1,10 +1,16 @@
-/** Finds the places where the spec of a custom resource asks for persistent storage, by the names that operators commonly give them. */
+/**
+ * Finds the places where the spec of a custom resource asks for persistent storage, by the names that operators
+ * commonly give them.
+ */
 
 import { hasChildren, isList, isMap, type Value, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
 import { type Retention, readObjectRetention, readRetention } from "./retention.ts";
 
 export interface StorageRequest {
-  /** The nearest retention setting at or above the request. One that stands elsewhere, as beside the backups, does not cover it. */
+  /**
+   * The nearest retention setting at or above the request. One that stands elsewhere, as beside the backups, does not
+   * cover it.
+   */
   readonly retention: Retention | undefined;
 }
 
@@ -53,7 +59,10 @@ function asksForStorage(fields: ValueMap, parentKey: string): boolean {
 
 /** A variable counts as a size, since the deployer may substitute one. */
 function isSize(value: Value): boolean {
-  return typeof value === "string" && (value.startsWith("${") || (quantityPattern.test(value) && Number.parseFloat(value) > 0));
+  return (
+    typeof value === "string" &&
+    (value.startsWith("${") || (quantityPattern.test(value) && Number.parseFloat(value) > 0))
+  );
 }
 
 function isPositiveNumber(value: Value): boolean {

@@ -1,4 +1,6 @@
-/** Chooses the applier of a manifest: a comment in the file wins over configuration, and configuration over inference. */
+/**
+ * Chooses the applier of a manifest: a comment in the file wins over configuration, and configuration over inference.
+ */
 
 import { kubectlManager } from "../../../apply/lastApplied.ts";
 import type { ManifestObject } from "../../../manifest/model.ts";
@@ -8,8 +10,9 @@ import { forcesConflicts, getApplyMethod, isHelmManager } from "../managers.ts";
 import { kubectlClientSideManager } from "../managerTable.ts";
 
 /**
- * Chooses the applier (field manager and apply method) that every prediction uses. This is cheap, so callers only need to cache
- * `recordedApplier` across edits. `isPlainFile`: the manifest is a file on disk, which no chart or deployer renders.
+ * Chooses the applier (field manager and apply method) that every prediction uses. This is cheap, so callers only need
+ * to cache `recordedApplier` across edits. `isPlainFile`: the manifest is a file on disk, which no chart or deployer
+ * renders.
  */
 export function chooseApplier(
   directives: ManifestObject["directives"],
@@ -20,27 +23,39 @@ export function chooseApplier(
   const commentManager = directives.manager;
   const explicitManager = commentManager ?? configuredApplier.manager;
   const configuredMethod = applyMethods.find((method) => method === directives.applyWith) ?? configuredApplier.with;
-  // Helm applies only charts, so whoever applies a plain file server-side uses kubectl, and Helm is its former deployer.
-  const leavesHelm = isPlainFile && configuredMethod === "server-side" && recordedApplier.decided && isHelm(recordedApplier);
+  // Helm applies only charts, so whoever applies a plain file server-side uses kubectl, and Helm is its former
+  // deployer.
+  const leavesHelm =
+    isPlainFile && configuredMethod === "server-side" && recordedApplier.decided && isHelm(recordedApplier);
   const inferredApplier = leavesHelm && explicitManager === undefined ? plainFileApplier : recordedApplier;
   const manager =
-    explicitManager ?? getDefaultFieldManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
+    explicitManager ??
+    getDefaultFieldManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
   if (manager === undefined) return inferredApplier;
 
   const isInferred = explicitManager === undefined && inferredApplier.decided;
-  const isSetByComment = commentManager !== undefined || (explicitManager === undefined && directives.applyWith !== undefined);
-  const inferredMethod = inferredApplier.decided && inferredApplier.manager === manager ? inferredApplier.with : undefined;
+  const isSetByComment =
+    commentManager !== undefined || (explicitManager === undefined && directives.applyWith !== undefined);
+  const inferredMethod =
+    inferredApplier.decided && inferredApplier.manager === manager ? inferredApplier.with : undefined;
   const method = configuredMethod ?? inferredMethod ?? getApplyMethod(manager);
   const partial = directives.partial ?? configuredApplier.partial;
   return {
     decided: true,
     manager,
     with: method,
-    force: method === "server-side" && configuredApplier.force !== undefined ? configuredApplier.force : forcesConflicts(manager, method),
+    force:
+      method === "server-side" && configuredApplier.force !== undefined
+        ? configuredApplier.force
+        : forcesConflicts(manager, method),
     inferred: explicitManager === undefined,
     ...(isInferred && inferredApplier.isInDoubt && { isInDoubt: true }),
     ...(partial !== undefined && { partial }),
-    evidence: isInferred ? inferredApplier.evidence : isSetByComment ? "by the comment in this file" : configuredApplier.configSourceText,
+    evidence: isInferred
+      ? inferredApplier.evidence
+      : isSetByComment
+        ? "by the comment in this file"
+        : configuredApplier.configSourceText,
   };
 }
 
@@ -58,13 +73,18 @@ const plainFileApplier: DecidedApplier = {
 };
 
 /**
- * The field manager name to use if none is configured; kubectl has one per apply method. Client-side patches ignore ownership, so a default
- * name is enough for them. A server-side apply needs the real name.
+ * The field manager name to use if none is configured; kubectl has one per apply method. Client-side patches ignore
+ * ownership, so a default name is enough for them. A server-side apply needs the real name.
  */
-function getDefaultFieldManager(method: ApplyMethod | undefined, inferredManager: string | undefined): string | undefined {
+function getDefaultFieldManager(
+  method: ApplyMethod | undefined,
+  inferredManager: string | undefined,
+): string | undefined {
   if (inferredManager === kubectlClientSideManager && method === "server-side") return kubectlManager;
   if (method === "client-side")
-    return inferredManager === undefined || inferredManager === kubectlManager ? kubectlClientSideManager : inferredManager;
+    return inferredManager === undefined || inferredManager === kubectlManager
+      ? kubectlClientSideManager
+      : inferredManager;
   return inferredManager ?? (method === "helm3" ? "helm" : undefined);
 }
 

@@ -25,7 +25,13 @@ import { groupBy } from "../../../util/collections.ts";
 import { mergeStringDataIntoData, renameStringDataToData } from "../../model/secrets.ts";
 import type { KindInfo, LiveObject, ManagerNameSettings } from "../../model/snapshot.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "../deployers.ts";
-import { findConfiguredRole, isBackupTool, isPlatformManager, mayApplyManifests, writesWholeObjects } from "../managers.ts";
+import {
+  findConfiguredRole,
+  isBackupTool,
+  isPlatformManager,
+  mayApplyManifests,
+  writesWholeObjects,
+} from "../managers.ts";
 import { kubectlClientSideManager, kubectlReplaceManager } from "../managerTable.ts";
 import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners.ts";
 import { getManagerRole } from "../roles.ts";
@@ -34,11 +40,17 @@ import { getManagerRole } from "../roles.ts";
 export interface ApplierInferenceInput {
   /** The object as written in each YAML document of the saved file that declares it, in order. Never empty. */
   readonly manifestObjects: readonly Value[];
-  /** The schema of the object's kind. If `schemaSource` is "deduced", list types are unknown, so fields are matched loosely. */
+  /**
+   * The schema of the object's kind. If `schemaSource` is "deduced", list types are unknown, so fields are matched
+   * loosely.
+   */
   readonly kind: Pick<KindInfo, "type" | "resetFields" | "schemaSource">;
   /** Neither the file nor the user named the namespace, so the live object may belong to another application. */
   readonly isNamespaceAssumed?: boolean;
-  /** The repository names a chart's release or a controller as the object's deployer, so a `kubectl apply` was only a hotfix. */
+  /**
+   * The repository names a chart's release or a controller as the object's deployer, so a `kubectl apply` was only a
+   * hotfix.
+   */
   readonly hasDeclaredDeployer?: boolean;
   readonly names?: ManagerNameSettings;
 }
@@ -58,20 +70,31 @@ export function gatherApplierEvidence(
   const isSchemaDeduced = kind.schemaSource === "deduced";
   const measureOverlap = (fields: FieldSet): ManifestOverlap => {
     const sharedFields = findOwnedLeaves(fields, manifestLeaves, isSchemaDeduced);
-    const fieldsNotInManifest = isSchemaDeduced ? recursiveDifference(fields, manifestLeaves) : difference(fields, manifestLeaves);
+    const fieldsNotInManifest = isSchemaDeduced
+      ? recursiveDifference(fields, manifestLeaves)
+      : difference(fields, manifestLeaves);
     const fieldCount = size(fields);
     const notInManifestCount = size(fieldsNotInManifest);
     return {
       sharedFields,
       fractionOfManifest: divideOrZero(size(sharedFields), manifestLeafCount),
-      fractionOfEntry: divideOrZero(fieldCount - notInManifestCount, fieldCount - findTrackingFields(fieldsNotInManifest).length),
+      fractionOfEntry: divideOrZero(
+        fieldCount - notInManifestCount,
+        fieldCount - findTrackingFields(fieldsNotInManifest).length,
+      ),
     };
   };
 
   const overlaps = entries.map((entry): EntryOverlap => {
     const fields = leaves(entry.fields);
     const trackingFields = findTrackingFields(fields);
-    return { entry, fields, trackingFields, hasHelmLabels: trackingFields.some(isHelmTrackingLabel), ...measureOverlap(fields) };
+    return {
+      entry,
+      fields,
+      trackingFields,
+      hasHelmLabels: trackingFields.some(isHelmTrackingLabel),
+      ...measureOverlap(fields),
+    };
   });
   const possibleAppliers = overlaps.filter(({ entry }) => mayBeApplier(names, entry));
   const applierOwnedCount = size(unionSharedFields(possibleAppliers));
@@ -80,18 +103,25 @@ export function gatherApplierEvidence(
 
   const candidates = possibleAppliers
     .filter(({ entry }) => !isEntryOfOwningController(entry, live.object, manifestObjects))
-    .map((overlap) => ({ ...overlap, fractionOfAppliedFields: divideOrZero(size(overlap.sharedFields), applierOwnedCount) }));
+    .map((overlap) => ({
+      ...overlap,
+      fractionOfAppliedFields: divideOrZero(size(overlap.sharedFields), applierOwnedCount),
+    }));
   return {
     manifestLeafCount,
     candidates,
     ownedFraction: divideOrZero(size(unionSharedFields(overlaps)), manifestLeafCount),
     lastAppliedOverlap:
-      lastApplied === undefined ? undefined : measureOverlap(normalizeSecretPaths(computeAppliedLeafFields([lastApplied], kind))),
-    lastAppliedOwner: lastAppliedEntry && mayBeApplier(names, lastAppliedEntry) ? lastAppliedEntry.manager : kubectlClientSideManager,
+      lastApplied === undefined
+        ? undefined
+        : measureOverlap(normalizeSecretPaths(computeAppliedLeafFields([lastApplied], kind))),
+    lastAppliedOwner:
+      lastAppliedEntry && mayBeApplier(names, lastAppliedEntry) ? lastAppliedEntry.manager : kubectlClientSideManager,
     creatorEntry: lastApplied === undefined ? findCreatorEntry(overlaps, possibleAppliers) : undefined,
     backupToolManager: overlaps.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
-    platformManager: overlaps.find(({ entry, fractionOfManifest }) => isPlatformManager(entry.manager) && fractionOfManifest >= 0.5)?.entry
-      .manager,
+    platformManager: overlaps.find(
+      ({ entry, fractionOfManifest }) => isPlatformManager(entry.manager) && fractionOfManifest >= 0.5,
+    )?.entry.manager,
     managerFieldCounts: countFieldsByManager(possibleAppliers),
     hasClientSideEntry: lastAppliedEntry !== undefined,
     trackingLabelEntry: findTrackingLabelEntry(overlaps, lastAppliedEntry),
@@ -115,11 +145,16 @@ function mayBeApplier(names: ManagerNameSettings, entry: ManagedFieldsEntry): bo
   return mayApplyManifests(entry.manager) && getManagerRole({ names }, entry) !== "hand";
 }
 
-/** The manifest's leaf fields that a managedFields entry owns. With `includesDescendants`, owning a field below a leaf counts too. */
+/**
+ * The manifest's leaf fields that a managedFields entry owns. With `includesDescendants`, owning a field below a leaf
+ * counts too.
+ */
 function findOwnedLeaves(fields: FieldSet, manifestLeaves: FieldSet, includesDescendants: boolean): FieldSet {
   if (!includesDescendants) return intersection(manifestLeaves, fields);
   return {
-    members: manifestLeaves.members.filter((member) => hasMember(fields, member) || childAt(fields, member) !== undefined),
+    members: manifestLeaves.members.filter(
+      (member) => hasMember(fields, member) || childAt(fields, member) !== undefined,
+    ),
     children: manifestLeaves.children.flatMap(({ element, set }) => {
       const ownedChildLeaves = findOwnedLeaves(childAt(fields, element) ?? emptySet, set, includesDescendants);
       return isEmpty(ownedChildLeaves) ? [] : [{ element, set: ownedChildLeaves }];
@@ -149,8 +184,8 @@ export interface ApplierEvidence {
   /** Managers that own fields of the file and could be its applier, most likely first. */
   readonly managerFieldCounts: readonly { readonly manager: string; readonly fields: number }[];
   /**
-   * The managedFields entry of the kubectl command that created most of the manifest's fields, if none of them has been applied or replaced
-   * since.
+   * The managedFields entry of the kubectl command that created most of the manifest's fields, if none of them has been
+   * applied or replaced since.
    */
   readonly creatorEntry: EntryOverlap | undefined;
   /** The backup tool that restored the object, if any. A restore discards earlier managedFields entries. */
@@ -159,7 +194,10 @@ export interface ApplierEvidence {
   readonly platformManager: string | undefined;
   /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
   readonly hasClientSideEntry: boolean;
-  /** The last managedFields entry that owns a deployer's tracking labels, if it shows which deployer applies this file now. */
+  /**
+   * The last managedFields entry that owns a deployer's tracking labels, if it shows which deployer applies this file
+   * now.
+   */
   readonly trackingLabelEntry: EntryOverlap | undefined;
   /** Milliseconds since the epoch; NaN if the object does not say. */
   readonly createdAt: number;
@@ -194,25 +232,32 @@ export interface ApplierCandidate extends EntryOverlap {
 }
 
 /**
- * Whether a manifest and a live object have the same pod selector, or the live object has at least a quarter of the manifest's scalar
- * values. List keys and indexes are ignored.
+ * Whether a manifest and a live object have the same pod selector, or the live object has at least a quarter of the
+ * manifest's scalar values. List keys and indexes are ignored.
  */
 export function manifestResemblesLiveObject(manifest: Value, live: Value): boolean {
   const [selector, liveSelector] = [manifest, live].map((object) => valueAt(object, "spec", "selector"));
   if (isMap(selector) && selector.size > 0 && equalValues(selector, liveSelector ?? null)) return true;
   const liveValues = new Set(listScalarAssignments(live, ""));
-  const values = listScalarAssignments(manifest, "").filter((text) => !/^\.(apiVersion|kind|metadata\.name)=/.test(text));
+  const values = listScalarAssignments(manifest, "").filter(
+    (text) => !/^\.(apiVersion|kind|metadata\.name)=/.test(text),
+  );
   return divideOrZero(values.filter((text) => liveValues.has(text)).length, values.length) >= 0.25;
 }
 
 /** Each scalar as `path=value`, without list keys in the path. */
 function listScalarAssignments(value: Value, path: string): readonly string[] {
   if (isList(value)) return value.flatMap((item) => listScalarAssignments(item, path));
-  return isMap(value) ? [...value].flatMap(([key, child]) => listScalarAssignments(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
+  return isMap(value)
+    ? [...value].flatMap(([key, child]) => listScalarAssignments(child, `${path}.${key}`))
+    : [`${path}=${String(value)}`];
 }
 
 /** The entry's manager may be kubectl, because users add tracking labels by hand to let Helm adopt an object. */
-function findTrackingLabelEntry(overlaps: readonly EntryOverlap[], clientSide: ManagedFieldsEntry | undefined): EntryOverlap | undefined {
+function findTrackingLabelEntry(
+  overlaps: readonly EntryOverlap[],
+  clientSide: ManagedFieldsEntry | undefined,
+): EntryOverlap | undefined {
   const tracked = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
   if (tracked === undefined) return undefined;
   const fitsManifest = tracked.fractionOfEntry >= 0.8 || tracked.trackingFields.length === size(tracked.fields);
@@ -220,9 +265,13 @@ function findTrackingLabelEntry(overlaps: readonly EntryOverlap[], clientSide: M
   return fitsManifest && isLatestApply ? tracked : undefined;
 }
 
-function findCreatorEntry(overlaps: readonly EntryOverlap[], possibleAppliers: readonly EntryOverlap[]): EntryOverlap | undefined {
+function findCreatorEntry(
+  overlaps: readonly EntryOverlap[],
+  possibleAppliers: readonly EntryOverlap[],
+): EntryOverlap | undefined {
   const creator = overlaps.find(
-    ({ entry, fractionOfManifest }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && fractionOfManifest >= 0.5,
+    ({ entry, fractionOfManifest }) =>
+      entry.operation === "Update" && writesWholeObjects(entry.manager) && fractionOfManifest >= 0.5,
   );
   const isApplied =
     overlaps.some(({ entry }) => entry.manager === kubectlReplaceManager) ||
@@ -232,16 +281,22 @@ function findCreatorEntry(overlaps: readonly EntryOverlap[], possibleAppliers: r
 
 function countFieldsByManager(overlaps: readonly EntryOverlap[]): { manager: string; fields: number }[] {
   return [...groupBy(overlaps, ({ entry }) => entry.manager)]
-    .map(([manager, group]) => ({ manager, fields: group.reduce((sum, { sharedFields }) => sum + size(sharedFields), 0) }))
+    .map(([manager, group]) => ({
+      manager,
+      fields: group.reduce((sum, { sharedFields }) => sum + size(sharedFields), 0),
+    }))
     .filter(({ fields }) => fields > 0)
     .sort((a, b) => b.fields - a.fields);
 }
 
 /**
- * Returns a function that renames a Secret's stringData paths to data, as the server does. If a manager applied stringData server-side, it
- * still owns those paths as stringData, so nothing is renamed.
+ * Returns a function that renames a Secret's stringData paths to data, as the server does. If a manager applied
+ * stringData server-side, it still owns those paths as stringData, so nothing is renamed.
  */
-function createSecretPathNormalizer(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
+function createSecretPathNormalizer(
+  objects: readonly Value[],
+  entries: readonly ManagedFieldsEntry[],
+): (set: FieldSet) => FieldSet {
   const isSecret = objects.some((object) => valueAt(object, "kind") === "Secret");
   const isStringDataOwned = entries.some((entry) => childAt(entry.fields, field("stringData")) !== undefined);
   return isSecret && !isStringDataOwned ? renameStringDataToData : (set) => set;
@@ -251,14 +306,18 @@ function createSecretPathNormalizer(objects: readonly Value[], entries: readonly
 function isEntryOfOwningController(entry: ManagedFieldsEntry, live: Value, objects: readonly Value[]): boolean {
   const references = listAt(live, "metadata", "ownerReferences");
   if (!references.some((item) => valueAt(item, "controller") === true)) return false;
-  // Ignore the ownerReferences of a manifest that has a uid: it was exported from a cluster, so they were merely copied.
+  // Ignore the ownerReferences of a manifest that has a uid: it was exported from a cluster, so they were merely
+  // copied.
   const manifestOwnerUids = objects
     .filter((object) => valueAt(object, "metadata", "uid") === undefined)
     .flatMap((object) => listAt(object, "metadata", "ownerReferences").map((item) => valueAt(item, "uid")));
   return references.some((item) => {
     const uid = valueAt(item, "uid");
     if (!isMap(item) || uid === undefined || manifestOwnerUids.includes(uid)) return false;
-    return has(entry.fields, [...fieldPath("metadata", "ownerReferences"), { kind: "key", keys: [{ name: "uid", value: uid }] }]);
+    return has(entry.fields, [
+      ...fieldPath("metadata", "ownerReferences"),
+      { kind: "key", keys: [{ name: "uid", value: uid }] },
+    ]);
   });
 }
 

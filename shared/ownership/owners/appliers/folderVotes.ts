@@ -49,6 +49,9 @@ export interface MajorityApplier {
   readonly with: ApplyMethod;
   readonly agreeing: number;
   readonly totalObjectCount: number;
-  /** True with at least three votes and 80% agreement. The vote is then used if an object's managedFields are inconclusive. */
+  /**
+   * True with at least three votes and 80% agreement. The vote is then used if an object's managedFields are
+   * inconclusive.
+   */
   readonly isClearMajority: boolean;
 }

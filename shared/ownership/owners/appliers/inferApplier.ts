@@ -35,7 +35,8 @@ export function inferApplier(
       : createUndecidedApplier("there is no live object that could tell");
   const evidence = gatherApplierEvidence(query, query.live);
   const { object } = query.live;
-  const isDoubtful = query.isNamespaceAssumed === true && query.live.managedFields.length > 0 && sharesFewFieldsWithLive(evidence);
+  const isDoubtful =
+    query.isNamespaceAssumed === true && query.live.managedFields.length > 0 && sharesFewFieldsWithLive(evidence);
   if (isDoubtful && !query.manifestObjects.some((manifest) => manifestResemblesLiveObject(manifest, object))) {
     return createUndecidedApplier(
       "the file names no namespace, and the live object of this name has almost nothing in common with it: set the namespace",
@@ -47,25 +48,36 @@ export function inferApplier(
 }
 
 /**
- * A client-side apply owns only the values that it changed, so the tool before it keeps nearly all fields. The newer last-applied
- * annotation shows the change of tools. If that apply also set a value that the file lacks, it may as well have been a hotfix.
+ * A client-side apply owns only the values that it changed, so the tool before it keeps nearly all fields. The newer
+ * last-applied annotation shows the change of tools. If that apply also set a value that the file lacks, it may as well
+ * have been a hotfix.
  */
 function preferLaterClientSideApply(earlierApplier: Applier, evidence: ApplierEvidence): Applier {
   const { candidates, lastAppliedOverlap } = evidence;
   const clientSide = candidates.find(({ entry }) => ownsLastAppliedAnnotation(entry));
-  if (clientSide?.entry.time === undefined || lastAppliedOverlap === undefined || !matchesLastApplied(lastAppliedOverlap))
+  if (
+    clientSide?.entry.time === undefined ||
+    lastAppliedOverlap === undefined ||
+    !matchesLastApplied(lastAppliedOverlap)
+  )
     return earlierApplier;
-  if (!earlierApplier.decided || earlierApplier.with === "client-side" || earlierApplier.isMethodAssumed) return earlierApplier;
+  if (!earlierApplier.decided || earlierApplier.with === "client-side" || earlierApplier.isMethodAssumed)
+    return earlierApplier;
   const isDeployment = (candidate: ApplierCandidate): boolean =>
     candidate.hasHelmLabels || (candidate.entry.operation === "Apply" && entryMatchesManifest(candidate));
   const deployments = candidates.filter((candidate) => candidate !== clientSide && isDeployment(candidate));
-  const isLater = deployments.length > 0 && deployments.every(({ entry }) => getEntryTime(entry) < getEntryTime(clientSide.entry));
+  const isLater =
+    deployments.length > 0 && deployments.every(({ entry }) => getEntryTime(entry) < getEntryTime(clientSide.entry));
   if (!isLater) return earlierApplier;
   const reason = `the last-applied annotation is newer than the last apply of "${earlierApplier.manager}"`;
   const laterApplier = createDecidedApplier(clientSide.entry.manager, "client-side", reason);
   if (evidence.countDifferingFields(clientSide) === 0) return laterApplier;
   return {
-    ...createUndecidedApplier(`"${laterApplier.manager}" applied other values after "${earlierApplier.manager}"`, evidence, true),
+    ...createUndecidedApplier(
+      `"${laterApplier.manager}" applied other values after "${earlierApplier.manager}"`,
+      evidence,
+      true,
+    ),
     possible: [earlierApplier, laterApplier],
   };
 }
@@ -75,8 +87,8 @@ function matchesLastApplied(overlap: ManifestOverlap): boolean {
 }
 
 /**
- * Whether an unknown manager may have taken the file's fields by force, and so erased the real applier's entry. An edit of every one of
- * these fields looks the same.
+ * Whether an unknown manager may have taken the file's fields by force, and so erased the real applier's entry. An edit
+ * of every one of these fields looks the same.
  */
 function mayHaveTakenFields(candidate: ApplierCandidate, evidence: ApplierEvidence): boolean {
   const { entry, sharedFields, trackingFields } = candidate;
@@ -98,11 +110,15 @@ function sharesFewFieldsWithLive({
   );
 }
 
-/** Infers the applier from the managedFields entry or last-applied annotation whose fields look like a version of this file. */
+/**
+ * Infers the applier from the managedFields entry or last-applied annotation whose fields look like a version of this
+ * file.
+ */
 function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | undefined {
   const { candidates, lastAppliedOverlap, manifestLeafCount } = evidence;
   if (manifestLeafCount === 0) return undefined;
-  const describeFieldShare = (set: FieldSet): string => `${size(set)} of this file's ${formatCount(manifestLeafCount, "field")}`;
+  const describeFieldShare = (set: FieldSet): string =>
+    `${size(set)} of this file's ${formatCount(manifestLeafCount, "field")}`;
   const toApplier = ({ entry, sharedFields }: ApplierCandidate, method: ApplyMethod, note = ""): DecidedApplier =>
     createDecidedApplier(entry.manager, method, `it set ${describeFieldShare(sharedFields)} in the cluster${note}`);
   const applyCandidate = chooseBestApplyEntry(
@@ -121,12 +137,18 @@ function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | unde
       `kubectl's last-applied annotation has ${describeFieldShare(lastAppliedOverlap.sharedFields)}`,
     );
   }
-  // A file exported from the cluster includes server defaults. The last-applied annotation lacks them, but the Update entry owns them.
+  // A file exported from the cluster includes server defaults. The last-applied annotation lacks them, but the Update
+  // entry owns them.
   const updateCandidates = candidates.filter(({ entry }) => entry.operation === "Update");
   const clientSideCandidate = updateCandidates.find(
-    ({ entry, fractionOfAppliedFields }) => entry.manager === evidence.lastAppliedOwner && fractionOfAppliedFields >= 0.8,
+    ({ entry, fractionOfAppliedFields }) =>
+      entry.manager === evidence.lastAppliedOwner && fractionOfAppliedFields >= 0.8,
   );
-  if (lastAppliedOverlap !== undefined && lastAppliedOverlap.fractionOfEntry >= 0.8 && clientSideCandidate !== undefined)
+  if (
+    lastAppliedOverlap !== undefined &&
+    lastAppliedOverlap.fractionOfEntry >= 0.8 &&
+    clientSideCandidate !== undefined
+  )
     return toApplier(clientSideCandidate, "client-side");
   const helmCandidate = pickCandidateOwningMostFields(
     updateCandidates.filter((candidate) => candidate.hasHelmLabels && candidate.fractionOfAppliedFields >= 0.5),
@@ -135,8 +157,8 @@ function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | unde
 }
 
 /**
- * The fallback for a file that resembles no earlier apply: picks the only tool that ever applied the object, or else the applier of most
- * objects in the folder.
+ * The fallback for a file that resembles no earlier apply: picks the only tool that ever applied the object, or else
+ * the applier of most objects in the folder.
  */
 function inferFromSoleToolOrFolder(evidence: ApplierEvidence, folderMajority: MajorityApplier | undefined): Applier {
   const { creatorEntry, backupToolManager, platformManager, manifestLeafCount } = evidence;
@@ -145,8 +167,12 @@ function inferFromSoleToolOrFolder(evidence: ApplierEvidence, folderMajority: Ma
   if (firstTool !== undefined && secondTool === undefined) return firstTool;
   if (folderMajority?.isClearMajority) return inferFromFolderMajority(folderMajority);
   if (manifestLeafCount === 0) return createUndecidedApplier("the file says no more than the object's name", evidence);
-  const ownerReason = platformManager === undefined ? "no manager set enough of its fields" : `"${platformManager}" set most of its fields`;
-  const reason = backupToolManager === undefined ? ownerReason : `"${backupToolManager}" restored the object, which hides who does`;
+  const ownerReason =
+    platformManager === undefined
+      ? "no manager set enough of its fields"
+      : `"${platformManager}" set most of its fields`;
+  const reason =
+    backupToolManager === undefined ? ownerReason : `"${backupToolManager}" restored the object, which hides who does`;
   const kubectlAppliers = [
     createDecidedApplier(kubectlManager, "server-side", reason),
     createDecidedApplier(kubectlClientSideManager, "client-side", reason),
@@ -162,39 +188,53 @@ function inferFromSoleToolOrFolder(evidence: ApplierEvidence, folderMajority: Ma
 /** Limits the possible appliers of an undecided object, because each one costs a prediction per keystroke. */
 export const maxPossibleAppliers = 5;
 
-/** Lists every tool that has applied the object or installed it in a Helm release, with the apply method that the tool used last. */
+/**
+ * Lists every tool that has applied the object or installed it in a Helm release, with the apply method that the tool
+ * used last.
+ */
 function listPastAppliers(evidence: ApplierEvidence): readonly DecidedApplier[] {
   const methodsByManager = new Map<string, ApplyMethod>();
   for (const candidate of evidence.candidates) {
     const { manager, operation } = candidate.entry;
-    if (operation === "Apply") methodsByManager.set(manager, hasSwitchedToHelm3(candidate, evidence) ? "helm3" : "server-side");
-    else if ((candidate.hasHelmLabels || manager === helmManager) && !methodsByManager.has(manager)) methodsByManager.set(manager, "helm3");
+    if (operation === "Apply")
+      methodsByManager.set(manager, hasSwitchedToHelm3(candidate, evidence) ? "helm3" : "server-side");
+    else if ((candidate.hasHelmLabels || manager === helmManager) && !methodsByManager.has(manager))
+      methodsByManager.set(manager, "helm3");
   }
   const isMigrated =
     methodsByManager.has(evidence.lastAppliedOwner) ||
     methodsByManager.has(kubectlManager) ||
     (methodsByManager.size > 0 && !evidence.hasClientSideEntry);
-  if (evidence.lastAppliedOverlap !== undefined && !isMigrated) methodsByManager.set(evidence.lastAppliedOwner, "client-side");
-  return [...methodsByManager].map(([manager, method]) => createDecidedApplier(manager, method, "no other tool has applied the object"));
-}
-
-/** Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the file. */
-function entryMatchesManifest(candidate: ApplierCandidate): boolean {
-  const { fractionOfAppliedFields, fractionOfEntry } = candidate;
-  return (
-    resemblesEarlierManifest(candidate) && (fractionOfAppliedFields >= 0.8 || (fractionOfAppliedFields >= 0.5 && fractionOfEntry >= 0.8))
+  if (evidence.lastAppliedOverlap !== undefined && !isMigrated)
+    methodsByManager.set(evidence.lastAppliedOwner, "client-side");
+  return [...methodsByManager].map(([manager, method]) =>
+    createDecidedApplier(manager, method, "no other tool has applied the object"),
   );
 }
 
 /**
- * Whether the fields look like an earlier version of the file. A 50% overlap in both directions is enough, because one added, removed or
- * renamed field is a large share of a small file.
+ * Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the
+ * file.
+ */
+function entryMatchesManifest(candidate: ApplierCandidate): boolean {
+  const { fractionOfAppliedFields, fractionOfEntry } = candidate;
+  return (
+    resemblesEarlierManifest(candidate) &&
+    (fractionOfAppliedFields >= 0.8 || (fractionOfAppliedFields >= 0.5 && fractionOfEntry >= 0.8))
+  );
+}
+
+/**
+ * Whether the fields look like an earlier version of the file. A 50% overlap in both directions is enough, because one
+ * added, removed or renamed field is a large share of a small file.
  */
 function resemblesEarlierManifest({ sharedFields, fractionOfManifest, fractionOfEntry }: ManifestOverlap): boolean {
   return size(sharedFields) >= 3 || fractionOfEntry >= 0.8 || (fractionOfManifest >= 0.5 && fractionOfEntry >= 0.5);
 }
 
-/** Breaks a tie: prefers the candidate with exclusive fields, then the only one with tracking labels, then the newest. */
+/**
+ * Breaks a tie: prefers the candidate with exclusive fields, then the only one with tracking labels, then the newest.
+ */
 function chooseBestApplyEntry(matchingCandidates: readonly ApplierCandidate[]): ApplierCandidate | undefined {
   const bestCandidate = pickCandidateOwningMostFields(matchingCandidates);
   if (bestCandidate === undefined) return undefined;
@@ -205,10 +245,14 @@ function chooseBestApplyEntry(matchingCandidates: readonly ApplierCandidate[]): 
   );
   const labelledCandidates = tiedCandidates.filter((candidate) => candidate.trackingFields.some(isTrackingLabel));
   if (labelledCandidates.length === 1) return labelledCandidates[0];
-  return tiedCandidates.reduce((newest, candidate) => (getEntryTime(candidate.entry) > getEntryTime(newest.entry) ? candidate : newest));
+  return tiedCandidates.reduce((newest, candidate) =>
+    getEntryTime(candidate.entry) > getEntryTime(newest.entry) ? candidate : newest,
+  );
 }
 
-/** Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields. */
+/**
+ * Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields.
+ */
 function inferApplierFromHelmLabels({ trackingLabelEntry, mayBeApplier }: ApplierEvidence): Applier | undefined {
   if (trackingLabelEntry === undefined) return undefined;
   const { entry, hasHelmLabels } = trackingLabelEntry;
@@ -241,7 +285,14 @@ function pickCandidateOwningMostFields(candidates: readonly ApplierCandidate[]):
 }
 
 export function createDecidedApplier(manager: string, method: ApplyMethod, evidence: string): DecidedApplier {
-  return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence: `because ${evidence}` };
+  return {
+    decided: true,
+    manager,
+    with: method,
+    force: forcesConflicts(manager, method),
+    inferred: true,
+    evidence: `because ${evidence}`,
+  };
 }
 
 function inferFromFolderMajority(folderMajority: MajorityApplier): Applier {
@@ -253,13 +304,18 @@ function inferFromFolderMajority(folderMajority: MajorityApplier): Applier {
 }
 
 /**
- * The applier for a first apply: the folder's most common tool, or else kubectl. A new object has no other owners to conflict with.
- * `createdBy`: the command that created the object, which users typically follow with a plain `kubectl apply`.
+ * The applier for a first apply: the folder's most common tool, or else kubectl. A new object has no other owners to
+ * conflict with. `createdBy`: the command that created the object, which users typically follow with a plain
+ * `kubectl apply`.
  */
 export function inferApplierForFirstApply(folderMajority: MajorityApplier | undefined, createdBy?: string): Applier {
   if (folderMajority !== undefined) return inferFromFolderMajority(folderMajority);
   if (createdBy !== undefined)
-    return createDecidedApplier(kubectlClientSideManager, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
+    return createDecidedApplier(
+      kubectlClientSideManager,
+      "client-side",
+      `it was made with ${createdBy}, and nothing has applied it yet`,
+    );
   return { ...createDecidedApplier("kubectl", "server-side", ""), evidence: defaultEvidence };
 }
 
@@ -270,7 +326,11 @@ export function isDefaultApplier({ evidence }: Applier): boolean {
   return evidence === defaultEvidence;
 }
 
-function createUndecidedApplier(evidence: string, facts?: ApplierEvidence, shouldAskUser = false): Exclude<Applier, DecidedApplier> {
+function createUndecidedApplier(
+  evidence: string,
+  facts?: ApplierEvidence,
+  shouldAskUser = false,
+): Exclude<Applier, DecidedApplier> {
   return { decided: false, ask: shouldAskUser, candidates: facts?.managerFieldCounts ?? [], evidence };
 }
 
@@ -278,5 +338,9 @@ function createUndecidedApplier(evidence: string, facts?: ApplierEvidence, shoul
 export const listSnapshotsPerApplier: (snapshot: Snapshot) => readonly Snapshot[] = memoize((snapshot) =>
   snapshot.applier.decided
     ? []
-    : (snapshot.applier.possible ?? []).map((applier, index) => ({ ...snapshot, applier, policy: snapshot.possiblePolicies?.[index] })),
+    : (snapshot.applier.possible ?? []).map((applier, index) => ({
+        ...snapshot,
+        applier,
+        policy: snapshot.possiblePolicies?.[index],
+      })),
 );

@@ -17,8 +17,8 @@ export function mayVote(applier: Applier): applier is DecidedApplier {
 }
 
 /**
- * Chooses the applier that a clear majority of the neighbours have. An object that shows past appliers accepts only one of those. If the
- * neighbours disagree, their appliers become the possible ones.
+ * Chooses the applier that a clear majority of the neighbours have. An object that shows past appliers accepts only one
+ * of those. If the neighbours disagree, their appliers become the possible ones.
  */
 export function inferFromNeighbours(ownApplier: Applier, neighbours: readonly Applier[]): Applier {
   const voters = neighbours.filter(mayVote);
@@ -29,9 +29,11 @@ export function inferFromNeighbours(ownApplier: Applier, neighbours: readonly Ap
   const [favourite] = likelyAppliers;
   if (favourite === undefined) return ownApplier;
   const isClear = (groups[0]?.length ?? 0) / voters.length >= clearMajorityShare;
-  if (ownApplier.decided) return isClear && !voters.some(({ manager }) => manager === ownApplier.manager) ? favourite : ownApplier;
+  if (ownApplier.decided)
+    return isClear && !voters.some(({ manager }) => manager === ownApplier.manager) ? favourite : ownApplier;
   if (!ownApplier.hasNoPastApplier) {
-    const isPossible = ownApplier.possible?.some((applier) => getApplierKey(applier) === getApplierKey(favourite)) === true;
+    const isPossible =
+      ownApplier.possible?.some((applier) => getApplierKey(applier) === getApplierKey(favourite)) === true;
     return isClear && isPossible ? favourite : ownApplier;
   }
   if (isClear) return favourite;
@@ -43,6 +45,7 @@ function getApplierKey({ manager, with: method }: DecidedApplier): string {
 }
 
 function describeVote(agreeingCount: number, totalCount: number): string {
-  const objects = totalCount === 1 ? "the nearest object" : `${agreeingCount} of the ${formatCount(totalCount, "nearest object")}`;
+  const objects =
+    totalCount === 1 ? "the nearest object" : `${agreeingCount} of the ${formatCount(totalCount, "nearest object")}`;
   return `it applies ${objects} in this repository`;
 }

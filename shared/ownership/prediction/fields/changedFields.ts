@@ -1,6 +1,6 @@
 /**
- * Finds and counts the existing values that an accepted apply changes. Equal subtrees are skipped, so a one-field change costs only a few
- * comparisons.
+ * Finds and counts the existing values that an accepted apply changes. Equal subtrees are skipped, so a one-field
+ * change costs only a few comparisons.
  */
 
 import { lastAppliedPath } from "../../../apply/lastApplied.ts";
@@ -32,7 +32,9 @@ export interface ChangedField {
 export const listChangedFields: (snapshot: Snapshot) => readonly ChangedField[] = memoize((snapshot) => {
   const { result } = predict(snapshot);
   const { live, kind } = snapshot;
-  return live.state === "live" && result !== undefined ? [...walkChangedFields([], live.live.object, result.object, kind.type)] : [];
+  return live.state === "live" && result !== undefined
+    ? [...walkChangedFields([], live.live.object, result.object, kind.type)]
+    : [];
 });
 
 /** Whether server defaulting restores the previous value. */
@@ -50,7 +52,8 @@ function* walkChangedFields(path: FieldPath, before: Value, after: Value, type: 
     for (const [key, oldValue] of before) {
       const newValue = after.get(key);
       const childType = newValue === oldValue ? undefined : getFieldType(type, key);
-      if (newValue !== undefined && childType !== undefined) yield* walkChangedFields([...path, field(key)], oldValue, newValue, childType);
+      if (newValue !== undefined && childType !== undefined)
+        yield* walkChangedFields([...path, field(key)], oldValue, newValue, childType);
     }
   } else if (isKeyedList) {
     for (const pair of pairSentAndLiveItems(path, after, before, type))
@@ -67,29 +70,49 @@ export interface ChangeExtent {
 }
 
 /**
- * Counts the fields that an apply changes and detects a rollout; undefined unless the apply is predicted to change the live object.
- * Memoized.
+ * Counts the fields that an apply changes and detects a rollout; undefined unless the apply is predicted to change the
+ * live object. Memoized.
  */
 export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefined = memoize((snapshot) => {
   const prediction = predict(snapshot);
-  if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live") return undefined;
+  if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live")
+    return undefined;
   const { added, modified, removed } = compare(snapshot.live.live.object, prediction.result.object, snapshot.kind.type);
   const selectLeaves = (test: (change: ChangedField) => boolean): ReadonlySet<string> =>
-    new Set(listChangedFields(snapshot).flatMap((change) => (change.isLeaf && test(change) ? printPath(change.path) : [])));
+    new Set(
+      listChangedFields(snapshot).flatMap((change) => (change.isLeaf && test(change) ? printPath(change.path) : [])),
+    );
   const refilled = selectLeaves((change) => isRestoredByDefaulting(snapshot, change));
   // Controllers compare pod templates semantically.
-  const respelled = selectLeaves(({ path, before, after }) => findNotationDifferences(snapshot, path, before, after) !== undefined);
-  const lostPaths = selectLostPaths(snapshot, snapshot.live.live.object, prediction.result.object, listLeafPaths(removed));
-  const changedPaths = [...listLeafPaths(added), ...listLeafPaths(modified), ...lostPaths].filter((path) => !refilled.has(printPath(path)));
+  const respelled = selectLeaves(
+    ({ path, before, after }) => findNotationDifferences(snapshot, path, before, after) !== undefined,
+  );
+  const lostPaths = selectLostPaths(
+    snapshot,
+    snapshot.live.live.object,
+    prediction.result.object,
+    listLeafPaths(removed),
+  );
+  const changedPaths = [...listLeafPaths(added), ...listLeafPaths(modified), ...lostPaths].filter(
+    (path) => !refilled.has(printPath(path)),
+  );
   const triggersRollout =
     rollsOutTemplateChanges(prediction.result.object) &&
     changedPaths.some((path) => isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)));
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
-  return { fields: changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath)).length, rollsOut: triggersRollout };
+  return {
+    fields: changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath)).length,
+    rollsOut: triggersRollout,
+  };
 });
 
 /** Leaves out the removed fields that the server sets to the same default again, which no diff shows. */
-function selectLostPaths(snapshot: Snapshot, before: Value, after: Value, removedPaths: readonly FieldPath[]): readonly FieldPath[] {
+function selectLostPaths(
+  snapshot: Snapshot,
+  before: Value,
+  after: Value,
+  removedPaths: readonly FieldPath[],
+): readonly FieldPath[] {
   if (removedPaths.length === 0) return removedPaths;
   const { modified, removed } = compare(before, withDefaults(snapshot, [], after, before).value, snapshot.kind.type);
   return removedPaths.filter((path) => hasAtOrBelow(removed, path) || hasAtOrBelow(modified, path));
@@ -99,7 +122,9 @@ export const podTemplatePath: FieldPath = fieldPath("spec", "template");
 const managedFieldsPath = fieldPath("metadata", "managedFields");
 const rollingWorkloadKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
-/** Whether the object is a workload that replaces its pods when their template changes. A pause or OnDelete defers that. */
+/**
+ * Whether the object is a workload that replaces its pods when their template changes. A pause or OnDelete defers that.
+ */
 export function rollsOutTemplateChanges(object: Value): boolean {
   if (!rollingWorkloadKinds.includes(stringAt(object, "kind") ?? "")) return false;
   return valueAt(object, "spec", "paused") !== true && valueAt(object, "spec", "updateStrategy", "type") !== "OnDelete";

@@ -6,8 +6,8 @@ import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
 import { findDeployerLeftovers } from "./leftovers.ts";
 
 /**
- * The fields that the apply would remove, assuming that the manifest is everything its field manager applies. Empty if the manifest is
- * known to be complete or partial.
+ * The fields that the apply would remove, assuming that the manifest is everything its field manager applies. Empty if
+ * the manifest is known to be complete or partial.
  */
 export const findRemovalsIfManifestComplete: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier } = snapshot;
@@ -17,5 +17,8 @@ export const findRemovalsIfManifestComplete: (snapshot: Snapshot) => readonly Re
   const adoptedLeftovers = findDeployerLeftovers(completeSnapshot).filter(
     ({ fate, path }) => fate === "adopted" && !removed.some((field) => isAtOrBelow(path, field.path)),
   );
-  return [...removed, ...adoptedLeftovers.map(({ path, live }): RemovedField => ({ path, live, becomes: "none", others: [] }))];
+  return [
+    ...removed,
+    ...adoptedLeftovers.map(({ path, live }): RemovedField => ({ path, live, becomes: "none", others: [] })),
+  ];
 });

@@ -1,6 +1,8 @@
 /**
- * Finds the edits of a manifest that never arrive, because an ignore rule makes the deployer send the live value instead.
- * Such a field usually differs without any edit, and the last-applied annotation may hold an older live value. So an edit needs evidence.
+ * Finds the edits of a manifest that never arrive, because an ignore rule makes the deployer send the live value
+ * instead.
+ * Such a field usually differs without any edit, and the last-applied annotation may hold an older live value. So an
+ * edit needs evidence.
  */
 import { equalValues, isSatisfiedByLive } from "../../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
@@ -12,7 +14,12 @@ import { valueAtPath } from "../../../typed/atPath.ts";
 import { findIgnoredField, findListsWithLostEdits, listIgnoredPaths } from "../../model/ignoredFields.ts";
 import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { isMetadataAddedByManager } from "../../owners/deployers.ts";
-import { computeAppliedLeafFields, findAtomicAncestor, isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
+import {
+  computeAppliedLeafFields,
+  findAtomicAncestor,
+  isEntryOfApplier,
+  readLastAppliedObject,
+} from "../../owners/owners.ts";
 import { compareCollections, explainEquivalentValues, type FieldValueChange } from "../../wording/changeText.ts";
 import { listEarlierValues, listRecentManifests, showsRecentEdits } from "../history/earlierVersions.ts";
 import type { FieldConflict } from "../predict.ts";
@@ -29,11 +36,18 @@ export function listDiscardedEdits(snapshot: Snapshot): readonly DiscardedEdit[]
   return listKeptFields(snapshot, live.live).flatMap((path) => {
     const [liveValue, sent] = [live.live.object, object.value].map((value) => valueAtPath(value, path, kind.type));
     const change = { path, live: liveValue, sent };
-    if ((sent !== undefined && isSatisfiedByLive(sent, liveValue)) || explainEquivalentValues(snapshot, change) !== undefined) return [];
+    if (
+      (sent !== undefined && isSatisfiedByLive(sent, liveValue)) ||
+      explainEquivalentValues(snapshot, change) !== undefined
+    )
+      return [];
     // The deployer writes its tracking metadata itself, so its absence from the file is no edit.
     if (sent === undefined && applier.decided && isMetadataAddedByManager(applier.manager, path, policy)) return [];
-    if (hasPlaceholderAtOrBelow(object, path, kind.type) || findUnknownInputAffecting(snapshot, path) !== undefined) return [];
-    const owners = live.live.managedFields.filter(({ fields }) => has(fields, findAtomicAncestor(kind.type, path) ?? path));
+    if (hasPlaceholderAtOrBelow(object, path, kind.type) || findUnknownInputAffecting(snapshot, path) !== undefined)
+      return [];
+    const owners = live.live.managedFields.filter(({ fields }) =>
+      has(fields, findAtomicAncestor(kind.type, path) ?? path),
+    );
     const managers = owners.filter((owner) => !isEntryOfApplier(snapshot, owner));
     // Removing a field that another manager owns is how one leaves it to them.
     if (sent === undefined && managers.length > 0) return [];
@@ -42,19 +56,25 @@ export function listDiscardedEdits(snapshot: Snapshot): readonly DiscardedEdit[]
   });
 }
 
-/** The leaves at which the deployer sends the live value, except in the lists that `findListsWithLostEdits` reports as a whole. */
+/**
+ * The leaves at which the deployer sends the live value, except in the lists that `findListsWithLostEdits` reports as a
+ * whole.
+ */
 function listKeptFields(snapshot: Snapshot, live: LiveObject): readonly FieldPath[] {
   const keptPaths = snapshot.policy?.ignore?.liveValuePatchType === "none" ? [] : listIgnoredPaths(snapshot);
   if (keptPaths.length === 0) return [];
   const { object, kind } = snapshot;
-  const leaves = [...iteratePaths(computeAppliedLeafFields([object.value, readLastAppliedObject(live) ?? object.value], kind))];
+  const leaves = [
+    ...iteratePaths(computeAppliedLeafFields([object.value, readLastAppliedObject(live) ?? object.value], kind)),
+  ];
   const paths = [
     ...leaves.filter((leaf) => findIgnoredField(snapshot, leaf) !== undefined),
     ...keptPaths.filter((path) => findAtomicAncestor(kind.type, path) !== undefined),
   ];
   const reportedLists = findListsWithLostEdits(snapshot);
   const isOwnField = (path: FieldPath): boolean =>
-    keptPaths.some((keptPath) => isAtOrBelow(path, keptPath)) && !reportedLists.some((list) => isAtOrBelow(path, list.path));
+    keptPaths.some((keptPath) => isAtOrBelow(path, keptPath)) &&
+    !reportedLists.some((list) => isAtOrBelow(path, list.path));
   return [...new Map(paths.map((path) => [printPath(path), path])).values()].slice(0, maxFields).filter(isOwnField);
 }
 
@@ -77,12 +97,17 @@ function weighEvidence(
   const history = listEarlierValues(snapshot, path);
   if (live !== undefined && history.some((value) => equalValues(value, live))) return "proven";
   // A deployer also becomes the only owner of a value when it takes over kubectl's fields.
-  if (isOnlyAppliers) return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
+  if (isOnlyAppliers)
+    return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
   const changes = compareCollections(live, sent);
-  const dropsItemKeys = changes?.lacks.length === 0 && changes.reducedItems.some((item) => item.sent.size < item.live.size);
-  const changesItems = changes !== undefined && (changes.addedNames.length + changes.changeDescriptions.length > 0 || dropsItemKeys);
+  const dropsItemKeys =
+    changes?.lacks.length === 0 && changes.reducedItems.some((item) => item.sent.size < item.live.size);
+  const changesItems =
+    changes !== undefined && (changes.addedNames.length + changes.changeDescriptions.length > 0 || dropsItemKeys);
   if (live !== undefined && !changesItems) return "none";
-  return changeDifferentItems(lastApplied && valueAtPath(lastApplied, path, kind.type), live, sent) ? "proven" : "possible";
+  return changeDifferentItems(lastApplied && valueAtPath(lastApplied, path, kind.type), live, sent)
+    ? "proven"
+    : "possible";
 }
 
 /** Whether the applier's record of the object is still that of its creation, which no ignore rule touches. */
@@ -97,7 +122,8 @@ function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject):
 
 /** Whether the cluster and the file both changed the last applied list, and not just in the same items. */
 function changeDifferentItems(base: Value | undefined, live: Value | undefined, sent: Value): boolean {
-  if (!isList(base) || !isList(live) || !isList(sent) || equalValues(base, live) || base.length > maxFields) return false;
+  if (!isList(base) || !isList(live) || !isList(sent) || equalValues(base, live) || base.length > maxFields)
+    return false;
   const [lostInCluster = [], lostInFile = []] = [live, sent].map((items) =>
     base.filter((item) => !items.some((other) => equalValues(item, other))),
   );

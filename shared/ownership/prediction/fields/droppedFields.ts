@@ -23,7 +23,11 @@ import { mergeStringDataIntoData } from "../../model/secrets.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../owners/deployers.ts";
 import { writesWholeObjects } from "../../owners/managers.ts";
-import { findAppliersManagedFieldsEntry, isAppliersSecondaryEntry, ownsLastAppliedAnnotation } from "../../owners/owners.ts";
+import {
+  findAppliersManagedFieldsEntry,
+  isAppliersSecondaryEntry,
+  ownsLastAppliedAnnotation,
+} from "../../owners/owners.ts";
 import { getManagerRole } from "../../owners/roles.ts";
 import { describeFieldGroup, formatFieldPaths } from "../../wording/groupByAncestor.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../wording/words.ts";
@@ -32,7 +36,10 @@ import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, 
 import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "../schemaProblems.ts";
 import { isRequiredField } from "../withoutField.ts";
 
-/** Finds the fields that the applier sent before and the manifest no longer has, grouped by what the apply does to them. Memoized. */
+/**
+ * Finds the fields that the applier sent before and the manifest no longer has, grouped by what the apply does to them.
+ * Memoized.
+ */
 export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize((snapshot) => {
   const { applier, kind, live, object } = snapshot;
   if (snapshot.duplicates !== undefined) return noDroppedFields;
@@ -58,7 +65,8 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
   for (const path of paths) {
     const absentAfterApplyPath = findShortestAbsentPath(objectAfterApply, path, snapshot);
     const absentInManifestPath = findShortestAbsentPath(object.value, path, snapshot) ?? path;
-    // Report the deeper of the two absent paths: a list that loses all its old items may still be in the manifest, with different items.
+    // Report the deeper of the two absent paths: a list that loses all its old items may still be in the manifest, with
+    // different items.
     const reportedPath =
       absentAfterApplyPath === undefined || absentAfterApplyPath.length < absentInManifestPath.length
         ? absentInManifestPath
@@ -68,14 +76,17 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
     if (value === undefined || value === null || removedByPath.has(printPath(reportedPath))) continue;
     const listOtherOwners = (ownedPath: FieldPath): readonly ManagedFieldsEntry[] =>
       live.live.managedFields.filter(
-        (entry) => entry !== ownEntry && hasAtOrBelow(entry.fields, ownedPath) && !isEntryAdoptedByApplier(snapshot, entry),
+        (entry) =>
+          entry !== ownEntry && hasAtOrBelow(entry.fields, ownedPath) && !isEntryAdoptedByApplier(snapshot, entry),
       );
     const otherOwners = listOtherOwners(reportedPath);
     if (absentAfterApplyPath !== undefined) {
       const replacingDefault = findReplacingDefault(snapshot, objectAfterApply, reportedPath);
       // The default may depend on a placeholder that is substituted later.
-      if (replacingDefault !== "none" && hasPlaceholderAtOrBelow(object, reportedPath.slice(0, -1), kind.type)) continue;
-      const lostEntries = typeof replacingDefault === "string" ? undefined : listMapEntriesNotInDefault(replacingDefault.value, value);
+      if (replacingDefault !== "none" && hasPlaceholderAtOrBelow(object, reportedPath.slice(0, -1), kind.type))
+        continue;
+      const lostEntries =
+        typeof replacingDefault === "string" ? undefined : listMapEntriesNotInDefault(replacingDefault.value, value);
       if (lostEntries !== undefined) {
         for (const [key, lostValue] of lostEntries) {
           const entryPath = [...reportedPath, field(key)];
@@ -87,7 +98,12 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
           });
         }
       } else if (typeof replacingDefault === "string" || !equalValues(replacingDefault.value, value))
-        removedByPath.set(printPath(reportedPath), { path: reportedPath, live: value, becomes: replacingDefault, others: otherOwners });
+        removedByPath.set(printPath(reportedPath), {
+          path: reportedPath,
+          live: value,
+          becomes: replacingDefault,
+          others: otherOwners,
+        });
       else if (
         replacingDefault.from !== undefined &&
         valueAtPath(object.value, [...reportedPath.slice(0, -1), field(replacingDefault.from)], kind.type) === undefined
@@ -96,7 +112,11 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
     } else if (otherOwners.length > 0)
       keptByPath.set(printPath(reportedPath), { path: reportedPath, live: value, remainingOwners: otherOwners });
   }
-  return { removed: [...removedByPath.values()], keptByOtherOwners: [...keptByPath.values()], defaultedFromSibling: copiedFields };
+  return {
+    removed: [...removedByPath.values()],
+    keptByOtherOwners: [...keptByPath.values()],
+    defaultedFromSibling: copiedFields,
+  };
 });
 
 /** Fields that the manifest no longer has, grouped by outcome. */
@@ -124,7 +144,8 @@ export interface FieldKeptByOtherOwners {
 }
 
 /**
- * A dropped field that stays in the live object, because the server defaults it from a sibling field that the manifest does not set either.
+ * A dropped field that stays in the live object, because the server defaults it from a sibling field that the manifest
+ * does not set either.
  */
 export interface FieldDefaultedFromSibling {
   readonly path: FieldPath;
@@ -140,8 +161,8 @@ export function isPartialManifest(snapshot: Snapshot): boolean {
 }
 
 /**
- * The fields that the deployer adopts from other managedFields entries and the manifest lacks. Manual edits and earlier client-side applies
- * are excluded, because the rules `edited-by-hand` and `left-behind` report their deletion.
+ * The fields that the deployer adopts from other managedFields entries and the manifest lacks. Manual edits and earlier
+ * client-side applies are excluded, because the rules `edited-by-hand` and `left-behind` report their deletion.
  */
 function findAdoptedPathsNotInManifest(snapshot: Snapshot): readonly FieldPath[] {
   const { live, object } = snapshot;
@@ -150,24 +171,34 @@ function findAdoptedPathsNotInManifest(snapshot: Snapshot): readonly FieldPath[]
     ownsLastAppliedAnnotation(entry) ||
     isAppliersSecondaryEntry(snapshot, entry);
   return (live.state === "live" ? live.live.managedFields : [])
-    .filter((entry) => entry.apiVersion === object.apiVersion && isEntryAdoptedByApplier(snapshot, entry) && !isReportedByOtherRule(entry))
+    .filter(
+      (entry) =>
+        entry.apiVersion === object.apiVersion &&
+        isEntryAdoptedByApplier(snapshot, entry) &&
+        !isReportedByOtherRule(entry),
+    )
     .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
     .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other");
 }
 
 /**
- * The entries that a map has in addition to its default, such as a namespace's labels other than the name label. Undefined if the map is
- * not a superset of the default.
+ * The entries that a map has in addition to its default, such as a namespace's labels other than the name label.
+ * Undefined if the map is not a superset of the default.
  */
-function listMapEntriesNotInDefault(defaultValue: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
+function listMapEntriesNotInDefault(
+  defaultValue: Value,
+  live: Value,
+): readonly (readonly [string, Value])[] | undefined {
   if (!isMap(defaultValue) || !isMap(live) || live.size <= defaultValue.size) return undefined;
-  const containsDefault = [...defaultValue].every(([key, value]) => live.has(key) && equalValues(live.get(key) ?? null, value));
+  const containsDefault = [...defaultValue].every(
+    ([key, value]) => live.has(key) && equalValues(live.get(key) ?? null, value),
+  );
   return containsDefault ? [...live].filter(([key]) => !defaultValue.has(key)) : undefined;
 }
 
 /**
- * The replicas field that Helm 3 may reset when its last release is unavailable. Scaling has taken the field out of Helm's managedFields
- * entry, so only the release could show whether Helm set it.
+ * The replicas field that Helm 3 may reset when its last release is unavailable. Scaling has taken the field out of
+ * Helm's managedFields entry, so only the release could show whether Helm set it.
  */
 export const findPossibleHelm3ReplicaResets: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier, kind, live, released } = snapshot;
@@ -178,18 +209,23 @@ export const findPossibleHelm3ReplicaResets: (snapshot: Snapshot) => readonly Re
     return listOwnedPathsNotInManifest(snapshot, entry).flatMap((path) => {
       const value = valueAtPath(live.live.object, path, kind.type);
       const replacingDefault = findReplacingDefault(snapshot, live.live.object, path);
-      if (value === undefined || typeof replacingDefault === "string" || equalValues(replacingDefault.value, value)) return [];
+      if (value === undefined || typeof replacingDefault === "string" || equalValues(replacingDefault.value, value))
+        return [];
       return [{ path, live: value, becomes: replacingDefault, others: [entry] }];
     });
   });
 });
 
-/** The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing. */
+/**
+ * The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing.
+ */
 export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
   const { verdict, predictWithForce, result } = predict(snapshot);
   if (verdict === "refused") {
     const retrySnapshot = dropRefusedFields(snapshot);
-    return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused" ? undefined : predictObjectAfterApply(retrySnapshot);
+    return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused"
+      ? undefined
+      : predictObjectAfterApply(retrySnapshot);
   }
   if (verdict !== "conflict" || predictWithForce === undefined) return result?.object;
   const outcome = predictWithForce();
@@ -197,10 +233,13 @@ export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
 }
 
 /**
- * Whether the live value survives if the file omits the field. Simulates an apply without any of the fields that other managers set, after
- * the deployer's usual adoption of entries.
+ * Whether the live value survives if the file omits the field. Simulates an apply without any of the fields that other
+ * managers set, after the deployer's usual adoption of entries.
  */
-export function keepsLiveValueIfOmitted(snapshot: Snapshot, { path, live }: Pick<FieldConflict, "path" | "live">): boolean {
+export function keepsLiveValueIfOmitted(
+  snapshot: Snapshot,
+  { path, live }: Pick<FieldConflict, "path" | "live">,
+): boolean {
   const { applier, kind, object } = snapshot;
   // Helm 3 finds the field in its last release, so omitting it removes it.
   if (applier.decided && applier.with === "helm3") return false;
@@ -215,7 +254,8 @@ const predictWithoutContestedFields: (snapshot: Snapshot) => Value | undefined =
   const contestedPaths = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].map(({ path }) => path);
   const value = withoutFields(object.value, contestedPaths, kind.type);
   const simulated = { ...snapshot, object: { ...object, value } };
-  if (snapshot.live.state !== "live" || hasSecretValues(object) || containsPlaceholder(object)) return predictObjectAfterApply(simulated);
+  if (snapshot.live.state !== "live" || hasSecretValues(object) || containsPlaceholder(object))
+    return predictObjectAfterApply(simulated);
   const last = lastSimulationByLive.get(snapshot.live.live);
   const inputs = listPredictionInputs(simulated);
   if (last !== undefined && isSameData(last.inputs, inputs)) return last.result;
@@ -225,10 +265,19 @@ const predictWithoutContestedFields: (snapshot: Snapshot) => Value | undefined =
 });
 
 /** While a contested value is typed, the manifest without it stays the same. */
-const lastSimulationByLive = new WeakMap<LiveObject, { readonly inputs: unknown; readonly result: Value | undefined }>();
+const lastSimulationByLive = new WeakMap<
+  LiveObject,
+  { readonly inputs: unknown; readonly result: Value | undefined }
+>();
 
 /** Apart from placeholders, a prediction reads the manifest's value, and neither its text nor its history. */
-function listPredictionInputs({ document: _document, earlier: _earlier, committed: _committed, object, ...inputs }: Snapshot): unknown {
+function listPredictionInputs({
+  document: _document,
+  earlier: _earlier,
+  committed: _committed,
+  object,
+  ...inputs
+}: Snapshot): unknown {
   return [object.value, object.namespace, inputs];
 }
 
@@ -243,13 +292,18 @@ function findShortestAbsentPath(value: Value, path: FieldPath, { kind }: Snapsho
 }
 
 /**
- * Describes removed fields as phrases, most severe first: "cut replicas from 5 to 1, the default", "delete a and b". `verbSuffix` is
- * appended to each verb ("deletes").
+ * Describes removed fields as phrases, most severe first: "cut replicas from 5 to 1, the default", "delete a and b".
+ * `verbSuffix` is appended to each verb ("deletes").
  */
-export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedField[], verbSuffix: "" | "s" = ""): readonly string[] {
+export function describeRemovals(
+  snapshot: Snapshot,
+  fields: readonly RemovedField[],
+  verbSuffix: "" | "s" = "",
+): readonly string[] {
   const resetPhrases = fields.flatMap(({ path, live, becomes }) => {
     if (typeof becomes === "string") return [];
-    const verb = typeof live === "number" && typeof becomes.value === "number" && becomes.value < live ? "cut" : "reset";
+    const verb =
+      typeof live === "number" && typeof becomes.value === "number" && becomes.value < live ? "cut" : "reset";
     return [
       `${verb}${verbSuffix} ${formatShortFieldPath(path)} from ${formatShortValue(live, 40)} to ${formatShortValue(becomes.value, 40)}, the default`,
     ];
@@ -267,7 +321,9 @@ export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedFie
   const phrases = [...resetPhrases, ...otherOwnerPhrases];
   const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
   if (deleted[0] !== undefined)
-    phrases.push(`delete${verbSuffix} ${deleted.length === 1 ? describeFieldGroup(deleted, deleted[0].live) : formatFieldPaths(deleted)}`);
+    phrases.push(
+      `delete${verbSuffix} ${deleted.length === 1 ? describeFieldGroup(deleted, deleted[0].live) : formatFieldPaths(deleted)}`,
+    );
   const unknown = fields.filter(({ becomes }) => becomes === "unknown");
   if (unknown.length > 0)
     phrases.push(
@@ -291,7 +347,12 @@ export const findRekeyedItems: (snapshot: Snapshot) => readonly RekeyedListItem[
   const { removed, keptByOtherOwners } = findDroppedFields(snapshot);
   const droppedItems = [
     ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
-    ...keptByOtherOwners.map(({ path, live, remainingOwners }) => ({ from: path, old: live, keepers: remainingOwners, losers: [] })),
+    ...keptByOtherOwners.map(({ path, live, remainingOwners }) => ({
+      from: path,
+      old: live,
+      keepers: remainingOwners,
+      losers: [],
+    })),
   ].filter(({ from }) => from.at(-1)?.kind === "key");
   const itemsByListPath = groupBy(droppedItems, ({ from }) => printPath(from.slice(0, -1)));
   return [...itemsByListPath.values()].flatMap((items) => {
@@ -307,7 +368,11 @@ export function findDroppedExceptRekeyed(snapshot: Snapshot): DroppedFields {
   const dropped = findDroppedFields(snapshot);
   const isNotRekeyed = ({ path }: { readonly path: FieldPath }): boolean =>
     !findRekeyedItems(snapshot).some(({ from }) => equalPaths(from, path));
-  return { ...dropped, removed: dropped.removed.filter(isNotRekeyed), keptByOtherOwners: dropped.keptByOtherOwners.filter(isNotRekeyed) };
+  return {
+    ...dropped,
+    removed: dropped.removed.filter(isNotRekeyed),
+    keptByOtherOwners: dropped.keptByOtherOwners.filter(isNotRekeyed),
+  };
 }
 
 /** The items that the manifest's list has and the live one lacks. */
@@ -320,7 +385,9 @@ export function listItemsOnlyInManifest(
   const keys = (type && resolveSchemaType(type)?.list?.keys) ?? [];
   return listValueChildren(valueAtPath(object.value, listPath, kind.type), type).flatMap(({ element, value }) => {
     const path = [...listPath, element];
-    return element.kind === "index" || valueAtPath(liveObject, path, kind.type) !== undefined ? [] : [{ path, value, keys }];
+    return element.kind === "index" || valueAtPath(liveObject, path, kind.type) !== undefined
+      ? []
+      : [{ path, value, keys }];
   });
 }
 

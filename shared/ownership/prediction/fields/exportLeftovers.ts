@@ -10,19 +10,24 @@ import type { Snapshot } from "../../model/snapshot.ts";
 
 /** Finds all server-set fields, including harmless ones, because they are cleaned up together. */
 export function findServerSetFields({ object, kind }: Pick<Snapshot, "object" | "kind">): readonly FieldPath[] {
-  const statusPaths = has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")) ? [["status"]] : [];
+  const statusPaths =
+    has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")) ? [["status"]] : [];
   const candidatePaths = [
     ...serverSetMetadataFields.map((name) => ["metadata", name]),
     ...exportedAnnotationPaths,
     ...templateTimestampPaths,
     ...statusPaths,
   ];
-  return candidatePaths.filter((path) => valueAt(object.value, ...path) !== undefined).map((path) => fieldPath(...path));
+  return candidatePaths
+    .filter((path) => valueAt(object.value, ...path) !== undefined)
+    .map((path) => fieldPath(...path));
 }
 
 /** Finds `creationTimestamp: null` in templates. Generators emit it, and the applier then owns the field. */
 export function findNullTemplateTimestamps({ object }: Pick<Snapshot, "object">): readonly FieldPath[] {
-  return templateTimestampPaths.filter((path) => valueAt(object.value, ...path) === null).map((path) => fieldPath(...path));
+  return templateTimestampPaths
+    .filter((path) => valueAt(object.value, ...path) === null)
+    .map((path) => fieldPath(...path));
 }
 
 export const serverSetMetadataFields: readonly string[] = [
@@ -33,7 +38,11 @@ export const serverSetMetadataFields: readonly string[] = [
   "generation",
   "selfLink",
 ];
-const exportedAnnotationPaths = [lastAppliedAnnotation, "deployment.kubernetes.io/revision"].map((key) => ["metadata", "annotations", key]);
+const exportedAnnotationPaths = [lastAppliedAnnotation, "deployment.kubernetes.io/revision"].map((key) => [
+  "metadata",
+  "annotations",
+  key,
+]);
 const templateTimestampPaths = [
   ["template"],
   ["spec", "template"],

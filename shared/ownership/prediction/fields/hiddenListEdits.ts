@@ -1,6 +1,6 @@
 /**
- * An ignore rule for a field manager covers the whole of each atomic list that the manager has changed. This separates the manager's
- * changes of such a list from the user's, by the version of the list that is closest to the live one.
+ * An ignore rule for a field manager covers the whole of each atomic list that the manager has changed. This separates
+ * the manager's changes of such a list from the user's, by the version of the list that is closest to the live one.
  */
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
@@ -19,7 +19,10 @@ export interface ListIgnoredForManager {
   readonly edit: "proven" | "possible" | "none";
   /** The index of the file's first item that differs from the closest version, or from the live list. */
   readonly editedIndex: number;
-  /** jq paths for what the managers have changed. Empty if that cannot be told from the user's changes, or cannot be selected. */
+  /**
+   * jq paths for what the managers have changed. Empty if that cannot be told from the user's changes, or cannot be
+   * selected.
+   */
   readonly narrowerPaths: readonly string[];
 }
 
@@ -38,7 +41,8 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
   if (countEdits(sentChanges) === 0) return { managers, edit: "none", editedIndex: 0, narrowerPaths: [] };
 
   const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
-  const versions = lastApplied === undefined ? listEarlierValues(snapshot, path) : [valueAtPath(lastApplied, path, kind.type)];
+  const versions =
+    lastApplied === undefined ? listEarlierValues(snapshot, path) : [valueAtPath(lastApplied, path, kind.type)];
   const [base] = versions
     .filter(isList)
     .map((list) => ({ list, changes: compareWithLive(list) }))
@@ -47,7 +51,9 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
   const knownKeys = managers.flatMap(({ manager }) => writtenKeysByManager.get(manager) ?? []);
   const knownPaths = listPathsOfKeys(liveList, knownKeys, toJqPath(path));
   const comparedList = base?.list ?? liveList;
-  const editedIndex = sent.slice(0, maxItems).findIndex((item) => !comparedList.some((other) => equalValues(item, other)));
+  const editedIndex = sent
+    .slice(0, maxItems)
+    .findIndex((item) => !comparedList.some((other) => equalValues(item, other)));
   const narrowerPaths = selectPaths([...knownPaths, ...(base?.changes ?? []).map(({ jqPath }) => jqPath)]);
   const hasHistory = lastApplied !== undefined || showsRecentEdits(committed?.());
   const edit = base !== undefined ? "proven" : hasHistory ? "none" : weighWithoutHistory(sentChanges, knownPaths);
@@ -57,7 +63,10 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
 /** The only keys that a manager is known to change in the items of a list. */
 const writtenKeysByManager: ReadonlyMap<string, readonly string[]> = new Map([["rollouts-controller", ["weight"]]]);
 
-/** Controllers add and change items, but seldom just drop one. `knownPaths`: the values that the manager changes, if that is known. */
+/**
+ * Controllers add and change items, but seldom just drop one. `knownPaths`: the values that the manager changes, if
+ * that is known.
+ */
 function weighWithoutHistory(changes: readonly Change[], knownPaths: readonly string[]): ListIgnoredForManager["edit"] {
   const kinds = new Set(changes.flatMap(({ kind, jqPath = "" }) => (knownPaths.includes(jqPath) ? [] : kind)));
   const isEdited = kinds.has("lostItem") || kinds.has("value");
@@ -68,7 +77,8 @@ function weighWithoutHistory(changes: readonly Change[], knownPaths: readonly st
 
 function listPathsOfKeys(value: Value, keys: readonly string[], jqPath: string | undefined): readonly string[] {
   if (jqPath === undefined || keys.length === 0) return [];
-  if (isList(value)) return [...new Set(value.slice(0, maxItems).flatMap((item) => listPathsOfKeys(item, keys, `${jqPath}[]`)))];
+  if (isList(value))
+    return [...new Set(value.slice(0, maxItems).flatMap((item) => listPathsOfKeys(item, keys, `${jqPath}[]`)))];
   return [...(isMap(value) ? value : [])].flatMap(([key, child]) =>
     keys.includes(key) ? (appendKey(jqPath, key) ?? []) : listPathsOfKeys(child, keys, appendKey(jqPath, key)),
   );
@@ -94,13 +104,19 @@ function selectPaths(changedPaths: readonly (string | undefined)[]): readonly st
   return jqPaths.length <= maxSelectors && jqPaths.every((jqPath) => jqPath !== undefined) ? jqPaths : [];
 }
 
-function listChanges(written: Value | undefined, live: Value | undefined, jqPath: string | undefined): readonly Change[] {
+function listChanges(
+  written: Value | undefined,
+  live: Value | undefined,
+  jqPath: string | undefined,
+): readonly Change[] {
   if (isList(written) && isList(live)) return listItemChanges(written, live, jqPath);
   if (isMap(written) && isMap(live))
     return [...new Set([...written.keys(), ...live.keys()])].flatMap((key) =>
       listChanges(written.get(key), live.get(key), appendKey(jqPath, key)),
     );
-  return equalValues(written ?? null, live ?? null) ? [] : [{ kind: written === undefined ? "addedField" : "value", jqPath }];
+  return equalValues(written ?? null, live ?? null)
+    ? []
+    : [{ kind: written === undefined ? "addedField" : "value", jqPath }];
 }
 
 /** Pairs equal items first, then namesakes, then the remaining items without a name in their order. */
@@ -110,10 +126,14 @@ function listItemChanges(written: ValueList, live: ValueList, jqPath: string | u
     const index = unpairedLiveItems.findIndex(matches);
     return index < 0 ? undefined : unpairedLiveItems.splice(index, 1)[0];
   };
-  const changedItems = written.slice(0, maxItems).filter((item) => take((liveItem) => equalValues(item, liveItem)) === undefined);
+  const changedItems = written
+    .slice(0, maxItems)
+    .filter((item) => take((liveItem) => equalValues(item, liveItem)) === undefined);
   const changes = changedItems.flatMap((item): readonly Change[] => {
     const liveItem = take((other) => isMap(item) && isMap(other) && toJqCondition(item) === toJqCondition(other));
-    return liveItem === undefined ? [{ kind: "lostItem", jqPath: undefined }] : listChanges(item, liveItem, jqPath && `${jqPath}[]`);
+    return liveItem === undefined
+      ? [{ kind: "lostItem", jqPath: undefined }]
+      : listChanges(item, liveItem, jqPath && `${jqPath}[]`);
   });
   const additions = unpairedLiveItems.map((item): Change => {
     const condition = toJqCondition(item);

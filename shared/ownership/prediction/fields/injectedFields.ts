@@ -1,7 +1,8 @@
 /**
- * Fields of a manifest that hold only a placeholder, because something in the cluster fills them in: a certificate authority, the rules of an
- * aggregated ClusterRole, an allocated address or port.
- * Invariant: a certificate authority that the user really set is no placeholder, unless an annotation asks for injection.
+ * Fields of a manifest that hold only a placeholder, because something in the cluster fills them in: a certificate
+ * authority, the rules of an aggregated ClusterRole, an allocated address or port.
+ * Invariant: a certificate authority that the user really set is no placeholder, unless an annotation asks for
+ * injection.
  */
 
 import type { ManagerIdentity } from "../../../apply/model.ts";
@@ -19,7 +20,10 @@ export interface InjectedField {
   readonly filledBy: string;
 }
 
-/** A field of the manifest that the server, a controller or an injector fills in once the object is there, on every cluster. */
+/**
+ * A field of the manifest that the server, a controller or an injector fills in once the object is there, on every
+ * cluster.
+ */
 interface ClusterFilledField extends InjectedField {
   /** The value is equivalent to omitting the field. */
   readonly isEmptyValue: boolean;
@@ -35,10 +39,14 @@ export function findInjectedPlaceholders(snapshot: Snapshot): readonly InjectedF
 }
 
 /**
- * Whether omitting the field creates the same object once injection has run. `owners`: the live field's managers, which can reveal an
- * injector that the manifest does not request.
+ * Whether omitting the field creates the same object once injection has run. `owners`: the live field's managers, which
+ * can reveal an injector that the manifest does not request.
  */
-export function isFilledByClusterIfOmitted(snapshot: Snapshot, path: FieldPath, owners: readonly ManagerIdentity[]): boolean {
+export function isFilledByClusterIfOmitted(
+  snapshot: Snapshot,
+  path: FieldPath,
+  owners: readonly ManagerIdentity[],
+): boolean {
   const filledField = getFilledFieldsByPath(snapshot).get(printPath(path));
   return (
     filledField !== undefined &&
@@ -50,7 +58,8 @@ export function isFilledByClusterIfOmitted(snapshot: Snapshot, path: FieldPath, 
 
 /** The injected fields, keyed by printed path. */
 const getFilledFieldsByPath: (snapshot: Snapshot) => ReadonlyMap<string, ClusterFilledField> = memoize(
-  (snapshot) => new Map(findClusterFilledFields(snapshot).map((filledField) => [printPath(filledField.path), filledField])),
+  (snapshot) =>
+    new Map(findClusterFilledFields(snapshot).map((filledField) => [printPath(filledField.path), filledField])),
 );
 
 function findClusterFilledFields(snapshot: Snapshot): readonly ClusterFilledField[] {
@@ -59,16 +68,26 @@ function findClusterFilledFields(snapshot: Snapshot): readonly ClusterFilledFiel
     case "ClusterRole":
       if (!isMap(valueAt(value, "aggregationRule")) || valueAt(value, "rules") === undefined) return [];
       return [
-        { path: fieldPath("rules"), filledBy: roleAggregationName, isEmptyValue: false, isInjectionRequested: true, isPlaceholder: true },
+        {
+          path: fieldPath("rules"),
+          filledBy: roleAggregationName,
+          isEmptyValue: false,
+          isInjectionRequested: true,
+          isPlaceholder: true,
+        },
       ];
     case "Service":
       return [
-        ...(valueAt(value, "spec", "clusterIP") === "" ? [createServerAllocatedField(fieldPath("spec", "clusterIP"))] : []),
+        ...(valueAt(value, "spec", "clusterIP") === ""
+          ? [createServerAllocatedField(fieldPath("spec", "clusterIP"))]
+          : []),
         ...findEmptyNodePorts(snapshot),
       ];
     case "ValidatingWebhookConfiguration":
     case "MutatingWebhookConfiguration":
-      return listKeyedItems(snapshot, "webhooks").flatMap(({ path, item }) => findCaBundle(value, item, path, ["clientConfig"]));
+      return listKeyedItems(snapshot, "webhooks").flatMap(({ path, item }) =>
+        findCaBundle(value, item, path, ["clientConfig"]),
+      );
     case "CustomResourceDefinition":
       return findCaBundle(value, value, [], ["spec", "conversion", "webhook", "clientConfig"]);
     case "APIService":
@@ -90,16 +109,27 @@ function findEmptyNodePorts(snapshot: Pick<Snapshot, "object" | "kind">): Cluste
   );
 }
 
-function findCaBundle(object: Value, parentValue: Value, parentPath: FieldPath, fieldNames: readonly string[]): ClusterFilledField[] {
+function findCaBundle(
+  object: Value,
+  parentValue: Value,
+  parentPath: FieldPath,
+  fieldNames: readonly string[],
+): ClusterFilledField[] {
   const bundle = valueAt(parentValue, ...fieldNames, "caBundle");
   if (typeof bundle !== "string") return [];
   const annotations = valueAt(object, "metadata", "annotations");
-  const annotation = isMap(annotations) ? [...annotations.keys()].find((key) => caInjectionAnnotation.test(key)) : undefined;
+  const annotation = isMap(annotations)
+    ? [...annotations.keys()].find((key) => caInjectionAnnotation.test(key))
+    : undefined;
   const isInjectionRequested = annotation !== undefined;
   return [
     {
       path: [...parentPath, ...fieldPath(...fieldNames, "caBundle")],
-      filledBy: !isInjectionRequested ? "an injector" : annotation.startsWith("cert-manager") ? "cert-manager" : "OpenShift",
+      filledBy: !isInjectionRequested
+        ? "an injector"
+        : annotation.startsWith("cert-manager")
+          ? "cert-manager"
+          : "OpenShift",
       isEmptyValue: bundle === "",
       isInjectionRequested,
       isPlaceholder: isInjectionRequested || bundle.length <= maxDummyCaBundleLength,
@@ -112,13 +142,16 @@ const caInjectionAnnotation = /^cert-manager\.io\/inject-|^service\.(?:beta|alph
 /** A caBundle of up to this length is a dummy value, because every real base64 certificate is longer. */
 const maxDummyCaBundleLength = 40;
 
-/** Lists the items of the list at `fieldNames`, each with its field path. Items that can only be addressed by index are skipped. */
+/**
+ * Lists the items of the list at `fieldNames`, each with its field path. Items that can only be addressed by index are
+ * skipped.
+ */
 function listKeyedItems(
   { object, kind }: Pick<Snapshot, "object" | "kind">,
   ...fieldNames: readonly string[]
 ): { path: FieldPath; item: Value }[] {
   const listPath = fieldPath(...fieldNames);
-  return listValueChildren(valueAt(object.value, ...fieldNames), typeAtPath(kind.type, listPath)).flatMap(({ element, value }) =>
-    element.kind === "index" ? [] : [{ path: [...listPath, element], item: value }],
+  return listValueChildren(valueAt(object.value, ...fieldNames), typeAtPath(kind.type, listPath)).flatMap(
+    ({ element, value }) => (element.kind === "index" ? [] : [{ path: [...listPath, element], item: value }]),
   );
 }

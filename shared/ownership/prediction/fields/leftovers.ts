@@ -1,8 +1,9 @@
 /**
- * Finds what the live object has, and the same file would not create on an empty cluster. Each such field belongs to the role of its
- * managers. Those of a controller or an unknown manager are no leftovers, nor are defaults, and values that no manager owns, such as those
- * of admission.
- * Invariant: a leftover's fate comes from the predicted object and from all of its managers, so a field that stays is never called deleted.
+ * Finds what the live object has, and the same file would not create on an empty cluster. Each such field belongs to
+ * the role of its managers. Those of a controller or an unknown manager are no leftovers, nor are defaults, and values
+ * that no manager owns, such as those of admission.
+ * Invariant: a leftover's fate comes from the predicted object and from all of its managers, so a field that stays is
+ * never called deleted.
  */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
@@ -16,7 +17,12 @@ import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } fro
 import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import { mergeStringDataIntoData } from "../../model/secrets.ts";
 import type { DecidedApplier, LiveObject, Snapshot } from "../../model/snapshot.ts";
-import { isBookkeepingField, isDeployerMetadata, isEntryAdoptedByApplier, isMetadataAddedByManager } from "../../owners/deployers.ts";
+import {
+  isBookkeepingField,
+  isDeployerMetadata,
+  isEntryAdoptedByApplier,
+  isMetadataAddedByManager,
+} from "../../owners/deployers.ts";
 import { getForceConflictsOption, getManagerTool } from "../../owners/managers.ts";
 import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
 import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
@@ -32,8 +38,8 @@ export interface Leftover {
   /** The other deployers' entries that keep the field too. */
   readonly otherHolders: readonly ManagedFieldsEntry[];
   /**
-   * `adopted`: the deployer takes the entry over, and its apply deletes the field. `migrated`: the tool does so by a further request, which
-   * no dry run shows.
+   * `adopted`: the deployer takes the entry over, and its apply deletes the field. `migrated`: the tool does so by a
+   * further request, which no dry run shows.
    */
   readonly fate: "stays" | "adopted" | "migrated";
 }
@@ -56,7 +62,8 @@ export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoiz
   for (const [owner, role] of [...holders].sort(([, a], [, b]) => Number(a === "hand") - Number(b === "hand")))
     for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
       const leftover = findLeftoverAt(search, leaf, owner, role);
-      if (leftover !== undefined && !leftoversByPath.has(printPath(leftover.path))) leftoversByPath.set(printPath(leftover.path), leftover);
+      if (leftover !== undefined && !leftoversByPath.has(printPath(leftover.path)))
+        leftoversByPath.set(printPath(leftover.path), leftover);
     }
   const leftovers = [...leftoversByPath.values()];
   // An edit by hand is in no file, whatever else the applier sends.
@@ -93,7 +100,8 @@ function classifyHolder(
   // If the manifest omits replicas, scaling is intended.
   if (entry.subresource !== "") return [];
   // Helm 3 removes only what its last deployed revision had, and its entry may hold more.
-  if (isCurrentEntry(applier, entry)) return applier.with === "helm3" && snapshot.released !== undefined ? [[entry, "own"]] : [];
+  if (isCurrentEntry(applier, entry))
+    return applier.with === "helm3" && snapshot.released !== undefined ? [[entry, "own"]] : [];
   const role = getManagerRole(snapshot, entry);
   if (role === "own" || role === "hand") return [[entry, role]];
   const isTakenOver = getEntryFate(snapshot, entry) !== "stays";
@@ -119,17 +127,24 @@ export function getEntryFate(snapshot: Snapshot, entry: ManagedFieldsEntry): Lef
   return tool === "pulumi" && isTakenByPulumi ? "migrated" : "stays";
 }
 
-function findLeftoverAt(search: LeftoverSearch, leaf: FieldPath, owner: ManagedFieldsEntry, role: Leftover["role"]): Leftover | undefined {
+function findLeftoverAt(
+  search: LeftoverSearch,
+  leaf: FieldPath,
+  owner: ManagedFieldsEntry,
+  role: Leftover["role"],
+): Leftover | undefined {
   const { snapshot, live, holders, coOwners } = search;
   const { type } = snapshot.kind;
   if (!isMissingFromManifest(search, leaf) || valueAtPath(live.object, leaf, type) === undefined) return undefined;
-  if (coOwners.some(({ fields }) => has(fields, leaf)) || !wasChosenByOwner(search, leaf, owner, role)) return undefined;
+  if (coOwners.some(({ fields }) => has(fields, leaf)) || !wasChosenByOwner(search, leaf, owner, role))
+    return undefined;
   const path = findOmittedAncestor(search, leaf, owner);
   const value = valueAtPath(live.object, path, type);
   if (value === undefined || value === null || endsInMergeKey(path)) return undefined;
   const fate = getEntryFate(snapshot, owner);
   const objectAfter = predictObjectAfterApply(snapshot);
-  const isInResult = objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
+  const isInResult =
+    objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
   // `removes-field` reports what an apply deletes without taking over an entry.
   if (fate !== "adopted" && !isInResult) return undefined;
   // An entry that stays keeps the field, which is then reported as its leftover.
@@ -137,7 +152,14 @@ function findLeftoverAt(search: LeftoverSearch, leaf: FieldPath, owner: ManagedF
     (other) => other !== owner && has(other.fields, leaf) && getEntryFate(snapshot, other) === "stays",
   );
   if (fate !== "stays" && keepers.length > 0) return undefined;
-  return { path, live: value, role, owner, otherHolders: keepers.filter((other) => holders.get(other) !== "hand"), fate };
+  return {
+    path,
+    live: value,
+    role,
+    owner,
+    otherHolders: keepers.filter((other) => holders.get(other) !== "hand"),
+    fate,
+  };
 }
 
 function isMissingFromManifest({ snapshot, manifest }: LeftoverSearch, leaf: FieldPath): boolean {
@@ -148,29 +170,47 @@ function isMissingFromManifest({ snapshot, manifest }: LeftoverSearch, leaf: Fie
   return parent === null || isCollection(parent);
 }
 
-/** Whether the manager meant to set the field. An Update entry also owns what the server filled in during that write. */
-function wasChosenByOwner(search: LeftoverSearch, leaf: FieldPath, owner: ManagedFieldsEntry, role: Leftover["role"]): boolean {
+/**
+ * Whether the manager meant to set the field. An Update entry also owns what the server filled in during that write.
+ */
+function wasChosenByOwner(
+  search: LeftoverSearch,
+  leaf: FieldPath,
+  owner: ManagedFieldsEntry,
+  role: Leftover["role"],
+): boolean {
   const { snapshot, live } = search;
   const { applier, kind, policy } = snapshot;
   if (isBookkeepingField(leaf) || wasSentEmpty(snapshot, leaf)) return false;
   const isAddedByTool =
     role === "hand"
       ? isDeployerMetadata(leaf)
-      : isMetadataAddedByManager(owner.manager, leaf) || (applier.decided && isMetadataAddedByManager(applier.manager, leaf, policy));
+      : isMetadataAddedByManager(owner.manager, leaf) ||
+        (applier.decided && isMetadataAddedByManager(applier.manager, leaf, policy));
   if (isAddedByTool) return false;
-  if (role !== "hand" && ownsLastAppliedAnnotation(owner) && valueAtPath(readLastAppliedObject(live), leaf, kind.type) === undefined)
+  if (
+    role !== "hand" &&
+    ownsLastAppliedAnnotation(owner) &&
+    valueAtPath(readLastAppliedObject(live), leaf, kind.type) === undefined
+  )
     return false;
   const alias = findDeprecatedAlias(snapshot, leaf);
   // An apply that adopts only one of the two deletes nothing.
   if (alias !== undefined)
-    return isMissingFromManifest(search, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays");
+    return (
+      isMissingFromManifest(search, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays")
+    );
   const comparison = compareLiveValueWithDefault(snapshot, leaf);
-  return comparison === "other" || (comparison === "unknown" && (owner.operation === "Apply" || kind.schemaSource === "deduced"));
+  return (
+    comparison === "other" ||
+    (comparison === "unknown" && (owner.operation === "Apply" || kind.schemaSource === "deduced"))
+  );
 }
 
 /**
- * The other name under which the server repeats a pod's account. It fills in each of the two from the other, so both look like defaults,
- * and they can only be removed together. The deprecated name counts as the alias, unless it is the only one that a manager sent.
+ * The other name under which the server repeats a pod's account. It fills in each of the two from the other, so both
+ * look like defaults, and they can only be removed together. The deprecated name counts as the alias, unless it is the
+ * only one that a manager sent.
  */
 export function findDeprecatedAlias(snapshot: Snapshot, path: FieldPath): FieldPath | undefined {
   const element = path.at(-1);
@@ -193,13 +233,24 @@ function findOmittedAncestor(
   owner: ManagedFieldsEntry,
 ): FieldPath {
   const { applier, kind } = snapshot;
-  const others = live.managedFields.filter((entry) => entry !== owner && !(applier.decided && isCurrentEntry(applier, entry)));
-  for (let length = Math.max(2, findExistingPathPrefix(manifest, leaf, kind.type).length + 1); length < leaf.length; length++) {
+  const others = live.managedFields.filter(
+    (entry) => entry !== owner && !(applier.decided && isCurrentEntry(applier, entry)),
+  );
+  for (
+    let length = Math.max(2, findExistingPathPrefix(manifest, leaf, kind.type).length + 1);
+    length < leaf.length;
+    length++
+  ) {
     const path = leaf.slice(0, length);
     const element = leaf[length - 1];
     // The items of a list, and single labels and annotations, say more than their container.
-    if (isList(valueAtPath(live.object, path, kind.type)) || (element?.kind === "field" && metadataKeys.includes(element.name))) continue;
-    const ownsItem = element?.kind === "key" && has(owner.fields, path) && !coOwners.some(({ fields }) => has(fields, path));
+    if (
+      isList(valueAtPath(live.object, path, kind.type)) ||
+      (element?.kind === "field" && metadataKeys.includes(element.name))
+    )
+      continue;
+    const ownsItem =
+      element?.kind === "key" && has(owner.fields, path) && !coOwners.some(({ fields }) => has(fields, path));
     if (ownsItem || !others.some(({ fields }) => hasAtOrBelow(fields, path))) return path;
   }
   return leaf;

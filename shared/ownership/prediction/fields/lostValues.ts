@@ -1,4 +1,7 @@
-/** Finds live values that an apply erases without replacing them: the manifest sets an empty value, or omits part of an atomic field. */
+/**
+ * Finds live values that an apply erases without replacing them: the manifest sets an empty value, or omits part of an
+ * atomic field.
+ */
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../fieldpath/value.ts";
 import type { SchemaType } from "../../../schema/model.ts";
@@ -14,10 +17,14 @@ export interface ErasedLiveValue {
 }
 
 /**
- * Finds the live values that the object lacks after the apply and defaulting. A field whose default only the server knows is assumed to
- * keep its value.
+ * Finds the live values that the object lacks after the apply and defaulting. A field whose default only the server
+ * knows is assumed to keep its value.
  */
-export function findErasedLiveValues(context: DefaultsContext, objectAfter: Value, liveObject: Value): readonly ErasedLiveValue[] {
+export function findErasedLiveValues(
+  context: DefaultsContext,
+  objectAfter: Value,
+  liveObject: Value,
+): readonly ErasedLiveValue[] {
   function* walk(path: FieldPath, sent: Value, live: Value, type: SchemaType): Generator<ErasedLiveValue> {
     if (sent === live) return;
     if (isMap(sent) && isMap(live)) {
@@ -27,11 +34,14 @@ export function findErasedLiveValues(context: DefaultsContext, objectAfter: Valu
         const childType = getFieldType(type, key);
         if (isRecursivelyEmpty(liveChild) || childType === undefined) continue;
         if (childAfter !== null) yield* walk(childPath, childAfter, liveChild, childType);
-        else if (findServerDefault(context, childPath, sent) === "none") yield { path: childPath, live: liveChild, sent: undefined };
+        else if (findServerDefault(context, childPath, sent) === "none")
+          yield { path: childPath, live: liveChild, sent: undefined };
       }
     } else if (isList(sent) && isList(live)) {
       if (sent.length < live.length) yield { path, live, sent };
-      else for (const pair of pairSentAndLiveItems(path, sent, live, type)) yield* walk(pair.path, pair.sent, pair.live, pair.type);
+      else
+        for (const pair of pairSentAndLiveItems(path, sent, live, type))
+          yield* walk(pair.path, pair.sent, pair.live, pair.type);
     } else if (findFirstDifference(path, sent, live, type) !== undefined) yield { path, live, sent };
   }
   return [...walk([], withDefaults(context, [], objectAfter, liveObject).value, liveObject, context.kind.type)];

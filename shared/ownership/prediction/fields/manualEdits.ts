@@ -1,6 +1,6 @@
 /**
- * Finds the live values that were set by hand (kubectl edit, patch or set, a dashboard, an AI agent's tool) and are not in the manifest.
- * Invariant: defaults are no edits, nor are values that are equivalent to the manifest's.
+ * Finds the live values that were set by hand (kubectl edit, patch or set, a dashboard, an AI agent's tool) and are not
+ * in the manifest. Invariant: defaults are no edits, nor are values that are equivalent to the manifest's.
  */
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
@@ -45,14 +45,23 @@ export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = me
   return [...changesByPath.values(), ...additions];
 });
 
-function findChangedValue(snapshot: Snapshot, live: LiveObject, owner: ManagedFieldsEntry, leaf: FieldPath): ManualEdit | undefined {
+function findChangedValue(
+  snapshot: Snapshot,
+  live: LiveObject,
+  owner: ManagedFieldsEntry,
+  leaf: FieldPath,
+): ManualEdit | undefined {
   const { object, kind } = snapshot;
   if (isDeployerMetadata(leaf) || isBookkeepingField(leaf)) return undefined;
   const liveValue = valueAtPath(live.object, leaf, kind.type);
   const sentValue = findSentValue(snapshot, leaf);
-  if (liveValue === undefined || sentValue === undefined || mayResolveToLiveValue(object, leaf, kind.type, liveValue)) return undefined;
-  const isEquivalent = equalValues(liveValue, sentValue) || findNotationDifferences(snapshot, leaf, liveValue, sentValue) !== undefined;
-  return isEquivalent || isMap(sentValue) !== isMap(liveValue) ? undefined : { path: leaf, owner, live: liveValue, sent: sentValue };
+  if (liveValue === undefined || sentValue === undefined || mayResolveToLiveValue(object, leaf, kind.type, liveValue))
+    return undefined;
+  const isEquivalent =
+    equalValues(liveValue, sentValue) || findNotationDifferences(snapshot, leaf, liveValue, sentValue) !== undefined;
+  return isEquivalent || isMap(sentValue) !== isMap(liveValue)
+    ? undefined
+    : { path: leaf, owner, live: liveValue, sent: sentValue };
 }
 
 /** The manifest's value at a path. A Secret's stringData counts as data, because the server converts it. */
@@ -61,6 +70,9 @@ function findSentValue(snapshot: Snapshot, path: FieldPath): Value | undefined {
   const manifest = withIgnoredFieldsFromLive(snapshot);
   const value = valueAtPath(manifest, path, kind.type);
   const [rootElement, keyElement] = path;
-  if (value !== undefined || object.kind !== "Secret" || rootElement?.kind !== "field" || rootElement.name !== "data") return value;
-  return keyElement?.kind === "field" ? valueAt(manifest, "stringData", keyElement.name) : valueAt(manifest, "stringData");
+  if (value !== undefined || object.kind !== "Secret" || rootElement?.kind !== "field" || rootElement.name !== "data")
+    return value;
+  return keyElement?.kind === "field"
+    ? valueAt(manifest, "stringData", keyElement.name)
+    : valueAt(manifest, "stringData");
 }

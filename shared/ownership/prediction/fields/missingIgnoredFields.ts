@@ -1,6 +1,6 @@
 /**
- * Finds ignored fields that the file lacks and that an apply would remove. Flux fails on these: it replaces each ignored field in the
- * request with its live value, and cannot replace a missing field. Verified with Flux's library.
+ * Finds ignored fields that the file lacks and that an apply would remove. Flux fails on these: it replaces each
+ * ignored field in the request with its live value, and cannot replace a missing field. Verified with Flux's library.
  */
 import { withoutManagedFields } from "../../../apply/liveObject.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
@@ -23,7 +23,8 @@ export interface MissingIgnoredField {
 
 export const findMissingIgnoredFields: (snapshot: Snapshot) => readonly MissingIgnoredField[] = memoize((snapshot) => {
   const { policy, live, kind, object } = snapshot;
-  if (policy?.ignore?.liveValuePatchType !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced") return [];
+  if (policy?.ignore?.liveValuePatchType !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced")
+    return [];
   const liveObject = withoutManagedFields(live.live.object);
   const missingFields = listIgnoredPaths(snapshot).flatMap((path): MissingIgnoredField[] => {
     const value = valueAtPath(liveObject, path, kind.type);
@@ -36,12 +37,14 @@ export const findMissingIgnoredFields: (snapshot: Snapshot) => readonly MissingI
   const { result } = predict(snapshotWithoutIgnores);
   if (result === undefined) return [];
   const objectAfter = withDefaults(snapshotWithoutIgnores, [], result.object, liveObject).value;
-  return missingFields.filter(({ path, live: value }) => !equalValues(valueAtPath(objectAfter, path, kind.type) ?? null, value));
+  return missingFields.filter(
+    ({ path, live: value }) => !equalValues(valueAtPath(objectAfter, path, kind.type) ?? null, value),
+  );
 });
 
 /**
- * Whether the next Flux apply fails because the manifest lacks an ignored field. False if nothing else changes, because Flux then skips the
- * apply.
+ * Whether the next Flux apply fails because the manifest lacks an ignored field. False if nothing else changes, because
+ * Flux then skips the apply.
  */
 export function failsOnMissingIgnoredFields(snapshot: Snapshot): boolean {
   return findMissingIgnoredFields(snapshot).length > 0 && predict(snapshot).verdict === "changes";

@@ -1,6 +1,6 @@
 /**
- * Finds list items that omit one of their merge keys but match another item in all remaining keys. The API server treats the two as
- * different items.
+ * Finds list items that omit one of their merge keys but match another item in all remaining keys. The API server
+ * treats the two as different items.
  */
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { type FieldPath, field, type PathElement } from "../../../fieldpath/pathElement.ts";
@@ -34,16 +34,25 @@ export function findIncompleteMergeKeys({ object, kind, live }: Snapshot): reado
     }
     const children = listValueChildren(value, type);
     const manifestItems = listKeyElements(children);
-    const incompleteItems = manifestItems.filter(({ keys }) => keys.length < (resolveSchemaType(type)?.list?.keys.length ?? 0));
+    const incompleteItems = manifestItems.filter(
+      ({ keys }) => keys.length < (resolveSchemaType(type)?.list?.keys.length ?? 0),
+    );
     for (const element of incompleteItems.slice(0, maxComparedItems)) {
-      const liveItems = listKeyElements(listValueChildren(valueAtPath(getUpToDateLiveObject(live), path, kind.type), type));
+      const liveItems = listKeyElements(
+        listValueChildren(valueAtPath(getUpToDateLiveObject(live), path, kind.type), type),
+      );
       if (liveItems.some((item) => item.keys.length === element.keys.length && containsKeys(item, element))) continue;
-      const other = [...liveItems, ...manifestItems].find((item) => item.keys.length > element.keys.length && containsKeys(item, element));
+      const other = [...liveItems, ...manifestItems].find(
+        (item) => item.keys.length > element.keys.length && containsKeys(item, element),
+      );
       if (other === undefined) continue;
-      const missing = other.keys.map(({ name }) => name).filter((name) => !element.keys.some((key) => key.name === name));
+      const missing = other.keys
+        .map(({ name }) => name)
+        .filter((name) => !element.keys.some((key) => key.name === name));
       partialKeys.push({ path: [...path, element], missing, other, live: liveItems.includes(other) });
     }
-    for (const child of children) if (child.element.kind !== "index") visit(child.value, child.type, [...path, child.element]);
+    for (const child of children)
+      if (child.element.kind !== "index") visit(child.value, child.type, [...path, child.element]);
   };
   visit(object.value, kind.type, []);
   return partialKeys;
@@ -53,7 +62,9 @@ export function findIncompleteMergeKeys({ object, kind, live }: Snapshot): reado
 const maxComparedItems = 50;
 
 function containsKeys(longer: KeyElement, shorter: KeyElement): boolean {
-  return shorter.keys.every(({ name, value }) => longer.keys.some((key) => key.name === name && equalValues(key.value, value)));
+  return shorter.keys.every(({ name, value }) =>
+    longer.keys.some((key) => key.name === name && equalValues(key.value, value)),
+  );
 }
 
 function listKeyElements(children: readonly MapFieldOrListItem[]): readonly KeyElement[] {

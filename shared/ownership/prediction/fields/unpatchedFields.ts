@@ -1,4 +1,7 @@
-/** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
+/**
+ * Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have
+ * changed.
+ */
 
 import { isSatisfiedByLive } from "../../../fieldpath/compare.ts";
 import { type FieldPath, pathsOverlap } from "../../../fieldpath/pathElement.ts";
@@ -14,7 +17,8 @@ import { computeAppliedLeafFields } from "../../owners/owners.ts";
 import { predict } from "../predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "../schemaProblems.ts";
 
-export const unknownLastReleaseCaveat = "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
+export const unknownLastReleaseCaveat =
+  "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
 
 interface FieldHelm3LeavesDrifted {
   readonly path: FieldPath;
@@ -23,25 +27,29 @@ interface FieldHelm3LeavesDrifted {
 }
 
 /** The fields that still differ from the manifest after the upgrade. */
-export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly FieldHelm3LeavesDrifted[] = memoize((snapshot) => {
-  const { applier, object, kind, policy } = snapshot;
-  if (!applier.decided || applier.with !== "helm3" || policy?.correctsDrift || isBuiltInKind(object)) return [];
-  const objectAfter = predict(snapshot).result?.object;
-  if (objectAfter === undefined) return [];
-  const invalidPaths = findValidationErrors(snapshot).map(getValidationErrorPath);
-  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].flatMap((path) => {
-    const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
-    if (isSatisfiedByLive(sentValue, live) || hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
-    return invalidPaths.some((invalidPath) => pathsOverlap(path, invalidPath)) ? [] : { path, live, sent: sentValue };
-  });
-});
+export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly FieldHelm3LeavesDrifted[] = memoize(
+  (snapshot) => {
+    const { applier, object, kind, policy } = snapshot;
+    if (!applier.decided || applier.with !== "helm3" || policy?.correctsDrift || isBuiltInKind(object)) return [];
+    const objectAfter = predict(snapshot).result?.object;
+    if (objectAfter === undefined) return [];
+    const invalidPaths = findValidationErrors(snapshot).map(getValidationErrorPath);
+    return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].flatMap((path) => {
+      const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
+      if (isSatisfiedByLive(sentValue, live) || hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
+      return invalidPaths.some((invalidPath) => pathsOverlap(path, invalidPath)) ? [] : { path, live, sent: sentValue };
+    });
+  },
+);
 
 /**
- * The other extreme of an unread release: it had none of the chart's values, so Helm 3's patch sends them all. Undefined if that makes no
- * difference.
+ * The other extreme of an unread release: it had none of the chart's values, so Helm 3's patch sends them all.
+ * Undefined if that makes no difference.
  */
 export function assumeChartValuesAreNew(snapshot: Snapshot): Snapshot | undefined {
   if (snapshot.released !== undefined || findFieldsHelm3LeavesDrifted(snapshot).length === 0) return undefined;
-  const identity = new Map(["apiVersion", "kind", "metadata"].map((key) => [key, valueAt(snapshot.object.value, key) ?? null]));
+  const identity = new Map(
+    ["apiVersion", "kind", "metadata"].map((key) => [key, valueAt(snapshot.object.value, key) ?? null]),
+  );
   return { ...snapshot, released: identity };
 }

@@ -14,8 +14,8 @@ export interface DifferingField {
 }
 
 /**
- * Splits a difference into its scalars, atomic values, and the items that only one side has. `splitsOneSided` decides whether a map or list
- * that only one side has is split too.
+ * Splits a difference into its scalars, atomic values, and the items that only one side has. `splitsOneSided` decides
+ * whether a map or list that only one side has is split too.
  */
 export function* splitDifference(
   { path, before, after }: DifferingField,
@@ -31,7 +31,11 @@ export function* splitDifference(
   const childrenBefore = indexChildren(before, type);
   const childrenAfter = indexChildren(after, type);
   for (const [key, child] of new Map([...childrenBefore, ...childrenAfter])) {
-    const difference = { path: [...path, child.element], before: childrenBefore.get(key)?.value, after: childrenAfter.get(key)?.value };
+    const difference = {
+      path: [...path, child.element],
+      before: childrenBefore.get(key)?.value,
+      after: childrenAfter.get(key)?.value,
+    };
     yield* splitDifference(difference, child.type, splitsOneSided);
   }
 }
@@ -41,6 +45,9 @@ function isOwnedAsWhole(value: Value | undefined, type: SchemaType | undefined):
   return strategy === undefined ? isList(value) : strategy.startsWith("atomic");
 }
 
-function indexChildren(value: Value | undefined, type: SchemaType | undefined): ReadonlyMap<string, MapFieldOrListItem> {
+function indexChildren(
+  value: Value | undefined,
+  type: SchemaType | undefined,
+): ReadonlyMap<string, MapFieldOrListItem> {
   return new Map(listValueChildren(value, type).map((child) => [serializePathElement(child.element), child]));
 }

@@ -14,7 +14,9 @@ export interface AppliedCommits {
   readonly candidates: readonly Value[];
   /** Names the candidates. Undefined if the base may be none of them. */
   readonly evidence: string | undefined;
-  /** Every version since the object's first, if the history is known to be whole and the object to be this deployer's. */
+  /**
+   * Every version since the object's first, if the history is known to be whole and the object to be this deployer's.
+   */
   readonly listAllVersions: () => readonly Value[] | undefined;
   readonly request: HistoryRequest;
 }
@@ -34,7 +36,12 @@ const nothingFound: Candidates = { candidates: [], evidence: undefined };
 export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
   const search: Search = { snapshot, history, unreadVersions: new Set(), unreadOrigins: new Set() };
   const { candidates, evidence, listAllVersions = () => undefined } = findByRevision(search) ?? findByTime(search);
-  return { candidates, evidence, listAllVersions, request: { versions: [...search.unreadVersions], origins: [...search.unreadOrigins] } };
+  return {
+    candidates,
+    evidence,
+    listAllVersions,
+    request: { versions: [...search.unreadVersions], origins: [...search.unreadOrigins] },
+  };
 }
 
 /** Null if the commit lacks the object, and undefined if its version is not known for certain. */
@@ -59,7 +66,12 @@ function findByRevision(search: Search): Candidates | undefined {
     isManifest(manifest) && fitsLastWrite(search.snapshot, manifest) ? { id, manifest } : [],
   );
   const [first] = fitting;
-  return first && { candidates: fitting.map(({ manifest }) => manifest), evidence: `${nameCommit(first.id)}, which ${tool} applied` };
+  return (
+    first && {
+      candidates: fitting.map(({ manifest }) => manifest),
+      evidence: `${nameCommit(first.id)}, which ${tool} applied`,
+    }
+  );
 }
 
 function nameCommit(id: string): string {
@@ -71,7 +83,10 @@ function findByTime(search: Search): Candidates {
   const write = findLastWrite(snapshot);
   if (write === undefined) return nothingFound;
   const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
-  const commits = selectSinceCreation(history, anchorIndex < 0 ? history.commits : history.commits.slice(0, anchorIndex + 1));
+  const commits = selectSinceCreation(
+    history,
+    anchorIndex < 0 ? history.commits : history.commits.slice(0, anchorIndex + 1),
+  );
   const oldest = commits.at(-1);
   if (oldest === undefined) return nothingFound;
 
@@ -81,21 +96,28 @@ function findByTime(search: Search): Candidates {
   const savedManifests = history.savedAt !== undefined && history.savedAt < write.latest ? [snapshot.object.value] : [];
   const candidates = [...savedManifests, ...readVersions.map(({ manifest }) => manifest)];
   if (readVersions.length < versions.length) return { candidates, evidence: undefined };
-  if (!precedesWrite(oldest, write) && !isFirstAppliedVersion(search, oldest, write)) return { candidates, evidence: undefined };
+  if (!precedesWrite(oldest, write) && !isFirstAppliedVersion(search, oldest, write))
+    return { candidates, evidence: undefined };
 
   const fits = (manifest: Value): boolean => fitsLastWrite(snapshot, manifest);
-  const listAllVersions = (): readonly Value[] | undefined => (write.by === "own" ? listWholeHistory(history) : undefined);
+  const listAllVersions = (): readonly Value[] | undefined =>
+    write.by === "own" ? listWholeHistory(history) : undefined;
   const fitting = readVersions.filter(({ manifest }) => fits(manifest));
   const proven = fitting.findLast(({ commit }) => commit === oldest || commit.committedAt <= write.latest);
-  if (proven !== undefined) return { candidates: candidates.filter(fits), evidence: nameCommit(proven.commit.id), listAllVersions };
-  // The apply came from uncommitted changes. A later commit may hold more than those, so the one before them must agree with it.
+  if (proven !== undefined)
+    return { candidates: candidates.filter(fits), evidence: nameCommit(proven.commit.id), listAllVersions };
+  // The apply came from uncommitted changes. A later commit may hold more than those, so the one before them must agree
+  // with it.
   if (candidates.some(fits)) return { candidates, evidence: nameCommit(oldest.id), listAllVersions };
   // Another deployer's write of an older value may be an edit rather than a rollback.
   const older = write.by === "own" ? findOlderCommits(search, history.commits.indexOf(oldest) + 1) : undefined;
   return { ...(older ?? { candidates, evidence: undefined }), listAllVersions };
 }
 
-/** Whether a commit was certainly there to be deployed. Times have whole seconds, so one in the second of the write may have followed it. */
+/**
+ * Whether a commit was certainly there to be deployed. Times have whole seconds, so one in the second of the write may
+ * have followed it.
+ */
 function precedesWrite({ isMerged, committedAt }: Commit, { earliest }: LastWrite): boolean {
   return isMerged && committedAt < earliest;
 }
@@ -121,7 +143,10 @@ function getCreationTime({ authoredAt, committedAt }: Commit): number {
 
 const maxCommitDelayMs = 24 * 60 * 60 * 1000;
 
-/** A commit soon after a write may hold what it sent: if it is nearer to it than the commit before, or no later than the others' writes. */
+/**
+ * A commit soon after a write may hold what it sent: if it is nearer to it than the commit before, or no later than the
+ * others' writes.
+ */
 function mayRecordWrite(snapshot: Snapshot, next: Commit, previous: Commit, write: LastWrite): boolean {
   const createdAt = getCreationTime(next);
   const delay = createdAt - write.latest;
@@ -129,18 +154,23 @@ function mayRecordWrite(snapshot: Snapshot, next: Commit, previous: Commit, writ
   if (delay < write.latest - previous.committedAt) return true;
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
   return entries.some(
-    (entry) => entry.subresource !== "status" && !isEntryOfApplier(snapshot, entry) && createdAt <= (readEntryTime(entry) ?? 0),
+    (entry) =>
+      entry.subresource !== "status" && !isEntryOfApplier(snapshot, entry) && createdAt <= (readEntryTime(entry) ?? 0),
   );
 }
 
-/** Whether an object's first commit, which may be later than the write, is the first version that this deployer can have applied. */
+/**
+ * Whether an object's first commit, which may be later than the write, is the first version that this deployer can have
+ * applied.
+ */
 function isFirstAppliedVersion(search: Search, commit: Commit, write: LastWrite): boolean {
   const { snapshot, history, unreadOrigins } = search;
   if (write.by === "former" || !isFirstCommit(history, commit)) return false;
   // A repository that was imported or squashed long after the write may start with edits that were never applied.
   if (getCreationTime(commit) - write.latest > maxCommitDelayMs) return false;
   // An apply that owns every field may also be the one that created the object, before anybody wrote this file.
-  const hasOtherApplier = snapshot.live.state === "live" && snapshot.live.live.managedFields.some(({ operation }) => operation === "Apply");
+  const hasOtherApplier =
+    snapshot.live.state === "live" && snapshot.live.live.managedFields.some(({ operation }) => operation === "Apply");
   if (write.by === "vanished" && hasOtherApplier && commit.committedAt > write.earliest) return false;
   if (commit.isRoot) return true;
   const removesLines = history.removesLines(commit.id);
@@ -174,6 +204,8 @@ function findOlderCommits(search: Search, startIndex: number): Candidates | unde
 function listWholeHistory(history: CommitHistory): readonly Value[] | undefined {
   const commits = selectSinceCreation(history, history.commits);
   const oldest = commits.at(-1);
-  const manifests = commits.map(({ id }) => history.findVersion(id)).map((version) => (version?.isExact ? version.manifest : undefined));
+  const manifests = commits
+    .map(({ id }) => history.findVersion(id))
+    .map((version) => (version?.isExact ? version.manifest : undefined));
   return oldest !== undefined && isFirstCommit(history, oldest) && manifests.every(isManifest) ? manifests : undefined;
 }

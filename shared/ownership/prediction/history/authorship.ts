@@ -1,4 +1,7 @@
-/** Works out who changed a field on which the file and the cluster disagree. Without a proven base, the answer is "unknown". */
+/**
+ * Works out who changed a field on which the file and the cluster disagree. Without a proven base, the answer is
+ * "unknown".
+ */
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
@@ -14,7 +17,10 @@ import { findFieldBase, isSameValue } from "./fieldBase.ts";
 import { isFilledInLater } from "./lastWrite.ts";
 import { isEditedByUser, mergeChange } from "./mergeBase.ts";
 
-/** `me`: the live value is the base. `them`: the file's value is. `both-apart`: both changed a list or map, in different places. */
+/**
+ * `me`: the live value is the base. `them`: the file's value is. `both-apart`: both changed a list or map, in different
+ * places.
+ */
 export type ChangedBy = "me" | "them" | "both-apart" | "both-same" | "unknown";
 
 export interface Authorship {
@@ -24,8 +30,8 @@ export interface Authorship {
   /** True if the file is known to differ from its base or its last commit here, even where changedBy is unknown. */
   readonly hasOwnEdit: boolean;
   /**
-   * For lists and maps: the three-way merge, in which the file wins where both changed one value. Without a base it is the union, less
-   * what the user has removed since an earlier text of the file.
+   * For lists and maps: the three-way merge, in which the file wins where both changed one value. Without a base it is
+   * the union, less what the user has removed since an earlier text of the file.
    */
   readonly merged: Value | undefined;
 }
@@ -42,7 +48,8 @@ export function findAuthorship(snapshot: Snapshot, change: FieldValueChange): Au
 
 /** A history can arrive while the snapshot stays the same, so each answer keeps the one that it rests on. */
 const getAnswersByChange = memoize(
-  (_: Snapshot) => new Map<FieldValueChange, { readonly history: CommitHistory | undefined; readonly authorship: Authorship }>(),
+  (_: Snapshot) =>
+    new Map<FieldValueChange, { readonly history: CommitHistory | undefined; readonly authorship: Authorship }>(),
 );
 
 function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
@@ -57,9 +64,12 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
 
   const { value: base, evidence } = proven;
   // A key of `stringData` is stored in `data`.
-  const live = change.live ?? (snapshot.live.state === "live" ? readStoredValue(snapshot, snapshot.live.live.object, path) : null);
-  // What a client-side patch leaves of a map also has keys that the file lacks, so only the file shows whether the user changed it.
-  if (isSameValue(snapshot, path, base, written)) return { ...known, changedBy: "them", evidence, merged: merge && live };
+  const live =
+    change.live ?? (snapshot.live.state === "live" ? readStoredValue(snapshot, snapshot.live.live.object, path) : null);
+  // What a client-side patch leaves of a map also has keys that the file lacks, so only the file shows whether the user
+  // changed it.
+  if (isSameValue(snapshot, path, base, written))
+    return { ...known, changedBy: "them", evidence, merged: merge && live };
   if (isSameValue(snapshot, path, base, live) || (base === null && isUntouchedDefault(snapshot, path)))
     return { ...known, changedBy: "me", evidence, merged: merge && change.sent };
   return { ...known, changedBy: base !== null && merge?.hasConflict === false ? "both-apart" : "both-same", evidence };
@@ -69,5 +79,7 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
 function isUntouchedDefault(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, kind } = snapshot;
   if (live.state !== "live" || compareLiveValueWithDefault(snapshot, path) !== "default") return false;
-  return listOwnersAtOrBelow(live.live, path, kind.type).every((owner) => ["own", "deployer"].includes(getManagerRole(snapshot, owner)));
+  return listOwnersAtOrBelow(live.live, path, kind.type).every((owner) =>
+    ["own", "deployer"].includes(getManagerRole(snapshot, owner)),
+  );
 }

@@ -1,4 +1,7 @@
-/** Reads a field from the versions that the file has recently had. They show what the user has edited, but not what was applied. */
+/**
+ * Reads a field from the versions that the file has recently had. They show what the user has edited, but not what was
+ * applied.
+ */
 
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
@@ -26,7 +29,9 @@ export function listEarlierValues(snapshot: Snapshot, path: FieldPath): readonly
 
 /** The object in its last commits, newest first, as far as they have been read. */
 export function listRecentManifests(history: CommitHistory | undefined): readonly Value[] {
-  const manifests = history?.commits.slice(0, recentCommitCount).map(({ id }) => history.findVersion(id)?.manifest ?? null);
+  const manifests = history?.commits
+    .slice(0, recentCommitCount)
+    .map(({ id }) => history.findVersion(id)?.manifest ?? null);
   return manifests?.filter((manifest) => manifest !== null) ?? [];
 }
 

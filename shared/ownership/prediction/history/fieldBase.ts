@@ -1,6 +1,6 @@
 /**
- * Finds a field's base: the value that this deployer last applied. The evidence, best first, is the deployer's own record, managedFields,
- * the revision that a controller has applied, and the commits around the last write.
+ * Finds a field's base: the value that this deployer last applied. The evidence, best first, is the deployer's own
+ * record, managedFields, the revision that a controller has applied, and the commits around the last write.
  * Invariant: a base is proven only if everything that may have been applied agrees on it.
  */
 
@@ -45,7 +45,8 @@ export function findFieldBase(snapshot: Snapshot, path: FieldPath): FieldBase {
   const recorded = findRecordedBase(snapshot, path);
   // A shared value is certain. It corrects a record that a failed upgrade has left behind.
   const shared = findSharedBase(snapshot, path);
-  const isRecordValid = recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
+  const isRecordValid =
+    recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
   const proven = isRecordValid ? recorded : shared;
   return proven === undefined ? findCommittedBase(snapshot, path) : { proven, candidates: [] };
 }
@@ -60,16 +61,24 @@ function isEmpty(value: Value): boolean {
   return value === null || (isList(value) && value.length === 0);
 }
 
-/** The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation. */
+/**
+ * The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation.
+ */
 export function readRecordedManifest(snapshot: Snapshot): Value | undefined {
   const { applier, live, released, isInLastRelease } = snapshot;
   if (isInLastRelease) return released;
   if (!applier.decided || live.state !== "live") return undefined;
   // An edit that also changed the annotation has made it agree with the cluster, and not with the last apply.
-  if (live.live.managedFields.some((entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand"))
+  if (
+    live.live.managedFields.some(
+      (entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand",
+    )
+  )
     return undefined;
   // Of server-side applies, only kubectl's keep the annotation current.
-  return applier.with === "client-side" || applier.manager === kubectlManager ? readLastAppliedObject(live.live) : undefined;
+  return applier.with === "client-side" || applier.manager === kubectlManager
+    ? readLastAppliedObject(live.live)
+    : undefined;
 }
 
 function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
@@ -79,7 +88,10 @@ function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | und
   return { value: readStoredValue(snapshot, manifest, path), evidence };
 }
 
-/** An Apply entry keeps a field only while it has the applied value. A sole owner proves less: a webhook may have changed what it sent. */
+/**
+ * An Apply entry keeps a field only while it has the applied value. A sole owner proves less: a webhook may have
+ * changed what it sent.
+ */
 function findSharedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
   const { live } = snapshot;
   const entry = findAppliersManagedFieldsEntry(snapshot);
@@ -96,7 +108,9 @@ function listValueOwners(snapshot: Snapshot, path: FieldPath): readonly ManagedF
   if (live.state !== "live") return [];
   const atomicAncestor = findAtomicAncestor(kind.type, path);
   const value = readStoredValue(snapshot, live.live.object, path);
-  const isAtomic = describeMergeStrategy(typeAtPath(kind.type, path), value)?.startsWith("atomic") ?? (!isMap(value) && !isList(value));
+  const isAtomic =
+    describeMergeStrategy(typeAtPath(kind.type, path), value)?.startsWith("atomic") ??
+    (!isMap(value) && !isList(value));
   return isAtomic || atomicAncestor !== undefined
     ? live.live.managedFields.filter(({ fields }) => has(fields, atomicAncestor ?? path))
     : [];
@@ -108,22 +122,34 @@ function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
   const { candidates: manifests, evidence, listAllVersions } = getAppliedCommits(snapshot, history);
   const candidates = manifests.map((manifest) => readStoredValue(snapshot, manifest, path));
   const [value = null] = candidates;
-  const isAgreed = evidence !== undefined && candidates.every((candidate) => isSameValue(snapshot, path, candidate, value));
+  const isAgreed =
+    evidence !== undefined && candidates.every((candidate) => isSameValue(snapshot, path, candidate, value));
   // An edit of an ignored field never arrives, whichever commit is applied.
   if (isAgreed && !isLostThoughUnchanged(snapshot, path, value) && findIgnoredField(snapshot, path) === undefined)
     return { proven: { value, evidence }, candidates: [] };
   const fileValue = readStoredValue(snapshot, snapshot.object.value, path);
-  const isAsInFile = (manifest: Value): boolean => isSameValue(snapshot, path, readStoredValue(snapshot, manifest, path), fileValue);
+  const isAsInFile = (manifest: Value): boolean =>
+    isSameValue(snapshot, path, readStoredValue(snapshot, manifest, path), fileValue);
   const hasNeverChanged = manifests.every(isAsInFile) && listAllVersions()?.every(isAsInFile) === true;
-  return hasNeverChanged ? { proven: { value: fileValue, evidence: "every commit" }, candidates: [] } : { proven: undefined, candidates };
+  return hasNeverChanged
+    ? { proven: { value: fileValue, evidence: "every commit" }, candidates: [] }
+    : { proven: undefined, candidates };
 }
 
-/** A server-side apply of the live value would still own it. So another value was applied, or others changed it and changed it back. */
+/**
+ * A server-side apply of the live value would still own it. So another value was applied, or others changed it and
+ * changed it back.
+ */
 function isLostThoughUnchanged(snapshot: Snapshot, path: FieldPath, base: Value): boolean {
   const { live, object, kind } = snapshot;
   const entry = findLastWrite(snapshot)?.entry;
   // An apply of `stringData` never owns the keys of `data`.
-  if (live.state !== "live" || entry?.operation === "Update" || base === null || valueAt(object.value, "stringData") !== undefined)
+  if (
+    live.state !== "live" ||
+    entry?.operation === "Update" ||
+    base === null ||
+    valueAt(object.value, "stringData") !== undefined
+  )
     return false;
   if (entry !== undefined && hasAtOrBelow(entry.fields, findAtomicAncestor(kind.type, path) ?? path)) return false;
   return isSameValue(snapshot, path, base, readStoredValue(snapshot, live.live.object, path));
@@ -134,7 +160,9 @@ export function findCommittedManifest(snapshot: Snapshot): Value | undefined {
   const history = snapshot.committed?.();
   const { candidates = [], evidence } = history === undefined ? {} : getAppliedCommits(snapshot, history);
   const [manifest = null] = candidates;
-  return evidence !== undefined && candidates.every((candidate) => equalValues(candidate, manifest)) ? (manifest ?? undefined) : undefined;
+  return evidence !== undefined && candidates.every((candidate) => equalValues(candidate, manifest))
+    ? (manifest ?? undefined)
+    : undefined;
 }
 
 /** A history grows while the snapshot stays the same, so both are keys. */

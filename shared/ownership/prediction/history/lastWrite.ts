@@ -1,4 +1,7 @@
-/** What managedFields say about the last apply of a manifest: when it was, and which versions of the manifest it cannot have sent. */
+/**
+ * What managedFields say about the last apply of a manifest: when it was, and which versions of the manifest it cannot
+ * have sent.
+ */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
@@ -14,15 +17,26 @@ import { findIgnoredField } from "../../model/ignoredFields.ts";
 import { mergeStringDataIntoData } from "../../model/secrets.ts";
 import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { isDeployerMetadata } from "../../owners/deployers.ts";
-import { computeAppliedLeafFields, describeMergeStrategy, findAppliersManagedFieldsEntry, isEntryOfApplier } from "../../owners/owners.ts";
+import {
+  computeAppliedLeafFields,
+  describeMergeStrategy,
+  findAppliersManagedFieldsEntry,
+  isEntryOfApplier,
+} from "../../owners/owners.ts";
 import { hasDeployedManifest } from "../../owners/roles.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
 
 export interface LastWrite {
-  /** `vanished`: this deployer has no entry, as happens when others take its last field. It may also never have applied the object. */
+  /**
+   * `vanished`: this deployer has no entry, as happens when others take its last field. It may also never have applied
+   * the object.
+   */
   readonly by: "own" | "former" | "vanished";
   readonly entry: ManagedFieldsEntry | undefined;
-  /** The bounds of its time, in whole seconds as milliseconds since the epoch. They differ only if the entry has vanished. */
+  /**
+   * The bounds of its time, in whole seconds as milliseconds since the epoch. They differ only if the entry has
+   * vanished.
+   */
   readonly earliest: number;
   readonly latest: number;
 }
@@ -32,13 +46,17 @@ export const findLastWrite: (snapshot: Snapshot) => LastWrite | undefined = memo
   const { live, applier } = snapshot;
   if (live.state !== "live" || !applier.decided || isSimulated(live)) return undefined;
   const entries = live.live.managedFields.toSorted((a, b) => (readEntryTime(b) ?? 0) - (readEntryTime(a) ?? 0));
-  const ownEntry = findAppliersManagedFieldsEntry(snapshot) ?? entries.find((candidate) => isEntryOfApplier(snapshot, candidate));
+  const ownEntry =
+    findAppliersManagedFieldsEntry(snapshot) ?? entries.find((candidate) => isEntryOfApplier(snapshot, candidate));
   const entry = ownEntry ?? entries.find((candidate) => hasDeployedManifest(snapshot, candidate));
   if (entry === undefined) return findVanishedWrite(snapshot, live.live);
   // An apply that only shared the values of a former deployer has no time, and sent what that one had.
-  const timedEntry = entry.time === undefined ? entries.find((candidate) => hasDeployedManifest(snapshot, candidate)) : entry;
+  const timedEntry =
+    entry.time === undefined ? entries.find((candidate) => hasDeployedManifest(snapshot, candidate)) : entry;
   const time = timedEntry && readEntryTime(timedEntry);
-  return time === undefined ? undefined : { by: entry === ownEntry ? "own" : "former", entry, earliest: time, latest: time };
+  return time === undefined
+    ? undefined
+    : { by: entry === ownEntry ? "own" : "former", entry, earliest: time, latest: time };
 });
 
 export function readEntryTime({ time }: ManagedFieldsEntry): number | undefined {
@@ -70,7 +88,10 @@ function findVanishedWrite({ object, kind }: Snapshot, live: LiveObject): LastWr
 
 /** Whether the last write can have sent this version: each field that it still owns has the value that it sent. */
 export function fitsLastWrite(snapshot: Snapshot, manifest: Value): boolean {
-  return !isMap(manifest) || getOrCompute(getFitByManifest(snapshot), manifest, () => !contradictsOwnedFields(snapshot, manifest));
+  return (
+    !isMap(manifest) ||
+    getOrCompute(getFitByManifest(snapshot), manifest, () => !contradictsOwnedFields(snapshot, manifest))
+  );
 }
 
 const getFitByManifest = memoize((_: Snapshot) => new WeakMap<object, boolean>());
@@ -96,7 +117,9 @@ function contradictsOwnedFields(snapshot: Snapshot, manifest: Value): boolean {
   });
 }
 
-const listOwnedLeaves = memoize(({ fields }: ManagedFieldsEntry): readonly FieldPath[] => [...iteratePaths(leaves(fields))]);
+const listOwnedLeaves = memoize(({ fields }: ManagedFieldsEntry): readonly FieldPath[] => [
+  ...iteratePaths(leaves(fields)),
+]);
 
 function mayBeAddedByDeployer(snapshot: Snapshot, path: FieldPath): boolean {
   if (valueAtPath(snapshot.object.value, path, snapshot.kind.type) !== undefined) return false;
@@ -109,5 +132,8 @@ function isSentAsWritten(snapshot: Snapshot, path: FieldPath): boolean {
 
 /** Whether the manifest has a stand-in here for a value that only the deployer knows. */
 export function isFilledInLater(snapshot: Snapshot, path: FieldPath): boolean {
-  return hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type) || findUnknownInputAffecting(snapshot, path) !== undefined;
+  return (
+    hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type) ||
+    findUnknownInputAffecting(snapshot, path) !== undefined
+  );
 }

@@ -1,4 +1,7 @@
-/** Tells the user's changes of a field from those of other managers, and merges both. All answers rest on `findFieldBase`. */
+/**
+ * Tells the user's changes of a field from those of other managers, and merges both. All answers rest on
+ * `findFieldBase`.
+ */
 
 import { equalValues, isSubsetOf } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
@@ -13,25 +16,30 @@ import { type BaseProof, type MergeResult, maxPairedItems, mergeThreeWays, pairI
 export { listEarlierValues, readRecordedManifest };
 
 /**
- * Whether the field differs from its base or the last commit. Without a commit, the text as opened stands in: it may be an edit that was
- * discarded since. An edited export of the live object counts too.
+ * Whether the field differs from its base or the last commit. Without a commit, the text as opened stands in: it may be
+ * an edit that was discarded since. An edited export of the live object counts too.
  */
 export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, live, earlier, committed } = snapshot;
   const version = stringAt(object.value, "metadata", "resourceVersion");
-  if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion")) return true;
+  if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion"))
+    return true;
   const value = readStoredValue(snapshot, object.value, path);
   const { proven } = findFieldBase(snapshot, path);
   if (proven !== undefined && !isSameValue(snapshot, path, proven.value, value)) return true;
   const history = committed?.();
   const lastManifest = history?.findVersion(history.commits[0]?.id ?? "")?.manifest ?? earlier?.()[0];
-  return lastManifest !== undefined && !isSameValue(snapshot, path, readStoredValue(snapshot, lastManifest, path), value);
+  return (
+    lastManifest !== undefined && !isSameValue(snapshot, path, readStoredValue(snapshot, lastManifest, path), value)
+  );
 }
 
 /** Whether the file may have a change of the user's here. Without a base, an item that the cluster lacks may be one. */
 export function hasOwnChange(snapshot: Snapshot, { path, live, sent }: FieldValueChange): boolean {
   if (isEditedByUser(snapshot, path) || mayHaveUnappliedEdit(snapshot, path)) return true;
-  return findFieldBase(snapshot, path).proven === undefined && (compareCollections(live, sent)?.addedNames.length ?? 0) > 0;
+  return (
+    findFieldBase(snapshot, path).proven === undefined && (compareCollections(live, sent)?.addedNames.length ?? 0) > 0
+  );
 }
 
 /** Whether the base is not proven, and one of the commits that may be the base differs from the file here. */
@@ -40,12 +48,16 @@ export function mayHaveUnappliedEdit(snapshot: Snapshot, path: FieldPath): boole
   return findFieldBase(snapshot, path).candidates.some((candidate) => !isSameValue(snapshot, path, candidate, value));
 }
 
-function findMergeBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): { readonly base: Value; readonly proof: BaseProof } {
+function findMergeBase(
+  snapshot: Snapshot,
+  { path, live, sent }: FieldValueChange,
+): { readonly base: Value; readonly proof: BaseProof } {
   if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return { base: null, proof: "none" };
   const { proven } = findFieldBase(snapshot, path);
   if (proven !== undefined)
     return isTooLargeToMerge(proven.value) ? { base: null, proof: "none" } : { base: proven.value, proof: "applied" };
-  // A plain union would bring back what the user has just removed, so take the earlier text that is closest to the live value.
+  // A plain union would bring back what the user has just removed, so take the earlier text that is closest to the live
+  // value.
   const liveItems = toItems(live);
   const [closest] = listEarlierValues(snapshot, path)
     .map((base) => {
@@ -93,7 +105,10 @@ export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange)
   return mergeChange(snapshot, change)?.value;
 }
 
-/** Whether the file's list or map has every change of the other managers, as after a merge, so that an apply makes only the user's own. */
+/**
+ * Whether the file's list or map has every change of the other managers, as after a merge, so that an apply makes only
+ * the user's own.
+ */
 export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange): boolean {
   const { path, live = null, sent = null } = change;
   const merged = mergeWithLiveValue(snapshot, change);
@@ -103,7 +118,8 @@ export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange):
   // The file wins where both sides changed one value, so a merge that the cluster wins must give the same items.
   const items = toItems(merged);
   const reverseItems = toItems(mergeThreeWays(snapshot, { path, base, file: live, live: merged }, "applied").value);
-  const isInReverse = (item: Value): boolean => reverseItems.some((other) => isSubsetOf(item, other) || isSubsetOf(other, item));
+  const isInReverse = (item: Value): boolean =>
+    reverseItems.some((other) => isSubsetOf(item, other) || isSubsetOf(other, item));
   return proof !== "none" && items.length === reverseItems.length && items.every(isInReverse);
 }
 
@@ -114,9 +130,13 @@ export interface AttributedChanges extends CollectionChanges {
   readonly isProven: boolean;
 }
 
-export function attributeCollectionChanges(snapshot: Snapshot, change: FieldValueChange): AttributedChanges | undefined {
+export function attributeCollectionChanges(
+  snapshot: Snapshot,
+  change: FieldValueChange,
+): AttributedChanges | undefined {
   const changes = compareCollections(change.live, change.sent);
-  if (changes === undefined || changes.lacks.length === 0) return changes && { ...changes, removedNames: [], isProven: false };
+  if (changes === undefined || changes.lacks.length === 0)
+    return changes && { ...changes, removedNames: [], isProven: false };
   const { base, proof } = findMergeBase(snapshot, change);
   const removed = new Set(compareCollections(base, change.sent)?.lacks);
   // Names are not unique: the user may remove one rule for pods while another manager adds one.

@@ -1,6 +1,7 @@
 /**
  * Merges the file's version of an atomic list or map with the live one, from the version that both started with.
- * Invariant: what the file added, changed or removed since the base stays that way. Where both sides changed one value, the file wins.
+ * Invariant: what the file added, changed or removed since the base stays that way. Where both sides changed one value,
+ * the file wins.
  */
 
 import { equalValues, isSubsetOf } from "../../../fieldpath/compare.ts";
@@ -11,8 +12,8 @@ import type { DefaultsContext } from "../../model/defaults.ts";
 import { getItemIdentity } from "../../wording/changeText.ts";
 
 /**
- * How much a base proves. `applied`: it is what the deployer last applied. `likely`: an earlier text of the file that fits the live value.
- * `none`: it shows only what the file once had.
+ * How much a base proves. `applied`: it is what the deployer last applied. `likely`: an earlier text of the file that
+ * fits the live value. `none`: it shows only what the file once had.
  */
 export type BaseProof = "applied" | "likely" | "none";
 
@@ -53,14 +54,18 @@ function mergeValues(merge: Merge, { path, base, file, live }: MergeInputs): Val
   if (proof === "applied" && base !== undefined && isStoredAs(context, path, base, live)) return file;
   if (proof === "applied" && isFileUnchanged) return live;
   if (isMap(file) && isMap(live)) return mergeMaps(merge, { path, base: asMap(base), file, live });
-  const mergedList = isList(file) && isList(live) ? mergeLists(merge, { path, base: listAt(base), file, live }) : undefined;
+  const mergedList =
+    isList(file) && isList(live) ? mergeLists(merge, { path, base: listAt(base), file, live }) : undefined;
   if (mergedList !== undefined) return mergedList;
   if (proof === "likely" && isFileUnchanged) return live;
   merge.hasConflict ||= !isStoredAs(context, path, file, live);
   return file;
 }
 
-/** Whether to keep a key or item that the live value lacks. In a base that is not proven, it may never have been applied. */
+/**
+ * Whether to keep a key or item that the live value lacks. In a base that is not proven, it may never have been
+ * applied.
+ */
 function keepsMissingValue(merge: Merge, base: Value | undefined, file: Value): boolean {
   if (merge.proof !== "applied" || base === undefined) return true;
   const isEdited = !equalValues(base, file);
@@ -74,7 +79,10 @@ function mergeMaps(merge: Merge, { path, base, file, live }: MergeInputs<ValueMa
     const baseValue = base?.get(key);
     const liveValue = live.get(key);
     if (liveValue !== undefined)
-      merged.set(key, mergeValues(merge, { path: [...path, field(key)], base: baseValue, file: fileValue, live: liveValue }));
+      merged.set(
+        key,
+        mergeValues(merge, { path: [...path, field(key)], base: baseValue, file: fileValue, live: liveValue }),
+      );
     else if (keepsMissingValue(merge, baseValue, fileValue)) merged.set(key, fileValue);
   }
   for (const [key, liveValue] of live) {
@@ -102,15 +110,19 @@ function mergeLists(merge: Merge, { path, base = [], file, live }: MergeInputs<V
     const value = mergeItem(merge, itemPath, base[item.base], file[item.file], live[item.live]);
     if (value !== undefined) valuesByItem.set(item, value);
   }
-  const takesLiveOrder = merge.proof === "applied" && !haveSameOrder(items, "base", "live") && haveSameOrder(items, "base", "file");
+  const takesLiveOrder =
+    merge.proof === "applied" && !haveSameOrder(items, "base", "live") && haveSameOrder(items, "base", "file");
   if (holdsArguments(path)) {
     const takenChanges = items.filter((item) => valuesByItem.has(item) !== item.file >= 0);
-    // Only a self-contained flag can be inserted among arguments, or taken out. A bare one is, if no argument could be its value.
+    // Only a self-contained flag can be inserted among arguments, or taken out. A bare one is, if no argument could be
+    // its value.
     const hasOnlyFlags = [...base, ...file, ...live].every((argument) => /^--?[a-z]/i.test(String(argument)));
-    const isSelfContained = (item: ItemIndexes): boolean => hasOnlyFlags || /^-[\w.-]+=/.test(String(live[item.live] ?? file[item.file]));
+    const isSelfContained = (item: ItemIndexes): boolean =>
+      hasOnlyFlags || /^-[\w.-]+=/.test(String(live[item.live] ?? file[item.file]));
     if (takesLiveOrder || !takenChanges.every(isSelfContained)) return undefined;
   }
-  const dropsLiveOrder = !takesLiveOrder && !haveSameOrder(items, "base", "live") && !haveSameOrder(items, "file", "live");
+  const dropsLiveOrder =
+    !takesLiveOrder && !haveSameOrder(items, "base", "live") && !haveSameOrder(items, "file", "live");
   merge.hasConflict ||= dropsLiveOrder || mayHaveReplacedOneItem(items, base);
   const keptItems = [...valuesByItem.keys()];
   const orderedItems = takesLiveOrder ? orderItems(keptItems, "live", "file") : orderItems(keptItems, "file", "live");
@@ -147,8 +159,14 @@ function alignItems(base: ValueList, file: ValueList, live: ValueList, proof: Ba
     const liveIndex = liveByBase.get(baseIndex);
     if (liveIndex !== undefined) pairsThroughBase.set(fileIndex, liveIndex);
   }
-  // Items that both sides added are one item only if they agree or have one name: two rules for the same resource are two rules.
-  const liveByFile = pairItems(file, live, pairsThroughBase, (item) => proof === "none" || !isMap(item) || item.has("name"));
+  // Items that both sides added are one item only if they agree or have one name: two rules for the same resource are
+  // two rules.
+  const liveByFile = pairItems(
+    file,
+    live,
+    pairsThroughBase,
+    (item) => proof === "none" || !isMap(item) || item.has("name"),
+  );
   const fileItems = file.map((_, index): ItemIndexes => {
     const liveIndex = liveByFile.get(index) ?? -1;
     return { base: baseByFile.get(index) ?? baseByLive.get(liveIndex) ?? -1, file: index, live: liveIndex };
@@ -171,7 +189,9 @@ function haveSameOrder(items: readonly ItemIndexes[], side: Side, otherSide: Sid
   return common.every((item, index) => item[otherSide] > (common[index - 1]?.[otherSide] ?? -1));
 }
 
-/** Follows the order of `leader`, and puts each item that it lacks before the first one that comes later in `follower`. */
+/**
+ * Follows the order of `leader`, and puts each item that it lacks before the first one that comes later in `follower`.
+ */
 function orderItems(items: readonly ItemIndexes[], leader: Side, follower: Side): readonly ItemIndexes[] {
   const ordered = items.filter((item) => item[leader] >= 0).toSorted((a, b) => a[leader] - b[leader]);
   for (const item of items.filter((candidate) => candidate[leader] < 0)) {
@@ -181,7 +201,10 @@ function orderItems(items: readonly ItemIndexes[], leader: Side, follower: Side)
   return ordered;
 }
 
-/** An edit of what identifies an item looks like a removal and an addition. So an item that both sides lack may live on in a new one. */
+/**
+ * An edit of what identifies an item looks like a removal and an addition. So an item that both sides lack may live on
+ * in a new one.
+ */
 function mayHaveReplacedOneItem(items: readonly ItemIndexes[], base: ValueList): boolean {
   const lostItems = items.filter((item) => item.file < 0 && item.live < 0);
   const fileAdds = items.some((item) => item.base < 0 && item.live < 0);
@@ -192,7 +215,10 @@ function mayHaveReplacedOneItem(items: readonly ItemIndexes[], base: ValueList):
 /** The longest list for `pairItems`, which takes quadratic time. */
 export const maxPairedItems = 500;
 
-/** Maps the indexes of `items` to those of their counterparts: equal items first, then items that only gained fields, then equal names. */
+/**
+ * Maps the indexes of `items` to those of their counterparts: equal items first, then items that only gained fields,
+ * then equal names.
+ */
 export function pairItems(
   items: ValueList,
   others: ValueList,

@@ -5,16 +5,31 @@ import { printPath } from "../../../fieldpath/printPath.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
 import { memoize } from "../../../util/collections.ts";
-import { findTemplateKeys, getPodField, getPolicyName, type PodField, type PodPolicies, type PodViolation } from "../../model/admission.ts";
+import {
+  findTemplateKeys,
+  getPodField,
+  getPolicyName,
+  type PodField,
+  type PodPolicies,
+  type PodViolation,
+} from "../../model/admission.ts";
 import { withDefaults } from "../../model/defaults.ts";
 import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../../model/snapshot.ts";
 import { predict } from "../../prediction/predict.ts";
 import { getDecisiveSnapshot } from "../decisiveWrite.ts";
 
 /** Judges a pod template by the policies in `after`. */
-export type PodJudge = (template: PodField, policies: PodPolicies, replicas: number, workload: PodField) => readonly PodViolation[];
+export type PodJudge = (
+  template: PodField,
+  policies: PodPolicies,
+  replicas: number,
+  workload: PodField,
+) => readonly PodViolation[];
 
-/** Returns the workload as the apply leaves it, if it has a new pod template or more replicas. One that cannot be looked up counts as new. */
+/**
+ * Returns the workload as the apply leaves it, if it has a new pod template or more replicas. One that cannot be looked
+ * up counts as new.
+ */
 export const findWorkloadWithNewPods: (snapshot: Snapshot) => Value | undefined = memoize((ownSnapshot) => {
   const snapshot = getDecisiveSnapshot(ownSnapshot);
   const { object, live, kind } = snapshot;
@@ -24,7 +39,8 @@ export const findWorkloadWithNewPods: (snapshot: Snapshot) => Value | undefined 
   if (live.state === "absent" || live.state === "off")
     return verdict === "refused" || countPods(object.value) === 0 ? undefined : object.value;
   const liveObject = getUpToDateLiveObject(live);
-  if (liveObject === undefined || result === undefined || verdict === "unchanged" || object.kind === "Pod") return undefined;
+  if (liveObject === undefined || result === undefined || verdict === "unchanged" || object.kind === "Pod")
+    return undefined;
   const workload = withDefaults(snapshot, [], result.object, liveObject).value;
   const isSameTemplate = equalValues(valueAt(workload, ...keys) ?? null, valueAt(liveObject, ...keys) ?? null);
   return countPods(workload) > (isSameTemplate ? countPods(liveObject) : 0) ? workload : undefined;
@@ -36,18 +52,29 @@ function countPods(workload: Value): number {
 }
 
 /**
- * Lists the violations of the pods that an apply starts. Exemptions and mutating webhooks cannot be seen, but a workload that already runs
- * in spite of a policy shows that there is one: its old violations are then left out, and new ones are doubtful.
+ * Lists the violations of the pods that an apply starts. Exemptions and mutating webhooks cannot be seen, but a
+ * workload that already runs in spite of a policy shows that there is one: its old violations are then left out, and
+ * new ones are doubtful.
  */
-export function findPodViolations(snapshot: Snapshot, judge: PodJudge): readonly (PodViolation & { readonly isDoubtful: boolean })[] {
+export function findPodViolations(
+  snapshot: Snapshot,
+  judge: PodJudge,
+): readonly (PodViolation & { readonly isDoubtful: boolean })[] {
   const { podPolicies: policies, object, kind, live } = snapshot;
   const workload = policies && findWorkloadWithNewPods(snapshot);
   if (policies === undefined || workload === undefined) return [];
   const judgeWorkload = (value: Value, after: readonly Value[]): readonly PodViolation[] => {
     const root = { path: [], value, type: kind.type };
-    return judge(getPodField(root, ...(findTemplateKeys(object) ?? [])), { ...policies, after }, countPods(value), root);
+    return judge(
+      getPodField(root, ...(findTemplateKeys(object) ?? [])),
+      { ...policies, after },
+      countPods(value),
+      root,
+    );
   };
-  const violations = judgeWorkload(workload, policies.after).filter(({ path }) => !hasPlaceholderAtOrBelow(object, path, kind.type));
+  const violations = judgeWorkload(workload, policies.after).filter(
+    ({ path }) => !hasPlaceholderAtOrBelow(object, path, kind.type),
+  );
   const liveObject = getUpToDateLiveObject(live);
   const tolerated =
     liveObject === undefined || violations.length === 0 || failsToCreatePods(liveObject)
@@ -68,11 +95,16 @@ export function findPodViolations(snapshot: Snapshot, judge: PodJudge): readonly
 function failsToCreatePods(workload: Value): boolean {
   const status = valueAt(workload, "status");
   const hasPods =
-    valueAt(status, "updatedReplicas") || valueAt(status, "updatedNumberScheduled") || valueAt(status, "fullyLabeledReplicas");
+    valueAt(status, "updatedReplicas") ||
+    valueAt(status, "updatedNumberScheduled") ||
+    valueAt(status, "fullyLabeledReplicas");
   return countPods(workload) === 0 || (valueAt(status, "observedGeneration") !== undefined && !hasPods);
 }
 
-/** The time of the last write apart from the status, as an RFC 3339 text. Pods that started before a policy say nothing about it. */
+/**
+ * The time of the last write apart from the status, as an RFC 3339 text. Pods that started before a policy say nothing
+ * about it.
+ */
 function findLastWrite(object: Value): string {
   const times = listAt(object, "metadata", "managedFields").flatMap((entry) =>
     valueAt(entry, "subresource") === "status" ? [] : (stringAt(entry, "time") ?? []),

@@ -6,7 +6,14 @@
 import { listAt, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
 import { memoize } from "../../../util/collections.ts";
-import { getPodField, getPolicyName, isChargedToQuota, type PodField, type PodViolation, selectPodFields } from "../../model/admission.ts";
+import {
+  getPodField,
+  getPolicyName,
+  isChargedToQuota,
+  type PodField,
+  type PodViolation,
+  selectPodFields,
+} from "../../model/admission.ts";
 import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../../model/snapshot.ts";
 import { predictObjectAfterApply } from "../../prediction/fields/droppedFields.ts";
 import { formatAmount, readAmount } from "./podResources.ts";
@@ -31,7 +38,12 @@ function listClaimCharges(claim: PodField): readonly Charge[] {
   const className =
     stringAt(claim.value, "metadata", "annotations", "volume.beta.kubernetes.io/storage-class") ??
     stringAt(claim.value, "spec", "storageClassName");
-  const storage = { resource: storageResource, amount: readAmount(size.value) ?? 0, field: size, remedy: "Request less" };
+  const storage = {
+    resource: storageResource,
+    amount: readAmount(size.value) ?? 0,
+    field: size,
+    remedy: "Request less",
+  };
   const count = { resource: "persistentvolumeclaims", amount: oneObject, field: size, remedy: "Use another namespace" };
   const classCharges = [storage, { ...count, remedy: "Use another StorageClass" }].flatMap((charge) =>
     className ? { ...charge, resource: `${className}.storageclass.storage.k8s.io/${charge.resource}` } : [],
@@ -42,8 +54,11 @@ function listClaimCharges(claim: PodField): readonly Charge[] {
 function listServiceCharges(service: PodField): readonly Charge[] {
   const field = getPodField(service, "spec", "type");
   if (field.value !== "LoadBalancer" && field.value !== "NodePort") return [];
-  const allocatesPorts = field.value === "NodePort" || valueAt(service.value, "spec", "allocateLoadBalancerNodePorts") !== false;
-  const nodePorts = listAt(service.value, "spec", "ports").filter((port) => allocatesPorts || valueAt(port, "nodePort"));
+  const allocatesPorts =
+    field.value === "NodePort" || valueAt(service.value, "spec", "allocateLoadBalancerNodePorts") !== false;
+  const nodePorts = listAt(service.value, "spec", "ports").filter(
+    (port) => allocatesPorts || valueAt(port, "nodePort"),
+  );
   const remedy = "Use another type";
   return [
     { resource: "services.loadbalancers", amount: field.value === "LoadBalancer" ? oneObject : 0, field, remedy },
@@ -51,17 +66,23 @@ function listServiceCharges(service: PodField): readonly Charge[] {
   ];
 }
 
-/** Lists the charges that an apply raises. Admission lets an object keep what it has. One that cannot be looked up counts as new. */
+/**
+ * Lists the charges that an apply raises. Admission lets an object keep what it has. One that cannot be looked up
+ * counts as new.
+ */
 export const listRaisedCharges: (snapshot: Snapshot) => readonly Charge[] = memoize((snapshot) => {
   const { object, live, kind } = snapshot;
   if (!isChargedToQuota(object) || kind.schemaSource === "deduced") return [];
   const liveObject = getUpToDateLiveObject(live);
   const isNew = live.state === "absent" || live.state === "off";
   const listCharges = (value: Value | undefined): readonly Charge[] =>
-    value === undefined ? [] : (object.kind === "Service" ? listServiceCharges : listClaimCharges)({ path: [], value, type: kind.type });
+    value === undefined
+      ? []
+      : (object.kind === "Service" ? listServiceCharges : listClaimCharges)({ path: [], value, type: kind.type });
   const formerAmounts = new Map(listCharges(liveObject).map(({ resource, amount }) => [resource, amount]));
   return listCharges(isNew ? object.value : liveObject && predictObjectAfterApply(snapshot)).filter(
-    ({ resource, amount, field }) => amount > (formerAmounts.get(resource) ?? 0) && !hasPlaceholderAtOrBelow(object, field.path, kind.type),
+    ({ resource, amount, field }) =>
+      amount > (formerAmounts.get(resource) ?? 0) && !hasPlaceholderAtOrBelow(object, field.path, kind.type),
   );
 });
 
@@ -74,7 +95,9 @@ export function findQuotaRefusals(snapshot: Snapshot): readonly (PodViolation & 
     ...checkQuota(policy, section, charges, 1),
     ...checkLimitRange(policy, charges),
   ];
-  const enforcedPolicies = policies.before.filter((policy) => listViolations(policy, isSimulated(live) ? "spec" : "status").length > 0);
+  const enforcedPolicies = policies.before.filter(
+    (policy) => listViolations(policy, isSimulated(live) ? "spec" : "status").length > 0,
+  );
   const enforcedNames = new Set(live.state === "off" || !applier.decided ? [] : enforcedPolicies.map(getPolicyName));
   return policies.after
     .flatMap((policy) => listViolations(policy, "spec"))
@@ -83,14 +106,27 @@ export function findQuotaRefusals(snapshot: Snapshot): readonly (PodViolation & 
 }
 
 /** Lists what stops a StatefulSet's controller from creating the claims of its pods. */
-export function findClaimTemplateViolations(workload: PodField, policies: readonly Value[], replicas: number): readonly PodViolation[] {
+export function findClaimTemplateViolations(
+  workload: PodField,
+  policies: readonly Value[],
+  replicas: number,
+): readonly PodViolation[] {
   const charges = selectPodFields(workload, "spec.volumeClaimTemplates").flatMap(listClaimCharges);
-  return policies.flatMap((policy) => [...checkQuota(policy, "spec", charges, replicas), ...checkLimitRange(policy, charges)]);
+  return policies.flatMap((policy) => [
+    ...checkQuota(policy, "spec", charges, replicas),
+    ...checkLimitRange(policy, charges),
+  ]);
 }
 
-function checkQuota(policy: Value, section: QuotaSection, charges: readonly Charge[], replicas: number): readonly PodViolation[] {
+function checkQuota(
+  policy: Value,
+  section: QuotaSection,
+  charges: readonly Charge[],
+  replicas: number,
+): readonly PodViolation[] {
   // A scope selects pods, or claims by a class of attributes that may be set later.
-  const hasScope = listAt(policy, "spec", "scopes").length + listAt(policy, "spec", "scopeSelector", "matchExpressions").length > 0;
+  const hasScope =
+    listAt(policy, "spec", "scopes").length + listAt(policy, "spec", "scopeSelector", "matchExpressions").length > 0;
   if (stringAt(policy, "kind") !== "ResourceQuota" || hasScope) return [];
   const totals = new Map<string, Charge>();
   for (const charge of charges)
@@ -101,18 +137,29 @@ function checkQuota(policy: Value, section: QuotaSection, charges: readonly Char
     const need = `${replicas > 1 ? "each pod" : "this alone"} needs ${formatAmount(amount, resource)}`;
     const reason = `${getPolicyName(policy)} allows ${formatAmount(hard, resource)} of ${resource} in all, and ${need}`;
     const admittedCount = Math.floor(hard / amount);
-    return { path: field.path, policy, reason, advice: `${remedy}, or raise the quota`, ...(admittedCount > 0 && { admittedCount }) };
+    return {
+      path: field.path,
+      policy,
+      reason,
+      advice: `${remedy}, or raise the quota`,
+      ...(admittedCount > 0 && { admittedCount }),
+    };
   });
 }
 
 function checkLimitRange(policy: Value, charges: readonly Charge[]): readonly PodViolation[] {
-  const limits = listAt(policy, "spec", "limits").filter((limit) => stringAt(limit, "type") === "PersistentVolumeClaim");
+  const limits = listAt(policy, "spec", "limits").filter(
+    (limit) => stringAt(limit, "type") === "PersistentVolumeClaim",
+  );
   const sizes = charges.filter(({ resource, amount }) => resource === storageResource && amount > 0);
   return limits.flatMap((limit) =>
     sizes.flatMap(({ amount, field }) => {
-      const [min = 0, max = Number.POSITIVE_INFINITY] = ["min", "max"].map((key) => readAmount(valueAt(limit, key, "storage")));
+      const [min = 0, max = Number.POSITIVE_INFINITY] = ["min", "max"].map((key) =>
+        readAmount(valueAt(limit, key, "storage")),
+      );
       if (!(amount < min || amount > max)) return [];
-      const bound = amount < min ? `at least ${formatAmount(min, "storage")}` : `at most ${formatAmount(max, "storage")}`;
+      const bound =
+        amount < min ? `at least ${formatAmount(min, "storage")}` : `at most ${formatAmount(max, "storage")}`;
       const reason = `${getPolicyName(policy)} requires a claim of ${bound}, and this one has ${formatAmount(amount, "storage")}`;
       return { path: field.path, policy, reason, advice: `Request ${bound}, or change the LimitRange` };
     }),

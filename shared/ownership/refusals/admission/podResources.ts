@@ -5,7 +5,14 @@
 import { toThousandths } from "../../../apply/quantity.ts";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { formatList } from "../../../util/text.ts";
-import { getPodField, getPolicyName, listContainers, type PodField, type PodPolicies, type PodViolation } from "../../model/admission.ts";
+import {
+  getPodField,
+  getPolicyName,
+  listContainers,
+  type PodField,
+  type PodPolicies,
+  type PodViolation,
+} from "../../model/admission.ts";
 
 type Side = "requests" | "limits";
 
@@ -20,15 +27,24 @@ interface Consumer {
 type Policies = Pick<PodPolicies, "after" | "knowsLimitRanges">;
 type Limit = { readonly policy: Value; readonly limit: Value };
 
-export function findResourceViolations(template: PodField, policies: Policies, replicas: number): readonly PodViolation[] {
+export function findResourceViolations(
+  template: PodField,
+  policies: Policies,
+  replicas: number,
+): readonly PodViolation[] {
   const spec = getPodField(template, "spec");
   const fields = listContainers(spec);
   // Pod-level resources change all of these rules, depending on a feature gate.
   if (fields.length === 0 || valueAt(spec.value, "resources") != null) return [];
-  const listPolicies = (kind: string): readonly Value[] => policies.after.filter((policy) => stringAt(policy, "kind") === kind);
-  const limits = listPolicies("LimitRange").flatMap((policy) => listAt(policy, "spec", "limits").map((limit) => ({ policy, limit })));
+  const listPolicies = (kind: string): readonly Value[] =>
+    policies.after.filter((policy) => stringAt(policy, "kind") === kind);
+  const limits = listPolicies("LimitRange").flatMap((policy) =>
+    listAt(policy, "spec", "limits").map((limit) => ({ policy, limit })),
+  );
   const listLimits = (type: string): readonly Limit[] => limits.filter(({ limit }) => stringAt(limit, "type") === type);
-  const containers = fields.map((container) => toContainer(container, listLimits("Container"), policies.knowsLimitRanges));
+  const containers = fields.map((container) =>
+    toContainer(container, listLimits("Container"), policies.knowsLimitRanges),
+  );
   const pod = toPod(spec, containers);
   return [
     ...listLimits("Container").flatMap((limit) => containers.flatMap((container) => [...checkLimit(limit, container)])),
@@ -58,13 +74,17 @@ function toContainer(container: PodField, limits: readonly Limit[], knowsLimitRa
       // A request defaults to the container's own limit, before any LimitRange is asked.
       const own = readAmount(locate(side, resource).value ?? locate("limits", resource).value);
       if (own !== undefined) return own;
-      const [first, ...others] = new Set(limits.flatMap(({ limit }) => readAmount(findDefault(limit, side, resource)) ?? []));
+      const [first, ...others] = new Set(
+        limits.flatMap(({ limit }) => readAmount(findDefault(limit, side, resource)) ?? []),
+      );
       return others.length > 0 || (first === undefined && !knowsLimitRanges) ? Number.NaN : first;
     },
   };
 }
 
-/** A pod needs the sum of its containers and sidecars, or what it needs while an init container runs if that is more. */
+/**
+ * A pod needs the sum of its containers and sidecars, or what it needs while an init container runs if that is more.
+ */
 function toPod(spec: PodField, containers: readonly Consumer[]): Consumer {
   const initContainers = listAt(spec.value, "initContainers");
   return {
@@ -79,7 +99,8 @@ function toPod(spec: PodField, containers: readonly Consumer[]): Consumer {
       let peak = 0;
       for (const [index, amount = 0] of amounts.entries()) {
         peak = Math.max(peak, running + amount);
-        if (index >= initContainers.length || stringAt(initContainers[index], "restartPolicy") === "Always") running += amount;
+        if (index >= initContainers.length || stringAt(initContainers[index], "restartPolicy") === "Always")
+          running += amount;
       }
       return amounts.every((amount) => amount === undefined) ? undefined : peak;
     },
@@ -104,7 +125,12 @@ function* checkLimit({ policy, limit }: Limit, consumer: Consumer): Iterable<Pod
     const amount = consumer.getAmount(side, resource);
     const found = amount === undefined ? "sets none" : `has ${formatAmount(amount, resource)}`;
     const reason = `${name} ${rule}, and ${consumer.name} ${found}`;
-    return { path: consumer.locate(side, resource).path, policy, reason, advice: `Set ${side}.${resource} to ${target}` };
+    return {
+      path: consumer.locate(side, resource).path,
+      policy,
+      reason,
+      advice: `Set ${side}.${resource} to ${target}`,
+    };
   }
   for (const [key, requiredSide, word] of [
     ["min", "requests", "at least"],
@@ -120,17 +146,31 @@ function* checkLimit({ policy, limit }: Limit, consumer: Consumer): Iterable<Pod
       if (side !== undefined) yield violate(side, resource, `requires ${side}.${resource} of ${target}`, target);
     }
   for (const [resource, ratio] of listAmounts(valueAt(limit, "maxLimitRequestRatio"))) {
-    const [request = 0, maximum = 0] = [consumer.getAmount("requests", resource), consumer.getAmount("limits", resource)];
+    const [request = 0, maximum = 0] = [
+      consumer.getAmount("requests", resource),
+      consumer.getAmount("limits", resource),
+    ];
     const target = `at most ${ratio / 1000} times requests.${resource}`;
     if (request === 0 || maximum === 0 || maximum * 1000 > request * ratio)
-      yield violate("limits", resource, `requires limits.${resource} of ${target}`, request === 0 ? `${target}, and set that too` : target);
+      yield violate(
+        "limits",
+        resource,
+        `requires limits.${resource} of ${target}`,
+        request === 0 ? `${target}, and set that too` : target,
+      );
   }
   // The default limit can make a valid container invalid.
   for (const [resource] of listAmounts(valueAt(limit, "default"))) {
-    const [request = 0, maximum = 0] = [consumer.getAmount("requests", resource), consumer.getAmount("limits", resource)];
+    const [request = 0, maximum = 0] = [
+      consumer.getAmount("requests", resource),
+      consumer.getAmount("limits", resource),
+    ];
     if (request > maximum && consumer.locate("limits", resource).value == null) {
       const rule = `sets limits.${resource} to ${formatAmount(maximum, resource)}, which requests.${resource} must not exceed`;
-      yield { ...violate("requests", resource, rule, ""), advice: `Set limits.${resource} to at least ${formatAmount(request, resource)}` };
+      yield {
+        ...violate("requests", resource, rule, ""),
+        advice: `Set limits.${resource} to at least ${formatAmount(request, resource)}`,
+      };
     }
   }
 }
@@ -146,22 +186,36 @@ function isInScope(quota: Value, spec: Value | undefined, pod: Consumer): boolea
     if (scope === "NotBestEffort") return amounts.some((amount) => amount > 0);
     if (scope !== "PriorityClass" || priorityClass === undefined) return false;
     const operator = stringAt(selector, "operator") ?? "Exists";
-    return operator === "Exists" || operator === (stringsAt(selector, "values").includes(priorityClass) ? "In" : "NotIn");
+    return (
+      operator === "Exists" || operator === (stringsAt(selector, "values").includes(priorityClass) ? "In" : "NotIn")
+    );
   };
   return (
     stringsAt(quota, "spec", "scopes").every((scope) => matches(scope)) &&
-    listAt(quota, "spec", "scopeSelector", "matchExpressions").every((selector) => matches(stringAt(selector, "scopeName"), selector))
+    listAt(quota, "spec", "scopeSelector", "matchExpressions").every((selector) =>
+      matches(stringAt(selector, "scopeName"), selector),
+    )
   );
 }
 
-function checkQuota(policy: Value, pod: Consumer, containers: readonly Consumer[], replicas: number): readonly PodViolation[] {
+function checkQuota(
+  policy: Value,
+  pod: Consumer,
+  containers: readonly Consumer[],
+  replicas: number,
+): readonly PodViolation[] {
   const name = getPolicyName(policy);
   const bounds = listAmounts(valueAt(policy, "spec", "hard")).map(([key, hard]) => {
     const side: Side = key.startsWith("limits.") ? "limits" : "requests";
     const resource = key === "count/pods" ? "pods" : key.replace(/^(?:requests|limits)\./, "");
     // A quota counts an extended resource only under "requests.".
     const isCounted = !resource.includes("/") || key.startsWith("requests.");
-    return { side, resource, hard, amount: resource === "pods" ? 1000 : (isCounted && pod.getAmount(side, resource)) || 0 };
+    return {
+      side,
+      resource,
+      hard,
+      amount: resource === "pods" ? 1000 : (isCounted && pod.getAmount(side, resource)) || 0,
+    };
   });
   const omissions = containers.flatMap((container) => {
     const missing = bounds.filter(
@@ -170,7 +224,9 @@ function checkQuota(policy: Value, pod: Consumer, containers: readonly Consumer[
     const names = formatList([...new Set(missing.map(({ side, resource }) => `${side}.${resource}`))], 4);
     const reason = `${name} requires ${names}, which ${container.name} does not set`;
     const advice = `Set ${names} in its resources, or give the namespace a LimitRange with defaults`;
-    return missing[0] ? { path: container.locate(missing[0].side, missing[0].resource).path, policy, reason, advice } : [];
+    return missing[0]
+      ? { path: container.locate(missing[0].side, missing[0].resource).path, policy, reason, advice }
+      : [];
   });
   const excesses = bounds
     .filter(({ amount, hard }) => amount * replicas > hard)
@@ -180,7 +236,13 @@ function checkQuota(policy: Value, pod: Consumer, containers: readonly Consumer[
       const need = `${bound} of ${side}.${resource} in all, and each pod needs ${formatAmount(amount, resource)}`;
       const remedy = resource === "pods" ? "Raise the quota" : `Lower ${side}.${resource}, or raise the quota`;
       const reason = `${name} allows ${resource === "pods" ? `${bound} pods` : need}`;
-      return { path: pod.locate(side, resource).path, policy, reason, advice: remedy, ...(admittedCount > 0 && { admittedCount }) };
+      return {
+        path: pod.locate(side, resource).path,
+        policy,
+        reason,
+        advice: remedy,
+        ...(admittedCount > 0 && { admittedCount }),
+      };
     });
   return omissions.length > 0 ? omissions : excesses;
 }

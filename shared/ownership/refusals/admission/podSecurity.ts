@@ -1,7 +1,17 @@
-/** The Pod Security Standards, as the label of a Namespace enforces them. Counterpart in Go: k8s.io/pod-security-admission/policy. */
+/**
+ * The Pod Security Standards, as the label of a Namespace enforces them. Counterpart in Go:
+ * k8s.io/pod-security-admission/policy.
+ */
 import { fromPlainJson, isMap, listAt, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { formatList } from "../../../util/text.ts";
-import { getPodField, listContainers, type PodField, type PodPolicies, type PodViolation, selectPodFields } from "../../model/admission.ts";
+import {
+  getPodField,
+  listContainers,
+  type PodField,
+  type PodPolicies,
+  type PodViolation,
+  selectPodFields,
+} from "../../model/admission.ts";
 import { formatShortValue } from "../../wording/words.ts";
 
 export const enforceLabel = "pod-security.kubernetes.io/enforce";
@@ -13,14 +23,28 @@ interface Standard {
   readonly spec: Value | undefined;
 }
 
-/** Where a field is, its selector, whether a value is allowed, and the value to advise if removing the field is not enough. */
-type FieldCheck = readonly ["pod" | "container" | "both", string, (value: Value, standard: Standard) => boolean, string?];
+/**
+ * Where a field is, its selector, whether a value is allowed, and the value to advise if removing the field is not
+ * enough.
+ */
+type FieldCheck = readonly [
+  "pod" | "container" | "both",
+  string,
+  (value: Value, standard: Standard) => boolean,
+  string?,
+];
 
 const baselineCapabilities =
-  "AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT".split(" ");
-const restrictedVolumeTypes = "configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret".split(" ");
+  "AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT".split(
+    " ",
+  );
+const restrictedVolumeTypes =
+  "configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret".split(" ");
 const safeSysctlsByMinor: readonly (readonly [number, RegExp])[] = [
-  [0, /^(?:kernel\.shm_rmid_forced|net\.ipv4\.(?:ip_local_port_range|tcp_syncookies|ping_group_range|ip_unprivileged_port_start))$/],
+  [
+    0,
+    /^(?:kernel\.shm_rmid_forced|net\.ipv4\.(?:ip_local_port_range|tcp_syncookies|ping_group_range|ip_unprivileged_port_start))$/,
+  ],
   [27, /^net\.ipv4\.ip_local_reserved_ports$/],
   [29, /^net\.ipv4\.tcp_(?:fin_timeout|keepalive_(?:time|intvl|probes))$/],
   [32, /^net\.ipv4\.tcp_[rw]mem$/],
@@ -59,7 +83,12 @@ const fieldChecks: readonly FieldCheck[] = [
     "securityContext.procMount",
     (type, standard) => type === "Default" || (hasUserNamespace(standard) && !standard.isRestricted),
   ],
-  ["container", "securityContext.allowPrivilegeEscalation", (value, standard) => !value || !restrictsLinux(standard, 8), "false"],
+  [
+    "container",
+    "securityContext.allowPrivilegeEscalation",
+    (value, standard) => !value || !restrictsLinux(standard, 8),
+    "false",
+  ],
   ...handlers.flatMap((handler) =>
     ["httpGet", "tcpSocket"].map(
       (action): FieldCheck => ["container", `${handler}.${action}.host`, (host, { minor }) => !host || minor < 34],
@@ -67,22 +96,36 @@ const fieldChecks: readonly FieldCheck[] = [
   ),
   ["both", "securityContext.windowsOptions.hostProcess", isUnset],
   ["both", "securityContext.appArmorProfile.type", isConfined, "RuntimeDefault"],
-  ["both", "securityContext.seccompProfile.type", (type, { minor }) => isConfined(type) || minor < 19, "RuntimeDefault"],
+  [
+    "both",
+    "securityContext.seccompProfile.type",
+    (type, { minor }) => isConfined(type) || minor < 19,
+    "RuntimeDefault",
+  ],
   ["both", "securityContext.seLinuxOptions.user", isUnset],
   ["both", "securityContext.seLinuxOptions.role", isUnset],
   [
     "both",
     "securityContext.seLinuxOptions.type",
-    (type, { minor }) => /^(?:container_(?:init_|kvm_)?t)?$/.test(`${type}`) || (minor >= 31 && type === "container_engine_t"),
+    (type, { minor }) =>
+      /^(?:container_(?:init_|kvm_)?t)?$/.test(`${type}`) || (minor >= 31 && type === "container_engine_t"),
   ],
   ["both", "securityContext.runAsNonRoot", (value, standard) => value !== false || !mustBeNonRoot(standard), "true"],
-  ["both", "securityContext.runAsUser", (id, standard) => id !== 0 || standard.minor < 23 || !mustBeNonRoot(standard), "another user"],
+  [
+    "both",
+    "securityContext.runAsUser",
+    (id, standard) => id !== 0 || standard.minor < 23 || !mustBeNonRoot(standard),
+    "another user",
+  ],
 ];
 
 /** The first release that enforces the standards by default. */
 const oldestServerMinor = 23;
 
-/** Whether a manifest's text names any of the fields for which `dependsOnServerVersion` can hold. This test needs no parsing. */
+/**
+ * Whether a manifest's text names any of the fields for which `dependsOnServerVersion` can hold. This test needs no
+ * parsing.
+ */
 export function mayDependOnServerVersion(text: string): boolean {
   return /\b(?:hostUsers|sysctls|seLinuxOptions|host|windows)\b/.test(text);
 }
@@ -110,7 +153,11 @@ export function findSecurityViolations(
     /^v1\.(\d+)$/.exec(stringAt(namespace, "metadata", "labels", `${enforceLabel}-version`) ?? "") ?? [];
   const spec = getPodField(template, "spec");
   // A server knows no later standard than that of its own version, which is also what "latest" means.
-  const standard = { isRestricted: level === "restricted", minor: Math.min(Number(minor), serverMinor), spec: spec.value };
+  const standard = {
+    isRestricted: level === "restricted",
+    minor: Math.min(Number(minor), serverMinor),
+    spec: spec.value,
+  };
   const subject = `namespace ${name} has ${enforceLabel}=${level}, which`;
   const forbid = ({ path }: PodField, what: string, replacement?: string): PodViolation => ({
     path,
@@ -124,16 +171,24 @@ export function findSecurityViolations(
     parentsByScope[scope]
       .flatMap((parent) => selectPodFields(parent, selector))
       .filter(({ value = null }) => !isAllowed(value, standard))
-      .map((one) => forbid(one, `${selector.replace("securityContext.", "")}: ${formatShortValue(one.value ?? null)}`, replacement)),
+      .map((one) =>
+        forbid(one, `${selector.replace("securityContext.", "")}: ${formatShortValue(one.value ?? null)}`, replacement),
+      ),
   );
   const forbiddenVolumes = selectPodFields(spec, "volumes").flatMap((volume) =>
     listSetKeys(volume.value)
-      .filter((type) => (standard.isRestricted ? type !== "name" && !restrictedVolumeTypes.includes(type) : type === "hostPath"))
+      .filter((type) =>
+        standard.isRestricted ? type !== "name" && !restrictedVolumeTypes.includes(type) : type === "hostPath",
+      )
       .map((type) => forbid(getPodField(volume, type), `${type} volumes`)),
   );
   const annotations = getPodField(template, "metadata", "annotations");
   const forbiddenAnnotations = listSetKeys(annotations.value)
-    .filter((key) => key.startsWith("container.apparmor.security.beta.kubernetes.io/") && valueAt(annotations.value, key) === "unconfined")
+    .filter(
+      (key) =>
+        key.startsWith("container.apparmor.security.beta.kubernetes.io/") &&
+        valueAt(annotations.value, key) === "unconfined",
+    )
     .map((key) => forbid(getPodField(annotations, key), "the AppArmor profile unconfined", "runtime/default"));
   const forbiddenSeccompAnnotations = (standard.minor < 19 ? listSeccompAnnotationKeys(containers) : [])
     .map((key) => getPodField(annotations, key))
@@ -152,12 +207,20 @@ export function findSecurityViolations(
     const advice = `In the securityContext of ${stringAt(container.value, "name")}, set ${formatList(settings, 4)}`;
     return { path: context.path, policy: namespace, reason, advice };
   });
-  return [...forbiddenFields, ...forbiddenVolumes, ...forbiddenAnnotations, ...forbiddenSeccompAnnotations, ...omissions];
+  return [
+    ...forbiddenFields,
+    ...forbiddenVolumes,
+    ...forbiddenAnnotations,
+    ...forbiddenSeccompAnnotations,
+    ...omissions,
+  ];
 }
 
 /** Before 1.19, the standard judges seccomp by these annotations, and not by `seccompProfile`. */
 function listSeccompAnnotationKeys(containers: readonly PodField[]): readonly string[] {
-  const containerKeys = containers.map(({ value }) => `container.seccomp.security.alpha.kubernetes.io/${stringAt(value, "name")}`);
+  const containerKeys = containers.map(
+    ({ value }) => `container.seccomp.security.alpha.kubernetes.io/${stringAt(value, "name")}`,
+  );
   return ["seccomp.security.alpha.kubernetes.io/pod", ...containerKeys];
 }
 
@@ -166,11 +229,14 @@ function listSetKeys(map: Value | undefined): readonly string[] {
 }
 
 function listMissingSettings(context: Value | undefined, standard: Standard): readonly string[] {
-  const isInherited = (...keys: readonly string[]): boolean => valueAt(standard.spec, "securityContext", ...keys) != null;
+  const isInherited = (...keys: readonly string[]): boolean =>
+    valueAt(standard.spec, "securityContext", ...keys) != null;
   const lacks = (...keys: readonly string[]): boolean => valueAt(context, ...keys) == null && !isInherited(...keys);
   return [
     restrictsLinux(standard, 8) && lacks("allowPrivilegeEscalation") && "allowPrivilegeEscalation: false",
-    restrictsLinux(standard, 22) && !listAt(context, "capabilities", "drop").includes("ALL") && "capabilities.drop: [ALL]",
+    restrictsLinux(standard, 22) &&
+      !listAt(context, "capabilities", "drop").includes("ALL") &&
+      "capabilities.drop: [ALL]",
     mustBeNonRoot(standard) && lacks("runAsNonRoot") && "runAsNonRoot: true",
     restrictsLinux(standard, 19) && lacks("seccompProfile") && "seccompProfile.type: RuntimeDefault",
   ].filter((setting) => setting !== false);

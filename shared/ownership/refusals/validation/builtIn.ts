@@ -1,6 +1,6 @@
 /**
- * Models part of the API server's validation of built-in kinds, organized by Go struct. The OpenAPI schemas describe little of this
- * validation.
+ * Models part of the API server's validation of built-in kinds, organized by Go struct. The OpenAPI schemas describe
+ * little of this validation.
  * Invariant: every error was seen on a real server. The tables were recorded from one (test/cluster/tables).
  */
 
@@ -39,12 +39,19 @@ export function* validateBuiltInStruct(node: FieldUnderValidation, value: ValueM
 
 /** Reports unsupported enum values in a built-in kind. */
 function* validateEnums(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  for (const [key, allowedValuesText] of Object.entries(getRuleTextsByField(recordedValidationRules.allowed, node.type))) {
+  for (const [key, allowedValuesText] of Object.entries(
+    getRuleTextsByField(recordedValidationRules.allowed, node.type),
+  )) {
     const text = value.get(key);
     if (typeof text !== "string" || text === "" || allowedValuesText.split(", ").includes(quoteAsGo(text))) continue;
     if (isMap(node.live) && node.live.get(key) === text) continue;
     const serverError = `Unsupported value: ${quoteAsGo(text)}: supported values: ${allowedValuesText}`;
-    yield createNotAllowedError(node, key, { value: text, keyword: "enum", bound: parseJson(`[${allowedValuesText}]`).value, serverError });
+    yield createNotAllowedError(node, key, {
+      value: text,
+      keyword: "enum",
+      bound: parseJson(`[${allowedValuesText}]`).value,
+      serverError,
+    });
   }
 }
 
@@ -69,7 +76,9 @@ const commonValidators: ValidatorsByStruct = {
   "apimachinery.pkg.apis.meta.ObjectMeta": [validateMetadata],
 };
 
-const validatorsByStruct = new Map(Object.entries({ ...commonValidators, ...workloadValidators, ...otherKindValidators }));
+const validatorsByStruct = new Map(
+  Object.entries({ ...commonValidators, ...workloadValidators, ...otherKindValidators }),
+);
 
 /** Validates the labels and annotation keys in the ObjectMeta of an object or template. */
 export function* validateMetadata(node: FieldUnderValidation, metadata: ValueMap): Iterable<InvalidField> {

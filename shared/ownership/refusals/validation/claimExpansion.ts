@@ -17,7 +17,9 @@ export interface ClaimGrowth {
   readonly obstacle: NonNullable<Snapshot["storageClass"]> | "none";
 }
 
-/** Returns the class of a live claim that the manifest enlarges. Undefined if it does not, or if the class is not known. */
+/**
+ * Returns the class of a live claim that the manifest enlarges. Undefined if it does not, or if the class is not known.
+ */
 export function findClassOfGrowingClaim(manifest: Value | undefined, claim: Value | undefined): string | undefined {
   const [size, liveSize] = [manifest, claim].map((object) => String(valueAt(object, ...sizeKeys)));
   const phase = stringAt(claim, "status", "phase");
@@ -32,13 +34,22 @@ export function findClassOfGrowingClaim(manifest: Value | undefined, claim: Valu
 /** Describes a growth that the claim's class does not allow, or is not known to. */
 export function findDoubtfulClaimGrowth(snapshot: Snapshot): ClaimGrowth | undefined {
   const { object, live, storageClass = "unread", policy, applier } = snapshot;
-  if (object.kind !== "PersistentVolumeClaim" || storageClass === "expands" || !applier.decided || snapshot.kind.schemaSource === "deduced")
+  if (
+    object.kind !== "PersistentVolumeClaim" ||
+    storageClass === "expands" ||
+    !applier.decided ||
+    snapshot.kind.schemaSource === "deduced"
+  )
     return undefined;
   const claim = getUpToDateLiveObject(live);
   const claimAfter = predictObjectAfterApply(snapshot);
   const className = findClassOfGrowingClaim(claimAfter, claim);
   // Validation comes first, and a deployer that answers it with a new claim expands nothing.
-  if (className === undefined || policy?.recreation?.recreatesOnEveryApply || findImmutableFieldChanges(snapshot).length > 0)
+  if (
+    className === undefined ||
+    policy?.recreation?.recreatesOnEveryApply ||
+    findImmutableFieldChanges(snapshot).length > 0
+  )
     return undefined;
   const [from = null, to = null] = [claim, claimAfter].map((version) => valueAt(version, ...sizeKeys));
   return { from, to, className, obstacle: className === "" ? "none" : storageClass };

@@ -1,6 +1,6 @@
 /**
- * Required fields of built-in kinds that the recorded table lacks: they depend on a sibling, or the server reports them at another path.
- * The server's exact text is therefore not predicted.
+ * Required fields of built-in kinds that the recorded table lacks: they depend on a sibling, or the server reports them
+ * at another path. The server's exact text is therefore not predicted.
  */
 import { isBlank, isMap, stringAt, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
 import {
@@ -21,7 +21,9 @@ function requireField(
   return function* (node, value) {
     if (!isBlank(valueAt(value, ...keys)) || !isRequired(value, node)) return;
     const parent = keys.slice(0, -1).reduce<FieldUnderValidation | undefined>(findChildField, node);
-    yield parent === undefined ? createMissingFieldError(node, keys[0] ?? "", "") : createMissingFieldError(parent, keys.at(-1) ?? "", "");
+    yield parent === undefined
+      ? createMissingFieldError(node, keys[0] ?? "", "")
+      : createMissingFieldError(parent, keys.at(-1) ?? "", "");
   };
 }
 
@@ -33,7 +35,8 @@ function validateChild(key: string, validator: StructValidator): StructValidator
 }
 
 function validateItems(key: string, validator: StructValidator): StructValidator {
-  return (node) => listItemsOfListField(node, key).flatMap((item) => (isMap(item.value) ? [...validator(item, item.value)] : []));
+  return (node) =>
+    listItemsOfListField(node, key).flatMap((item) => (isMap(item.value) ? [...validator(item, item.value)] : []));
 }
 
 // An empty profile name passes for seccomp.
@@ -44,7 +47,9 @@ const requireLocalhostProfile = requireField(
 const requireSelectorTerms = validateChild("selector", requireAnyOf(["matchLabels", "matchExpressions"], ""));
 
 const requirePortNameOrNumber: StructValidator = (node, backend) =>
-  ["name", "number"].every((key) => isUnset(valueAt(backend, "port", key))) ? [createMissingFieldError(node, "port", "")] : [];
+  ["name", "number"].every((key) => isUnset(valueAt(backend, "port", key)))
+    ? [createMissingFieldError(node, "port", "")]
+    : [];
 
 const metricSources = ["ContainerResource", "External", "Object", "Pods", "Resource"];
 
@@ -91,7 +96,9 @@ export const conditionalValidatorsByStruct: ReadonlyMap<string, readonly StructV
       ),
       requireField(["selector"], (spec) => spec.get("manualSelector") === true),
     ],
-    "api.networking.HTTPIngressPath": [requireField(["path"], (path) => ["Exact", "Prefix"].includes(String(path.get("pathType"))))],
+    "api.networking.HTTPIngressPath": [
+      requireField(["path"], (path) => ["Exact", "Prefix"].includes(String(path.get("pathType")))),
+    ],
     "api.networking.NetworkPolicyPort": [requireField(["port"], (port) => !isUnset(port.get("endPort")))],
     "api.networking.IngressBackend": [
       requireField(["service"], (backend) => isUnset(backend.get("resource"))),

@@ -2,7 +2,13 @@
 
 import { field } from "../../../fieldpath/pathElement.ts";
 import type { ValueMap } from "../../../fieldpath/value.ts";
-import { createFieldError, type FieldUnderValidation, getUnversionedGoStructName, type InvalidField, isUnset } from "./model.ts";
+import {
+  createFieldError,
+  type FieldUnderValidation,
+  getUnversionedGoStructName,
+  type InvalidField,
+  isUnset,
+} from "./model.ts";
 
 /** The alternative fields of union structs, by unversioned type name. */
 export const unionFieldsByStruct: Readonly<Record<string, readonly string[]>> = {

@@ -1,8 +1,8 @@
 /**
- * Finds changes to immutable fields, which make the API server reject the apply. Built-in kinds use a table recorded from a real server
- * (test/cluster/tables); custom kinds use CRD rules such as `self == oldSelf`.
- * Invariant: a built-in field outside the table is never reported. An omitted field counts only if the apply removes it, not if the server
- * keeps or defaults it, as in volumeClaimTemplates. An equivalent quantity is not a change.
+ * Finds changes to immutable fields, which make the API server reject the apply. Built-in kinds use a table recorded
+ * from a real server (test/cluster/tables); custom kinds use CRD rules such as `self == oldSelf`.
+ * Invariant: a built-in field outside the table is never reported. An omitted field counts only if the apply removes
+ * it, not if the server keeps or defaults it, as in volumeClaimTemplates. An equivalent quantity is not a change.
  */
 
 import { normalizeAsServerStores } from "../../../apply/asStored.ts";
@@ -21,43 +21,63 @@ import { getChildType, typeAtPath, valueAtPath } from "../../../typed/atPath.ts"
 import { compare } from "../../../typed/compare.ts";
 import { groupItemsByPathElement } from "../../../typed/listItem.ts";
 import { memoize } from "../../../util/collections.ts";
-import { findFirstDifference, isGoZeroValue, pairSentAndLiveItems, type ValueDifference } from "../../model/compareValues.ts";
+import {
+  findFirstDifference,
+  isGoZeroValue,
+  pairSentAndLiveItems,
+  type ValueDifference,
+} from "../../model/compareValues.ts";
 import { type DefaultsContext, withDefaults } from "../../model/defaults.ts";
 import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import { convertMaskedStringData } from "../../model/secrets.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { findAtomicAncestor } from "../../owners/owners.ts";
-import { findDroppedFields, isPartialManifest, predictObjectAfterApply } from "../../prediction/fields/droppedFields.ts";
+import {
+  findDroppedFields,
+  isPartialManifest,
+  predictObjectAfterApply,
+} from "../../prediction/fields/droppedFields.ts";
 import { type ErasedLiveValue, findErasedLiveValues } from "../../prediction/fields/lostValues.ts";
 import { predict } from "../../prediction/predict.ts";
 
 /** All changes to immutable fields. Memoized. */
-export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly ImmutableFieldChange[] = memoize((snapshot) => {
-  if (snapshot.live.state !== "live") return [];
-  const { object, policy } = snapshot;
-  // If the deployer preserves ignored fields with a JSON patch, its dry run of the unpatched manifest still fails on them, so they are
-  // checked too.
-  const validatedManifest = policy?.ignore?.liveValuePatchType === "json-patch" ? object.value : withIgnoredFieldsFromLive(snapshot);
-  const comparison = {
-    ...snapshot,
-    object: { ...object, value: convertMaskedStringData(validatedManifest) },
-    live: snapshot.live.live.object,
-  };
-  const immutableRemovals = findDroppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
-    const constraint = becomes === "unknown" || survivesRemoval(snapshot, path, live) ? undefined : findImmutability(comparison, path);
-    return constraint === undefined ? [] : [{ ...constraint, path, live, sent: undefined }];
-  });
-  const effectiveChanges = keepChangesServerStores(comparison, [
-    ...findBuiltInImmutableChanges(comparison),
-    ...findCrdImmutableChanges(comparison),
-  ]);
-  const immutableChanges = [...effectiveChanges.map((change) => mapToStringData(change, object.value)), ...immutableRemovals];
-  for (const lostImmutable of findClearedImmutableFields(snapshot, comparison))
-    if (!immutableChanges.some(({ immutablePath }) => immutablePath === lostImmutable.immutablePath)) immutableChanges.push(lostImmutable);
-  return immutableChanges;
-});
+export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly ImmutableFieldChange[] = memoize(
+  (snapshot) => {
+    if (snapshot.live.state !== "live") return [];
+    const { object, policy } = snapshot;
+    // If the deployer preserves ignored fields with a JSON patch, its dry run of the unpatched manifest still fails on
+    // them, so they are checked too.
+    const validatedManifest =
+      policy?.ignore?.liveValuePatchType === "json-patch" ? object.value : withIgnoredFieldsFromLive(snapshot);
+    const comparison = {
+      ...snapshot,
+      object: { ...object, value: convertMaskedStringData(validatedManifest) },
+      live: snapshot.live.live.object,
+    };
+    const immutableRemovals = findDroppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
+      const constraint =
+        becomes === "unknown" || survivesRemoval(snapshot, path, live) ? undefined : findImmutability(comparison, path);
+      return constraint === undefined ? [] : [{ ...constraint, path, live, sent: undefined }];
+    });
+    const effectiveChanges = keepChangesServerStores(comparison, [
+      ...findBuiltInImmutableChanges(comparison),
+      ...findCrdImmutableChanges(comparison),
+    ]);
+    const immutableChanges = [
+      ...effectiveChanges.map((change) => mapToStringData(change, object.value)),
+      ...immutableRemovals,
+    ];
+    for (const lostImmutable of findClearedImmutableFields(snapshot, comparison))
+      if (!immutableChanges.some(({ immutablePath }) => immutablePath === lostImmutable.immutablePath))
+        immutableChanges.push(lostImmutable);
+    return immutableChanges;
+  },
+);
 
-/** Whether the server stores the same value without the field: Go writes its zero value, or a Pod keeps its pod-level resources. */
+/**
+ * Whether the server stores the same value without the field: Go writes its zero value, or a Pod keeps its pod-level
+ * resources.
+ */
 function survivesRemoval({ object, kind }: Snapshot, path: FieldPath, live: Value): boolean {
   const lastElement = path.at(-1);
   const parentType = typeAtPath(kind.type, path.slice(0, -1));
@@ -67,7 +87,10 @@ function survivesRemoval({ object, kind }: Snapshot, path: FieldPath, live: Valu
 }
 
 /** Immutable values that the manifest empties, or leaves out of an atomic field or a replace. */
-function findClearedImmutableFields(snapshot: Snapshot, comparison: WrittenAndLiveObject): readonly ImmutableFieldChange[] {
+function findClearedImmutableFields(
+  snapshot: Snapshot,
+  comparison: WrittenAndLiveObject,
+): readonly ImmutableFieldChange[] {
   const { object, kind, applier, duplicates } = snapshot;
   // Pods are skipped because admission fills many of their fields in again.
   if (object.kind === "Pod" || !applier.decided || duplicates !== undefined) return [];
@@ -78,8 +101,11 @@ function findClearedImmutableFields(snapshot: Snapshot, comparison: WrittenAndLi
   return [...findErasedJobSelector(comparison, objectAfter), ...erasedValues].flatMap((lostValue) => {
     const constraint = findImmutability(comparison, lostValue.path);
     if (constraint === undefined || hasPlaceholderAtOrBelow(object, lostValue.path.slice(0, -1), kind.type)) return [];
-    // If the manifest is partial, another part of it may send the omitted value, so only fields that it does send count.
-    const isSent = valueAtPath(object.value, findAtomicAncestor(kind.type, lostValue.path) ?? lostValue.path, kind.type) !== undefined;
+    // If the manifest is partial, another part of it may send the omitted value, so only fields that it does send
+    // count.
+    const isSent =
+      valueAtPath(object.value, findAtomicAncestor(kind.type, lostValue.path) ?? lostValue.path, kind.type) !==
+      undefined;
     return isSent || !isPartialManifest(snapshot) ? [{ ...constraint, ...lostValue }] : [];
   });
 }
@@ -87,18 +113,21 @@ function findClearedImmutableFields(snapshot: Snapshot, comparison: WrittenAndLi
 /** The server generates a Job's selector only when it creates the Job, so a replace cannot leave it out. */
 function findErasedJobSelector({ object, live }: WrittenAndLiveObject, objectAfter: Value): readonly ErasedLiveValue[] {
   const [selector, selectorAfter] = [live, objectAfter].map((job) => valueAt(job, "spec", "selector"));
-  const isErased = object.apiVersion === "batch/v1" && object.kind === "Job" && selector !== undefined && selectorAfter === undefined;
+  const isErased =
+    object.apiVersion === "batch/v1" && object.kind === "Job" && selector !== undefined && selectorAfter === undefined;
   return isErased ? [{ path: fieldPath("spec", "selector"), live: selector, sent: undefined }] : [];
 }
 
 /**
- * A quick check that avoids comparing whole objects: false if no field that holds an immutable value has changed. Always true for custom
- * kinds, because a CRD's rules can be on any field.
+ * A quick check that avoids comparing whole objects: false if no field that holds an immutable value has changed.
+ * Always true for custom kinds, because a CRD's rules can be on any field.
  */
 function mayChangeImmutableFields({ object, live }: WrittenAndLiveObject, objectAfter: Value): boolean {
   if (!isBuiltInKind(object)) return true;
   return listBuiltInImmutableFields(object, live).some(({ steps }) => {
-    const fieldNames = steps.slice(0, steps.includes("[]") ? steps.indexOf("[]") : undefined).map((step) => step.slice(1));
+    const fieldNames = steps
+      .slice(0, steps.includes("[]") ? steps.indexOf("[]") : undefined)
+      .map((step) => step.slice(1));
     return !equalValues(valueAt(objectAfter, ...fieldNames) ?? null, valueAt(live, ...fieldNames) ?? null);
   });
 }
@@ -156,7 +185,12 @@ export function findImmutableChangeInUpdate(comparison: WrittenAndLiveObject): I
   for (const path of iteratePaths(compare(comparison.live, comparison.object.value, comparison.kind.type).removed)) {
     const constraint = findImmutability(comparison, path);
     if (constraint !== undefined)
-      return { ...constraint, path, live: valueAtPath(comparison.live, path, comparison.kind.type) ?? null, sent: undefined };
+      return {
+        ...constraint,
+        path,
+        live: valueAtPath(comparison.live, path, comparison.kind.type) ?? null,
+        sent: undefined,
+      };
   }
   return undefined;
 }
@@ -172,11 +206,17 @@ function mapToStringData(change: ImmutableFieldChange, manifest: Value): Immutab
 /** Finds changes to the fields in the immutability table. */
 function findBuiltInImmutableChanges({ object, live, kind }: WrittenAndLiveObject): readonly ImmutableFieldChange[] {
   return listBuiltInImmutableFields(object, live).flatMap((entry) =>
-    findChangesAtImmutablePath(entry, entry.steps, [], object.value, live, kind.type).map((change) => ({ ...change, ...entry })),
+    findChangesAtImmutablePath(entry, entry.steps, [], object.value, live, kind.type).map((change) => ({
+      ...change,
+      ...entry,
+    })),
   );
 }
 
-/** What forbids removing a field: a CRD's rule, or the table's entry for it, for an ancestor, or for a list that must keep its items. */
+/**
+ * What forbids removing a field: a CRD's rule, or the table's entry for it, for an ancestor, or for a list that must
+ * keep its items.
+ */
 function findImmutability(comparison: WrittenAndLiveObject, path: FieldPath): ImmutabilityConstraint | undefined {
   const entry = listBuiltInImmutableFields(comparison.object, comparison.live).find(({ steps }) => {
     if (steps.at(-1) === "[]" && steps.length !== path.length) return false;
@@ -194,8 +234,13 @@ interface BuiltInImmutableField extends ImmutabilityConstraint {
 
 const immutablePathsByKind = data.kinds as Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
-/** The immutability table's entries for a kind: the unconditional ones, and those whose condition the live object meets. */
-function listBuiltInImmutableFields({ apiVersion, kind }: WrittenAndLiveObject["object"], live: Value): readonly BuiltInImmutableField[] {
+/**
+ * The immutability table's entries for a kind: the unconditional ones, and those whose condition the live object meets.
+ */
+function listBuiltInImmutableFields(
+  { apiVersion, kind }: WrittenAndLiveObject["object"],
+  live: Value,
+): readonly BuiltInImmutableField[] {
   const kindKey = `${apiVersion} ${kind}`;
   const tableKeys = Object.keys(immutablePathsByKind).filter((key) => key === kindKey || key.startsWith(`${kindKey} `));
   const reasonsWithPaths = tableKeys
@@ -211,7 +256,10 @@ function listBuiltInImmutableFields({ apiVersion, kind }: WrittenAndLiveObject["
   );
 }
 
-/** Evaluates a table condition: `.immutable` requires that field to be true, `!` negates, and an empty condition always holds. */
+/**
+ * Evaluates a table condition: `.immutable` requires that field to be true, `!` negates, and an empty condition always
+ * holds.
+ */
 function meetsImmutabilityCondition(live: Value, condition: string): boolean {
   if (condition === "") return true;
   const steps = condition.replace(/^!?\./, "").split(".");
@@ -219,8 +267,8 @@ function meetsImmutabilityCondition(live: Value, condition: string): boolean {
 }
 
 /**
- * Follows the steps of an immutable path through the sent and live values, and returns the differences at its end. A `[]` step visits each
- * list item.
+ * Follows the steps of an immutable path through the sent and live values, and returns the differences at its end. A
+ * `[]` step visits each list item.
  */
 function findChangesAtImmutablePath(
   entry: BuiltInImmutableField,
@@ -246,10 +294,14 @@ function findChangesAtImmutablePath(
   const childType = getFieldType(type, name);
   if (sentChild === undefined || sentChild === null || childType === undefined) return [];
   const path = [...currentPath, field(name)];
-  if (liveChild !== undefined) return findChangesAtImmutablePath(entry, remainingSteps, path, sentChild, liveChild, childType);
+  if (liveChild !== undefined)
+    return findChangesAtImmutablePath(entry, remainingSteps, path, sentChild, liveChild, childType);
   // Most immutable fields can be set once if absent. A Pod allows only the changes that the server lists.
-  const isFixedWhenAbsent = entry.reason.startsWith("pod updates") || pathsSettableOnlyAtCreation.includes(entry.immutablePath);
-  return remainingSteps.length === 0 && isFixedWhenAbsent && !isGoZeroValue(sentChild) ? [{ path, sent: sentChild, live: null }] : [];
+  const isFixedWhenAbsent =
+    entry.reason.startsWith("pod updates") || pathsSettableOnlyAtCreation.includes(entry.immutablePath);
+  return remainingSteps.length === 0 && isFixedWhenAbsent && !isGoZeroValue(sentChild)
+    ? [{ path, sent: sentChild, live: null }]
+    : [];
 }
 
 /** Optional immutable fields that cannot be set later if the object was created without them. */
@@ -259,7 +311,12 @@ const pathsSettableOnlyAtCreation = [
 ];
 
 /** Finds items added to a list whose membership is immutable. */
-function findAddedListItems(listPath: FieldPath, sentList: Value, liveList: Value, type: SchemaType): readonly ValueDifference[] {
+function findAddedListItems(
+  listPath: FieldPath,
+  sentList: Value,
+  liveList: Value,
+  type: SchemaType,
+): readonly ValueDifference[] {
   const listType = resolveSchemaType(type)?.list;
   if (!isList(sentList) || !isList(liveList) || listType === undefined) return [];
   if (listType.relationship !== "associative")
@@ -271,14 +328,25 @@ function findAddedListItems(listPath: FieldPath, sentList: Value, liveList: Valu
 }
 
 /**
- * Finds changes that the CRD's transition rules forbid. A rule runs only if the server has an old value to compare with, so not in unkeyed
- * lists, and not when the whole value is added or removed.
+ * Finds changes that the CRD's transition rules forbid. A rule runs only if the server has an old value to compare
+ * with, so not in unkeyed lists, and not when the whole value is added or removed.
  */
 function findCrdImmutableChanges({ object, kind, live }: WrittenAndLiveObject): readonly ImmutableFieldChange[] {
   const violations: ImmutableFieldChange[] = [];
   if (isBuiltInKind(object)) return violations;
-  const visit = (path: FieldPath, sentValue: Value | undefined, liveValue: Value | undefined, type: SchemaType | undefined): void => {
-    if (sentValue === undefined || sentValue === null || liveValue === undefined || type === undefined || has(kind.resetFields, path))
+  const visit = (
+    path: FieldPath,
+    sentValue: Value | undefined,
+    liveValue: Value | undefined,
+    type: SchemaType | undefined,
+  ): void => {
+    if (
+      sentValue === undefined ||
+      sentValue === null ||
+      liveValue === undefined ||
+      type === undefined ||
+      has(kind.resetFields, path)
+    )
       return;
     for (const rule of type.type.frozen ?? []) {
       const rulePath = fieldPath(...rule.at);
@@ -290,9 +358,11 @@ function findCrdImmutableChanges({ object, kind, live }: WrittenAndLiveObject): 
       if (difference !== undefined) violations.push({ ...difference, ...toImmutabilityConstraint(path, rule) });
     }
     if (isMap(sentValue) && isMap(liveValue))
-      for (const [key, sentChild] of sentValue) visit([...path, field(key)], sentChild, liveValue.get(key), getFieldType(type, key));
+      for (const [key, sentChild] of sentValue)
+        visit([...path, field(key)], sentChild, liveValue.get(key), getFieldType(type, key));
     else if (isList(sentValue) && isList(liveValue) && isKeyedList(type))
-      for (const pair of pairSentAndLiveItems(path, sentValue, liveValue, type)) visit(pair.path, pair.sent, pair.live, pair.type);
+      for (const pair of pairSentAndLiveItems(path, sentValue, liveValue, type))
+        visit(pair.path, pair.sent, pair.live, pair.type);
   };
   visit([], object.value, live, kind.type);
   return violations;
@@ -310,7 +380,11 @@ function findCrdImmutability({ kind }: WrittenAndLiveObject, path: FieldPath): I
 }
 
 function toImmutabilityConstraint(path: FieldPath, { at, message }: CelImmutabilityRule): ImmutabilityConstraint {
-  return { immutablePath: printPath([...path, ...fieldPath(...at)]), reason: message ?? "its CRD says so", isFromCrd: true };
+  return {
+    immutablePath: printPath([...path, ...fieldPath(...at)]),
+    reason: message ?? "its CRD says so",
+    isFromCrd: true,
+  };
 }
 
 /** Whether the type is a list with merge keys. */

@@ -36,7 +36,10 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   if (objectAfter === undefined || duplicates !== undefined) return [];
   const liveObject = live.state === "live" ? live.live.object : undefined;
   const isCustomKind = !isBuiltInKind(object);
-  const { value: storedObject, type } = selectTypedPart(snapshot, withDefaults(snapshot, [], objectAfter, liveObject).value);
+  const { value: storedObject, type } = selectTypedPart(
+    snapshot,
+    withDefaults(snapshot, [], objectAfter, liveObject).value,
+  );
   const root = { path: [], name: "", type };
   const allInvalidFields = [
     ...(live.state === "absent" ? validateObjectName(object) : []),
@@ -48,21 +51,31 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   const namesInvalidInLive =
     liveObject === undefined
       ? []
-      : [...walkInvalidFields({ ...root, value: selectTypedPart(snapshot, liveObject).value, live: undefined }, isCustomKind)].map(
-          getPathWithoutIndexes,
-        );
+      : [
+          ...walkInvalidFields(
+            { ...root, value: selectTypedPart(snapshot, liveObject).value, live: undefined },
+            isCustomKind,
+          ),
+        ].map(getPathWithoutIndexes);
   const isAllowed = (invalidField: InvalidField): boolean =>
     namesInvalidInLive.some((name) => getPathWithoutIndexes(invalidField).startsWith(name));
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
-  const refusedPaths = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenMergeKeyToListItem) : [];
-  const isRefused = ({ path }: InvalidField): boolean => refusedPaths.some((refusedPath) => pathsOverlap(refusedPath, path));
+  const refusedPaths =
+    predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenMergeKeyToListItem) : [];
+  const isRefused = ({ path }: InvalidField): boolean =>
+    refusedPaths.some((refusedPath) => pathsOverlap(refusedPath, path));
   return [...groupBy(invalidInManifest, ({ path }) => printPath(path)).values()]
     .map(([firstAtPath]) => firstAtPath)
-    .filter((field) => !isAllowed(field) && !isRefused(field) && !hasPlaceholderAtOrBelow(object, field.path, kind.type))
+    .filter(
+      (field) => !isAllowed(field) && !isRefused(field) && !hasPlaceholderAtOrBelow(object, field.path, kind.type),
+    )
     .map((invalidField) => moveErrorToItemInManifest(snapshot, invalidField));
 });
 
-/** Whether the parts in which an edited manifest differs from the snapshot's pass validation as written, without the server's defaults. */
+/**
+ * Whether the parts in which an edited manifest differs from the snapshot's pass validation as written, without the
+ * server's defaults.
+ */
 export function isValidEdit(snapshot: Snapshot, editedManifest: Value): boolean {
   const { value, type } = selectTypedPart(snapshot, editedManifest);
   const root = { path: [], name: "", type, value, live: selectTypedPart(snapshot, snapshot.object.value).value };
@@ -70,7 +83,11 @@ export function isValidEdit(snapshot: Snapshot, editedManifest: Value): boolean 
 }
 
 /** The fields for which the server refuses to replace `liveObject` with `objectAfter`, which has its defaults. */
-export function findInvalidFieldsInUpdate(snapshot: Snapshot, liveObject: Value, objectAfter: Value): readonly InvalidField[] {
+export function findInvalidFieldsInUpdate(
+  snapshot: Snapshot,
+  liveObject: Value,
+  objectAfter: Value,
+): readonly InvalidField[] {
   const validate = (object: Value, live: Value | undefined): readonly InvalidField[] => {
     const { value, type } = selectTypedPart(snapshot, object);
     return [...walkInvalidFields({ path: [], name: "", type, value, live }, !isBuiltInKind(snapshot.object))];
@@ -79,12 +96,14 @@ export function findInvalidFieldsInUpdate(snapshot: Snapshot, liveObject: Value,
   if (invalidFields.length === 0) return [];
   // If the live object has the same violation, the server evidently allows it.
   const allowedNames = validate(liveObject, undefined).map(getPathWithoutIndexes);
-  return invalidFields.filter((invalidField) => !allowedNames.some((name) => getPathWithoutIndexes(invalidField).startsWith(name)));
+  return invalidFields.filter(
+    (invalidField) => !allowedNames.some((name) => getPathWithoutIndexes(invalidField).startsWith(name)),
+  );
 }
 
 /**
- * The object that a client-side apply would create; undefined if it creates none. It is derived from the manifest, because such a
- * prediction has no merge result.
+ * The object that a client-side apply would create; undefined if it creates none. It is derived from the manifest,
+ * because such a prediction has no merge result.
  */
 function predictClientSideCreation(snapshot: Snapshot): Value | undefined {
   const { object, kind } = snapshot;
@@ -96,14 +115,22 @@ function predictClientSideCreation(snapshot: Snapshot): Value | undefined {
 }
 
 /**
- * Whether the manifest is responsible for a validation error. In a partial manifest, only the values that it sets can be judged.
- * `findExclusiveFieldPairs` reports mutually exclusive fields of which one is only in the live object.
+ * Whether the manifest is responsible for a validation error. In a partial manifest, only the values that it sets can
+ * be judged. `findExclusiveFieldPairs` reports mutually exclusive fields of which one is only in the live object.
  */
 function isCausedByManifest(snapshot: Snapshot, { path, problem }: InvalidField): boolean {
-  const isWritten = (candidatePath: FieldPath): boolean => !isUnset(valueAtPath(snapshot.object.value, candidatePath, snapshot.kind.type));
+  const isWritten = (candidatePath: FieldPath): boolean =>
+    !isUnset(valueAtPath(snapshot.object.value, candidatePath, snapshot.kind.type));
   if (problem.kind === "excluded")
-    return isWritten(path) && isWritten(problem.by) && !hasPlaceholderAtOrBelow(snapshot.object, problem.by, snapshot.kind.type);
-  return (["notAllowed", "invalidName", "noBase64"].includes(problem.kind) && isWritten(path)) || !isPartialManifest(snapshot);
+    return (
+      isWritten(path) &&
+      isWritten(problem.by) &&
+      !hasPlaceholderAtOrBelow(snapshot.object, problem.by, snapshot.kind.type)
+    );
+  return (
+    (["notAllowed", "invalidName", "noBase64"].includes(problem.kind) && isWritten(path)) ||
+    !isPartialManifest(snapshot)
+  );
 }
 
 const skippedCelRulesMessage =
@@ -115,11 +142,16 @@ function getPathWithoutIndexes({ name }: InvalidField): string {
 }
 
 /** The server's error message for these fields, or undefined if its exact text is unknown. */
-export function formatValidationError({ object, kind }: Snapshot, invalidFields: readonly InvalidField[]): string | undefined {
+export function formatValidationError(
+  { object, kind }: Snapshot,
+  invalidFields: readonly InvalidField[],
+): string | undefined {
   const [firstInvalidField] = invalidFields;
   if (
     firstInvalidField === undefined ||
-    invalidFields.some(({ serverError, problem }) => serverError === "" || problem.kind !== firstInvalidField.problem.kind)
+    invalidFields.some(
+      ({ serverError, problem }) => serverError === "" || problem.kind !== firstInvalidField.problem.kind,
+    )
   )
     return undefined;
   const errorMessages = [...new Set(invalidFields.map(({ name, serverError }) => `${name}: ${serverError}`))];
@@ -128,13 +160,17 @@ export function formatValidationError({ object, kind }: Snapshot, invalidFields:
     if (invalidFields.every(({ serverError }) => serverError.startsWith("Invalid value"))) return undefined;
     errorMessages.push(skippedCelRulesMessage);
   }
-  return formatInvalidObjectError(object.value, errorMessages.length === 1 ? errorMessages.join("") : `[${errorMessages.join(", ")}]`);
+  return formatInvalidObjectError(
+    object.value,
+    errorMessages.length === 1 ? errorMessages.join("") : `[${errorMessages.join(", ")}]`,
+  );
 }
 
 /** If an error involves two list items and only the other item is in the manifest, reports the error at that item. */
 function moveErrorToItemInManifest({ object, kind }: Snapshot, invalidField: InvalidField): InvalidField {
   const { path, problem } = invalidField;
-  const isInFile = (candidatePath: FieldPath): boolean => valueAtPath(object.value, candidatePath.slice(0, -1), kind.type) !== undefined;
+  const isInFile = (candidatePath: FieldPath): boolean =>
+    valueAtPath(object.value, candidatePath.slice(0, -1), kind.type) !== undefined;
   if (!("other" in problem) || isInFile(path) || !isInFile(problem.other)) return invalidField;
   return { ...invalidField, path: problem.other, problem: { ...problem, other: path } };
 }
@@ -145,14 +181,21 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
   const violatedBound = type.type.bounds && findViolatedConstraint(value, type.type.bounds, name);
   // For built-in kinds, the order in which the server lists the allowed values is unknown.
   if (violatedBound !== undefined)
-    yield { path, name, problem: { kind: "notAllowed", ...violatedBound }, serverError: isCustomKind ? violatedBound.serverError : "" };
+    yield {
+      path,
+      name,
+      problem: { kind: "notAllowed", ...violatedBound },
+      serverError: isCustomKind ? violatedBound.serverError : "",
+    };
   if (isList(value)) for (const item of listItemsToValidate(node, value)) yield* walkInvalidFields(item, isCustomKind);
   if (!isMap(value)) return;
   if (!isCustomKind) yield* validateBuiltInStruct(node, value);
   for (const [field, serverError] of isCustomKind ? listFieldsRequiredByCrd(type) : listRequiredFields(type)) {
     // A field that the live object also lacks is only conditionally required. Built-in kinds treat 0 as unset.
-    const lacksField = (map: ValueMap): boolean => (isCustomKind ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0);
-    if (lacksField(value) && !(isMap(live) && lacksField(live))) yield createMissingFieldError(node, field, serverError);
+    const lacksField = (map: ValueMap): boolean =>
+      isCustomKind ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0;
+    if (lacksField(value) && !(isMap(live) && lacksField(live)))
+      yield createMissingFieldError(node, field, serverError);
   }
   for (const [key, child] of value) {
     // Most fields are the live object's own values, and a walk that ends at once still costs a generator.
@@ -162,7 +205,8 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
     if (typeof child !== "object" && childType.type.bounds === undefined) continue;
     if (key === "openAPIV3Schema" && !isCustomKind && live === undefined && isMap(child))
       yield* walkNewSchema(createChildField(node, key, child, childType), child);
-    else if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(createChildField(node, key, child, childType), isCustomKind);
+    else if (path.length > 0 || key !== "metadata")
+      yield* walkInvalidFields(createChildField(node, key, child, childType), isCustomKind);
     else if (isMap(child)) yield* validateMetadata(createChildField(node, key, child, childType), child);
   }
 }

@@ -1,4 +1,7 @@
-/** The keys of labels, annotations, ConfigMaps and Secrets. Counterpart in Go: apimachinery's IsQualifiedName and IsConfigMapKey. */
+/**
+ * The keys of labels, annotations, ConfigMaps and Secrets. Counterpart in Go: apimachinery's IsQualifiedName and
+ * IsConfigMapKey.
+ */
 import { field } from "../../../fieldpath/pathElement.ts";
 import { isMap, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
 import { isDnsSubdomain } from "./formats.ts";
@@ -13,12 +16,20 @@ interface KeyFormat {
 function isQualifiedName(key: string): boolean {
   const [name = "", prefix, ...extraSegments] = key.split("/").reverse();
   const isValidName = name.length <= 63 && /^[\w.-]+$/.test(name) && !/^[_.-]|[_.-]$/.test(name);
-  return isValidName && extraSegments.length === 0 && (prefix === undefined || (prefix.length <= 253 && isDnsSubdomain(prefix)));
+  return (
+    isValidName &&
+    extraSegments.length === 0 &&
+    (prefix === undefined || (prefix.length <= 253 && isDnsSubdomain(prefix)))
+  );
 }
 
 const qualifiedNameDescription =
   'up to 63 letters and digits, with "-", "_" or "." between them, after an optional prefix like example.com/';
-const labelKeyFormat: KeyFormat = { noun: "label key", formatDescription: qualifiedNameDescription, isValid: isQualifiedName };
+const labelKeyFormat: KeyFormat = {
+  noun: "label key",
+  formatDescription: qualifiedNameDescription,
+  isValid: isQualifiedName,
+};
 const annotationKeyFormat: KeyFormat = {
   noun: "annotation key",
   formatDescription: qualifiedNameDescription,
@@ -40,7 +51,12 @@ function* validateMapKeyFormats(
   for (const key of isMap(map) ? map.keys() : []) {
     if (isValid(key) || valueAt(node.live, mapName, key) !== undefined) continue;
     const problem = { kind: "invalidName", value: key, noun, format: formatDescription } as const;
-    yield { path: [...node.path, field(mapName), field(key)], name: `${node.name}.${mapName}[${key}]`, problem, serverError: "" };
+    yield {
+      path: [...node.path, field(mapName), field(key)],
+      name: `${node.name}.${mapName}[${key}]`,
+      problem,
+      serverError: "",
+    };
   }
 }
 
@@ -52,5 +68,6 @@ export function* validateMetadataKeys(node: FieldUnderValidation, metadata: Valu
 }
 
 export function* validateDataKeys(node: FieldUnderValidation, object: ValueMap): Iterable<InvalidField> {
-  for (const mapName of ["data", "binaryData", "stringData"]) yield* validateMapKeyFormats(node, object, mapName, dataKeyFormat);
+  for (const mapName of ["data", "binaryData", "stringData"])
+    yield* validateMapKeyFormats(node, object, mapName, dataKeyFormat);
 }

@@ -27,9 +27,15 @@ export type FieldProblem =
   | { readonly kind: "noSuchVolume"; readonly value: Value }
   /** None of these fields is set. */
   | { readonly kind: "noneOf"; readonly fields: readonly string[] }
-  /** This field cannot be set together with the field at `by`. `label` describes that field in messages, such as "type: Recreate". */
+  /**
+   * This field cannot be set together with the field at `by`. `label` describes that field in messages, such as "type:
+   * Recreate".
+   */
   | { readonly kind: "excluded"; readonly by: FieldPath; readonly label: string }
-  /** A string has an invalid format. `format` describes valid values. `noun` says what the value is, if it is not a name. */
+  /**
+   * A string has an invalid format. `format` describes valid values. `noun` says what the value is, if it is not a
+   * name.
+   */
   | { readonly kind: "invalidName"; readonly value: string; readonly format: string; readonly noun?: string }
   /** A byte field holds text that is not valid base64. */
   | { readonly kind: "noBase64" }
@@ -45,11 +51,19 @@ export interface FieldUnderValidation {
 }
 
 /** Locates a field at or below a node. */
-function locateBelow({ path, name }: FieldUnderValidation, keys: readonly string[]): Pick<InvalidField, "path" | "name"> {
+function locateBelow(
+  { path, name }: FieldUnderValidation,
+  keys: readonly string[],
+): Pick<InvalidField, "path" | "name"> {
   return { path: [...path, ...fieldPath(...keys)], name: name === "" ? keys.join(".") : `${name}.${keys.join(".")}` };
 }
 
-export function createChildField(parent: FieldUnderValidation, key: string, value: Value, type: SchemaType): FieldUnderValidation {
+export function createChildField(
+  parent: FieldUnderValidation,
+  key: string,
+  value: Value,
+  type: SchemaType,
+): FieldUnderValidation {
   const { path, name } = locateBelow(parent, [key]);
   return { path, name, type, value, live: valueAt(parent.live, key) };
 }
@@ -57,23 +71,41 @@ export function createChildField(parent: FieldUnderValidation, key: string, valu
 /** A field below a node: its key, or the keys that lead to it. */
 type FieldKeys = string | readonly string[];
 
-export function createFieldError(parent: FieldUnderValidation, keys: FieldKeys, serverError: string, problem: FieldProblem): InvalidField {
+export function createFieldError(
+  parent: FieldUnderValidation,
+  keys: FieldKeys,
+  serverError: string,
+  problem: FieldProblem,
+): InvalidField {
   return { ...locateBelow(parent, [keys].flat()), problem, serverError };
 }
 
-export function createMissingFieldError(parent: FieldUnderValidation, keys: FieldKeys, serverError: string): InvalidField {
+export function createMissingFieldError(
+  parent: FieldUnderValidation,
+  keys: FieldKeys,
+  serverError: string,
+): InvalidField {
   return createFieldError(parent, keys, serverError, { kind: "missing" });
 }
 
-export function createNotAllowedError(parent: FieldUnderValidation, keys: FieldKeys, violation: ConstraintViolation): InvalidField {
+export function createNotAllowedError(
+  parent: FieldUnderValidation,
+  keys: FieldKeys,
+  violation: ConstraintViolation,
+): InvalidField {
   return createFieldError(parent, keys, violation.serverError, { kind: "notAllowed", ...violation });
 }
 
 /** The nodes of a list's items, each paired with its live item. */
-export function listItemsToValidate({ path, name, type, live }: FieldUnderValidation, items: ValueList): readonly FieldUnderValidation[] {
+export function listItemsToValidate(
+  { path, name, type, live }: FieldUnderValidation,
+  items: ValueList,
+): readonly FieldUnderValidation[] {
   return listValueChildren(items, type).flatMap(({ element, value, type: below }, index) => {
     const liveItem = live === undefined ? undefined : getChildValue(live, element, type);
-    return below === undefined ? [] : [{ path: [...path, element], name: `${name}[${index}]`, type: below, value, live: liveItem }];
+    return below === undefined
+      ? []
+      : [{ path: [...path, element], name: `${name}[${index}]`, type: below, value, live: liveItem }];
   });
 }
 
@@ -89,10 +121,15 @@ export type ValidatorsByStruct = Readonly<Record<string, readonly StructValidato
 export function findChildField(node: FieldUnderValidation | undefined, key: string): FieldUnderValidation | undefined {
   const value = node && valueAt(node.value, key);
   const type = node && getFieldType(node.type, key);
-  return node === undefined || value === undefined || type === undefined ? undefined : createChildField(node, key, value, type);
+  return node === undefined || value === undefined || type === undefined
+    ? undefined
+    : createChildField(node, key, value, type);
 }
 
-export function listItemsOfListField(node: FieldUnderValidation | undefined, key: string): readonly FieldUnderValidation[] {
+export function listItemsOfListField(
+  node: FieldUnderValidation | undefined,
+  key: string,
+): readonly FieldUnderValidation[] {
   const list = findChildField(node, key);
   return list !== undefined && isList(list.value) ? listItemsToValidate(list, list.value) : [];
 }
@@ -115,7 +152,8 @@ export function requireUniqueNames(key: string): StructValidator {
 /** Requires at least one of these fields. */
 export function requireAnyOf(fields: readonly string[], serverError: string): StructValidator {
   return function* ({ path, name }, value) {
-    if (fields.every((key) => isUnset(value.get(key)))) yield { path, name, problem: { kind: "noneOf", fields }, serverError };
+    if (fields.every((key) => isUnset(value.get(key))))
+      yield { path, name, problem: { kind: "noneOf", fields }, serverError };
   };
 }
 

@@ -1,7 +1,8 @@
 /**
- * Finds the managedFields entries whose API version makes every server-side apply of a custom resource fail. The server converts the live
- * and the merged object to each entry's version, served or not. Without a webhook that only renames the version, so the object must fit
- * the old schema as it is. Counterpart in Go: `Updater.Apply` of structured-merge-diff.
+ * Finds the managedFields entries whose API version makes every server-side apply of a custom resource fail. The server
+ * converts the live and the merged object to each entry's version, served or not. Without a webhook that only renames
+ * the version, so the object must fit the old schema as it is. Counterpart in Go: `Updater.Apply` of
+ * structured-merge-diff.
  */
 import { withoutManagedFields } from "../../../apply/liveObject.ts";
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
@@ -25,14 +26,16 @@ export interface BlockingEntry {
 /** Empty unless the cluster's CRD was read. */
 export const findEntriesBlockingApply: (snapshot: Snapshot) => readonly BlockingEntry[] = memoize((snapshot) => {
   const { live, liveCrd, object } = snapshot;
-  if (!isMap(liveCrd) || live.state !== "live" || live.stale !== undefined || !isServerSideOrUnknownApplier(snapshot)) return [];
+  if (!isMap(liveCrd) || live.state !== "live" || live.stale !== undefined || !isServerSideOrUnknownApplier(snapshot))
+    return [];
   const typesByVersion = readTypesByVersion(liveCrd);
   const appliedType = typesByVersion.get(object.apiVersion);
   if (appliedType === undefined || live.live.problems.length > 0) return [];
   const hasWebhook = stringAt(liveCrd, "spec", "conversion", "strategy") === "Webhook";
   const convertedObjects = hasWebhook ? [] : [object.value, withoutManagedFields(live.live.object)];
   return live.live.managedFields.flatMap((entry): readonly BlockingEntry[] => {
-    if (entry.apiVersion === object.apiVersion || getApiGroup(entry.apiVersion) !== getApiGroup(object.apiVersion)) return [];
+    if (entry.apiVersion === object.apiVersion || getApiGroup(entry.apiVersion) !== getApiGroup(object.apiVersion))
+      return [];
     const entryType = typesByVersion.get(entry.apiVersion);
     if (entryType === undefined) return [{ entry, unfitPath: undefined }];
     const [unfitPath] = convertedObjects.flatMap((value) => listPathsUnfitOnlyFor(entryType, appliedType, value));
@@ -40,12 +43,16 @@ export const findEntriesBlockingApply: (snapshot: Snapshot) => readonly Blocking
   });
 });
 
-const readTypesByVersion = memoize((crd: ValueMap) => new Map(readCrdKinds(crd).map(({ apiVersion, type }) => [apiVersion, type])));
+const readTypesByVersion = memoize(
+  (crd: ValueMap) => new Map(readCrdKinds(crd).map(({ apiVersion, type }) => [apiVersion, type])),
+);
 
 /** A field that the applied version rejects too is the manifest's own error. */
 function listPathsUnfitOnlyFor(entryType: SchemaType, appliedType: SchemaType, value: Value): readonly FieldPath[] {
   const listUnfitPaths = (type: SchemaType): readonly FieldPath[] =>
-    listValidationErrors(value, type).flatMap(({ kind, path }) => (kind === "undeclared" || kind === "wrongType" ? [path] : []));
+    listValidationErrors(value, type).flatMap(({ kind, path }) =>
+      kind === "undeclared" || kind === "wrongType" ? [path] : [],
+    );
   const invalidPaths = new Set(listUnfitPaths(appliedType).map(printPath));
   return listUnfitPaths(entryType).filter((path) => !invalidPaths.has(printPath(path)));
 }

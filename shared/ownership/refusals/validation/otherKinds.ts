@@ -29,7 +29,10 @@ function* validateServicePorts(node: FieldUnderValidation, value: ValueMap): Ite
   for (const port of ports) {
     const otherPort = ports.find((candidate) => candidate !== port);
     if (otherPort === undefined || !isUnset(valueAt(port.value, "name"))) continue;
-    yield createFieldError(port, "name", "Required value", { kind: "unnamedPort", other: [...otherPort.path, field("name")] });
+    yield createFieldError(port, "name", "Required value", {
+      kind: "unnamedPort",
+      other: [...otherPort.path, field("name")],
+    });
   }
 }
 
@@ -37,7 +40,12 @@ function* validateServicePorts(node: FieldUnderValidation, value: ValueMap): Ite
 function* validateServiceType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
   const createServiceTypeError = (parentNode: FieldUnderValidation, key: string, rejectedValue: Value): InvalidField =>
-    createNotAllowedError(parentNode, key, { value: rejectedValue, keyword: "serviceType", bound: type ?? null, serverError: "" });
+    createNotAllowedError(parentNode, key, {
+      value: rejectedValue,
+      keyword: "serviceType",
+      bound: type ?? null,
+      serverError: "",
+    });
   if ((type === "NodePort" || type === "LoadBalancer") && value.get("clusterIP") === "None")
     yield createServiceTypeError(node, "clusterIP", "None");
   for (const port of type === "ClusterIP" ? listItemsOfListField(node, "ports") : []) {
@@ -48,17 +56,26 @@ function* validateServiceType(node: FieldUnderValidation, value: ValueMap): Iter
 
 /** An RBAC rule needs resources or non-resource URLs. */
 function* validateRbacRuleResources(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const isEmpty = (key: string): boolean => (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));
+  const isEmpty = (key: string): boolean =>
+    (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));
   if (!isEmpty("nonResourceURLs")) return;
   if (isEmpty("apiGroups"))
-    yield createMissingFieldError(node, "apiGroups", "Required value: resource rules must supply at least one api group");
+    yield createMissingFieldError(
+      node,
+      "apiGroups",
+      "Required value: resource rules must supply at least one api group",
+    );
   if (isEmpty("resources"))
-    yield createMissingFieldError(node, "resources", "Required value: resource rules must supply at least one resource");
+    yield createMissingFieldError(
+      node,
+      "resources",
+      "Required value: resource rules must supply at least one resource",
+    );
 }
 
 /**
- * Creates a validator for a selector requirement's operator and values. `extraOperators` are allowed besides the standard ones; their
- * number of values is not checked.
+ * Creates a validator for a selector requirement's operator and values. `extraOperators` are allowed besides the
+ * standard ones; their number of values is not checked.
  */
 function createSelectorValuesValidator(extraOperators: readonly string[]): StructValidator {
   const operators = ["In", "NotIn", "Exists", "DoesNotExist", ...extraOperators];
@@ -68,9 +85,18 @@ function createSelectorValuesValidator(extraOperators: readonly string[]): Struc
     if (typeof operator !== "string" || operator === "" || !isList(values)) return;
     if (!operators.includes(operator)) {
       const serverError = `Invalid value: ${quoteAsGo(operator)}: not a valid selector operator`;
-      yield createNotAllowedError(node, "operator", { value: operator, keyword: "enum", bound: operators, serverError });
+      yield createNotAllowedError(node, "operator", {
+        value: operator,
+        keyword: "enum",
+        bound: operators,
+        serverError,
+      });
     } else if (["In", "NotIn"].includes(operator) && values.length === 0) {
-      yield createMissingFieldError(node, "values", "Required value: must be specified when `operator` is 'In' or 'NotIn'");
+      yield createMissingFieldError(
+        node,
+        "values",
+        "Required value: must be specified when `operator` is 'In' or 'NotIn'",
+      );
     } else if (["Exists", "DoesNotExist"].includes(operator) && values.length > 0) {
       const serverError = "Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'";
       yield createNotAllowedError(node, "values", { value: values, keyword: "operator", bound: operator, serverError });
@@ -82,34 +108,55 @@ function createSelectorValuesValidator(extraOperators: readonly string[]): Struc
 function* validateStorageRequest(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const resources = value.get("resources");
   if (!isMap(resources) || !isUnset(valueAt(resources, "requests", "storage"))) return;
-  yield { ...createMissingFieldError(node, ["resources", "requests", "storage"], ""), name: `${node.name}.resources[storage]` };
+  yield {
+    ...createMissingFieldError(node, ["resources", "requests", "storage"], ""),
+    name: `${node.name}.resources[storage]`,
+  };
 }
 
-/** A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound. */
+/**
+ * A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound.
+ */
 function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const storageRequestKeys = ["spec", "resources", "requests", "storage"];
   const [requestedSize, liveRequestedSize, capacity, phase] = [
     valueAt(value, ...storageRequestKeys),
-    ...[storageRequestKeys, ["status", "capacity", "storage"], ["status", "phase"]].map((keys) => valueAt(node.live, ...keys)),
+    ...[storageRequestKeys, ["status", "capacity", "storage"], ["status", "phase"]].map((keys) =>
+      valueAt(node.live, ...keys),
+    ),
   ];
   // Skip a StatefulSet's volumeClaimTemplates, which are not claims yet.
-  if (node.path.length > 0 || requestedSize === undefined || liveRequestedSize === undefined || phase === undefined) return;
+  if (node.path.length > 0 || requestedSize === undefined || liveRequestedSize === undefined || phase === undefined)
+    return;
   const isBound = phase === "Bound";
-  const compareRequestWith = (quantity: Value | undefined): number => compareQuantities(String(requestedSize), String(quantity)) ?? 0;
+  const compareRequestWith = (quantity: Value | undefined): number =>
+    compareQuantities(String(requestedSize), String(quantity)) ?? 0;
   // After a failed expansion the request may shrink, as long as it stays above the capacity.
-  const minimumSize = (compareQuantities(String(capacity), String(liveRequestedSize)) ?? 0) < 0 ? capacity : liveRequestedSize;
+  const minimumSize =
+    (compareQuantities(String(capacity), String(liveRequestedSize)) ?? 0) < 0 ? capacity : liveRequestedSize;
   if (
-    isBound ? compareRequestWith(liveRequestedSize) >= 0 || compareRequestWith(capacity) > 0 : compareRequestWith(liveRequestedSize) === 0
+    isBound
+      ? compareRequestWith(liveRequestedSize) >= 0 || compareRequestWith(capacity) > 0
+      : compareRequestWith(liveRequestedSize) === 0
   )
     return;
   const keyword = isBound ? "minimum" : "unbound";
-  yield createNotAllowedError(node, storageRequestKeys, { value: requestedSize, keyword, bound: minimumSize ?? null, serverError: "" });
+  yield createNotAllowedError(node, storageRequestKeys, {
+    value: requestedSize,
+    keyword,
+    bound: minimumSize ?? null,
+    serverError: "",
+  });
 }
 
 /** An Ingress needs a default backend or rules. */
 function* requireIngressBackendOrRules(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   if (!isUnset(value.get("defaultBackend")) || listItemsOfListField(node, "rules").length > 0) return;
-  yield createMissingFieldError(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
+  yield createMissingFieldError(
+    node,
+    isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend",
+    "",
+  );
 }
 
 /** Each limit type may occur only once. */
@@ -140,8 +187,14 @@ function* validateCrdSchemaType(node: FieldUnderValidation, value: ValueMap): It
   const [parentElement] = node.path.slice(-2);
   const isPropertySchema = parentElement?.kind === "field" && parentElement.name === "properties";
   if (typeof type === "string" && type !== "" && !openApiTypeNames.includes(type))
-    yield createNotAllowedError(node, "type", { value: type, keyword: "enum", bound: openApiTypeNames, serverError: "" });
-  else if (type === "" && isPropertySchema && !mayCrdSchemaOmitType(node, value)) yield createMissingFieldError(node, "type", "");
+    yield createNotAllowedError(node, "type", {
+      value: type,
+      keyword: "enum",
+      bound: openApiTypeNames,
+      serverError: "",
+    });
+  else if (type === "" && isPropertySchema && !mayCrdSchemaOmitType(node, value))
+    yield createMissingFieldError(node, "type", "");
   // The schema of the CRD kind does not declare these children as schemas, so descend explicitly.
   for (const key of ["items", "additionalProperties"]) yield* validateNestedSchemas(node, key, value.get(key));
 }
@@ -153,7 +206,11 @@ function mayCrdSchemaOmitType({ path }: FieldUnderValidation, value: ValueMap): 
   );
 }
 
-function* validateNestedSchemas(node: FieldUnderValidation, key: string, value: Value | undefined): Iterable<InvalidField> {
+function* validateNestedSchemas(
+  node: FieldUnderValidation,
+  key: string,
+  value: Value | undefined,
+): Iterable<InvalidField> {
   if (!isMap(value)) return;
   const schemaNode = createChildField(node, key, value, node.type);
   if (schemaNode.live === value) return;
@@ -168,8 +225,10 @@ const openApiTypeNames = ["array", "boolean", "integer", "number", "object", "st
 
 /** A webhook's service needs a name and a namespace. If one is missing, the server's error names the other field. */
 function* validateWebhookService(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  if (isUnset(value.get("name"))) yield { ...createMissingFieldError(node, "name", "Required value"), name: `${node.name}.namespace` };
-  if (isUnset(value.get("namespace"))) yield { ...createMissingFieldError(node, "namespace", "Required value"), name: `${node.name}.name` };
+  if (isUnset(value.get("name")))
+    yield { ...createMissingFieldError(node, "name", "Required value"), name: `${node.name}.namespace` };
+  if (isUnset(value.get("namespace")))
+    yield { ...createMissingFieldError(node, "namespace", "Required value"), name: `${node.name}.name` };
 }
 
 function createApiServicePriorityValidator(key: string, max: number): StructValidator {
@@ -188,10 +247,20 @@ function* validatePodSecurityLabels(node: FieldUnderValidation, value: ValueMap)
   for (const mode of ["enforce", "audit", "warn"]) {
     const label = `pod-security.kubernetes.io/${mode}`;
     const level = valueAt(value, "metadata", "labels", label);
-    if (typeof level !== "string" || podSecurityLevels.includes(level) || valueAt(node.live, "metadata", "labels", label) === level)
+    if (
+      typeof level !== "string" ||
+      podSecurityLevels.includes(level) ||
+      valueAt(node.live, "metadata", "labels", label) === level
+    )
       continue;
     const serverError = `Invalid value: ${quoteAsGo(level)}: must be one of ${podSecurityLevels.join(", ")}`;
-    const problem = { kind: "notAllowed", value: level, keyword: "enum", bound: podSecurityLevels, serverError } as const;
+    const problem = {
+      kind: "notAllowed",
+      value: level,
+      keyword: "enum",
+      bound: podSecurityLevels,
+      serverError,
+    } as const;
     yield { path: ["metadata", "labels", label].map(field), name: `metadata.labels[${label}]`, problem, serverError };
   }
 }

@@ -14,7 +14,8 @@ export function refuseNegativeQuantities(...resourceListPath: readonly string[])
     for (const [resource, quantity] of list.value) {
       if (compareQuantities(String(quantity), "0") !== -1) continue;
       const text = toCanonicalQuantity(String(quantity)) ?? "";
-      // The server quotes the quantity after rounding it to thousandths. In a Pod it also copies limits to requests, and reports those too.
+      // The server quotes the quantity after rounding it to thousandths. In a Pod it also copies limits to requests,
+      // and reports those too.
       const isErrorKnown = /^-\d+(?:[mk]|[KMGTPE]i?)?$/.test(text) && !podLimitsPathPattern.test(list.name);
       const serverError = isErrorKnown ? `Invalid value: ${quoteAsGo(text)}: must be greater than or equal to 0` : "";
       const problem = { kind: "notAllowed", value: quantity, keyword: "minimum", bound: 0, serverError } as const;

@@ -11,7 +11,12 @@ export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy
   const { maxSurge, maxUnavailable } = update;
   if (parseCountOrPercentage(maxSurge) !== 0 || parseCountOrPercentage(maxUnavailable) !== 0) return;
   const serverError = `Invalid value: ${printJson(maxUnavailable)}: may not be 0 when \`maxSurge\` is 0`;
-  yield createNotAllowedError(update.node, "maxUnavailable", { value: maxUnavailable, keyword: "bothZero", bound: maxSurge, serverError });
+  yield createNotAllowedError(update.node, "maxUnavailable", {
+    value: maxUnavailable,
+    keyword: "bothZero",
+    bound: maxSurge,
+    serverError,
+  });
 }
 
 /** A DaemonSet needs exactly one of the two to be above zero. */
@@ -31,7 +36,12 @@ export function* validateDaemonSetStrategy(node: FieldUnderValidation, strategy:
     });
   } else if (surge > 0 && unavailable > 0) {
     const serverError = `Invalid value: ${printJson(maxSurge)}: may not be set when maxUnavailable is non-zero`;
-    yield createNotAllowedError(update.node, "maxSurge", { value: maxSurge, keyword: "neitherZero", bound: maxUnavailable, serverError });
+    yield createNotAllowedError(update.node, "maxSurge", {
+      value: maxSurge,
+      keyword: "neitherZero",
+      bound: maxUnavailable,
+      serverError,
+    });
   }
 }
 
@@ -41,11 +51,17 @@ interface RollingUpdate {
   readonly maxUnavailable: Value;
 }
 
-/** The strategy's `rollingUpdate`; undefined if its type is another, since the server then does not look at the values. */
+/**
+ * The strategy's `rollingUpdate`; undefined if its type is another, since the server then does not look at the values.
+ */
 function findRollingUpdate(strategyNode: FieldUnderValidation, strategy: ValueMap): RollingUpdate | undefined {
   const node = findChildField(strategyNode, "rollingUpdate");
   if (node === undefined || strategy.get("type") !== "RollingUpdate") return undefined;
-  return { node, maxSurge: valueAt(node.value, "maxSurge") ?? null, maxUnavailable: valueAt(node.value, "maxUnavailable") ?? null };
+  return {
+    node,
+    maxSurge: valueAt(node.value, "maxSurge") ?? null,
+    maxUnavailable: valueAt(node.value, "maxUnavailable") ?? null,
+  };
 }
 
 /** The number in a count or a percentage; NaN for anything else, such as a placeholder. */

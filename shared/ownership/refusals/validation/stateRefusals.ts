@@ -37,11 +37,12 @@ export function findFinalizersAddedWhileDeleting({
 }
 
 /**
- * Whether the last-applied annotation contains a resourceVersion (as it does after applying an exported object) and the kind cannot be
- * updated without one. If the manifest then drops the field, kubectl's patch sets it to null.
+ * Whether the last-applied annotation contains a resourceVersion (as it does after applying an exported object) and the
+ * kind cannot be updated without one. If the manifest then drops the field, kubectl's patch sets it to null.
  */
 export function lastAppliedPinsResourceVersion({ applier, live, object }: Snapshot): boolean {
-  if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return false;
+  if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined)
+    return false;
   const lastAppliedVersion = stringAt(readLastAppliedObject(live.live), "metadata", "resourceVersion");
   return lastAppliedVersion !== undefined && requiresResourceVersion(object.apiVersion, object.kind);
 }

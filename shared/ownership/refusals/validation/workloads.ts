@@ -25,7 +25,8 @@ import { validateDaemonSetStrategy, validateDeploymentStrategy } from "./rolling
 
 /** A volume mount must refer to a pod volume or a StatefulSet claim template. */
 function createVolumeMountsValidator(...keysToPodSpec: readonly string[]): StructValidator {
-  return (node, value) => validatePodMounts(keysToPodSpec.reduce<FieldUnderValidation | undefined>(findChildField, node), value);
+  return (node, value) =>
+    validatePodMounts(keysToPodSpec.reduce<FieldUnderValidation | undefined>(findChildField, node), value);
 }
 
 /** Few pods have what a check is about, and the paths of their containers cost more than the check. */
@@ -44,11 +45,16 @@ function* validatePodMounts(podSpec: FieldUnderValidation | undefined, workload:
   ]);
   const hasUnknownMount = (container: Value): boolean =>
     listAt(container, "volumeMounts").some((mount) => !volumeNames.has(valueAt(mount, "name")));
-  const containers = ["initContainers", "containers"].flatMap((key) => listContainersIfAny(podSpec, key, hasUnknownMount));
+  const containers = ["initContainers", "containers"].flatMap((key) =>
+    listContainersIfAny(podSpec, key, hasUnknownMount),
+  );
   for (const mount of containers.flatMap((container) => listItemsOfListField(container, "volumeMounts"))) {
     const name = valueAt(mount.value, "name");
     if (name === undefined || volumeNames.has(name)) continue;
-    yield createFieldError(mount, "name", `Not found: ${quoteAsGo(String(name))}`, { kind: "noSuchVolume", value: name });
+    yield createFieldError(mount, "name", `Not found: ${quoteAsGo(String(name))}`, {
+      kind: "noSuchVolume",
+      value: name,
+    });
   }
 }
 
@@ -58,7 +64,9 @@ function* validateSelectorMatchesTemplate(node: FieldUnderValidation, value: Val
   const templateLabels = valueAt(value, "template", "metadata", "labels") ?? null;
   for (const [label, selectorValue] of isMap(selectorLabels) ? selectorLabels : []) {
     if (typeof selectorValue !== "string" || valueAt(templateLabels, label) === selectorValue) continue;
-    const sortedLabels = isMap(templateLabels) ? new Map([...templateLabels].sort(([a], [b]) => compareUtf8Strings(a, b))) : templateLabels;
+    const sortedLabels = isMap(templateLabels)
+      ? new Map([...templateLabels].sort(([a], [b]) => compareUtf8Strings(a, b)))
+      : templateLabels;
     const serverError = `Invalid value: ${printJson(sortedLabels)}: \`selector\` does not match template \`labels\``;
     const problem = { kind: "selectsOthers", label, value: selectorValue } as const;
     const error = createFieldError(node, ["template", "metadata", "labels"], serverError, problem);
@@ -76,7 +84,10 @@ function* validateRequestsWithinLimits(node: FieldUnderValidation, value: ValueM
     if (limit === undefined || (compareQuantities(String(quantity), String(limit)) ?? 0) <= 0) continue;
     const serverError = `Invalid value: ${quoteAsGo(String(quantity))}: must be less than or equal to ${resource} limit of ${limit}`;
     const violation = { value: quantity, keyword: "limit", bound: limit, serverError };
-    yield { ...createNotAllowedError(node, ["resources", "requests", resource], violation), name: `${node.name}.resources.requests` };
+    yield {
+      ...createNotAllowedError(node, ["resources", "requests", resource], violation),
+      name: `${node.name}.resources.requests`,
+    };
   }
 }
 
@@ -94,12 +105,15 @@ function* validateContainerNames(node: FieldUnderValidation): Iterable<InvalidFi
 /** Host ports must be unique within a pod. */
 function* validateHostPorts(node: FieldUnderValidation): Iterable<InvalidField> {
   const seenPortKeys = new Set<string>();
-  const hasHostPort = (container: Value): boolean => listAt(container, "ports").some((port) => valueAt(port, "hostPort") !== undefined);
+  const hasHostPort = (container: Value): boolean =>
+    listAt(container, "ports").some((port) => valueAt(port, "hostPort") !== undefined);
   for (const container of listContainersIfAny(node, "containers", hasHostPort)) {
     for (const port of listItemsOfListField(container, "ports")) {
       const hostPort = valueAt(port.value, "hostPort");
       if (hostPort === undefined || isUnset(hostPort) || hostPort === 0) continue;
-      const portKey = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", hostPort].join("/");
+      const portKey = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", hostPort].join(
+        "/",
+      );
       const serverError = `Duplicate value: ${quoteAsGo(portKey)}`;
       const violation = { value: hostPort, keyword: "once", bound: hostPort, serverError };
       if (seenPortKeys.has(portKey)) yield createNotAllowedError(port, "hostPort", violation);
@@ -118,7 +132,11 @@ function createRestartPolicyValidator(allowedPolicies: readonly string[]): Struc
     // For an unknown policy the server reports further errors.
     const isKnownPolicy = ["OnFailure", "Never"].includes(String(policy));
     const serverError =
-      policy === "Always" ? `Required value: valid values: ${allowedPoliciesText}` : isKnownPolicy ? unsupportedMessage : "";
+      policy === "Always"
+        ? `Required value: valid values: ${allowedPoliciesText}`
+        : isKnownPolicy
+          ? unsupportedMessage
+          : "";
     const violation = { value: policy, keyword: "enum", bound: allowedPolicies, serverError };
     yield createNotAllowedError(node, ["template", "spec", "restartPolicy"], violation);
   };
@@ -150,7 +168,10 @@ function* validateHpaResourceTarget(node: FieldUnderValidation, value: ValueMap)
 
 /** A Job's completions are immutable unless it is an Indexed Job. Those in a CronJob's template may change. */
 function* validateJobCompletions(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const [newCompletions = null, liveCompletions] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
+  const [newCompletions = null, liveCompletions] = [
+    value.get("completions"),
+    valueAt(node.live ?? null, "completions"),
+  ];
   if (
     node.name !== "spec" ||
     isCollection(newCompletions) ||
@@ -160,10 +181,17 @@ function* validateJobCompletions(node: FieldUnderValidation, value: ValueMap): I
   )
     return;
   const serverError = `Invalid value: ${newCompletions}: field is immutable`;
-  yield createNotAllowedError(node, "completions", { value: newCompletions, keyword: "immutable", bound: liveCompletions, serverError });
+  yield createNotAllowedError(node, "completions", {
+    value: newCompletions,
+    keyword: "immutable",
+    bound: liveCompletions,
+    serverError,
+  });
 }
 
-/** Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard. */
+/**
+ * Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard.
+ */
 function* validateCronSchedule(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const schedule = value.get("schedule");
   if (typeof schedule !== "string" || schedule === "" || /^\s*@|TZ=/.test(schedule) || schedule.length > 200) return;
@@ -178,7 +206,10 @@ function* validateCronSchedule(node: FieldUnderValidation, value: ValueMap): Ite
   yield createNotAllowedError(node, "schedule", { value: schedule, keyword: "schedule", bound: null, serverError: "" });
 }
 
-/** The valid numeric ranges of a cron schedule's minute, hour, day, month and weekday. Month and weekday names are not checked. */
+/**
+ * The valid numeric ranges of a cron schedule's minute, hour, day, month and weekday. Month and weekday names are not
+ * checked.
+ */
 const cronFieldRanges = [
   [0, 59],
   [0, 23],
@@ -213,7 +244,10 @@ export const workloadValidators: ValidatorsByStruct = {
   "api.core.PodSpec": [validateContainerNames, validateHostPorts],
   "api.core.ReplicationControllerSpec": replicatedPodValidators,
   ...Object.fromEntries(
-    ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"].map((kind) => [`api.apps.${kind}Spec`, replicatedPodValidators]),
+    ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"].map((kind) => [
+      `api.apps.${kind}Spec`,
+      replicatedPodValidators,
+    ]),
   ),
   "api.apps.DeploymentStrategy": [validateDeploymentStrategy],
   "api.apps.DaemonSetUpdateStrategy": [validateDaemonSetStrategy],

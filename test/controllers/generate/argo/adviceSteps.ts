@@ -1,4 +1,6 @@
-/** Each step follows a piece of advice about a sync, or plays an order of events that the random commits rarely reach. */
+/**
+ * Each step follows a piece of advice about a sync, or plays an order of events that the random commits rarely reach.
+ */
 import { getAt, merge } from "../../manifest.ts";
 import { type Draft, defineChange, defineSetup, findContainer, findObject, type Step, takeObject } from "../draft.ts";
 import { createClusterRole, definedFieldsPath } from "../objects.ts";
@@ -14,8 +16,12 @@ data:
 `;
 
 export const adviceSetups: readonly Step[] = [
-  defineSetup("password-hook", 0, ({ chart }) => merge(chart.templates, { "admin.yaml": randomHookTemplate }), ["chart"]),
-  defineSetup("admin-password-set", 0, ({ defaults }) => merge(defaults, { adminPassword: "fixed" }), ["password-hook"]),
+  defineSetup("password-hook", 0, ({ chart }) => merge(chart.templates, { "admin.yaml": randomHookTemplate }), [
+    "chart",
+  ]),
+  defineSetup("admin-password-set", 0, ({ defaults }) => merge(defaults, { adminPassword: "fixed" }), [
+    "password-hook",
+  ]),
   defineSetup("claim-unpruned-in-application", 0, (draft) => setSyncOption(draft, "Prune=false"), ["claim"]),
   defineSetup(
     "field-defined-first",
@@ -64,7 +70,11 @@ export const adviceChanges: readonly Step[] = [
     allowClusterKinds(draft, ["Namespace", "ClusterRole"]);
     draft.objects.push(createClusterRole(draft.id));
   }),
-  defineChange("drop-claim", { weight: 0, needs: ["claim"] }, (draft) => void takeObject(draft, "PersistentVolumeClaim")),
+  defineChange(
+    "drop-claim",
+    { weight: 0, needs: ["claim"] },
+    (draft) => void takeObject(draft, "PersistentVolumeClaim"),
+  ),
   defineChange("fail-beside-prune", { weight: 0, needs: ["claim"] }, (draft) => {
     takeObject(draft, "PersistentVolumeClaim");
     merge(findContainer(draft), { imagePullPolicy: "always" });

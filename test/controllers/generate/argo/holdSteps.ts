@@ -25,11 +25,16 @@ export const holdSetups: readonly Step[] = [
     ["kustomize"],
   ),
   defineSetup("generate-paths", 5, (draft, random) =>
-    annotateApplication(draft, { "manifest-generate-paths": random.pick([".", ".", ".;/base", "/apps/shop;../../base/*.yaml"]) }),
+    annotateApplication(draft, {
+      "manifest-generate-paths": random.pick([".", ".", ".;/base", "/apps/shop;../../base/*.yaml"]),
+    }),
   ),
-  defineSetup("extraneous-ignored", 3, (draft) => annotate(findObject(draft, "ConfigMap"), { "compare-options": "IgnoreExtraneous" }), [
-    "config",
-  ]),
+  defineSetup(
+    "extraneous-ignored",
+    3,
+    (draft) => annotate(findObject(draft, "ConfigMap"), { "compare-options": "IgnoreExtraneous" }),
+    ["config"],
+  ),
 ];
 
 const always = { schedule: "* * * * *", duration: "1h" };
@@ -64,7 +69,9 @@ export const holdChanges: readonly Step[] = [
     annotateApplication(draft, { "skip-reconcile": "true" });
     raiseTag(draft);
   }),
-  defineChange("edit-base", { needs: ["shared-base", "generate-paths"] }, ({ argo }) => merge(argo.files, printBase("fancy"))),
+  defineChange("edit-base", { needs: ["shared-base", "generate-paths"] }, ({ argo }) =>
+    merge(argo.files, printBase("fancy")),
+  ),
   defineChange("cover-base", { weight: 0, needs: ["edit-base"] }, (draft) => {
     annotateApplication(draft, { "manifest-generate-paths": `.;/${baseFolder}` });
     merge(draft.units.apps.kustomization, { buildMetadata: [] });

@@ -1,4 +1,7 @@
-/** The steps for Argo CD, in the order in which they edit a draft. A step with weight 0 is played only where it is named. */
+/**
+ * The steps for Argo CD, in the order in which they edit a draft. A step with weight 0 is played only where it is
+ * named.
+ */
 
 import { applicationSteps } from "../applicationSteps.ts";
 import { chartSteps } from "../chartSteps.ts";
@@ -15,7 +18,10 @@ import { syncChanges, syncSetups } from "./syncSteps.ts";
 import { trackingSteps } from "./trackingSteps.ts";
 
 /** The disturbances whose author is a controller, which writes again after each sync, with the setups that show it. */
-const repeatedDisturbances: Readonly<Record<string, readonly string[]>> = { autoscaled: ["autoscaler"], "resized-by-operator": [] };
+const repeatedDisturbances: Readonly<Record<string, readonly string[]>> = {
+  autoscaled: ["autoscaler"],
+  "resized-by-operator": [],
+};
 
 function repeatIfByController(step: Step): Step {
   const needs = repeatedDisturbances[step.name];

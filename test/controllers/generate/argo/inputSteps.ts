@@ -21,13 +21,19 @@ export const inputSteps: readonly Step[] = [
       createArgoObject("ApplicationSet", `${id}-tenants`, {
         goTemplate: true,
         generators: [{ git: { repoURL: toRepositoryUrl(id), revision: "main", directories: [{ path: "tenants/*" }] } }],
-        template: { metadata: { name: `${id}-{{ .path.basename }}` }, spec: createSpec(draft, { path: "tenant", helm }) },
+        template: {
+          metadata: { name: `${id}-{{ .path.basename }}` },
+          spec: createSpec(draft, { path: "tenant", helm }),
+        },
       }),
     );
     Object.assign(argo.files, {
       "tenant/Chart.yaml": printYaml({ apiVersion: "v2", name: "tenant", version: "1.0.0" }),
       "tenant/values.yaml": printYaml({ claim: "data" }),
-      "tenant/templates/claim.yaml": printYaml(createClaim("NAME", "1Gi")).replace("NAME", "{{ .Values.tenant }}-{{ .Values.claim }}"),
+      "tenant/templates/claim.yaml": printYaml(createClaim("NAME", "1Gi")).replace(
+        "NAME",
+        "{{ .Values.tenant }}-{{ .Values.claim }}",
+      ),
       "tenants/ash/README.md": "Has values of its own.\n",
       "tenants/birch/README.md": "Uses the default values.\n",
       "envs/.ash.yaml": printYaml({ claim: "orders" }),
@@ -36,7 +42,10 @@ export const inputSteps: readonly Step[] = [
   defineSetup("jsonnet", 0, (draft) => {
     const { id, argo } = draft;
     argo.declarations.push(createArgoObject("Application", `${id}-archive`, createSpec(draft, { path: "archive" })));
-    argo.files["archive/main.jsonnet"] = JSON.stringify(createClaim("NAME", "1Gi")).replace('"NAME"', "importstr '../names/claim.txt'");
+    argo.files["archive/main.jsonnet"] = JSON.stringify(createClaim("NAME", "1Gi")).replace(
+      '"NAME"',
+      "importstr '../names/claim.txt'",
+    );
     argo.files["names/claim.txt"] = "archive";
   }),
   defineChange("remove-readme-folder", { weight: 0, needs: ["tenants"] }, ({ argo }) => {

@@ -27,20 +27,30 @@ export const layoutSetups: readonly Step[] = [
   defineSetup("app-of-apps", 20, ({ argo }) => {
     argo.root = {};
   }),
-  defineSetup("root-server-side", 4, ({ argo }) => merge(argo.root, { spec: { syncPolicy: { syncOptions: ["ServerSideApply=true"] } } }), [
-    "app-of-apps",
-  ]),
+  defineSetup(
+    "root-server-side",
+    4,
+    ({ argo }) => merge(argo.root, { spec: { syncPolicy: { syncOptions: ["ServerSideApply=true"] } } }),
+    ["app-of-apps"],
+  ),
   defineSetup("application-set", 8, ({ argo }, random) => {
     argo.set = { generator: random.pick(["list", "directories"] as const), spec: {} };
   }),
-  defineSetup("set-preserves-resources", 1, ({ argo }) => merge(argo.set?.spec, { syncPolicy: { preserveResourcesOnDeletion: true } }), [
-    "application-set",
-  ]),
+  defineSetup(
+    "set-preserves-resources",
+    1,
+    ({ argo }) => merge(argo.set?.spec, { syncPolicy: { preserveResourcesOnDeletion: true } }),
+    ["application-set"],
+  ),
   defineSetup("extras", 6, ({ units }) => {
     units.extras.isAbsent = false;
   }),
-  defineSetup("finalizer", 50, ({ argo }) => merge(argo.metadata, { finalizers: ["resources-finalizer.argocd.argoproj.io"] })),
-  defineSetup("destination-by-name", 10, (draft) => editSpec(draft, { destination: { server: null, name: "in-cluster" } })),
+  defineSetup("finalizer", 50, ({ argo }) =>
+    merge(argo.metadata, { finalizers: ["resources-finalizer.argocd.argoproj.io"] }),
+  ),
+  defineSetup("destination-by-name", 10, (draft) =>
+    editSpec(draft, { destination: { server: null, name: "in-cluster" } }),
+  ),
   defineSetup("head-revision", 30, (draft) => editSpec(draft, { source: { targetRevision: "HEAD" } })),
   defineSetup("second-namespace", 3, ({ id, objects, disturbances }) => {
     const namespace = `${id}-archive`;
@@ -55,7 +65,9 @@ export const layoutSetups: readonly Step[] = [
 ];
 
 function changeSet(name: string, patch: (draft: Draft) => Parameters<typeof merge>[1]): Step {
-  return defineChange(name, { needs: ["application-set"], isAlone: true }, (draft) => merge(draft.argo.set?.spec, patch(draft)));
+  return defineChange(name, { needs: ["application-set"], isAlone: true }, (draft) =>
+    merge(draft.argo.set?.spec, patch(draft)),
+  );
 }
 
 const listOf = (...elements: readonly object[]): object => ({ list: { elements } });
@@ -69,10 +81,16 @@ const setChanges: readonly Step[] = [
   defineChange("set-adds-application", { needs: ["application-set"] }, ({ units }) => {
     units.extras.isAbsent = false;
   }),
-  defineChange("set-drops-application", { weight: 2, needs: ["application-set", "extras"], isAlone: true }, ({ units }) => {
-    units.apps.isAbsent = true;
-  }),
-  changeSet("set-patches-template", () => ({ templatePatch: printYaml({ spec: { syncPolicy: { automated: { selfHeal: true } } } }) })),
+  defineChange(
+    "set-drops-application",
+    { weight: 2, needs: ["application-set", "extras"], isAlone: true },
+    ({ units }) => {
+      units.apps.isAbsent = true;
+    },
+  ),
+  changeSet("set-patches-template", () => ({
+    templatePatch: printYaml({ spec: { syncPolicy: { automated: { selfHeal: true } } } }),
+  })),
   defineChange("set-does-not-update", { needs: ["application-set"], isAlone: true }, (draft, random) => {
     const ignoresPath = { ignoreApplicationDifferences: [{ jsonPointers: ["/spec/source/path"] }] };
     merge(draft.argo.set?.spec, random.pick([ignoresPath, { syncPolicy: { applicationsSync: "create-only" } }]));
@@ -103,7 +121,10 @@ const setChanges: readonly Step[] = [
     generators: [listOf({ ...shop, replicas: 2 })],
     template: toTemplate(draft, "{{name}}", "{{folder}}"),
   })),
-  changeSet("set-has-old-syntax", (draft) => ({ generators: [listOf(shop)], template: toTemplate(draft, "{{name}}", "{{folder}}") })),
+  changeSet("set-has-old-syntax", (draft) => ({
+    generators: [listOf(shop)],
+    template: toTemplate(draft, "{{name}}", "{{folder}}"),
+  })),
   changeSet("set-loses-go-template", () => ({ goTemplate: false })),
   changeSet("set-repeats-name", (draft) => ({
     generators: [listOf(shop, { ...shop, folder: "apps/other" })],
@@ -112,7 +133,14 @@ const setChanges: readonly Step[] = [
   defineChange("set-merges-on-nested-key", { needs: ["application-set", "extras"], isAlone: true }, (draft) => {
     const git = { repoURL: toRepositoryUrl(draft.id), revision: "main", directories: [{ path: "apps/*" }] };
     merge(draft.argo.set?.spec, {
-      generators: [{ merge: { mergeKeys: ["path.basename"], generators: [{ git }, listOf({ "path.basename": "shop", tier: "front" })] } }],
+      generators: [
+        {
+          merge: {
+            mergeKeys: ["path.basename"],
+            generators: [{ git }, listOf({ "path.basename": "shop", tier: "front" })],
+          },
+        },
+      ],
       template: toTemplate(draft, "{{ .path.basename }}", "{{ .path.path }}"),
     });
   }),
@@ -144,15 +172,23 @@ export const layoutChanges: readonly Step[] = [
   defineChange("remove-application", { weight: 2, needs: ["app-of-apps", "extras"], isAlone: true }, ({ units }) => {
     units.apps.isAbsent = true;
   }),
-  defineChange("remove-set", { needs: ["app-of-apps", "application-set", "claim", "project"], isAlone: true }, (draft) => {
-    delete draft.argo.set;
-    draft.units.apps.isAbsent = true;
-    draft.units.extras.isAbsent = true;
-  }),
-  defineChange("leave-set", { needs: ["app-of-apps", "application-set", "claim"], isAlone: true }, ({ argo, units }) => {
-    delete argo.set;
-    units.apps.name = "store";
-  }),
+  defineChange(
+    "remove-set",
+    { needs: ["app-of-apps", "application-set", "claim", "project"], isAlone: true },
+    (draft) => {
+      delete draft.argo.set;
+      draft.units.apps.isAbsent = true;
+      draft.units.extras.isAbsent = true;
+    },
+  ),
+  defineChange(
+    "leave-set",
+    { needs: ["app-of-apps", "application-set", "claim"], isAlone: true },
+    ({ argo, units }) => {
+      delete argo.set;
+      units.apps.name = "store";
+    },
+  ),
   defineChange("add-application", { needs: ["app-of-apps"] }, ({ units }) => {
     units.extras.isAbsent = false;
   }),
@@ -188,7 +224,8 @@ export const layoutChanges: readonly Step[] = [
       { nameSuffix: "-blue" },
       { commonAnnotations: { team: "checkout" } },
     ]);
-    if (draft.argo.sourceType === "helm") editSpec(draft, { source: { helm: { parameters: [{ name: "tag", value: "3.0.0" }] } } });
+    if (draft.argo.sourceType === "helm")
+      editSpec(draft, { source: { helm: { parameters: [{ name: "tag", value: "3.0.0" }] } } });
     else editSpec(draft, { source: { kustomize } });
   }),
   defineChange("repeat-object", {}, ({ argo, units, chart, objects }) => {

@@ -6,16 +6,22 @@ import { createClusterRole, createConfigMap, createJob, createManifest } from ".
 import { printYaml } from "../print.ts";
 import { annotate, editSpec, ignoreDifferences, raiseTag, setObjectOption, setSyncOption } from "./edits.ts";
 
-const setNamespaceLabels = (draft: Draft, labels: Json): void => editSpec(draft, { syncPolicy: { managedNamespaceMetadata: { labels } } });
+const setNamespaceLabels = (draft: Draft, labels: Json): void =>
+  editSpec(draft, { syncPolicy: { managedNamespaceMetadata: { labels } } });
 
 export const optionSetups: readonly Step[] = [
   defineSetup("namespace-metadata", 4, (draft) => setNamespaceLabels(draft, { team: "checkout" })),
-  defineSetup("own-namespace", 4, ({ objects, namespace }) => void objects.push(createManifest("v1", "Namespace", namespace))),
+  defineSetup(
+    "own-namespace",
+    4,
+    ({ objects, namespace }) => void objects.push(createManifest("v1", "Namespace", namespace)),
+  ),
   defineSetup("no-validation", 3, (draft) => setSyncOption(draft, "Validate=false")),
   defineSetup("prunes-in-background", 3, (draft) => setSyncOption(draft, "PrunePropagationPolicy=background")),
   defineSetup("unnamed-hook", 3, ({ objects, argo }) => {
     // kustomize needs a name.
-    if (argo.sourceType !== "kustomize") objects.push(createUnnamedJob({ hook: "PreSync", "hook-delete-policy": "HookSucceeded" }));
+    if (argo.sourceType !== "kustomize")
+      objects.push(createUnnamedJob({ hook: "PreSync", "hook-delete-policy": "HookSucceeded" }));
   }),
 ];
 
@@ -27,7 +33,11 @@ function createUnnamedJob(annotations: Readonly<Record<string, string>>): Manife
 }
 
 /** A change of the Application alone. With a change of the files, the two would race. */
-function changeApplication(name: string, needs: readonly string[], ...choices: readonly ((draft: Draft) => Json)[]): Step {
+function changeApplication(
+  name: string,
+  needs: readonly string[],
+  ...choices: readonly ((draft: Draft) => Json)[]
+): Step {
   return defineChange(name, { needs, isAlone: true }, (draft, random) => editSpec(draft, random.pick(choices)(draft)));
 }
 
@@ -37,7 +47,9 @@ function changeSource(name: string, type: Draft["argo"]["sourceType"], ...choice
   return changeApplication(
     name,
     needs,
-    ...choices.map((options) => (draft: Draft) => (draft.argo.sourceType === type ? { source: { [type]: options } } : {})),
+    ...choices.map(
+      (options) => (draft: Draft) => (draft.argo.sourceType === type ? { source: { [type]: options } } : {}),
+    ),
   );
 }
 
@@ -77,7 +89,12 @@ const applicationChanges: readonly Step[] = [
   defineChange("move-by-kustomize", { needs: ["kustomize", "claim"] }, ({ id, units }) =>
     merge(units.apps.kustomization, { namespace: `${id}-store` }),
   ),
-  changeSource("filter-directory", "directory", { exclude: "persistentvolumeclaim-*" }, { include: "{deployment,service}-*.yaml" }),
+  changeSource(
+    "filter-directory",
+    "directory",
+    { exclude: "persistentvolumeclaim-*" },
+    { include: "{deployment,service}-*.yaml" },
+  ),
   changeSource(
     "kustomize-options",
     "kustomize",
@@ -85,7 +102,11 @@ const applicationChanges: readonly Step[] = [
     { replicas: [{ name: "wbe", count: 3 }] },
     { commonLabels: { tier: "front" } },
     { commonLabels: { tier: "front" }, labelWithoutSelector: true },
-    { patches: [{ target: { kind: "Deployment" }, patch: printYaml([{ op: "add", path: "/spec/minReadySeconds", value: 5 }]) }] },
+    {
+      patches: [
+        { target: { kind: "Deployment" }, patch: printYaml([{ op: "add", path: "/spec/minReadySeconds", value: 5 }]) },
+      ],
+    },
   ),
   changeSource(
     "helm-options",
@@ -95,7 +116,9 @@ const applicationChanges: readonly Step[] = [
     { parameters: [{ name: "replicas", value: "3", forceString: true }] },
     { fileParameters: [{ name: "level", path: "missing.txt" }] },
   ),
-  defineChange("edit-namespace-metadata", { isAlone: true }, (draft) => setNamespaceLabels(draft, { team: "payments" })),
+  defineChange("edit-namespace-metadata", { isAlone: true }, (draft) =>
+    setNamespaceLabels(draft, { team: "payments" }),
+  ),
   defineChange("start-pruning", { needs: ["no-prune", "claim"], isAlone: true }, (draft) => {
     editSpec(draft, { syncPolicy: { automated: { prune: true } } });
     takeObject(draft, "PersistentVolumeClaim");
@@ -146,7 +169,11 @@ const objectChanges: readonly Step[] = [
     );
     raiseTag(draft);
   }),
-  defineChange("add-large-object", {}, ({ objects }) => void objects.push(createConfigMap("large", { text: "x".repeat(270_000) }))),
+  defineChange(
+    "add-large-object",
+    {},
+    ({ objects }) => void objects.push(createConfigMap("large", { text: "x".repeat(270_000) })),
+  ),
   defineChange("edit-string-data", { needs: ["with-string-data"] }, ({ objects }, random) => {
     const secret = objects.find(({ metadata }) => metadata.name === "token");
     merge(secret, { stringData: random.pick([{ token: "other" }, { token: null, key: "example" }, { port: 5432 }]) });
@@ -157,7 +184,12 @@ const objectChanges: readonly Step[] = [
     }),
   ),
   defineChange("ignore-and-edit", { isAlone: true }, (draft, random) => {
-    const rules = [{ group: "*", kind: "*" }, { name: "other" }, { namespace: draft.namespace, name: "web" }, { group: "" }];
+    const rules = [
+      { group: "*", kind: "*" },
+      { name: "other" },
+      { namespace: draft.namespace, name: "web" },
+      { group: "" },
+    ];
     ignoreDifferences(draft, { jsonPointers: ["/metadata/annotations/example.test~1owner"], ...random.pick(rules) });
     merge(findObject(draft, "Deployment"), { metadata: { annotations: { "example.test/owner": "checkout" } } });
   }),
@@ -173,7 +205,8 @@ const objectChanges: readonly Step[] = [
     raiseTag(draft);
   }),
   defineChange("change-kind", { needs: ["config"] }, (draft) => {
-    for (const { metadata } of takeObject(draft, "ConfigMap")) draft.objects.push({ apiVersion: "v1", kind: "Secret", metadata });
+    for (const { metadata } of takeObject(draft, "ConfigMap"))
+      draft.objects.push({ apiVersion: "v1", kind: "Secret", metadata });
   }),
   defineChange("release-definition", { needs: ["widget"] }, (draft) => void draft.definitions.splice(0)),
   defineChange("rename-version", { needs: ["widget"], isAlone: true }, (draft, random) => {
@@ -189,7 +222,11 @@ const objectChanges: readonly Step[] = [
     raiseTag(draft);
   }),
   defineChange("server-side-object", {}, (draft, random) => {
-    setObjectOption(draft, "Deployment", random.pick(["ServerSideApply=true", "ServerSideApply=false", "Validate=false"]));
+    setObjectOption(
+      draft,
+      "Deployment",
+      random.pick(["ServerSideApply=true", "ServerSideApply=false", "Validate=false"]),
+    );
     if (random.below(2) === 0) merge(findContainer(draft), { imagePullPolicey: "Always" });
   }),
   defineChange("paste-live-object", {}, (draft, random) => {
@@ -216,7 +253,10 @@ const objectChanges: readonly Step[] = [
   }),
   addFile(
     "add-odd-manifest",
-    ["list.yaml", printYaml({ apiVersion: "v1", kind: "List", items: [createConfigMap("first"), createConfigMap("second")] })],
+    [
+      "list.yaml",
+      printYaml({ apiVersion: "v1", kind: "List", items: [createConfigMap("first"), createConfigMap("second")] }),
+    ],
     ["plain.json", JSON.stringify(createConfigMap("json"))],
     ["nested/deep.yaml", printYaml(createConfigMap("deep"))],
     ["comments.yaml", "# Nothing yet\n---\n"],
@@ -235,7 +275,11 @@ const kustomizeChanges: readonly Step[] = [
     const folder = units.apps.path;
     const removal = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, $patch: "delete" };
     const outside = { "shared.yaml": printYaml(createConfigMap("outside")) };
-    const component = { apiVersion: "kustomize.config.k8s.io/v1alpha1", kind: "Component", labels: [{ pairs: { tier: "front" } }] };
+    const component = {
+      apiVersion: "kustomize.config.k8s.io/v1alpha1",
+      kind: "Component",
+      labels: [{ pairs: { tier: "front" } }],
+    };
     const [fields, files] = random.pick<readonly [Json, Json]>([
       [{ namePrefix: "blue-" }, {}],
       [{ patches: [{ patch: printYaml(removal) }] }, {}],
@@ -265,7 +309,10 @@ const chartChanges: readonly Step[] = [
       ["values.schema.json", JSON.stringify({ type: "object", required: ["host"] })],
       ["Chart.yaml", printYaml({ ...chart, kubeVersion: "<1.30.0" })],
       ["Chart.yaml", printYaml({ ...chart, type: "library" })],
-      ["Chart.yaml", printYaml({ ...chart, dependencies: [{ name: "common", version: "1.0.0", repository: "file://../common" }] })],
+      [
+        "Chart.yaml",
+        printYaml({ ...chart, dependencies: [{ name: "common", version: "1.0.0", repository: "file://../common" }] }),
+      ],
     ] as const);
     if (argo.sourceType === "helm") argo.files[`${units.apps.path}/${file}`] = text;
   }),
@@ -285,4 +332,9 @@ const chartChanges: readonly Step[] = [
   }),
 ];
 
-export const optionChanges: readonly Step[] = [...applicationChanges, ...objectChanges, ...kustomizeChanges, ...chartChanges];
+export const optionChanges: readonly Step[] = [
+  ...applicationChanges,
+  ...objectChanges,
+  ...kustomizeChanges,
+  ...chartChanges,
+];

@@ -37,7 +37,9 @@ export const sourceSetups: readonly Step[] = [
   }),
   defineSetup("other-cluster", 1, (draft) => {
     const deployment = createDeployment();
-    merge(deployment, { spec: { selector: { matchLabels: { app: "prod" } }, template: { metadata: { labels: { app: "prod" } } } } });
+    merge(deployment, {
+      spec: { selector: { matchLabels: { app: "prod" } }, template: { metadata: { labels: { app: "prod" } } } },
+    });
     merge(
       draft.argo.files,
       printObjects("prod", [deployment], (name) => String(draft.defaults[name])),

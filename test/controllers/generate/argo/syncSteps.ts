@@ -1,7 +1,16 @@
 /** What decides whether a sync starts and how far it gets: the sync policy, options, AppProjects, waves and hooks. */
 import { getAt, type Json, type Manifest, merge } from "../../manifest.ts";
 import { createArgoObject, inClusterServer, toRepositoryUrl } from "../../tools/argoRepository.ts";
-import { type Draft, defineChange, defineDisturbance, defineSetup, findContainer, findObject, type Step, takeObject } from "../draft.ts";
+import {
+  type Draft,
+  defineChange,
+  defineDisturbance,
+  defineSetup,
+  findContainer,
+  findObject,
+  type Step,
+  takeObject,
+} from "../draft.ts";
 import { createClusterRole, createConfigMap, createJob, createManifest } from "../objects.ts";
 import { printYaml } from "../print.ts";
 import {
@@ -48,11 +57,16 @@ export const syncSetups: readonly Step[] = [
   setUpAutomation("allow-empty", 8, { allowEmpty: true }),
   setUpAutomation("manual", 8, null),
   setUpOption("server-side", 30, "ServerSideApply=true"),
-  defineSetup("migrates-creator", 2, (draft) => annotateApplication(draft, { "client-side-apply-migration-manager": "kubectl-create" }), [
-    "server-side",
-  ]),
+  defineSetup(
+    "migrates-creator",
+    2,
+    (draft) => annotateApplication(draft, { "client-side-apply-migration-manager": "kubectl-create" }),
+    ["server-side"],
+  ),
   setUpOption("no-migration", 2, "ClientSideApplyMigration=false", ["server-side"]),
-  defineSetup("server-side-diff", 10, (draft) => annotateApplication(draft, { "compare-options": "ServerSideDiff=true" })),
+  defineSetup("server-side-diff", 10, (draft) =>
+    annotateApplication(draft, { "compare-options": "ServerSideDiff=true" }),
+  ),
   setUpOption("out-of-sync-only", 10, "ApplyOutOfSyncOnly=true"),
   setUpOption("prune-last", 5, "PruneLast=true"),
   defineSetup("deployment-replaced", 4, (draft) => setObjectOption(draft, "Deployment", "Replace=true")),
@@ -92,7 +106,11 @@ export const syncSetups: readonly Step[] = [
     ["config", "service"],
   ),
   defineSetup("sync-hook", 8, ({ objects }, random) => {
-    const policy = random.pick([{}, { "hook-delete-policy": "BeforeHookCreation" }, { "hook-delete-policy": "HookSucceeded" }]);
+    const policy = random.pick([
+      {},
+      { "hook-delete-policy": "BeforeHookCreation" },
+      { "hook-delete-policy": "HookSucceeded" },
+    ]);
     objects.push(createHook("prepare", { hook: random.pick(["PreSync", "PreSync", "PostSync"]), ...policy }));
   }),
   defineSetup("binding", 4, ({ objects }) => {
@@ -101,7 +119,11 @@ export const syncSetups: readonly Step[] = [
   }),
   defineSetup("password", 3, ({ chart }) => merge(chart.templates, { "password.yaml": passwordTemplate }), ["chart"]),
   defineSetup("kube-version", 10, ({ chart }) => {
-    chart.templates["version.yaml"] = printTemplate("ConfigMap", "cluster", "data:\n  version: {{ .Capabilities.KubeVersion.Version }}");
+    chart.templates["version.yaml"] = printTemplate(
+      "ConfigMap",
+      "cluster",
+      "data:\n  version: {{ .Capabilities.KubeVersion.Version }}",
+    );
   }),
   defineSetup(
     "limits",
@@ -141,29 +163,43 @@ export const syncChanges: readonly Step[] = [
     const { code, stderr } = await cluster.kubectl(["apply", `--namespace=${namespace}`, "-f", "-"], input);
     if (code !== 0) throw new Error(stderr);
   }),
-  defineChange("adopt-from-kubectl", { needs: ["applied-by-kubectl"] }, ({ objects }) => void objects.push(createConfigMap("earlier"))),
+  defineChange(
+    "adopt-from-kubectl",
+    { needs: ["applied-by-kubectl"] },
+    ({ objects }) => void objects.push(createConfigMap("earlier")),
+  ),
   defineChange("switch-server-side", { weight: 2 }, (draft, random) => {
     const isOn = String(getAt(draft.units.apps.spec, "syncPolicy.syncOptions")).includes("ServerSideApply=true");
     setSyncOption(draft, `ServerSideApply=${!isOn}`);
     if (random.below(3) > 0) merge(findContainer(draft), { env: [{ name: "LOG_LEVEL", value: "__level__" }] });
   }),
-  defineChange("edit-ignored-field", { weight: 3, needs: ["replicas-ignored"] }, ({ overrides }) => merge(overrides, { replicas: 4 })),
+  defineChange("edit-ignored-field", { weight: 3, needs: ["replicas-ignored"] }, ({ overrides }) =>
+    merge(overrides, { replicas: 4 }),
+  ),
   defineChange("force-selector", {}, (draft, random) => {
     setObjectOption(draft, "Deployment", random.pick(["Force=true", "Force=true,Replace=true"]));
     const labels = { tier: "back" };
-    merge(findObject(draft, "Deployment"), { spec: { selector: { matchLabels: labels }, template: { metadata: { labels } } } });
+    merge(findObject(draft, "Deployment"), {
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels } } },
+    });
   }),
   defineChange("force-claim", { needs: ["claim"] }, (draft) => {
     setObjectOption(draft, "PersistentVolumeClaim", "Force=true,Replace=true");
     merge(findObject(draft, "PersistentVolumeClaim"), { spec: { accessModes: ["ReadWriteOncePod"] } });
   }),
-  defineChange("rebind", { needs: ["binding"] }, (draft) => merge(findObject(draft, "RoleBinding"), { roleRef: { name: "edit" } })),
+  defineChange("rebind", { needs: ["binding"] }, (draft) =>
+    merge(findObject(draft, "RoleBinding"), { roleRef: { name: "edit" } }),
+  ),
   removeClaim("remove-confirmed-claim", "claim-confirmed"),
   removeClaim("remove-unpruned-claim", "claim-not-pruned"),
   defineChange("misspell-project", { isAlone: true }, (draft) => editSpec(draft, { project: `${draft.id}-taem` })),
   restrictProject("project-forbids-source", ({ id }) => ({ sourceRepos: [toRepositoryUrl(id, "platform")] })),
-  restrictProject("project-forbids-namespace", ({ id }) => ({ destinations: [{ server: inClusterServer, namespace: `${id}-test` }] })),
-  restrictProject("project-forbids-kind", () => ({ namespaceResourceBlacklist: [{ group: "apps", kind: "Deployment" }] })),
+  restrictProject("project-forbids-namespace", ({ id }) => ({
+    destinations: [{ server: inClusterServer, namespace: `${id}-test` }],
+  })),
+  restrictProject("project-forbids-kind", () => ({
+    namespaceResourceBlacklist: [{ group: "apps", kind: "Deployment" }],
+  })),
   restrictProject("project-forbids-cluster-kind", (draft) => {
     if (findObject(draft, "ClusterRole") === undefined) draft.objects.push(createClusterRole(draft.id));
     return { clusterResourceWhitelist: [{ group: "", kind: "Namespace" }] };
@@ -174,7 +210,9 @@ export const syncChanges: readonly Step[] = [
     merge(findObject(draft, "Service"), { spec: { sessionAffinity: "ClientIP" } });
   }),
   defineChange("edit-hook", { weight: 2, needs: ["sync-hook"] }, (draft) =>
-    merge(getAt(findNamed(draft, "prepare"), "spec.template.spec.containers.0"), { image: "registry.example.test/migrate:2" }),
+    merge(getAt(findNamed(draft, "prepare"), "spec.template.spec.containers.0"), {
+      image: "registry.example.test/migrate:2",
+    }),
   ),
   defineChange("break-hook", { weight: 2, needs: ["sync-hook"] }, (draft) => {
     merge(findNamed(draft, "prepare"), { spec: { template: { spec: { restartPolicy: null } } } });

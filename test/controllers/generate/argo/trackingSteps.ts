@@ -8,7 +8,9 @@ import { raiseTag } from "./edits.ts";
 const toClaimPath = ({ namespace }: Draft): string => `/api/v1/namespaces/${namespace}/persistentvolumeclaims/data`;
 
 function editClaim(name: string, manager: string, patch: Json): Step {
-  return defineDisturbance(name, { needs: ["claim"] }, (cluster, draft) => patchAs(cluster, manager, toClaimPath(draft), patch));
+  return defineDisturbance(name, { needs: ["claim"] }, (cluster, draft) =>
+    patchAs(cluster, manager, toClaimPath(draft), patch),
+  );
 }
 
 function annotateClaim(name: string, annotations: Json): Step {
@@ -23,7 +25,8 @@ function editApplication(name: string, choose: (draft: Draft) => Json): Step {
     apply(draft) {
       const path = `/apis/argoproj.io/v1alpha1/namespaces/${argoNamespace}/applications/${draft.id}-shop`;
       const spec = choose(draft);
-      if (!draft.argo.set && !draft.argo.root) draft.disturbances.push((cluster) => patchAs(cluster, "argocd-server", path, { spec }));
+      if (!draft.argo.set && !draft.argo.root)
+        draft.disturbances.push((cluster) => patchAs(cluster, "argocd-server", path, { spec }));
     },
   };
 }

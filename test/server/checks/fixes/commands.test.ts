@@ -1,4 +1,7 @@
-/** Commands to copy: their content, and when they are not offered. test/cluster/fixes.test.ts runs them on a real server. */
+/**
+ * Commands to copy: their content, and when they are not offered. test/cluster/fixes.test.ts runs them on a real
+ * server.
+ */
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import type { Intent } from "../../../../shared/intents.ts";
@@ -7,7 +10,8 @@ import { readFixture } from "../../../support/fixture.ts";
 import { readApplyLine, readMenu, readResolution } from "../../../support/resolutions.ts";
 
 const at = "--context=prod --namespace=shop";
-const readCommand = async (intent: Intent, source: string): Promise<string | undefined> => (await readResolution(source, intent))?.copies;
+const readCommand = async (intent: Intent, source: string): Promise<string | undefined> =>
+  (await readResolution(source, intent))?.copies;
 
 describe("the deployer's own apply is forced", () => {
   const conflict = (options: {
@@ -43,7 +47,8 @@ spec:
 `;
   const lastApplied = (owners: string): string =>
     `  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: "{}"   # ${owners}`;
-  const command = (name: string): string => `kubectl apply --server-side --force-conflicts ${name}-f /shop/web.yaml ${at}`;
+  const command = (name: string): string =>
+    `kubectl apply --server-side --force-conflicts ${name}-f /shop/web.yaml ${at}`;
 
   test.each([
     ["names the saved file and the deployer's field manager", "manager=team-cd", command("--field-manager=team-cd ")],
@@ -52,13 +57,23 @@ spec:
     ["Pulumi takes an annotation", "manager=pulumi-kubernetes-1a2b", 'pulumi.com/patchForce: "true"'],
     ["Terraform takes an option", "manager=Terraform", "field_manager { force_conflicts = true }"],
     ["a quote cannot end the string in PowerShell", "manager=';calc;'", command(`'--field-manager='"'"';calc;'"'"'' `)],
-    ["nor can a typographic quote", "manager=\u2018;calc;\u201b", command(`'--field-manager='"\u2018"';calc;'"\u201b"'' `)],
-    ["only the flag for a backslash before a quote, which fish would misread", "manager=a\\';calc;'", "--force-conflicts"],
+    [
+      "nor can a typographic quote",
+      "manager=\u2018;calc;\u201b",
+      command(`'--field-manager='"\u2018"';calc;'"\u201b"'' `),
+    ],
+    [
+      "only the flag for a backslash before a quote, which fish would misread",
+      "manager=a\\';calc;'",
+      "--force-conflicts",
+    ],
     ["no command for other tools", "manager=kapp-server-side-fieldmanager", undefined],
   ])("%s", async (_, manifest, copied) => expect(await readApplyLine(conflict({ manifest }))).toBe(copied));
 
   test("no force while another conflict has no choice", async () =>
-    expect(await readApplyLine(conflict({ labels: ", tier: front" }).replace("image: reg", "image: $0reg"))).toBeUndefined());
+    expect(
+      await readApplyLine(conflict({ labels: ", tier: front" }).replace("image: reg", "image: $0reg")),
+    ).toBeUndefined());
 
   test("with a saved live object only the flag is copied, since the context is unknown", async () => {
     expect(await readApplyLine(conflict({ live: "" }))).toBe("--force-conflicts");
@@ -71,7 +86,10 @@ spec:
       "a deployer that applied more fields, which would be deleted",
       conflict({}).replace("app:2   #", "app:2   #").replace("tier: back   # @ops", "more: x   # @team-cd"),
     ],
-    ["a client-side entry that kubectl would take over", conflict({ annotation: lastApplied("@kubectl-client-side-apply=Update") })],
+    [
+      "a client-side entry that kubectl would take over",
+      conflict({ annotation: lastApplied("@kubectl-client-side-apply=Update") }),
+    ],
     ["a last-applied annotation without an owner", conflict({ annotation: lastApplied("") })],
   ])("only the flag is given for %s", async (_, fixture) =>
     expect(await readApplyLine(fixture.replace("image: reg", "image: $0reg"))).toBe("--force-conflicts"),
@@ -82,7 +100,9 @@ spec:
     const fixture = (owner: string): string =>
       `\n//- manifest\n${head} $0[{ key: a }]\n//- live\n${head} # @${owner}\n      - key: a\n      - key: b`;
     const { effects = [] } = (await readResolution(fixture("kubectl-patch=Update"), "keep-mine"))?.resolution ?? {};
-    expect(effects.flatMap(({ consequences }) => consequences.map(({ text }) => text)).join()).toMatch(/removes.*\bb\b/);
+    expect(effects.flatMap(({ consequences }) => consequences.map(({ text }) => text)).join()).toMatch(
+      /removes.*\bb\b/,
+    );
     expect((await readResolution(fixture("injector=Update"), "keep-mine"))?.resolution?.nextApply).toBe("contested");
   });
 
@@ -95,7 +115,9 @@ spec:
   });
 
   test("the field manager that applied the whole release before is named first", () => {
-    const before = conflict({ owner: "@helm" }).replace("tier: back   # @ops", "app: web   # @helm").replace("image: reg", "image: $0reg");
+    const before = conflict({ owner: "@helm" })
+      .replace("tier: back   # @ops", "app: web   # @helm")
+      .replace("image: reg", "image: $0reg");
     const readAdvice = (source: string): string =>
       readFixture(source)
         .snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map(({ advice }) => advice))
@@ -106,7 +128,8 @@ spec:
   });
 
   test("the command for a Secret contains no value", async () => {
-    const fixture = "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @kubectl-edit=Update\n";
+    const fixture =
+      "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @kubectl-edit=Update\n";
     expect(await readApplyLine(fixture)).toBe(command("--field-manager=ci "));
   });
 });

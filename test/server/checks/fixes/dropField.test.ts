@@ -35,8 +35,9 @@ describe("an autoscaler's replicas", () => {
     checkFixAll(fixture, undefined, false);
   });
 
-  test.each(["@kubectl=Update/scale", "@ops", "@kube-controller-manager=Update/scale @ops"])("fix all keeps replicas set by %s", (owner) =>
-    checkFixAll(scaled("", owner), undefined),
+  test.each(["@kubectl=Update/scale", "@ops", "@kube-controller-manager=Update/scale @ops"])(
+    "fix all keeps replicas set by %s",
+    (owner) => checkFixAll(scaled("", owner), undefined),
   );
 });
 
@@ -83,7 +84,11 @@ webhooks:
     ["a manually set CA bundle that looks like a placeholder", "Cg==", "a: x", "ops", false],
   ])("%s", (_, bundle, annotation, owner, preferred) => {
     const fixture = webhook(bundle, annotation, owner);
-    checkFixAll(fixture, preferred ? fixture.slice("\n//- manifest\n".length, fixture.indexOf("      caBundle")) : undefined, false);
+    checkFixAll(
+      fixture,
+      preferred ? fixture.slice("\n//- manifest\n".length, fixture.indexOf("      caBundle")) : undefined,
+      false,
+    );
   });
 });
 

@@ -102,11 +102,24 @@ test("finds in linear time that none of thousands of conflicts has a safe fix", 
     }));
     const [own, live] = objects.map((object) => JSON.stringify(object, undefined, 1)) as [string, string];
     const fields = Object.fromEntries(keys.map((key) => [`f:${key}`, {}]));
-    const record = { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": fields } };
-    const recorded = live.replace('"namespace": "shop"', `"namespace": "shop", "managedFields": [${JSON.stringify(record)}]`);
+    const record = {
+      manager: "other",
+      operation: "Apply",
+      apiVersion: "v1",
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:data": fields },
+    };
+    const recorded = live.replace(
+      '"namespace": "shop"',
+      `"namespace": "shop", "managedFields": [${JSON.stringify(record)}]`,
+    );
     const document = parseDocument(own);
-    const snapshots = document.objects.map((object) => snapshot(document, object, savedLive(objectOf(recorded)), applier("ci")));
-    const targets = snapshots.flatMap((given) => checkSnapshot(given).map((finding) => ({ ...finding, snapshot: given })));
+    const snapshots = document.objects.map((object) =>
+      snapshot(document, object, savedLive(objectOf(recorded)), applier("ci")),
+    );
+    const targets = snapshots.flatMap((given) =>
+      checkSnapshot(given).map((finding) => ({ ...finding, snapshot: given })),
+    );
     expect(targets.length).toBe(keys.length);
     return () => expect(fixAll(targets, true)).toBeUndefined();
   });

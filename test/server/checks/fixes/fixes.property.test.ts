@@ -1,6 +1,6 @@
 /**
- * Makes the offered fixes in a session, for every recorded manifest and for seeded edits of it, and reads the findings again. The session
- * shares no code with the simulation that chose the fixes, apart from the rules.
+ * Makes the offered fixes in a session, for every recorded manifest and for seeded edits of it, and reads the findings
+ * again. The session shares no code with the simulation that chose the fixes, apart from the rules.
  */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -24,10 +24,18 @@ interface Recorded {
 }
 
 const recorded: readonly Recorded[] = [
-  ...cases.map((name) => ({ name, text: readCase(name, has(name, uri) ? uri : "manifest.json"), start: () => sessionOf(name) })),
+  ...cases.map((name) => ({
+    name,
+    text: readCase(name, has(name, uri) ? uri : "manifest.json"),
+    start: () => sessionOf(name),
+  })),
   ...readdirSync(applies).map((name) => {
     const read = (file: string): string => readFileSync(path.join(applies, name, file), "utf8");
-    return { name, text: read(uri), start: () => startSession({ "live/live.yaml": read("live.yaml") }, { debounceMs: 0 }) };
+    return {
+      name,
+      text: read(uri),
+      start: () => startSession({ "live/live.yaml": read("live.yaml") }, { debounceMs: 0 }),
+    };
   }),
 ];
 
@@ -52,7 +60,10 @@ function variantsOf(text: string, seed: number): readonly string[] {
 let fixesMade = 0;
 
 /** Opens the text again, since a change would be treated as typing, which holds back some findings. */
-async function findingsIn({ session, open }: SessionFixture, text: string): Promise<readonly ObjectFinding<FileFinding>[]> {
+async function findingsIn(
+  { session, open }: SessionFixture,
+  text: string,
+): Promise<readonly ObjectFinding<FileFinding>[]> {
   session.close(uri);
   open(uri, text);
   session.setVisible([uri]);
@@ -61,7 +72,8 @@ async function findingsIn({ session, open }: SessionFixture, text: string): Prom
   return (await session.getDiagnostics(uri)).filter((finding) => finding.object !== undefined);
 }
 
-const keyOf = ({ document, code, path: at }: ObjectFinding<FileFinding>): string => `${document} ${code} ${printPath(at)}`;
+const keyOf = ({ document, code, path: at }: ObjectFinding<FileFinding>): string =>
+  `${document} ${code} ${printPath(at)}`;
 const errorsOf = (findings: readonly ObjectFinding<FileFinding>[]): string[] =>
   findings.filter(({ severity }) => severity === "error").map(keyOf);
 
@@ -72,7 +84,10 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
   const menus = await Promise.all(
     before.map(async (finding) => {
       const fixes = await listMenu(session, uri, finding.range);
-      return { key: keyOf(finding), fixes: fixes.filter(({ findings: [first] }) => first && keyOf(first) === keyOf(finding)) };
+      return {
+        key: keyOf(finding),
+        fixes: fixes.filter(({ findings: [first] }) => first && keyOf(first) === keyOf(finding)),
+      };
     }),
   );
   for (const whole of [await session.getFixAll(uri, true), await session.getUnownedFields(uri, {})]) {
@@ -92,7 +107,8 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
         findings.filter((finding) => keyOf(finding) === key).length;
       if (position === 0 && listOptions(fix).length === 0) expect(count(after), where).toBeLessThan(count(before));
       // Naming the applier starts the check: its errors were there all along.
-      if (id !== "apply-as" && id !== "record-partial") expect(errorsOf(before), where).toEqual(expect.arrayContaining(errorsOf(after)));
+      if (id !== "apply-as" && id !== "record-partial")
+        expect(errorsOf(before), where).toEqual(expect.arrayContaining(errorsOf(after)));
     }
   }
 }
@@ -104,7 +120,9 @@ async function checkSequence(fixture: SessionFixture, text: string): Promise<voi
   const originalErrors = errorsOf(findings);
   while (texts.length <= 3) {
     const menus = await Promise.all(findings.map(({ range }) => listMenu(fixture.session, uri, range)));
-    const [fix] = menus.findLast(([first]) => first?.edits.length && first.id !== "apply-as" && first.id !== "record-partial") ?? [];
+    const [fix] =
+      menus.findLast(([first]) => first?.edits.length && first.id !== "apply-as" && first.id !== "record-partial") ??
+      [];
     if (fix === undefined) return;
     const fixed = applyEdits(texts.at(-1) ?? "", fix.edits);
     expect(texts, `"${fix.title}" undoes an earlier fix`).not.toContain(fixed);

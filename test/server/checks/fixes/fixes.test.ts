@@ -2,7 +2,12 @@
 
 import { describe, expect, test } from "vitest";
 import { fixes, listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
-import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle, maxTitleLength } from "../../../../server/checks/fixes/titles.ts";
+import {
+  fitFieldIntoTitle,
+  fitTextIntoTitle,
+  fitValueIntoTitle,
+  maxTitleLength,
+} from "../../../../server/checks/fixes/titles.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -34,11 +39,16 @@ describe("a title fits a menu", () => {
   test.each([
     ["on every example", ...titlesOfExamples()],
     ["with a long field", fitFieldIntoTitle(steps, (name) => `Remove ${name} from the file`, ["5 stays", long])],
-    ["with a long item", fitFieldIntoTitle([{ kind: "key", keys: [{ name: "name", value: long }] }], (name) => `Add ${name} to the file`)],
+    [
+      "with a long item",
+      fitFieldIntoTitle([{ kind: "key", keys: [{ name: "name", value: long }] }], (name) => `Add ${name} to the file`),
+    ],
     ["with a long text", fitTextIntoTitle(long, (text) => `Applied by ${text}`)],
     [
       "with long values",
-      ...[undefined, `${long}:1`, long].map((other) => fitValueIntoTitle(`${long}:${long}`, other, (value) => `Change to ${value}`)),
+      ...[undefined, `${long}:1`, long].map((other) =>
+        fitValueIntoTitle(`${long}:${long}`, other, (value) => `Change to ${value}`),
+      ),
     ],
   ])("%s", (_, ...titles) => {
     for (const title of titles) expect(title.length, title).toBeLessThanOrEqual(maxTitleLength);
@@ -46,16 +56,22 @@ describe("a title fits a menu", () => {
 
   test("keeps the end of a long path, and the differing part of long values", () => {
     const path = fieldPath("spec", "revisionHistory", "limitOfEverything", "perNamespaceAndCluster");
-    expect(fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`)).toBe("Remove perNamespaceAndCluster from the file");
+    expect(fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`)).toBe(
+      "Remove perNamespaceAndCluster from the file",
+    );
     const image = "registry.example.dev/shop/web";
-    expect(fitValueIntoTitle(`${image}:1.5.0`, `${image}:1.4.1`, (value) => `Change to ${value}`)).toBe("Change to …:1.5.0");
+    expect(fitValueIntoTitle(`${image}:1.5.0`, `${image}:1.4.1`, (value) => `Change to ${value}`)).toBe(
+      "Change to …:1.5.0",
+    );
   });
 });
 
 function titlesOfExamples(): readonly string[] {
   return ruleExamples.flatMap(([, source]) => {
     const { snapshots } = readFixture(source);
-    const targets = snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map((finding) => ({ ...finding, snapshot })));
+    const targets = snapshots.flatMap((snapshot) =>
+      checkSnapshot(snapshot).map((finding) => ({ ...finding, snapshot })),
+    );
     return targets.flatMap((target) => listSimulatedFixes(target).map(({ title }) => title));
   });
 }

@@ -107,7 +107,11 @@ data:
   ));
 
 test.each([
-  ["an anchor that others use", "ConfigMap", "data: &all\n  mode: fast\nmetadata: { name: web, namespace: shop, annotations: *all }"],
+  [
+    "an anchor that others use",
+    "ConfigMap",
+    "data: &all\n  mode: fast\nmetadata: { name: web, namespace: shop, annotations: *all }",
+  ],
   ["a Secret", "Secret", "stringData:\n  mode: fast"],
 ])("not offered: %s", async (_, kind, text) => {
   expect(

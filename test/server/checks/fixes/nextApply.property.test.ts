@@ -1,6 +1,7 @@
 /**
- * Plays seeded histories on the recorded manifests: an apply, another manager's write, an edit by the user, the first fix, and two more
- * applies. The expected values come from the history itself, not from the merge or the simulation under test.
+ * Plays seeded histories on the recorded manifests: an apply, another manager's write, an edit by the user, the first
+ * fix, and two more applies. The expected values come from the history itself, not from the merge or the simulation
+ * under test.
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -33,30 +34,49 @@ const source = { from: "cluster", context: "test", namespace: "shop", namespaceA
 const manifests = cases
   .filter((id) => has(id, "manifest.yaml"))
   .flatMap(
-    (id) => readFixture(`//- manifest manager=ci\n${readCase(id, "manifest.yaml").split(/^---$/m)[0]}\n//- live state=absent\n`).snapshots,
+    (id) =>
+      readFixture(
+        `//- manifest manager=ci\n${readCase(id, "manifest.yaml").split(/^---$/m)[0]}\n//- live state=absent\n`,
+      ).snapshots,
   )
   .filter(
-    (snapshot) => snapshot.kind.schemaSource !== "deduced" && snapshot.object.kind !== "Secret" && predict(snapshot).verdict === "creates",
+    (snapshot) =>
+      snapshot.kind.schemaSource !== "deduced" &&
+      snapshot.object.kind !== "Secret" &&
+      predict(snapshot).verdict === "creates",
   )
-  .filter((snapshot) => checkSnapshot(snapshot).every(({ severity }) => severity !== "error" && severity !== "warning"));
+  .filter((snapshot) =>
+    checkSnapshot(snapshot).every(({ severity }) => severity !== "error" && severity !== "warning"),
+  );
 
-function listFields(snapshot: Snapshot, path: FieldPath = []): readonly { snapshot: Snapshot; path: FieldPath; value: Value }[] {
+function listFields(
+  snapshot: Snapshot,
+  path: FieldPath = [],
+): readonly { snapshot: Snapshot; path: FieldPath; value: Value }[] {
   const { object, kind } = snapshot;
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const isAtomic = findAtomicAncestor(kind.type, [...path, { kind: "index", index: 0 }]) !== undefined;
   if (isAtomic || !(isMap(value) || isList(value))) return [{ snapshot, path, value }];
-  return listValueChildren(value, typeAtPath(kind.type, path)).flatMap(({ element }) => listFields(snapshot, [...path, element]));
+  return listValueChildren(value, typeAtPath(kind.type, path)).flatMap(({ element }) =>
+    listFields(snapshot, [...path, element]),
+  );
 }
 
 const fields = manifests.flatMap((snapshot) => listFields(snapshot));
-const readField = ({ kind }: Snapshot, object: Value, path: FieldPath): Value | undefined => valueAtPath(object, path, kind.type);
+const readField = ({ kind }: Snapshot, object: Value, path: FieldPath): Value | undefined =>
+  valueAtPath(object, path, kind.type);
 
 function withLive(snapshot: Snapshot, { object, managedFields }: Omit<ObjectWithManagedFields, "problems">): Snapshot {
-  return { ...snapshot, live: { state: "live", live: { object, managedFields, problems: [] }, source, readAt: snapshot.now } };
+  return {
+    ...snapshot,
+    live: { state: "live", live: { object, managedFields, problems: [] }, source, readAt: snapshot.now },
+  };
 }
 
 function apply(snapshot: Snapshot, force = false): Snapshot {
-  const { result, serverMessage } = predict(snapshot.applier.decided ? { ...snapshot, applier: { ...snapshot.applier, force } } : snapshot);
+  const { result, serverMessage } = predict(
+    snapshot.applier.decided ? { ...snapshot, applier: { ...snapshot.applier, force } } : snapshot,
+  );
   if (result === undefined) throw new Error(`the apply fails: ${serverMessage}`);
   return withLive(snapshot, result);
 }
@@ -70,7 +90,10 @@ function write(snapshot: Snapshot, path: FieldPath, value: Value, manager: strin
   const live = readLive(snapshot);
   const { type, resetFields } = snapshot.kind;
   const object = withValueAtKeyPath(live.object, toKeyPath(live.object, path, type) ?? [], value);
-  return withLive(snapshot, { object, managedFields: predictUpdate({ live, object, type, manager, subresource, resetFields }) });
+  return withLive(snapshot, {
+    object,
+    managedFields: predictUpdate({ live, object, type, manager, subresource, resetFields }),
+  });
 }
 
 function applyFix(snapshot: Snapshot, { edits }: Pick<OfferedFix, "edits">): Snapshot {
@@ -104,12 +127,21 @@ function readMenu(snapshot: Snapshot, path: FieldPath): { message: string; first
   return { message: finding.message, first, offers };
 }
 
-/** Carries out a proposal, and checks that the text still creates the object on an empty cluster. Forces only if it says so. */
+/**
+ * Carries out a proposal, and checks that the text still creates the object on an empty cluster. Forces only if it says
+ * so.
+ */
 function takeAndApply(snapshot: Snapshot, path: FieldPath, { writes = [], leaving, options = [] }: Proposal): Snapshot {
   const changes =
-    leaving === undefined ? writes.map((written) => ({ path: written.path, live: written.value })) : [{ path, live: undefined }];
-  const fixed = applyFix(snapshot, { edits: changes.flatMap((change) => buildLiveValueEdits(snapshot, change) ?? expect.unreachable()) });
-  expect(checkSnapshot({ ...fixed, live: { state: "absent", source } }).filter(({ severity }) => severity === "error")).toEqual([]);
+    leaving === undefined
+      ? writes.map((written) => ({ path: written.path, live: written.value }))
+      : [{ path, live: undefined }];
+  const fixed = applyFix(snapshot, {
+    edits: changes.flatMap((change) => buildLiveValueEdits(snapshot, change) ?? expect.unreachable()),
+  });
+  expect(
+    checkSnapshot({ ...fixed, live: { state: "absent", source } }).filter(({ severity }) => severity === "error"),
+  ).toEqual([]);
   return apply(
     fixed,
     options.some(({ kind }) => kind === "force"),
@@ -140,7 +172,11 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
   fc.assert(
     fc.property(history, ({ list: { snapshot, path, items }, base, action, index, prepends }) => {
       const [mine = null, theirs = null] = ["mine", "theirs"].map((name) => deriveItem(items[0] ?? null, name));
-      const edited: ValueList = items.toSpliced(index % items.length, action === "add" ? 0 : 1, ...(action === "remove" ? [] : [mine]));
+      const edited: ValueList = items.toSpliced(
+        index % items.length,
+        action === "add" ? 0 : 1,
+        ...(action === "remove" ? [] : [mine]),
+      );
       fc.pre(edited.length > 0);
       const shared = write(apply(snapshot), path, prepends ? [theirs, ...items] : [...items, theirs], "pool-operator");
       const conflicting = edit(shared, path, edited, base);
@@ -150,20 +186,28 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
       const stored = readField(applied, readLive(applied).object, path);
       expect(isList(stored) && stored.filter((item) => !equalValues(item, theirs))).toEqual(edited);
       expect(stored).toHaveLength(edited.length + 1);
-      for (const { intent, title } of offers) if (intent === "take-theirs" || intent === "leave") expect(title).toContain("drop your edit");
+      for (const { intent, title } of offers)
+        if (intent === "take-theirs" || intent === "leave") expect(title).toContain("drop your edit");
     }),
     { numRuns: 80 },
   );
 });
 
 test("the first fix of an edited value keeps the edit", () => {
-  const scalars = fields.filter(({ path, value }) => typeof value === "string" && /\.(?:image|value)$|^\.data\./.test(printPath(path)));
+  const scalars = fields.filter(
+    ({ path, value }) => typeof value === "string" && /\.(?:image|value)$|^\.data\./.test(printPath(path)),
+  );
   fc.assert(
-    fc.property(fc.constantFrom(...scalars), bases, fc.constantFrom("kubectl-edit", "ops"), ({ snapshot, path, value }, base, manager) => {
-      const conflicting = edit(write(apply(snapshot), path, `${value}-theirs`, manager), path, `${value}-mine`, base);
-      const applied = apply(takeAndApply(conflicting, path, readMenu(conflicting, path).first));
-      expect(readField(applied, readLive(applied).object, path)).toBe(`${value}-mine`);
-    }),
+    fc.property(
+      fc.constantFrom(...scalars),
+      bases,
+      fc.constantFrom("kubectl-edit", "ops"),
+      ({ snapshot, path, value }, base, manager) => {
+        const conflicting = edit(write(apply(snapshot), path, `${value}-theirs`, manager), path, `${value}-mine`, base);
+        const applied = apply(takeAndApply(conflicting, path, readMenu(conflicting, path).first));
+        expect(readField(applied, readLive(applied).object, path)).toBe(`${value}-mine`);
+      },
+    ),
     { numRuns: 40 },
   );
 });
@@ -171,16 +215,22 @@ test("the first fix of an edited value keeps the edit", () => {
 test("after the first fix the autoscaler moves, and the next apply neither fails nor changes the count", () => {
   const path = fieldPath("spec", "replicas");
   const scalable = fields.filter((field) => equalPaths(field.path, path));
-  const scale = (snapshot: Snapshot, count: number): Snapshot => write(snapshot, path, count, "kube-controller-manager", "scale");
+  const scale = (snapshot: Snapshot, count: number): Snapshot =>
+    write(snapshot, path, count, "kube-controller-manager", "scale");
   fc.assert(
-    fc.property(fc.constantFrom(...scalable), fc.option(bases), fc.integer({ min: 20, max: 40 }), ({ snapshot }, base, count) => {
-      const scaled = scale(apply(snapshot), count);
-      const conflicting = base === null ? scaled : edit(scaled, path, 19, base);
-      const { first, offers } = readMenu(conflicting, path);
-      const applied = apply(scale(takeAndApply(conflicting, path, first), count + 3));
-      expect(readField(applied, readLive(applied).object, path)).toBe(count + 3);
-      expect(offers.find(({ intent }) => intent === "take-theirs")?.title).toMatch(/for now$|drop your edit/);
-    }),
+    fc.property(
+      fc.constantFrom(...scalable),
+      fc.option(bases),
+      fc.integer({ min: 20, max: 40 }),
+      ({ snapshot }, base, count) => {
+        const scaled = scale(apply(snapshot), count);
+        const conflicting = base === null ? scaled : edit(scaled, path, 19, base);
+        const { first, offers } = readMenu(conflicting, path);
+        const applied = apply(scale(takeAndApply(conflicting, path, first), count + 3));
+        expect(readField(applied, readLive(applied).object, path)).toBe(count + 3);
+        expect(offers.find(({ intent }) => intent === "take-theirs")?.title).toMatch(/for now$|drop your edit/);
+      },
+    ),
     { numRuns: 20 },
   );
 });

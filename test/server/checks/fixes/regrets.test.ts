@@ -1,4 +1,6 @@
-/** The first fix keeps the user's edit and holds at the next apply, and no fix or advice forces over an injected value. */
+/**
+ * The first fix keeps the user's edit and holds at the next apply, and no fix or advice forces over an injected value.
+ */
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -14,7 +16,8 @@ import { listMenu, listOptions } from "../../../support/menu.ts";
 import { readMenu as readFixtureMenu } from "../../../support/resolutions.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
 
-const read = (name: string): string => readFileSync(path.join(import.meta.dirname, "../../../data/fixes", name), "utf8");
+const read = (name: string): string =>
+  readFileSync(path.join(import.meta.dirname, "../../../data/fixes", name), "utf8");
 const uri = "manifest.yaml";
 
 function start(files: Readonly<Record<string, string>>, trusted = true): SessionFixture {
@@ -35,16 +38,24 @@ async function readMenu({ session }: SessionFixture, field: string) {
 function commit({ root, write }: SessionFixture, text: string): void {
   write(uri, text);
   for (const args of [["init"], ["add", uri], ["commit", "-m", "Change the queue"]])
-    execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.test", "-c", "commit.gpgsign=false", ...args], {
-      cwd: root,
-      stdio: "ignore",
-    });
+    execFileSync(
+      "git",
+      ["-c", "user.name=test", "-c", "user.email=test@example.test", "-c", "commit.gpgsign=false", ...args],
+      {
+        cwd: root,
+        stdio: "ignore",
+      },
+    );
 }
 
 describe("the user replaces a list item while an operator has added one", () => {
   const edited = read("shared-list/manifest.yaml");
   const applied = edited.replace("refunds", "ledger");
-  const files = { "crd.yaml": read("shared-list/crd.yaml"), "live/live.yaml": read("shared-list/live.yaml"), [uri]: edited };
+  const files = {
+    "crd.yaml": read("shared-list/crd.yaml"),
+    "live/live.yaml": read("shared-list/live.yaml"),
+    [uri]: edited,
+  };
   const listUsers = (text: string): string[] => parse(text).spec.users.map(({ name }: { name: string }) => name);
 
   test.each<[string, (fixture: SessionFixture) => void]>([
@@ -75,7 +86,9 @@ describe("the user replaces a list item while an operator has added one", () => 
     const fixture = start(files);
     arrange(fixture);
     const { message, fixes } = await readMenu(fixture, "users");
-    expect(message).toContain('users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"');
+    expect(message).toContain(
+      'users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"',
+    );
     expect(fixes.map((fix) => [fix.title, ...listOptions(fix)]).sort()).toEqual([
       ["Keep mine: overwrite the live users", "--force-conflicts"],
       ["Merge: keep both changes to users", "--force-conflicts"],
@@ -89,8 +102,15 @@ describe("the user replaces a list item while an operator has added one", () => 
     for (const text of [applied, edited]) commit(fixture, text);
     fixture.open(uri, edited);
     const { message, fixes } = await readMenu(fixture, "users");
-    expect(message).toContain('"mq-operator" set users as a whole, and the file is missing the items "ledger" and "monitoring"');
-    expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual(["checkout", "refunds", "ledger", "monitoring"]);
+    expect(message).toContain(
+      '"mq-operator" set users as a whole, and the file is missing the items "ledger" and "monitoring"',
+    );
+    expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual([
+      "checkout",
+      "refunds",
+      "ledger",
+      "monitoring",
+    ]);
   });
 });
 
@@ -114,7 +134,10 @@ template:
     containers: [{name: a, image: a}]
     tolerations: [{key: old, operator: Exists}, {key: theirs, operator: Exists}]   # @pool=Update
 `;
-  const replaced = fixture("[{key: new, operator: Exists}]", 'replaces-list 💡 remove the item "theirs" from tolerations, added by "pool"');
+  const replaced = fixture(
+    "[{key: new, operator: Exists}]",
+    'replaces-list 💡 remove the item "theirs" from tolerations, added by "pool"',
+  );
   checkDiagnostics(replaced);
   expect((await readFixtureMenu(replaced))[0]?.title).toBe("Merge: keep both changes to tolerations");
 });
@@ -130,14 +153,15 @@ test("a count that the autoscaler moves is left to it first, and no value lasts"
 });
 
 test("force is not recommended where fewer replicas delete claims, and says what it destroys", async () => {
-  const spec = "  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}\n  volumeClaimTemplates: [{metadata: {name: data}}]\n";
+  const spec =
+    "  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}\n  volumeClaimTemplates: [{metadata: {name: data}}]\n";
   const fixture = `\n//- manifest\nkind: StatefulSet\nspec:\n  $0replicas: 1\n${spec}//- live\nspec:\n  replicas: 3   # @kubectl=Update/scale\n${spec}`;
   const menu = await readFixtureMenu(fixture);
   const { isRecommended, effects } = menu.find(({ id }) => id === "keep-mine")?.resolution ?? expect.unreachable();
-  expect([isRecommended, effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive))]).toEqual([
-    false,
-    true,
-  ]);
+  expect([
+    isRecommended,
+    effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive)),
+  ]).toEqual([false, true]);
   expect(menu.map(({ id }) => id)).toEqual(expect.arrayContaining(["take-theirs", "leave"]));
 });
 
@@ -160,21 +184,26 @@ describe("while an injected caBundle conflicts", () => {
     "live/b.yaml": `${settings}${owner}data: {level: debug}\n`,
   };
 
-  test.each(["caBundle", "namespaceSelector", "level"])("%s has neither a recommendation nor advice to force", async (field) => {
-    const fixture = start(files);
-    fixture.open(uri, manifest);
-    const { message, fixes } = await readMenu(fixture, field);
-    expect(fixes.length).toBeGreaterThan(0);
-    expect(JSON.stringify([message, fixes.filter(({ resolution }) => resolution?.isRecommended).map(listOptions)])).not.toContain(
-      "--force-conflicts",
-    );
-  });
+  test.each(["caBundle", "namespaceSelector", "level"])(
+    "%s has neither a recommendation nor advice to force",
+    async (field) => {
+      const fixture = start(files);
+      fixture.open(uri, manifest);
+      const { message, fixes } = await readMenu(fixture, field);
+      expect(fixes.length).toBeGreaterThan(0);
+      expect(
+        JSON.stringify([message, fixes.filter(({ resolution }) => resolution?.isRecommended).map(listOptions)]),
+      ).not.toContain("--force-conflicts");
+    },
+  );
 
   test("the command line says why", async () => {
     const { stdout } = await cli(`check -f ${uri} --live live -o json`, { cwd: folderWith(files).root });
     const { findings }: JsonReport = JSON.parse(stdout);
     expect(
-      findings.filter(({ advice }) => advice?.endsWith("Don't force yet: that would also overwrite the injected caBundle")),
+      findings.filter(({ advice }) =>
+        advice?.endsWith("Don't force yet: that would also overwrite the injected caBundle"),
+      ),
     ).toHaveLength(2);
   });
 });

@@ -35,4 +35,7 @@ test.each([
 ])("%s", (_, text, offered) => expect(fixIds(widget(text))).toEqual(offered));
 
 test("renaming is not preferred with a bundled schema, which may be outdated", () =>
-  expect(fixIds("\n//- manifest\nkind: Deployment\nspec:\n  replica: 3\n  paused: true\n")).toEqual(["rename-field", "remove-field"]));
+  expect(fixIds("\n//- manifest\nkind: Deployment\nspec:\n  replica: 3\n  paused: true\n")).toEqual([
+    "rename-field",
+    "remove-field",
+  ]));

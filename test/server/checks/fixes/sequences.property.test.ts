@@ -1,6 +1,7 @@
 /**
- * Extends nextApply.property.test.ts to files with several objects, and to several fixes in a row. The user takes first fixes in a session,
- * runs only the command of one remaining finding, and applies twice while the controllers keep writing.
+ * Extends nextApply.property.test.ts to files with several objects, and to several fixes in a row. The user takes first
+ * fixes in a session, runs only the command of one remaining finding, and applies twice while the controllers keep
+ * writing.
  */
 
 import { readFileSync } from "node:fs";
@@ -8,9 +9,17 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { listOptions, type MenuEntry } from "../../../support/menu.ts";
-import { appliers, type Json, ModelCluster, type ModelEditor, parseObjects, printDocuments } from "../../../support/modelCluster.ts";
+import {
+  appliers,
+  type Json,
+  ModelCluster,
+  type ModelEditor,
+  parseObjects,
+  printDocuments,
+} from "../../../support/modelCluster.ts";
 
-const readInput = (name: string): Json => parse(readFileSync(new URL(`../../../data/fixes/sequences/${name}`, import.meta.url), "utf8"));
+const readInput = (name: string): Json =>
+  parse(readFileSync(new URL(`../../../data/fixes/sequences/${name}`, import.meta.url), "utf8"));
 const group = (name: string): Json => ({ kind: "Group", name, apiGroup: "rbac.authorization.k8s.io" });
 
 /** An object that another manager writes to. `round` counts those writes. */
@@ -33,9 +42,15 @@ const scaled: Subject = {
     },
   }),
   disturb: (cluster, name, round) =>
-    cluster.write(name, "kube-controller-manager", ({ spec }) => Object.assign(spec, { replicas: 7 + 4 * round }), "scale"),
+    cluster.write(
+      name,
+      "kube-controller-manager",
+      ({ spec }) => Object.assign(spec, { replicas: 7 + 4 * round }),
+      "scale",
+    ),
   edit: ({ spec }) => Object.assign(spec.template.spec.containers[0], { image: "web:2" }),
-  check: ({ spec }, round) => expect([spec.replicas, spec.template.spec.containers[0].image]).toEqual([7 + 4 * round, "web:2"]),
+  check: ({ spec }, round) =>
+    expect([spec.replicas, spec.template.spec.containers[0].image]).toEqual([7 + 4 * round, "web:2"]),
 };
 
 const injected: Subject = {
@@ -46,7 +61,9 @@ const injected: Subject = {
     }),
   edit: ({ webhooks }) => Object.assign(webhooks[0].clientConfig.service, { path: "/mine" }),
   check({ webhooks }, round) {
-    expect(webhooks.map(({ clientConfig }: Json) => atob(clientConfig.caBundle ?? ""))).toEqual(Array(2).fill(`authority ${round}`));
+    expect(webhooks.map(({ clientConfig }: Json) => atob(clientConfig.caBundle ?? ""))).toEqual(
+      Array(2).fill(`authority ${round}`),
+    );
     expect(webhooks[0].clientConfig.service.path).toBe("/mine");
   },
 };
@@ -57,7 +74,8 @@ const sharedList = (manager: string, theirs: readonly string[], mine: readonly s
     if (round === 0) cluster.write(name, manager, ({ subjects }) => subjects.push(...theirs.map(group)));
   },
   edit: ({ subjects }) => subjects.splice(1, 1, ...mine.map(group)),
-  check: ({ subjects }) => expect(subjects.map(({ name }: Json) => name).sort()).toEqual(["team-a", ...mine, ...theirs].sort()),
+  check: ({ subjects }) =>
+    expect(subjects.map(({ name }: Json) => name).sort()).toEqual(["team-a", ...mine, ...theirs].sort()),
 });
 
 const subjects = {
@@ -111,10 +129,16 @@ async function listFirstEdits(editor: ModelEditor): Promise<readonly MenuEntry[]
 }
 
 async function takeFirstEdits(editor: ModelEditor): Promise<void> {
-  for (let [fix] = await listFirstEdits(editor); fix !== undefined; [fix] = await listFirstEdits(editor)) editor.take(fix);
+  for (let [fix] = await listFirstEdits(editor); fix !== undefined; [fix] = await listFirstEdits(editor))
+    editor.take(fix);
 }
 
-async function playFixes(names: readonly SubjectName[], way: keyof typeof ways, isList: boolean, picks: readonly number[]): Promise<void> {
+async function playFixes(
+  names: readonly SubjectName[],
+  way: keyof typeof ways,
+  isList: boolean,
+  picks: readonly number[],
+): Promise<void> {
   const { applier, apply } = ways[way];
   const { cluster, objects, disturb, edit, check } = deploy(names, applier);
   const editor = cluster.open(printFile(objects, isList), { apply });
@@ -146,11 +170,20 @@ async function playFixes(names: readonly SubjectName[], way: keyof typeof ways, 
   new ModelCluster().apply(editor.text, applier);
 }
 
-const subjectNames = fc.array(fc.constantFrom(...(Object.keys(subjects) as SubjectName[])), { minLength: 2, maxLength: 3 });
+const subjectNames = fc.array(fc.constantFrom(...(Object.keys(subjects) as SubjectName[])), {
+  minLength: 2,
+  maxLength: 3,
+});
 
 test("first fixes in any order, and one command alone, keep every edit and every other manager's write", () =>
   fc.assert(
-    fc.asyncProperty(subjectNames, fc.constantFrom("clientSide", "serverSide", "forced"), fc.boolean(), fc.array(fc.nat()), playFixes),
+    fc.asyncProperty(
+      subjectNames,
+      fc.constantFrom("clientSide", "serverSide", "forced"),
+      fc.boolean(),
+      fc.array(fc.nat()),
+      playFixes,
+    ),
     {
       numRuns: 24,
       examples: [
@@ -194,7 +227,9 @@ test("the first fix of any finding of an export turns every object into a manife
 describe("an export", () => {
   function openExport(way: keyof typeof ways, isConnected = true) {
     const { cluster, exportObjects } = deploy(["scaled", "replaced"], ways[way].applier);
-    cluster.write("scaled-0", "kubectl-set", ({ spec }) => Object.assign(spec.template.spec.containers[0], { env: [{ name: "LOG" }] }));
+    cluster.write("scaled-0", "kubectl-set", ({ spec }) =>
+      Object.assign(spec.template.spec.containers[0], { env: [{ name: "LOG" }] }),
+    );
     return cluster.open(printFile(exportObjects(), true), { apply: ways[way].apply }, isConnected);
   }
 
@@ -246,10 +281,10 @@ describe("a command that must run first", () => {
     editor.take((await editor.fixes(removal))[0] ?? expect.unreachable());
     cluster.run(editor.clipboard ?? "");
     cluster.apply(printDocuments([objects[0], ...parseObjects(editor.text)]), appliers.clientSide);
-    expect([cluster.read("scaled-0").spec.replicas, atob(cluster.read("injected-1").webhooks[1].clientConfig.caBundle)]).toEqual([
-      7,
-      "authority 0",
-    ]);
+    expect([
+      cluster.read("scaled-0").spec.replicas,
+      atob(cluster.read("injected-1").webhooks[1].clientConfig.caBundle),
+    ]).toEqual([7, "authority 0"]);
   });
 
   test("drops an emptied map whole, and leaves the user's other removals to the apply", async () => {
@@ -257,7 +292,9 @@ describe("a command that must run first", () => {
     const [object] = objects;
     Object.assign(object.metadata, { labels: { shard: "none" } });
     cluster.apply(printDocuments([{ ...object, spec: { ...object.spec, minReadySeconds: 5 } }]), appliers.clientSide);
-    cluster.write("scaled-0", "shard-controller", ({ metadata }) => Object.assign(metadata.labels, { shard: "a", zone: "b" }));
+    cluster.write("scaled-0", "shard-controller", ({ metadata }) =>
+      Object.assign(metadata.labels, { shard: "a", zone: "b" }),
+    );
     const editor = cluster.open(printDocuments(objects));
     editor.take((await listFirstEdits(editor)).find(({ copies }) => copies !== undefined) ?? expect.unreachable());
     cluster.run(editor.clipboard ?? "");
@@ -269,10 +306,14 @@ describe("a command that must run first", () => {
 
 test("a merged list is still reported if the file overrides a change within an item, but never with advice to copy it", async () => {
   const { cluster, objects, edit } = deploy(["replaced"], appliers.clientSide);
-  cluster.write("replaced-0", "access-operator", ({ subjects: [first] }) => Object.assign(first, { namespace: "theirs" }));
+  cluster.write("replaced-0", "access-operator", ({ subjects: [first] }) =>
+    Object.assign(first, { namespace: "theirs" }),
+  );
   edit(objects);
   objects[0].subjects.push(group("oncall"));
   objects[0].subjects[0].namespace = "mine";
   const findings = await cluster.open(printDocuments(objects)).findings();
-  expect(findings.map(({ code, advice }) => [code, advice])).toEqual([["takes-over", "Check that each of these changes is yours"]]);
+  expect(findings.map(({ code, advice }) => [code, advice])).toEqual([
+    ["takes-over", "Check that each of these changes is yours"],
+  ]);
 });

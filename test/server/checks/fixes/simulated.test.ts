@@ -44,7 +44,9 @@ const unscaled = manifest.replace(/ {2}replicas.*\n/, "").replace(/ {6}toleratio
 test("force is not recommended for a value that the user has not changed, and comes first for one that they have", async () => {
   const raised = unscaled.replace("256Mi", "1Gi");
   const recommendsForce = async (word: string, text: string): Promise<boolean> =>
-    (await askAt(word, unscaled, text)).fixes.some(({ id, resolution }) => id === "keep-mine" && resolution?.isRecommended);
+    (await askAt(word, unscaled, text)).fixes.some(
+      ({ id, resolution }) => id === "keep-mine" && resolution?.isRecommended,
+    );
   expect(await recommendsForce("memory:", unscaled)).toBe(false);
   expect(await recommendsForce("args:", raised)).toBe(false);
   expect((await askAt("memory:", unscaled, raised)).ids[0]).toBe("keep-mine");

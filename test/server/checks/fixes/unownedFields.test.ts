@@ -13,7 +13,9 @@ function listFields(source: string): readonly string[] {
 /** An export of the live object, which `edit` may change. */
 function listInExport(live: string, options = "", edit = (text: string): string => text): readonly string[] {
   const object = `metadata:\n  uid: u1\n${live.replace(/^\n/, "")}`;
-  return listFields(`\n//- manifest ${options}\n${edit(object)}//- live\n${object}`).filter((row) => !row.endsWith("serverSet"));
+  return listFields(`\n//- manifest ${options}\n${edit(object)}//- live\n${object}`).filter(
+    (row) => !row.endsWith("serverSet"),
+  );
 }
 
 describe("a manifest", () => {
@@ -39,9 +41,9 @@ data:
     ]));
 
   test("is not emptied when another tool has applied all of it", () =>
-    expect(listFields("\n//- manifest manager=ci\nkind: ConfigMap\ndata: {a: x}\n//- live\ndata:\n  a: x  # @helm\n")).toEqual([
-      "unticked data.a: set by Helm; this file owns nothing in the cluster yet",
-    ]));
+    expect(
+      listFields("\n//- manifest manager=ci\nkind: ConfigMap\ndata: {a: x}\n//- live\ndata:\n  a: x  # @helm\n"),
+    ).toEqual(["unticked data.a: set by Helm; this file owns nothing in the cluster yet"]));
 
   const withSidecar = (more: string): string => `
 //- manifest manager=ci
@@ -92,7 +94,9 @@ properties:
 
   test("keeps an anchor that other fields use", () =>
     expect(
-      listFields("\n//- manifest manager=ci\nkind: ConfigMap\ndata: {a: &x v, b: *x}\n//- live\ndata:\n  a: v  # @ops\n  b: v  # @ci\n"),
+      listFields(
+        "\n//- manifest manager=ci\nkind: ConfigMap\ndata: {a: &x v, b: *x}\n//- live\ndata:\n  a: v  # @ops\n  b: v  # @ci\n",
+      ),
     ).toEqual(['locked data.a: set by "ops"; it holds the anchor &x, which other fields use']));
 });
 

@@ -73,7 +73,11 @@ test.each([
     "spec:\n  tolerations: # @ops=Update\n    - key: b\n    - key: a",
   ],
   ["a masked value", "kind: Secret\ndata:\n  a: Yg==", "data:\n  a: YQ== # @ops=Update"],
-  ["a value that is used elsewhere too", "kind: ConfigMap\ndata:\n  a: &a new\n  b: *a", "data:\n  a: old # @ops=Update"],
+  [
+    "a value that is used elsewhere too",
+    "kind: ConfigMap\ndata:\n  a: &a new\n  b: *a",
+    "data:\n  a: old # @ops=Update",
+  ],
 ])("%s is left alone", async (_, manifest, live) => {
   expect((await readMenuIds(`\n//- manifest\n${manifest}\n//- live\n${live}\n`)).join()).not.toContain("take-theirs");
 });
@@ -229,7 +233,11 @@ spec:
   ));
 
 test.each([
-  ["block style", "\n    app: shell # ours\n    old: a\n    tier: back\n", "\n    app: shell # ours\n    tier: front\n    zone: b\n"],
+  [
+    "block style",
+    "\n    app: shell # ours\n    old: a\n    tier: back\n",
+    "\n    app: shell # ours\n    tier: front\n    zone: b\n",
+  ],
   ["flow style", " { app: shell, old: a, tier: back }\n", " { app: shell, tier: front, zone: b }\n"],
 ])("removes, changes and adds map keys at once: %s", (_, before, after) =>
   checkResolution(

@@ -1,7 +1,12 @@
 /** Setting and removing any field of a plain manifest. test/cluster/changeFields.test.ts has overlays and charts. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { buildLiveValueEdits, computeTextEdits, type FieldChange, toWrittenPath } from "../../../../server/checks/fixes/public.ts";
+import {
+  buildLiveValueEdits,
+  computeTextEdits,
+  type FieldChange,
+  toWrittenPath,
+} from "../../../../server/checks/fixes/public.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
@@ -16,7 +21,8 @@ import { randomChange } from "../../../support/randomChanges.ts";
 function toSnapshot(text: string, index = 0): Snapshot {
   const document = parseDocument(text);
   const object = document.objects[index] ?? expect.unreachable(text);
-  const snapshot = readFixture(`//- manifest\napiVersion: v1\nkind: ${object.kind}\n`).snapshots[0] ?? expect.unreachable();
+  const snapshot =
+    readFixture(`//- manifest\napiVersion: v1\nkind: ${object.kind}\n`).snapshots[0] ?? expect.unreachable();
   return { ...snapshot, document, object: { ...object, value: maskSecret(object.value, () => "hash") } };
 }
 
@@ -51,7 +57,9 @@ test("edits the right item of a List", () => {
   const item = (name: string, value: string): string =>
     `- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: ${name}}\n  data: {x: ${value}}\n`;
   const list = `apiVersion: v1\nkind: List\nitems:\n${item("a", "old")}`;
-  expect(edit(toSnapshot(list + item("b", "old"), 1), { path: fieldPath("data", "x"), live: "new" })).toBe(list + item("b", "new"));
+  expect(edit(toSnapshot(list + item("b", "old"), 1), { path: fieldPath("data", "x"), live: "new" })).toBe(
+    list + item("b", "new"),
+  );
 });
 
 const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\n";
@@ -68,7 +76,10 @@ test.each([
   const snapshot = toSnapshot(secret + before);
   const edits = buildLiveValueEdits(snapshot, { path: passwordPath, live: undefined }) ?? [];
   expect(toWrittenPath(snapshot, passwordPath)).toEqual(fieldPath("stringData", "password"));
-  expect([applyEdits(secret + before, edits), edits.map(({ newText }) => newText).join("")]).toEqual([secret + after, ""]);
+  expect([applyEdits(secret + before, edits), edits.map(({ newText }) => newText).join("")]).toEqual([
+    secret + after,
+    "",
+  ]);
 });
 
 test("never writes a masked value", () => {

@@ -1,6 +1,6 @@
 /**
- * test/data/hovers.txt holds whole hovers, each below its fixture and the diagnostics that the editor prints above it (`> …`);
- * `vitest run test/server/checks/printers/hover -u` updates them.
+ * test/data/hovers.txt holds whole hovers, each below its fixture and the diagnostics that the editor prints above it
+ * (`> …`); `vitest run test/server/checks/printers/hover -u` updates them.
  */
 
 import { readFileSync } from "node:fs";
@@ -18,9 +18,10 @@ function linesOf(source: string, change: (given: Snapshot) => Snapshot = (given)
   if (given === undefined) return [];
   const seen = change(given);
   return (
-    buildHover(seen, cursor, checkSnapshot(seen), { ...seen, describeVerdict: () => describeSnapshotVerdict(seen) })?.markdown.split(
-      "  \n",
-    ) ?? []
+    buildHover(seen, cursor, checkSnapshot(seen), {
+      ...seen,
+      describeVerdict: () => describeSnapshotVerdict(seen),
+    })?.markdown.split("  \n") ?? []
   );
 }
 
@@ -28,7 +29,9 @@ function linesOf(source: string, change: (given: Snapshot) => Snapshot = (given)
 function messagesAbove(source: string): readonly string[] {
   const { snapshots, cursor = 0 } = readFixture(source);
   const findings = snapshots.slice(0, 1).flatMap(checkSnapshot);
-  return findings.filter(({ range }) => range.start <= cursor && cursor <= range.end).map(({ message }) => `> ${message}`);
+  return findings
+    .filter(({ range }) => range.start <= cursor && cursor <= range.end)
+    .map(({ message }) => `> ${message}`);
 }
 
 test("hovers match hovers.txt", async () => {
@@ -48,7 +51,8 @@ test.each([
   ["server", false],
   ["bundled", false],
 ] as const)("with a %s schema, the object's hover says that lists are not checked: %s", (schemaSource, isSaid) => {
-  const source = "//- manifest\napiVersion: example.dev/v1\nkind: Wid$0get\nspec: {size: 1}\n//- live\nspec: {size: 1}\n";
+  const source =
+    "//- manifest\napiVersion: example.dev/v1\nkind: Wid$0get\nspec: {size: 1}\n//- live\nspec: {size: 1}\n";
   const lines = linesOf(source, (given) => ({ ...given, kind: { ...given.kind, schemaSource } }));
   expect(lines.some((line) => line.includes("no schema"))).toBe(isSaid);
 });
@@ -85,7 +89,9 @@ data:
 
 test("the hover on a value repeats the diagnostic shown on its key", () => {
   const conflict = (cursor: string): readonly string[] =>
-    linesOf(`//- manifest\nkind: Deployment\nspec:\n  ${cursor}\n//- live\nspec:\n  replicas: 5   # @hpa=Update/scale\n`);
+    linesOf(
+      `//- manifest\nkind: Deployment\nspec:\n  ${cursor}\n//- live\nspec:\n  replicas: 5   # @hpa=Update/scale\n`,
+    );
   expect(conflict("repl$0icas: 3").join()).not.toContain("Apply will fail");
   expect(conflict("replicas: $03")[0]).toMatch(/^Apply will fail/);
   expect(conflict("replicas: $03").slice(1)).toEqual(conflict("repl$0icas: 3").slice(0, 2));
@@ -104,7 +110,10 @@ data:
   const [given] = snapshots;
   if (given?.live.state !== "live") throw new Error("the fixture has no live object");
   const lines = buildLiveObjectHover(given, given.live.live, cursor)?.markdown.split("  \n");
-  expect(lines).toEqual([expect.stringMatching(/^Set by `other` · applies server-side · last write 3 h/), "Also set by kubectl edit"]);
+  expect(lines).toEqual([
+    expect.stringMatching(/^Set by `other` · applies server-side · last write 3 h/),
+    "Also set by kubectl edit",
+  ]);
 });
 
 const scaled = (owners: string, options = ""): string =>
@@ -130,8 +139,11 @@ test("the owner that wrote last comes first", () => {
 
 test("a configured manager alias is shown, escaped", () =>
   expect(
-    linesOf("//- manifest\nkind: ConfigMap\ndata:\n  $0a: x\n//- live\ndata:\n  a: x   # @node-fetch=Update\n", (given) => ({
-      ...given,
-      names: { aliases: { "node-fetch": "the [desktop] client" }, us: [] },
-    }))[0],
+    linesOf(
+      "//- manifest\nkind: ConfigMap\ndata:\n  $0a: x\n//- live\ndata:\n  a: x   # @node-fetch=Update\n",
+      (given) => ({
+        ...given,
+        names: { aliases: { "node-fetch": "the [desktop] client" }, us: [] },
+      }),
+    )[0],
   ).toContain("the \\[desktop\\] client"));

@@ -39,10 +39,9 @@ test.each<[string, LiveLookupResult, readonly HoverAction[], readonly HoverActio
 test("no verify action for an unknown applier, a client-side apply or a manifest with placeholders", () => {
   const undecided = { decided: false, ask: true, candidates: [], evidence: "" } as const;
   expect(selectHoverActions({ ...base, applier: undecided }, "object")).toEqual(["allFields", "refresh"]);
-  expect(selectHoverActions({ ...base, applier: applier("ci", { with: "client-side", force: null }) }, "object")).toEqual([
-    "allFields",
-    "refresh",
-  ]);
+  expect(
+    selectHoverActions({ ...base, applier: applier("ci", { with: "client-side", force: null }) }, "object"),
+  ).toEqual(["allFields", "refresh"]);
   const [template] = readFixture("\n//- manifest\nkind: ConfigMap\ndata:\n  a: $" + "{VALUE}\n").snapshots;
   expect(template && selectHoverActions({ ...template, live: base.live }, "object")).toEqual(["allFields", "refresh"]);
 });

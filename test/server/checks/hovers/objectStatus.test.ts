@@ -44,7 +44,14 @@ test.each<[string, LiveLookupResult | undefined, Applier, StatusIcon, string, st
     "2 fields would change · prod",
     "Apply would change 2 fields",
   ],
-  ["a client-side apply", undefined, clientSide, "changes", "2 fields would change · prod", "Apply would change 2 fields"],
+  [
+    "a client-side apply",
+    undefined,
+    clientSide,
+    "changes",
+    "2 fields would change · prod",
+    "Apply would change 2 fields",
+  ],
   [
     "an unknown applier",
     undefined,
@@ -82,11 +89,32 @@ test.each<[string, LiveLookupResult | undefined, Applier, StatusIcon, string, st
     "prod unreachable",
     `Not checked: stale, read 3 minutes ago: ${message}`,
   ],
-  ["an object that cannot be applied", { state: "ownersNotTracked", source, message }, ci, "information", "not checked · prod", undefined],
-  ["saved without managedFields", { ...base.live, state: "ownersUnknown" }, ci, "information", "not checked · prod", undefined],
+  [
+    "an object that cannot be applied",
+    { state: "ownersNotTracked", source, message },
+    ci,
+    "information",
+    "not checked · prod",
+    undefined,
+  ],
+  [
+    "saved without managedFields",
+    { ...base.live, state: "ownersUnknown" },
+    ci,
+    "information",
+    "not checked · prod",
+    undefined,
+  ],
   ["a pending request", { state: "pending" }, ci, "information", "reading the live object", undefined],
   ["no kubeconfig", { state: "off", message }, ci, "notConnected", "not checked", undefined],
-  ["not connected", { state: "off", message, connect: notConnected }, ci, "notConnected", "not connected · prod", undefined],
+  [
+    "not connected",
+    { state: "off", message, connect: notConnected },
+    ci,
+    "notConnected",
+    "not connected · prod",
+    undefined,
+  ],
 ])("%s", (_, live, who, icon, text, verdict) => {
   const snapshot = { ...base, applier: who, live: live ?? base.live };
   expect(describePlanStatus([planSnapshot(snapshot)])).toMatchObject({ icon, text });
@@ -101,5 +129,7 @@ test.each<[Applier, LiveLookupResult | undefined, string]>([
   [ci, { state: "unreachable", source, message }, message],
   [ci, { state: "off", message }, message],
 ])("the tooltip names the applier, or why nothing was checked: %#", (who, live, line) => {
-  expect(describePlanStatus([planSnapshot({ ...base, applier: who, live: live ?? base.live })]).tooltip.split("\n")).toContain(line);
+  expect(
+    describePlanStatus([planSnapshot({ ...base, applier: who, live: live ?? base.live })]).tooltip.split("\n"),
+  ).toContain(line);
 });

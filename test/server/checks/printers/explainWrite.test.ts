@@ -1,5 +1,9 @@
 import { expect, test } from "vitest";
-import { buildWriteDiff, describeChangedFields, explainWrite } from "../../../../server/checks/printers/explainWrite.ts";
+import {
+  buildWriteDiff,
+  describeChangedFields,
+  explainWrite,
+} from "../../../../server/checks/printers/explainWrite.ts";
 import { parseRequestBody } from "../../../../server/unit/queries/writes.ts";
 import type { WriteRequest } from "../../../../shared/ownership/consequences/predictWrite.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -59,7 +63,12 @@ function explained(
 function said(source: string, write: string, body: string): readonly string[] {
   const { snapshot, explanation } = explained(source, write, body);
   const { summary, refusal, fields, next } = explanation;
-  return [summary, ...(refusal === undefined ? [] : [refusal.message]), ...describeChangedFields(snapshot, fields), ...next];
+  return [
+    summary,
+    ...(refusal === undefined ? [] : [refusal.message]),
+    ...describeChangedFields(snapshot, fields),
+    ...next,
+  ];
 }
 
 test.each<[string, string, string, readonly string[]]>([
@@ -129,7 +138,10 @@ test.each<[string, string, string, readonly string[]]>([
     "a conflict",
     "apply",
     "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {minReadySeconds: 4}}",
-    ["Apply will fail for Deployment shop/web", 'Apply failed with 1 conflict: conflict with "ci": .spec.minReadySeconds'],
+    [
+      "Apply will fail for Deployment shop/web",
+      'Apply failed with 1 conflict: conflict with "ci": .spec.minReadySeconds',
+    ],
   ],
   [
     "a patch of managedFields",
@@ -199,7 +211,9 @@ test("managers with the same display name are shown by their real names", () => 
 test("a saved object without a resourceVersion can be patched but not replaced", () => {
   const widget = "\n//- manifest\nkind: Widget\n//- live\nspec: {size: 1}  # @ci\n";
   expect(said(widget, "merge", "spec: {size: 2}")[0]).toBe("Patch will change 1 field in Widget shop/web");
-  expect(said(widget, "replace", "{metadata: {name: web}, spec: {size: 2}}")[1]).toMatch(/ must be specified for an update$/);
+  expect(said(widget, "replace", "{metadata: {name: web}, spec: {size: 2}}")[1]).toMatch(
+    / must be specified for an update$/,
+  );
 });
 
 test("prints before and after documents", () => {
@@ -207,6 +221,8 @@ test("prints before and after documents", () => {
   const documents = buildWriteDiff(snapshot, explanation);
   const dataOf = (text = ""): string => text.slice(text.indexOf("\ndata:"));
   expect(dataOf(documents?.before)).toBe("\ndata:\n  level: info\n");
-  expect(dataOf(documents?.after)).toMatch(/^\ndata:\n# data\.level: .* set by "operator" \(before: kubectl apply\)\n {2}level: debug\n$/);
+  expect(dataOf(documents?.after)).toMatch(
+    /^\ndata:\n# data\.level: .* set by "operator" \(before: kubectl apply\)\n {2}level: debug\n$/,
+  );
   expect(documents?.after).toMatch(/^# Patch will change 1 field in ConfigMap shop\/web\n/);
 });

@@ -1,4 +1,6 @@
-/** Compares the owner notes in a live object's document, read as a user would, with the owners that the core computes. */
+/**
+ * Compares the owner notes in a live object's document, read as a user would, with the owners that the core computes.
+ */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -25,12 +27,17 @@ const folder = path.resolve(import.meta.dirname, "../../../data/applies");
 const saved = readdirSync(folder)
   .map((name) => path.join(folder, name, "live.yaml"))
   .filter((file) => existsSync(file))
-  .flatMap((file) => documentsOf(readFileSync(file, "utf8")).flatMap(({ objects }) => objects.map((object) => ({ file, object }))));
+  .flatMap((file) =>
+    documentsOf(readFileSync(file, "utf8")).flatMap(({ objects }) => objects.map((object) => ({ file, object }))),
+  );
 
 function documentOf(object: ManifestObject, asked: FieldPath = []) {
   const live = decodeLiveObject(maskSecret(object.value, hashWithProcessKey));
   const answer = { state: "live", live, source: { from: "file", file: "live.yaml" }, readAt: 0 } as const;
-  const shown = printLiveObjectWithOwners({ object, kind: kindOf(object.apiVersion, object.kind), names, live: answer }, asked);
+  const shown = printLiveObjectWithOwners(
+    { object, kind: kindOf(object.apiVersion, object.kind), names, live: answer },
+    asked,
+  );
   if (shown === undefined) throw new Error(`${object.kind} ${object.name} is too large`);
   return { live, ...shown };
 }
@@ -77,7 +84,10 @@ test("each value is annotated with its owners", () => {
     const lines = text.split("\n");
     for (const leaf of shown === undefined ? [] : leavesOf(shown.value, type, [])) {
       const owners = ownersOf(live, leaf, object, type);
-      const note = noteOn(lines, positionAt(findFieldLocations(shown as ManifestObject, leaf, type)[0]?.entry.start ?? 0).line);
+      const note = noteOn(
+        lines,
+        positionAt(findFieldLocations(shown as ManifestObject, leaf, type)[0]?.entry.start ?? 0).line,
+      );
       const nobody = ["", "default", "not recorded"];
       expect(owners === undefined ? nobody : [owners], `${file}: ${printPath(leaf)}`).toContain(note);
       if (owners !== undefined) compared++;
@@ -113,7 +123,12 @@ test("a huge object is not shown", () => {
     ["kind", "ConfigMap"],
     ["data", data],
   ]);
-  const live = { state: "live", live: decodeLiveObject(object), source: { from: "file", file: "live.yaml" }, readAt: 0 } as const;
+  const live = {
+    state: "live",
+    live: decodeLiveObject(object),
+    source: { from: "file", file: "live.yaml" },
+    readAt: 0,
+  } as const;
   const known = {
     object: { apiVersion: "v1", kind: "ConfigMap", name: "large", namespace: undefined },
     kind: kindOf("v1", "ConfigMap"),

@@ -27,7 +27,20 @@ test.each([
 ])("%j as escaped text", (text, markdown) => expect(escapeMarkdown(text)).toBe(markdown));
 
 /** Pieces that mean something to Markdown, between ordinary ones; in any order. */
-const pieces = ["`", "``", "```", "[", "](command:evil)", "![x](http://e.test)", "<a href='command:evil'>", "<", ">", "\\", "\n", "\n\n"];
+const pieces = [
+  "`",
+  "``",
+  "```",
+  "[",
+  "](command:evil)",
+  "![x](http://e.test)",
+  "<a href='command:evil'>",
+  "<",
+  ">",
+  "\\",
+  "\n",
+  "\n\n",
+];
 const more = [
   "*",
   "_",
@@ -76,13 +89,27 @@ test("untrusted text never produces a link", () => {
 });
 
 test("hovers of an object whose every name is hostile hold no link", () => {
-  const names = fc.record({ manager: hostile, subresource: hostile, name: hostile, label: hostile, context: hostile, message: hostile });
+  const names = fc.record({
+    manager: hostile,
+    subresource: hostile,
+    name: hostile,
+    label: hostile,
+    context: hostile,
+    message: hostile,
+  });
   fc.assert(
     fc.property(names, ({ manager, subresource, name, label, context, message }) => {
       const metadata = { name: `n${name}`, labels: { [label]: "here" } };
       const object = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { [label]: "here" } };
       const fields = { "f:metadata": { "f:labels": { [`f:${label}`]: {} } }, "f:data": { [`f:${label}`]: {} } };
-      const record = { manager, subresource, operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: fields };
+      const record = {
+        manager,
+        subresource,
+        operation: "Update",
+        apiVersion: "v1",
+        fieldsType: "FieldsV1",
+        fieldsV1: fields,
+      };
       const theirs = {
         ...object,
         metadata: { ...metadata, labels: { [label]: message }, managedFields: [record] },

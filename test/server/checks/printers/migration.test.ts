@@ -10,7 +10,10 @@ function diffOf(source: string): string {
   const before = documents.before.split("\n");
   const after = documents.after.split("\n");
   const added = after.filter((line) => !before.includes(line));
-  return [...added.map((line) => `+${line}`), ...before.map((line) => (after.includes(line) ? ` ${line}` : `-${line}`))].join("\n");
+  return [
+    ...added.map((line) => `+${line}`),
+    ...before.map((line) => (after.includes(line) ? ` ${line}` : `-${line}`)),
+  ].join("\n");
 }
 
 const manifest = `//- manifest manager=ci

@@ -6,10 +6,25 @@ import { createKeyedItemElement, equalPaths, field, fieldPath } from "../../../.
 import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
 import { kindOf } from "../../../support/snapshots.ts";
 
-function print(kind: string, before: object | undefined, after: object | undefined, more: Partial<ObjectBeforeAndAfter> = {}) {
+function print(
+  kind: string,
+  before: object | undefined,
+  after: object | undefined,
+  more: Partial<ObjectBeforeAndAfter> = {},
+) {
   const toState = (fields: object | undefined): ObjectBeforeAndAfter["before"] =>
-    fields && { object: maskSecret(parseJson(JSON.stringify({ ...fields, kind, apiVersion: "v1" })).value ?? null, hashWithProcessKey) };
-  const printed = printBeforeAndAfter({ before: toState(before), after: toState(after), type: kindOf("v1", kind).type, ...more });
+    fields && {
+      object: maskSecret(
+        parseJson(JSON.stringify({ ...fields, kind, apiVersion: "v1" })).value ?? null,
+        hashWithProcessKey,
+      ),
+    };
+  const printed = printBeforeAndAfter({
+    before: toState(before),
+    after: toState(after),
+    type: kindOf("v1", kind).type,
+    ...more,
+  });
   if (printed === undefined) throw new Error("too large");
   return printed;
 }
@@ -32,9 +47,15 @@ test("status is printed if the write changes it", () => {
 });
 
 test("a changed Secret value of the same length is marked, and stringData is compared as data", () => {
-  const { before, after } = print("Secret", { data: { a: btoa("one"), b: btoa("two") } }, { stringData: { a: "one", b: "six" } });
+  const { before, after } = print(
+    "Secret",
+    { data: { a: btoa("one"), b: btoa("two") } },
+    { stringData: { a: "one", b: "six" } },
+  );
   expect(before.text).toBe("apiVersion: v1\nkind: Secret\ndata:\n  a: (hidden, 3 bytes)\n  b: (hidden, 3 bytes)\n");
-  expect(after.text).toBe("apiVersion: v1\nkind: Secret\ndata:\n  a: (hidden, 3 bytes)\n  b: (hidden, 3 bytes, changed)\n");
+  expect(after.text).toBe(
+    "apiVersion: v1\nkind: Secret\ndata:\n  a: (hidden, 3 bytes)\n  b: (hidden, 3 bytes, changed)\n",
+  );
 });
 
 test("a creation has no left side, and unknown values are marked", () => {
@@ -54,7 +75,8 @@ test("a path has the line of its field, or of the nearest ancestor", () => {
     },
   });
   const item = [...fieldPath("spec", "containers"), createKeyedItemElement([{ name: "name", value: "b" }])];
-  const lineOf = (name: string): string | undefined => after.text.split("\n")[after.findLineOfField([...item, field(name)])]?.trim();
+  const lineOf = (name: string): string | undefined =>
+    after.text.split("\n")[after.findLineOfField([...item, field(name)])]?.trim();
   expect([lineOf("image"), lineOf("missing")]).toEqual(["image: b:1", "- name: b"]);
 });
 

@@ -32,9 +32,9 @@ test("every difference is listed, gravest first", () => {
 
 test("an atomic list is told value by value", () => {
   const toSpec = (tolerations: string) => `spec: {tolerations: ${tolerations}}`;
-  expect(describeAll("Pod", toSpec("[{key: a, value: x}, {key: b}]"), toSpec("[{key: a, value: z}, {key: c}]"))).toEqual([
-    'value: changes tolerations: removes b; a.value from "x" to "z"; adds c',
-  ]);
+  expect(
+    describeAll("Pod", toSpec("[{key: a, value: x}, {key: b}]"), toSpec("[{key: a, value: z}, {key: c}]")),
+  ).toEqual(['value: changes tolerations: removes b; a.value from "x" to "z"; adds c']);
 });
 
 test("a keyed list that only changes its order is a difference, and restarts the pods", () => {
@@ -56,7 +56,11 @@ test.each([
 ])("%s delete a StatefulSet's claims", (_, before, after, text) => {
   const toSpec = (fields: string) =>
     `spec: {${fields}, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}, volumeClaimTemplates: [{metadata: {name: data}}]}`;
-  expect(compare("StatefulSet", toSpec(before), toSpec(after))[0]).toMatchObject({ category: "data", text, isDestructive: true });
+  expect(compare("StatefulSet", toSpec(before), toSpec(after))[0]).toMatchObject({
+    category: "data",
+    text,
+    isDestructive: true,
+  });
 });
 
 test("a Service that becomes a NodePort gets a port that nobody can name beforehand", () => {
@@ -74,7 +78,11 @@ test("a Secret's changed key is destructive", () => {
 });
 
 test("what holds for many objects is said once", () => {
-  const consequences = compare("ConfigMap", "metadata:\n  annotations: {meta.helm.sh/release-name: shop}\ndata: {a: x}", "data: {a: z}");
+  const consequences = compare(
+    "ConfigMap",
+    "metadata:\n  annotations: {meta.helm.sh/release-name: shop}\ndata: {a: x}",
+    "data: {a: z}",
+  );
   const objects = Array.from({ length: 15 }, (_, index) => ({ objectName: `ConfigMap c${index}`, consequences }));
   expect(summarizeConsequences(objects)).toEqual([
     'Value: changes data.a from "x" to "z" (all 15 objects)',

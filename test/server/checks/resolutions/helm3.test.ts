@@ -1,4 +1,7 @@
-/** What an upgrade by Helm 3 does while its last release is unread. test/resolutions holds the same against the real Helm. */
+/**
+ * What an upgrade by Helm 3 does while its last release is unread. test/resolutions holds the same against the real
+ * Helm.
+ */
 import { expect, test } from "vitest";
 import { withoutManifestFields } from "../../../../server/checks/fixes/leaveField.ts";
 import { listConsequencesOfApply } from "../../../../server/checks/resolutions/applyConsequences.ts";
@@ -46,8 +49,13 @@ test("adopting a custom resource deletes none of its fields", () => {
 });
 
 test("a field that an edit removes is deleted, although another manager has taken it out of Helm's entry", () => {
-  const snapshot = readSnapshot("kind: ConfigMap\ndata: {a: x, b: x}\n//- live\ndata:\n  a: x # @helm=Update\n  b: z # @tuner=Update\n");
-  const edited = { ...withoutManifestFields(snapshot, [fieldPath("data", "b")]), likelyReleased: snapshot.object.value };
+  const snapshot = readSnapshot(
+    "kind: ConfigMap\ndata: {a: x, b: x}\n//- live\ndata:\n  a: x # @helm=Update\n  b: z # @tuner=Update\n",
+  );
+  const edited = {
+    ...withoutManifestFields(snapshot, [fieldPath("data", "b")]),
+    likelyReleased: snapshot.object.value,
+  };
   expect(describeApply(snapshot, edited)).toEqual(['deletes data.b ("z")']);
 });
 
@@ -63,8 +71,13 @@ spec:
     targetPort: 80 # @helm=Update
   selector: {app: web, track: stable, zone: a} # @tuner=Update
 `);
-  const snapshot = { ...readService("{app: web}"), likelyReleased: readService("{app: web, track: stable}").object.value };
-  expect(describeApply(snapshot, snapshot)).toContainEqual(expect.stringMatching(/^changes selector: [^;]*track[^;]*$/));
+  const snapshot = {
+    ...readService("{app: web}"),
+    likelyReleased: readService("{app: web, track: stable}").object.value,
+  };
+  expect(describeApply(snapshot, snapshot)).toContainEqual(
+    expect.stringMatching(/^changes selector: [^;]*track[^;]*$/),
+  );
 });
 
 test("a chart that sets a Secret through stringData deletes no other manager's key", () => {
@@ -82,6 +95,7 @@ test.each([
   const header = "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration\n";
   const written = readSnapshot(`${header}${webhook("Cg==")}//- live\n${webhook(`b2xk # @${manager}=Update`)}`);
   const snapshot = { ...written, released: written.object.value, isInLastRelease: true };
-  const dispute = checkSnapshot(snapshot).flatMap((finding) => findDispute(snapshot, finding) ?? [])[0] ?? expect.unreachable();
+  const dispute =
+    checkSnapshot(snapshot).flatMap((finding) => findDispute(snapshot, finding) ?? [])[0] ?? expect.unreachable();
   expect(listProposals(dispute, "leave")).toHaveLength(count);
 });

@@ -45,11 +45,19 @@ describe("a single value", () => {
     ["an autoscaler changed it", { base: "2", mine: "2", theirs: "5", owners: autoscaler }, "leave"],
     ["an autoscaler holds it, and the base is not known", { mine: "2", theirs: "5", owners: autoscaler }, "leave"],
     ["an operator changed it", { base: "2", mine: "2", theirs: "5", owners: "@db-operator=Update" }, "leave"],
-    ["an operator holds it, and the base is not known", { mine: "2", theirs: "5", owners: "@db-operator=Update" }, undefined],
+    [
+      "an operator holds it, and the base is not known",
+      { mine: "2", theirs: "5", owners: "@db-operator=Update" },
+      undefined,
+    ],
     ["the user and an autoscaler changed it", { base: "2", mine: "3", theirs: "5", owners: autoscaler }, undefined],
     ["somebody changed it by hand", { base: "2", mine: "2", theirs: "5", owners: "@kubectl-edit=Update" }, undefined],
     ["an unknown manager changed it", { base: "2", mine: "2", theirs: "5", owners: "@tuner" }, undefined],
-    ["the user changed a value that another manager shares", { base: "2", mine: "3", theirs: "2", owners: "@ci @tuner" }, "keep-mine"],
+    [
+      "the user changed a value that another manager shares",
+      { base: "2", mine: "3", theirs: "2", owners: "@ci @tuner" },
+      "keep-mine",
+    ],
   ])("%s", (_, history, intent) => expect(judge({ ...replicas, ...history }).recommended).toBe(intent));
 
   test("an unknown manager gets every choice, and none is called the user's change", () => {
@@ -61,7 +69,10 @@ describe("a single value", () => {
   });
 
   test("a lock's counter is left to its program, whatever its name", () => {
-    const lease = { kind: "Lease", place: (value: string) => `apiVersion: coordination.k8s.io/v1\nspec:\n  leaseTransitions: ${value}` };
+    const lease = {
+      kind: "Lease",
+      place: (value: string) => `apiVersion: coordination.k8s.io/v1\nspec:\n  leaseTransitions: ${value}`,
+    };
     expect(judge({ ...lease, mine: "0", theirs: "1", owners: "@upgrader=Update" }).recommended).toBe("leave");
   });
 
@@ -74,7 +85,8 @@ describe("a single value", () => {
 });
 
 describe("an atomic list", () => {
-  const toRules = (resources: string) => `[${[...resources].map((name) => `{apiGroups: [""], resources: [${name}], verbs: [get]}`)}]`;
+  const toRules = (resources: string) =>
+    `[${[...resources].map((name) => `{apiGroups: [""], resources: [${name}], verbs: [get]}`)}]`;
   const judgeRules = (base: string | undefined, mine: string, theirs: string, owners: string) =>
     judge({
       kind: "Role",
@@ -111,8 +123,14 @@ test.each([
   ["no argument could be its value", "--port=80", "merge"],
   ["it could take the next argument as its value", "serve", undefined],
 ])("a bare flag that a program added to the arguments, where %s", (_, last, intent) => {
-  const place = (value: string) => `spec:\n  template:\n    spec:\n      containers:\n      - name: app\n        args: ${value}`;
-  const history = { base: `[${last}]`, mine: `[${last}, --zone=a]`, theirs: `[--verbose, ${last}]`, owners: "@tuner=Update" };
+  const place = (value: string) =>
+    `spec:\n  template:\n    spec:\n      containers:\n      - name: app\n        args: ${value}`;
+  const history = {
+    base: `[${last}]`,
+    mine: `[${last}, --zone=a]`,
+    theirs: `[--verbose, ${last}]`,
+    owners: "@tuner=Update",
+  };
   expect(judge({ kind: "Deployment", place, ...history }).recommended).toBe(intent);
 });
 
@@ -174,7 +192,8 @@ test("a controller's field is not left to it while a commit may hold an edit tha
     };
     const snapshot = { ...written, live: { ...live, live: { ...live.live, managedFields } }, committed: () => history };
     const dispute =
-      findDispute(snapshot, { code: "apply-conflict", path: fieldPath("spec", "serviceAccountName") }) ?? expect.unreachable();
+      findDispute(snapshot, { code: "apply-conflict", path: fieldPath("spec", "serviceAccountName") }) ??
+      expect.unreachable();
     return recommendIntent(dispute, () => true);
   };
   expect(recommend(written.object.value)).toBe("leave");

@@ -1,4 +1,7 @@
-/** Advice that depends on the tool, the kind or the platform. `checkDiagnostics` asserts that every error and warning has some. */
+/**
+ * Advice that depends on the tool, the kind or the platform. `checkDiagnostics` asserts that every error and warning
+ * has some.
+ */
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { composeAdviceWithCommand } from "../../../../shared/ownership/model/finding.ts";
@@ -34,8 +37,11 @@ test.each([
   ["manager=helm", '"true" and apply once with --server-side=true --force-conflicts'],
   ["manager=ci force=on", '"true" (the webhook'],
 ])("AKS's opt-out with %s", (options, rest) => {
-  const webhook = (selector: string): string => `webhooks:\n  - name: a.example.test # @setup\n    namespaceSelector: ${selector}`;
-  const live = webhook("{matchExpressions: [{key: control-plane, operator: DoesNotExist}]} # @admissionsenforcer=Update");
+  const webhook = (selector: string): string =>
+    `webhooks:\n  - name: a.example.test # @setup\n    namespaceSelector: ${selector}`;
+  const live = webhook(
+    "{matchExpressions: [{key: control-plane, operator: DoesNotExist}]} # @admissionsenforcer=Update",
+  );
   const advice = adviceFor(options, `kind: ValidatingWebhookConfiguration\n${webhook("{matchLabels: {a: b}}")}`, live);
   expect(advice).toContain(`admissions.enforcer/disabled: ${rest}`);
 });
@@ -70,7 +76,9 @@ test.each([
   ["manager=argocd-controller", 'argocd.argoproj.io/sync-options: "Force=true,Replace=true"'],
 ])("a claim that the deployer recreates is data loss: %s", (options, annotation) => {
   const manifest = `kind: PersistentVolumeClaim\nmetadata: {name: web, namespace: shop, annotations: {${annotation}}}\nspec:\n  storageClassName: b`;
-  const { snapshots } = readFixture(`//- manifest ${options} force=on\n${manifest}\n//- live\nspec:\n  storageClassName: a # @setup\n`);
+  const { snapshots } = readFixture(
+    `//- manifest ${options} force=on\n${manifest}\n//- live\nspec:\n  storageClassName: a # @setup\n`,
+  );
   expect(snapshots.flatMap(checkSnapshot)).toContainEqual(
     expect.objectContaining({ code: "immutable-field", severity: "warning", dataLoss: true }),
   );

@@ -349,7 +349,10 @@ spec:
 `;
     checkDiagnostics(fixture);
     const [finding] = readFixture(fixture).snapshots.flatMap(checkSnapshot);
-    expect(finding?.certainty).toEqual({ kind: "serverDecides", reason: "no schema is known for example.dev/v1 Widget" });
+    expect(finding?.certainty).toEqual({
+      kind: "serverDecides",
+      reason: "no schema is known for example.dev/v1 Widget",
+    });
   });
 
   test.each([
@@ -432,8 +435,11 @@ data:
 `));
 
 test("a configured alias replaces the manager's name", () => {
-  const [given] = readFixture("\n//- manifest\nkind: ConfigMap\ndata:\n  a: new\n//- live\ndata:\n  a: old   # @curl=Update\n").snapshots;
-  const [finding] = given === undefined ? [] : checkSnapshot({ ...given, names: { aliases: { "cu*": "the desktop client" }, us: [] } });
+  const [given] = readFixture(
+    "\n//- manifest\nkind: ConfigMap\ndata:\n  a: new\n//- live\ndata:\n  a: old   # @curl=Update\n",
+  ).snapshots;
+  const [finding] =
+    given === undefined ? [] : checkSnapshot({ ...given, names: { aliases: { "cu*": "the desktop client" }, us: [] } });
   expect(finding?.message).toContain("with the desktop client");
 });
 
@@ -449,7 +455,8 @@ data:
   mode: slow   # @${owner}
   size: big    # @${owner}${other}
 `;
-  const said = (fixture: string): string => readFixture(fixture).snapshots.flatMap((one) => checkSnapshot(one))[0]?.message ?? "";
+  const said = (fixture: string): string =>
+    readFixture(fixture).snapshots.flatMap((one) => checkSnapshot(one))[0]?.message ?? "";
 
   test("a backup tool's field: force in the deployer's syntax, and no offer to leave it", async () => {
     const restored = changed("gkebackup=Update", "pulumi-kubernetes-1a2b");

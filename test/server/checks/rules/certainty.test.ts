@@ -1,7 +1,7 @@
 /**
- * Which rules still report when less is known. Each rule's documented example is put into every situation of the table, and
- * only the codes listed for that situation may be reported. A new rule is covered automatically, and must stay silent unless
- * its code is listed.
+ * Which rules still report when less is known. Each rule's documented example is put into every situation of the table,
+ * and only the codes listed for that situation may be reported. A new rule is covered automatically, and must stay
+ * silent unless its code is listed.
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -19,7 +19,10 @@ import { applier } from "../../../support/snapshots.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../../data/rules");
 
-/** Rules about how the manifest is sent: they need the applier, and the second also needs to know whether it was sent that way before. */
+/**
+ * Rules about how the manifest is sent: they need the applier, and the second also needs to know whether it was sent
+ * that way before.
+ */
 const ofWay = ["annotation-too-large"];
 const ofFirstSending = ["secret-in-annotation"];
 /** Rules about the rest of the unit. */
@@ -46,7 +49,14 @@ const ofText = [
   "yaml-problem",
 ];
 /** Rules about the live object's values, regardless of their owners. */
-const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "reinstalls-release", "stale-resource-version"];
+const ofValues = [
+  "being-deleted",
+  "controlled-object",
+  "null-value",
+  "partial-key",
+  "reinstalls-release",
+  "stale-resource-version",
+];
 /** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
 const ofTracking = ["release-ownership", "shared-object"];
 /** Rules about the namespace or file of an absent object, and about the answer to its dry run. */
@@ -74,7 +84,11 @@ const situations: readonly Situation[] = [
     change: () => ({ live: { state: "pending" } }),
     speak: ofText.filter((code) => code !== "crd-list-type"),
   },
-  { title: "the workspace is not trusted", change: () => ({ live: { state: "untrusted", message: "why" } }), speak: ofText },
+  {
+    title: "the workspace is not trusted",
+    change: () => ({ live: { state: "untrusted", message: "why" } }),
+    speak: ofText,
+  },
   {
     title: "cluster access is off",
     change: () => ({ live: { state: "off", message: "why" } }),
@@ -82,7 +96,8 @@ const situations: readonly Situation[] = [
   },
   {
     title: "the live object is stale",
-    change: ({ live }) => (live.state === "live" ? { live: { ...live, stale: { state: "unreachable", message: "why" } } } : undefined),
+    change: ({ live }) =>
+      live.state === "live" ? { live: { ...live, stale: { state: "unreachable", message: "why" } } } : undefined,
     speak: [...ofText, ...ofFirstSending],
   },
   {
@@ -141,7 +156,14 @@ const situations: readonly Situation[] = [
       "random-value",
       "reinstalls-release",
       // For these kinds the text alone decides, or a table that lists them.
-      ...["crd-list-type", "generate-name", "immutable-field", "injected-placeholder", "same-object-twice", "server-set-field"],
+      ...[
+        "crd-list-type",
+        "generate-name",
+        "immutable-field",
+        "injected-placeholder",
+        "same-object-twice",
+        "server-set-field",
+      ],
       ...["text-after-document-end", "write-only-field", "yaml-duplicate-key", "yaml-problem"],
       ...[
         "being-deleted",
@@ -169,10 +191,12 @@ const situations: readonly Situation[] = [
   },
 ];
 
-const cluster = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: false } as const satisfies Extract<
-  LiveLookupResult,
-  { state: "absent" }
->["source"];
+const cluster = {
+  from: "cluster",
+  context: "prod",
+  namespace: "shop",
+  namespaceAssumed: false,
+} as const satisfies Extract<LiveLookupResult, { state: "absent" }>["source"];
 
 describe.each(rules.map(({ code }) => code))("%s", (code) => {
   const file = path.join(folder, `${code}.txt`);
@@ -191,20 +215,26 @@ describe.each(rules.map(({ code }) => code))("%s", (code) => {
       expect(found.filter((finding) => !speak.includes(finding.code)).map((finding) => finding.code)).toEqual([]);
       if (speak.includes(code)) expect(found.map((finding) => finding.code)).toContain(code);
       for (const { code: said, certainty } of found) {
-        if (unsure?.includes(said)) expect(certainty).toEqual({ kind: "serverDecides", reason: expect.stringMatching(/\w/) });
+        if (unsure?.includes(said))
+          expect(certainty).toEqual({ kind: "serverDecides", reason: expect.stringMatching(/\w/) });
       }
     });
   }
 
-  test.each(["    half: [1,", "half", '  half: "', "<<<<<<< HEAD"])("no findings while the document does not parse: %s", (half) => {
-    const { kind, objects } = parseDocument(`${fixture.text.trimEnd()}\n${half}\n`);
-    // Text after the document end marker is not read.
-    if (!fixture.text.includes("\n...\n")) expect({ kind, objects }).toEqual({ kind: "broken", objects: [] });
-    expect(parseDocument(`${half}\n${fixture.text}`)).toMatchObject({ kind: "broken", objects: [] });
-  });
+  test.each(["    half: [1,", "half", '  half: "', "<<<<<<< HEAD"])(
+    "no findings while the document does not parse: %s",
+    (half) => {
+      const { kind, objects } = parseDocument(`${fixture.text.trimEnd()}\n${half}\n`);
+      // Text after the document end marker is not read.
+      if (!fixture.text.includes("\n...\n")) expect({ kind, objects }).toEqual({ kind: "broken", objects: [] });
+      expect(parseDocument(`${half}\n${fixture.text}`)).toMatchObject({ kind: "broken", objects: [] });
+    },
+  );
 
   test("the same findings next to a document that does not parse", () => {
-    const [first, second] = splitDocuments(`${fixture.text.trimEnd()}\n---\nhalf: [1,\n`).map(({ text }) => parseDocument(text));
+    const [first, second] = splitDocuments(`${fixture.text.trimEnd()}\n---\nhalf: [1,\n`).map(({ text }) =>
+      parseDocument(text),
+    );
     expect(second?.objects).toEqual([]);
     const found = fixture.snapshots.flatMap((snapshot, index) => {
       const object = first?.objects[index];
@@ -229,7 +259,10 @@ function shown({ code, severity, path: field, message }: Finding): string {
 }
 
 /** The fixture with the text that a fix has made. */
-function afterFix(fixture: Fixture, section: string): { readonly title: string; readonly snapshots: readonly Snapshot[] } {
+function afterFix(
+  fixture: Fixture,
+  section: string,
+): { readonly title: string; readonly snapshots: readonly Snapshot[] } {
   const [title = "", ...lines] = section.split(/^\/\/- /m)[0]?.split("\n") ?? [];
   const document = parseDocument(withFixtureDefaults(lines.join("\n")));
   const snapshots = fixture.snapshots.flatMap((snapshot, index) => {

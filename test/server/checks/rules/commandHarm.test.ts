@@ -10,7 +10,10 @@ import { readFixture } from "../../../support/fixture.ts";
 
 const root = path.join(import.meta.dirname, "../../../..");
 
-/** The files that compose a command line without attaching a `CommandEffect`, each with what models its commands instead. */
+/**
+ * The files that compose a command line without attaching a `CommandEffect`, each with what models its commands
+ * instead.
+ */
 const modelsByFile: Readonly<Record<string, string>> = {
   "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
   "server/checks/fixes/force.ts": "afterCommand",
@@ -53,8 +56,15 @@ spec:
 /** The effect of a command that hands one manager's whole entry to the applier. */
 function judgeHandOver(source: string, manager: string): string | undefined {
   const [snapshot] = readFixture(source).snapshots;
-  const index = snapshot && "live" in snapshot.live ? snapshot.live.live.managedFields.findIndex((entry) => entry.manager === manager) : -1;
-  const operation = fromPlainJson({ op: "replace", path: `/metadata/managedFields/${index < 0 ? 99 : index}/manager`, value: "ci" });
+  const index =
+    snapshot && "live" in snapshot.live
+      ? snapshot.live.live.managedFields.findIndex((entry) => entry.manager === manager)
+      : -1;
+  const operation = fromPlainJson({
+    op: "replace",
+    path: `/metadata/managedFields/${index < 0 ? 99 : index}/manager`,
+    value: "ci",
+  });
   const effect: CommandEffect = { kind: "jsonPatch", operations: [operation] };
   // The user's own settings hide no harm.
   return findCommandHarm(effect, snapshot && { ...snapshot, levels: { "loses-claims": "off" } });
@@ -92,6 +102,9 @@ spec:
     readFixture(text)
       .snapshots.flatMap(checkSnapshot)
       .find(({ code }) => code === "immutable-field");
-  expect(findAdvice(source(""))).toMatchObject({ command: undefined, advice: expect.stringMatching(/would cut replicas from 4 to 1$/) });
+  expect(findAdvice(source(""))).toMatchObject({
+    command: undefined,
+    advice: expect.stringMatching(/would cut replicas from 4 to 1$/),
+  });
   expect(findAdvice(source("\n  replicas: 4"))?.command?.line).toContain("--cascade=orphan");
 });

@@ -22,10 +22,16 @@ const mark = "  ^^^^^^^^ warning contested-field 💡";
 
 describe("observed changes of owner", () => {
   test("taken and taken back", () =>
-    checkDiagnostics(seen(["2 # @ci", "5 # @ops"], "2 # @ci", `${mark} "ops" and this file overwrite … replicas (2 times`)));
+    checkDiagnostics(
+      seen(["2 # @ci", "5 # @ops"], "2 # @ci", `${mark} "ops" and this file overwrite … replicas (2 times`),
+    ));
   test("three writers, one of them through scale", () =>
     checkDiagnostics(
-      seen(["2 # @a", "3 # @b=Update", "4 # @hpa=Update/scale"], "2 # @ci", `${mark} "a", "b", "hpa" and this file … 3 times`),
+      seen(
+        ["2 # @a", "3 # @b=Update", "4 # @hpa=Update/scale"],
+        "2 # @ci",
+        `${mark} "a", "b", "hpa" and this file … 3 times`,
+      ),
     ));
 });
 
@@ -37,7 +43,11 @@ describe("no finding", () => {
     ["dropped, and later written by another", ["2 # @ops", "2"], "2 # @ci"],
   ])("%s", (_, versions, live) => checkDiagnostics(seen(versions, live)));
   test("a field that the file omits", () =>
-    checkDiagnostics(seen(["2 # @ci", "5 # @ops"], "2 # @ci").replace("  replicas: 2\n\n", "  paused: true\n\n").replaceAll("@ci", "@a")));
+    checkDiagnostics(
+      seen(["2 # @ci", "5 # @ops"], "2 # @ci")
+        .replace("  replicas: 2\n\n", "  paused: true\n\n")
+        .replaceAll("@ci", "@a"),
+    ));
   test("the applier is undecided", () => {
     const [snapshot] = readFixture(seen(["2 # @a", "5 # @b"], "2 # @a", "", "manager=auto")).snapshots;
     const undecided = { decided: false, ask: false, candidates: [], evidence: "" } as const;
@@ -54,14 +64,18 @@ test("the ownership history of an object is bounded", () => {
   };
   let known: readonly OwnershipChange[] = [];
   const versions = Array.from({ length: 6 }, (_, index) => version(`m${index}`));
-  for (const [index, after] of versions.entries()) known = updateOwnershipHistory(known, versions[index - 1] ?? after, after);
+  for (const [index, after] of versions.entries())
+    known = updateOwnershipHistory(known, versions[index - 1] ?? after, after);
   expect(known).toHaveLength(32);
-  expect(known.every(({ between }) => between.length <= 4 && between.every((owner) => !("fields" in owner)))).toBe(true);
+  expect(known.every(({ between }) => between.length <= 4 && between.every((owner) => !("fields" in owner)))).toBe(
+    true,
+  );
 });
 
 describe("the count of flips", () => {
   const heldByFile = seen(["2 # @ci", "5 # @scaler=Update"], "2 # @ci");
-  const heldByOther = (options: string): string => seen(["5 # @scaler=Update", "2 # @ci"], "5 # @scaler=Update", "", options);
+  const heldByOther = (options: string): string =>
+    seen(["5 # @scaler=Update", "2 # @ci"], "5 # @scaler=Update", "", options);
   const hoverAt = (source: string, word: string): string | undefined => {
     const { text, snapshots } = readFixture(source);
     return snapshots[0] && buildHover(snapshots[0], text.indexOf(word), checkSnapshot(snapshots[0]))?.markdown;
@@ -78,7 +92,9 @@ describe("the count of flips", () => {
   });
   test("extends takes-over", () => {
     const findings = readFixture(heldByOther("manager=ci force=on")).snapshots.flatMap(checkSnapshot);
-    expect(findings).toMatchObject([{ code: "takes-over", message: expect.stringContaining("so the overwriting goes on (2 times") }]);
+    expect(findings).toMatchObject([
+      { code: "takes-over", message: expect.stringContaining("so the overwriting goes on (2 times") },
+    ]);
   });
   test("comes with the fix that leaves the field to the other manager, unless that is a person", () => {
     const listIntents = (source: string): readonly string[] =>

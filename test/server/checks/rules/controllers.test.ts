@@ -1,4 +1,7 @@
-/** A field that a controller keeps writing is left to it, and an ignore rule for that controller does not hide the user's edits unnoticed. */
+/**
+ * A field that a controller keeps writing is left to it, and an ignore rule for that controller does not hide the
+ * user's edits unnoticed.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
@@ -46,12 +49,27 @@ test.each(["flagger", "Reloader", "kyverno", "background-controller", "db-operat
 );
 
 test.each([
-  ["db-operator", "manager=ci", /^To keep your change, apply once with --force-conflicts\. .*remove the line \(drops your edit\)$/],
-  ["db-operator", "manager=ci force=on", /remove the line \(drops your edit\)\. If "db-operator" writes it again, configure it/],
-  ["keda", "manager=ci", /^To leave it to KEDA, remove the line \(drops your edit\)\. .* only until KEDA writes it again$/],
+  [
+    "db-operator",
+    "manager=ci",
+    /^To keep your change, apply once with --force-conflicts\. .*remove the line \(drops your edit\)$/,
+  ],
+  [
+    "db-operator",
+    "manager=ci force=on",
+    /remove the line \(drops your edit\)\. If "db-operator" writes it again, configure it/,
+  ],
+  [
+    "keda",
+    "manager=ci",
+    /^To leave it to KEDA, remove the line \(drops your edit\)\. .* only until KEDA writes it again$/,
+  ],
 ])("leaving an edited value to %s, as %s, says that it drops the edit", (manager, applier, advice) => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
-  const [firstAdvice] = findFirstAdviceAndFix({ ...createReplicaConflict(applier, manager), committed: shallowHistoryOf([committed]) });
+  const [firstAdvice] = findFirstAdviceAndFix({
+    ...createReplicaConflict(applier, manager),
+    committed: shallowHistoryOf([committed]),
+  });
   expect(firstAdvice).toMatch(advice);
 });
 
@@ -68,7 +86,10 @@ test.each(["db-operator", "keda"])(
 
 test("the advice on an edited value names force only where it can be withheld", () => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
-  const [finding] = checkSnapshot({ ...createReplicaConflict("manager=ci", "db-operator"), committed: shallowHistoryOf([committed]) });
+  const [finding] = checkSnapshot({
+    ...createReplicaConflict("manager=ci", "db-operator"),
+    committed: shallowHistoryOf([committed]),
+  });
   expect(finding?.advice).toContain("--force-conflicts");
   expect(finding?.adviceWithoutForce).toMatch(/^To keep your change, apply once with force\. /);
 });
@@ -110,10 +131,17 @@ test("a map that its controller has replaced is removed from the file", () => {
 
 test.each([
   ["helm-controller", helmRelease, "{app: web-primary}", "to leave it to Flagger, and add it to driftDetection.ignore"],
-  ["helm-controller", helmRelease, "{app: web, hash: a1}", "To leave it to Flagger between upgrades, add it to driftDetection.ignore"],
+  [
+    "helm-controller",
+    helmRelease,
+    "{app: web, hash: a1}",
+    "To leave it to Flagger between upgrades, add it to driftDetection.ignore",
+  ],
   ["argocd-controller", application, "{app: web, hash: a1}", "add it to ignoreDifferences"],
 ])("under %s, the deployer's own way is advised (%#)", (manager, deployer, selector, advice) => {
-  expect(findFirstAdviceAndFix(createSelectorFight(`manager=${manager} force=on`, selector, deployer))[0]).toContain(advice);
+  expect(findFirstAdviceAndFix(createSelectorFight(`manager=${manager} force=on`, selector, deployer))[0]).toContain(
+    advice,
+  );
 });
 
 test("a field that the object needs is not removed", () => {
@@ -142,7 +170,12 @@ const createRoutes = (weight: number, timeout: string, ...others: readonly objec
   spec: { http: [{ name: "main", timeout, route: [{ destination: { host: "stable" }, weight }] }, ...others] },
 });
 
-function listIgnoreFindings(file: object, committed: readonly object[], option = "", manager = "rollouts-controller"): readonly string[] {
+function listIgnoreFindings(
+  file: object,
+  committed: readonly object[],
+  option = "",
+  manager = "rollouts-controller",
+): readonly string[] {
   const snapshot = readSnapshot(`
 //- manifest manager=argocd-controller force=on
 ${JSON.stringify(file, undefined, 1)}
@@ -171,13 +204,33 @@ const edited = createRoutes(100, "9s");
 const narrowerRule = "in managedFieldsManagers with jqPathExpressions: ['.spec.http[].route[].weight']";
 
 test.each<[string, object, readonly object[], string, readonly RegExp[]]>([
-  ["an edit that Git shows", edited, [edited, deployed], "", [/^warning This edit of http starts no sync.*"tuner" changed it/]],
-  ["a new item", createRoutes(100, "5s", { name: "docs" }), [], "", [/^warning .*jqPathExpressions for only the fields that "tuner" sets/]],
+  [
+    "an edit that Git shows",
+    edited,
+    [edited, deployed],
+    "",
+    [/^warning This edit of http starts no sync.*"tuner" changed it/],
+  ],
+  [
+    "a new item",
+    createRoutes(100, "5s", { name: "docs" }),
+    [],
+    "",
+    [/^warning .*jqPathExpressions for only the fields that "tuner" sets/],
+  ],
   ["a difference without a history", edited, [], "", [/^information An edit of http/]],
   ["only the controller's change", deployed, [deployed, deployed], "", []],
-  ["an edit that a sync discards", edited, [deployed], "RespectIgnoreDifferences=true", [/^warning .*Replace tuner.*once without it/]],
+  [
+    "an edit that a sync discards",
+    edited,
+    [deployed],
+    "RespectIgnoreDifferences=true",
+    [/^warning .*Replace tuner.*once without it/],
+  ],
 ])("a rule for a manager and %s", (_, file, committed, option, patterns) => {
-  expect(listIgnoreFindings(file, committed, option, "tuner")).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)));
+  expect(listIgnoreFindings(file, committed, option, "tuner")).toEqual(
+    patterns.map((pattern) => expect.stringMatching(pattern)),
+  );
 });
 
 test("the narrower rule selects what the manager changed, and not the user's edit", () => {
@@ -186,7 +239,9 @@ test("the narrower rule selects what the manager changed, and not the user's edi
 
 test("the weights of Argo Rollouts are told from an edit without a history", () => {
   expect(listIgnoreFindings(deployed, [])).toEqual([]);
-  expect(listIgnoreFindings(edited, [])).toEqual([expect.stringMatching(/^warning .*Replace rollouts-controller .*route\[\]\.weight/)]);
+  expect(listIgnoreFindings(edited, [])).toEqual([
+    expect.stringMatching(/^warning .*Replace rollouts-controller .*route\[\]\.weight/),
+  ]);
 });
 
 test.each([
@@ -203,9 +258,13 @@ test.each([
   });
   const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop" };
   const live = decodeLiveObject(
-    fromPlainJson({ metadata: { annotations, managedFields: [entry("helm-controller", "2026-01-02T00:00:00Z"), entry("helm", time)] } }),
+    fromPlainJson({
+      metadata: { annotations, managedFields: [entry("helm-controller", "2026-01-02T00:00:00Z"), entry("helm", time)] },
+    }),
   );
-  const controller = toControllerObject(fromPlainJson({ kind: "HelmRelease", metadata: { name: "shop", namespace: "shop" } }));
+  const controller = toControllerObject(
+    fromPlainJson({ kind: "HelmRelease", metadata: { name: "shop", namespace: "shop" } }),
+  );
   const snapshot = createSelectorFight("manager=helm-controller force=on", "{app: web}", helmRelease);
   const sharedWith = findOtherTrackingUnit({ controller, release: { name: "shop", namespace: "shop" } }, live);
   const findings = checkSnapshot({ ...snapshot, sharedWith }).filter(({ code }) => code === "shared-object");
@@ -215,17 +274,35 @@ test.each([
 test.each([
   [undefined, "Set driftDetection.mode: enabled"],
   ["Flagger", expect.stringMatching(/^Leave the changed fields to Flagger/)],
-])("without an upgrade, drift correction is advised only if it fights no controller (%s)", (overwrittenControllers, advice) => {
-  const drift = { deployedObjects: [], isCorrected: false, advice: "Set driftDetection.mode: enabled" };
-  const step: ApplyStep = {
-    ...{ object: { apiVersion: "v1", kind: "Service", namespace: "shop", name: "web" }, action: "update", role: "member" },
-    ...{ isUncertain: false, exists: true, mayHaveDrifted: true, hasCorrectedDrift: false, isKindMissing: false },
-    ...{ overwrittenControllers, sharedWith: undefined, facts: undefined, getLiveObject: () => undefined },
-  };
-  const unit = { name: "web", steps: [step], hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 };
-  const { findings = [] } = runRelease({ decision: { action: "nothing", cause: "unchanged", reason: "", drift } }, unit);
-  expect(findings.map((finding) => finding.advice)).toEqual([advice]);
-});
+])(
+  "without an upgrade, drift correction is advised only if it fights no controller (%s)",
+  (overwrittenControllers, advice) => {
+    const drift = { deployedObjects: [], isCorrected: false, advice: "Set driftDetection.mode: enabled" };
+    const step: ApplyStep = {
+      ...{
+        object: { apiVersion: "v1", kind: "Service", namespace: "shop", name: "web" },
+        action: "update",
+        role: "member",
+      },
+      ...{ isUncertain: false, exists: true, mayHaveDrifted: true, hasCorrectedDrift: false, isKindMissing: false },
+      ...{ overwrittenControllers, sharedWith: undefined, facts: undefined, getLiveObject: () => undefined },
+    };
+    const unit = {
+      name: "web",
+      steps: [step],
+      hasAllObjects: true,
+      hasGaps: false,
+      failsToBuild: false,
+      isFromChart: false,
+      now: 0,
+    };
+    const { findings = [] } = runRelease(
+      { decision: { action: "nothing", cause: "unchanged", reason: "", drift } },
+      unit,
+    );
+    expect(findings.map((finding) => finding.advice)).toEqual([advice]);
+  },
+);
 
 test("in the editor, an ignore rule is the first fix for a map that a controller extends", async () => {
   const service =
@@ -233,7 +310,8 @@ test("in the editor, an ignore rule is the first fix for a map that a controller
   const { live } = createSelectorFight("manager=argocd-controller force=on", "{app: web, hash: a1}");
   const liveObject = JSON.parse(printJson("live" in live ? live.live.object : null));
   Object.assign(liveObject.metadata, { name: "web", namespace: "shop" });
-  const source = 'source: {repoURL: "https://git.example.test/shop.git", path: app}, destination: {namespace: shop}, syncPolicy:';
+  const source =
+    'source: {repoURL: "https://git.example.test/shop.git", path: app}, destination: {namespace: shop}, syncPolicy:';
   const { session, open } = startSession({
     ".git/config": '[remote "origin"]\n\turl = https://git.example.test/shop.git\n',
     "argo/app.yaml": application.replace("syncPolicy:", source),
@@ -244,7 +322,8 @@ test("in the editor, an ignore rule is the first fix for a map that a controller
   open("app/web.yaml", service);
   await session.getDiagnostics("app/web.yaml");
   await session.waitForLiveReads("app/web.yaml");
-  const finding = (await session.getDiagnostics("app/web.yaml")).find(({ code }) => code === "replaces-list") ?? expect.unreachable();
+  const finding =
+    (await session.getDiagnostics("app/web.yaml")).find(({ code }) => code === "replaces-list") ?? expect.unreachable();
   const menu = await listMenu(session, "app/web.yaml", finding.range);
   expect(menu[0]?.resolution?.editTexts).toEqual(["for selector, add an ignore rule in app.yaml"]);
 });

@@ -60,16 +60,29 @@ const warning = "warning crd-ownership-change";
 
 describe("a list of named objects without a list type", () => {
   test("in a new CRD", () =>
-    against(definition([{ properties: [`servers: ${list("")}`], marks: { servers: `${hint} all of servers … the key name` } }]), ""));
+    against(
+      definition([
+        { properties: [`servers: ${list("")}`], marks: { servers: `${hint} all of servers … the key name` } },
+      ]),
+      "",
+    ));
   test("when the live CRD cannot be read", () =>
-    against(definition([{ properties: [`servers: ${list("")}`], marks: { servers: hint } }]), "//- live state=denied\n"));
+    against(
+      definition([{ properties: [`servers: ${list("")}`], marks: { servers: hint } }]),
+      "//- live state=denied\n",
+    ));
   test("newly added to an existing CRD", () =>
     against(
       definition([{ properties: [`old: ${list("")}`, `servers: ${list("")}`], marks: { servers: hint } }]),
       live([{ properties: [`old: ${list("")}`] }]),
     ));
   test("in each version", () =>
-    against(definition(["v1", "v2"].map((name) => ({ name, properties: [`servers: ${list("")}`], marks: { servers: hint } }))), ""));
+    against(
+      definition(
+        ["v1", "v2"].map((name) => ({ name, properties: [`servers: ${list("")}`], marks: { servers: hint } })),
+      ),
+      "",
+    ));
   test("below additionalProperties", () =>
     against(
       definition([
@@ -77,7 +90,10 @@ describe("a list of named objects without a list type", () => {
           properties: [`zones: {type: object, additionalProperties: {type: object, properties: {a: ${list("")}}}}`],
           marks: {},
         },
-      ]).replace(/(\n {12})(zones: .*)\{a: (.*)\}\}\}\n/, `$1$2{\n              a: $3}}}\n              ^ ${hint} zones[*].a\n`),
+      ]).replace(
+        /(\n {12})(zones: .*)\{a: (.*)\}\}\}\n/,
+        `$1$2{\n              a: $3}}}\n              ^ ${hint} zones[*].a\n`,
+      ),
       "",
     ));
   test("many lists give one finding", () => {
@@ -90,7 +106,8 @@ describe("a list of named objects without a list type", () => {
 describe("no finding about a missing list type", () => {
   const quiet: Readonly<Record<string, string>> = {
     "the list type is declared": list(atomic),
-    "the items have no name": "{type: array, items: {type: object, required: [port], properties: {port: {type: integer}}}}",
+    "the items have no name":
+      "{type: array, items: {type: object, required: [port], properties: {port: {type: integer}}}}",
     "the name is optional": "{type: array, items: {type: object, properties: {name: {type: string}}}}",
     "of scalars": "{type: array, items: {type: string}}",
     "inside a list that is atomic": `{type: array, ${atomic}, items: {type: object, properties: {a: ${list("")}}}}`,
@@ -104,7 +121,8 @@ describe("no finding about a missing list type", () => {
   });
   test("the live CRD has none either", () =>
     against(definition([{ properties: [`servers: ${list("")}`] }]), live([{ properties: [`servers: ${list("")}`] }])));
-  test("text that does not parse", () => against(`${definition([{ properties: [`servers: ${list("")}`] }])}  x: [\n`, ""));
+  test("text that does not parse", () =>
+    against(`${definition([{ properties: [`servers: ${list("")}`] }])}  x: [\n`, ""));
   test("a kind other than CustomResourceDefinition", () =>
     checkDiagnostics(`
 //- manifest manager=ci
@@ -116,7 +134,12 @@ data: {versions: "[{name: v1}]"}
 describe("CRD changes that affect existing managedFields", () => {
   const change = (was: string, is: string, keyword: string, words: string) =>
     against(
-      definition([{ properties: ["servers:", ...is.split("\n").map((line) => `  ${line}`)], marks: { [keyword]: `${warning} ${words}` } }]),
+      definition([
+        {
+          properties: ["servers:", ...is.split("\n").map((line) => `  ${line}`)],
+          marks: { [keyword]: `${warning} ${words}` },
+        },
+      ]),
       live([{ properties: ["servers:", ...was.split("\n").map((line) => `  ${line}`)] }]),
     );
   const typed = (...keywords: readonly string[]): string => ["type: array", ...keywords, items].join("\n");
@@ -124,11 +147,21 @@ describe("CRD changes that affect existing managedFields", () => {
     typed("x-kubernetes-list-type: map", `x-kubernetes-list-map-keys: [${keys.join(", ")}]`);
 
   test("a keyed list becomes atomic", () =>
-    change(keyed("name"), typed(atomic), "x-kubernetes-list-type", "servers … live merged by name, file atomic … set an item … fail"));
+    change(
+      keyed("name"),
+      typed(atomic),
+      "x-kubernetes-list-type",
+      "servers … live merged by name, file atomic … set an item … fail",
+    ));
   test("a keyed list loses its type: one finding only", () =>
     change(keyed("name"), typed(), "servers", "live merged by name, file atomic"));
   test("an atomic list becomes keyed", () =>
-    change(typed(atomic), keyed("name"), "x-kubernetes-list-type", "live atomic, file merged by name … will stay in the list"));
+    change(
+      typed(atomic),
+      keyed("name"),
+      "x-kubernetes-list-type",
+      "live atomic, file merged by name … will stay in the list",
+    ));
   test("the list's keys change", () =>
     change(
       keyed("name"),
@@ -153,7 +186,10 @@ describe("CRD changes that affect existing managedFields", () => {
   });
 
   test("a version is removed", () =>
-    against(definition([{}], { versions: `${warning} remove shop.example.org/v1beta1 … served: false` }), live([{}, { name: "v1beta1" }])));
+    against(
+      definition([{}], { versions: `${warning} remove shop.example.org/v1beta1 … served: false` }),
+      live([{}, { name: "v1beta1" }]),
+    ));
   test("a stored version is removed", () =>
     against(
       definition([{}], {
@@ -163,7 +199,10 @@ describe("CRD changes that affect existing managedFields", () => {
     ));
   test("a version is not served any more", () =>
     against(
-      definition([{}, { name: "v1beta1", served: false, marks: { served: `${warning} stop serving shop.example.org/v1beta1` } }]),
+      definition([
+        {},
+        { name: "v1beta1", served: false, marks: { served: `${warning} stop serving shop.example.org/v1beta1` } },
+      ]),
       live([{}, { name: "v1beta1" }]),
     ));
 });
@@ -173,14 +212,16 @@ describe("no finding about existing managedFields", () => {
   const other = [{ properties: [`servers: ${list(atomic)}`] }];
   test("nothing changes", () => against(definition(keyed), live(keyed)));
   test("a version is added", () => against(definition([{}, { name: "v2" }]), live([{}])));
-  test("an implicitly atomic list is declared atomic", () => against(definition(other), live([{ properties: [`servers: ${list("")}`] }])));
+  test("an implicitly atomic list is declared atomic", () =>
+    against(definition(other), live([{ properties: [`servers: ${list("")}`] }])));
   test("a change inside an atomic list", () => {
     const outer = (inner: string): Version[] => [
       { properties: [`a: {type: array, ${atomic}, items: {type: object, properties: {b: ${list(inner)}}}}`] },
     ];
     against(definition(outer(map)), live(outer(atomic)));
   });
-  test("the live CRD is stale", () => against(definition(other), live(keyed).replace("//- live", "//- live state=stale")));
+  test("the live CRD is stale", () =>
+    against(definition(other), live(keyed).replace("//- live", "//- live state=stale")));
   test("the live CRD cannot be read", () => against(definition(other), "//- live state=denied\n"));
   test("the version name is a placeholder", () => against(definition([{ name: "<VERSION>" }]), live([{}])));
   test("text that does not parse", () => against(`${definition(other)}  x: [\n`, live(keyed)));

@@ -1,4 +1,7 @@
-/** An ignore rule that keeps the live value: when the difference is reported as an edit, and when it is what the rule is for. */
+/**
+ * An ignore rule that keeps the live value: when the difference is reported as an edit, and when it is what the rule is
+ * for.
+ */
 
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
@@ -61,14 +64,20 @@ ${lastApplied ? deployers.argo : deployers.flux}
   const history = committed.map((state) => fromPlainJson(JSON.parse(JSON.stringify(createDeployment(...state)))));
   return snapshots
     .flatMap((snapshot: Snapshot) => checkSnapshot({ ...snapshot, committed: shallowHistoryOf(history) }))
-    .flatMap(({ code, severity, detail }) => (code === "ignored-field" ? `${severity} ${/replicas|args/.exec(detail)}` : []));
+    .flatMap(({ code, severity, detail }) =>
+      code === "ignored-field" ? `${severity} ${/replicas|args/.exec(detail)}` : [],
+    );
 }
 
 test.each<[string, Situation, readonly string[]]>([
   ["nobody else has touched the value", { file: [3, "a"], live: [2, "a"] }, ["warning replicas"]],
   ["the same under Argo CD", { file: [2, "b"], live: [2, "a"], lastApplied: [2, "a"] }, ["warning args"]],
   ["another manager owns the value", { file: [2, "a"], live: [6, "a"], isTuned: true }, []],
-  ["Git shows the edit of that value", { file: [3, "a"], live: [6, "a"], isTuned: true, committed: [[2, "a"]] }, ["warning replicas"]],
+  [
+    "Git shows the edit of that value",
+    { file: [3, "a"], live: [6, "a"], isTuned: true, committed: [[2, "a"]] },
+    ["warning replicas"],
+  ],
   [
     "Flux has taken over what kubectl set, and the file never had that value",
     {
@@ -86,8 +95,16 @@ test.each<[string, Situation, readonly string[]]>([
     { file: [2, "t2 debug"], live: [2, "t8 info"], lastApplied: [2, "t2 info"], isTuned: true },
     ["warning args"],
   ],
-  ["both sides add an item", { file: [2, "a b"], live: [2, "a c"], lastApplied: [2, "a"], isTuned: true }, ["warning args"]],
-  ["the file is what was last applied", { file: [2, "t2 info"], live: [6, "t8 info"], lastApplied: [2, "t2 info"], isTuned: true }, []],
+  [
+    "both sides add an item",
+    { file: [2, "a b"], live: [2, "a c"], lastApplied: [2, "a"], isTuned: true },
+    ["warning args"],
+  ],
+  [
+    "the file is what was last applied",
+    { file: [2, "t2 info"], live: [6, "t8 info"], lastApplied: [2, "t2 info"], isTuned: true },
+    [],
+  ],
   [
     "the last sync sent older live values",
     { file: [2, "t2"], live: [6, "t8"], lastApplied: [5, "t6"], isTuned: true },

@@ -185,12 +185,18 @@ metadata:
 `));
 
   test.each([
-    ["a restart", "metadata:\n        annotations:\n          kubectl.kubernetes.io/restartedAt: now     # @kubectl-rollout=Update"],
+    [
+      "a restart",
+      "metadata:\n        annotations:\n          kubectl.kubernetes.io/restartedAt: now     # @kubectl-rollout=Update",
+    ],
     [
       "an equal quantity",
       "spec:\n        containers:\n          - name: web\n            resources: { limits: { cpu: 1 } }   # @kubectl-set=Update",
     ],
-    ["the same value", "spec:\n        containers:\n          - name: web\n            image: web:1   # @kubectl-set=Update"],
+    [
+      "the same value",
+      "spec:\n        containers:\n          - name: web\n            image: web:1   # @kubectl-set=Update",
+    ],
     ["a co-owned field", "spec:\n        hostNetwork: true   # @kubectl-edit=Update @mesh"],
     ["a manager that is not a manual tool", "spec:\n        hostNetwork: true   # @mesh=Update"],
   ])("%s", (_, template) =>
@@ -294,8 +300,11 @@ data:
   test("a field added by kubectl is deleted", () =>
     checkDiagnostics(fixture("", "kubectl-edit=Update", "will delete data.level … Flux removes what kubectl set")));
   test("it stays with ssa: Merge", () =>
-    checkDiagnostics(fixture(", kustomize.toolkit.fluxcd.io/ssa: Merge", "kubectl-edit=Update", "won't delete data.level")));
-  test("a field added by another manager stays", () => checkDiagnostics(fixture("", "curl=Update", "won't delete data.level")));
+    checkDiagnostics(
+      fixture(", kustomize.toolkit.fluxcd.io/ssa: Merge", "kubectl-edit=Update", "won't delete data.level"),
+    ));
+  test("a field added by another manager stays", () =>
+    checkDiagnostics(fixture("", "curl=Update", "won't delete data.level")));
 });
 
 test("a list of a kind without a schema gives no finding", () =>

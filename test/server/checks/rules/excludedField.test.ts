@@ -21,7 +21,8 @@ ${live}
 const from = "valueFrom: { fieldRef: { fieldPath: metadata.name } }";
 const mark = '\n              ^^^^^^^^^ error excluded-field "ops" set it';
 
-test("valueFrom against a value owned by another manager", () => against(container(`${from}${mark}`), container("value: a # @ops=Update")));
+test("valueFrom against a value owned by another manager", () =>
+  against(container(`${from}${mark}`), container("value: a # @ops=Update")));
 
 test("Helm 3 may remove a value that was edited by hand, if its last release had it", () =>
   against(
@@ -45,14 +46,19 @@ ${source}`;
 
 test("both fields in the file give invalid-field", () =>
   against(
-    container(`value: b\n              ${from}\n              ^^^^^^^^^ error invalid-field can't be combined with value`),
+    container(
+      `value: b\n              ${from}\n              ^^^^^^^^^ error invalid-field can't be combined with value`,
+    ),
     container("value: a # @ci"),
   ));
 
 describe("no finding", () => {
   test("the apply removes the applier's own excluded field", () =>
     against(
-      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
+      container(from).replace(
+        "- name: A # @ci\n",
+        "- name: A # @ci\n              ^^^^^^^ information removes-field\n",
+      ),
       container("value: a # @ci"),
     ));
   test("the live value is empty", () => against(container(from), container('value: "" # @ops=Update')));
@@ -64,7 +70,10 @@ describe("no finding", () => {
     ));
   test("client-side apply removes the field if it is in last-applied", () =>
     against(
-      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
+      container(from).replace(
+        "- name: A # @ci\n",
+        "- name: A # @ci\n              ^^^^^^^ information removes-field\n",
+      ),
       `metadata:
   name: app
   annotations:

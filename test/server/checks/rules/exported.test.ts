@@ -136,7 +136,8 @@ spec:
 });
 
 describe("stale-resource-version", () => {
-  const pinned = "\n//- manifest\nkind: ConfigMap\nmetadata: {name: web, namespace: shop, resourceVersion: '4711'}\ndata: {key: value}\n";
+  const pinned =
+    "\n//- manifest\nkind: ConfigMap\nmetadata: {name: web, namespace: shop, resourceVersion: '4711'}\ndata: {key: value}\n";
   test.each([
     ["the current resourceVersion", `${pinned}${live('resourceVersion: "4711"')}`],
     ["absent: it is created", `${pinned}//- live state=absent\n`],
@@ -170,7 +171,8 @@ data:
   key: value  # @ci
 `;
   test("reported for the object and for added finalizers", () => checkDiagnostics(fixture("")));
-  test("not reported for a stale live object", () => checkDiagnostics(fixture("state=stale context=prod").replace(/^ *\^.*\n/gm, "")));
+  test("not reported for a stale live object", () =>
+    checkDiagnostics(fixture("state=stale context=prod").replace(/^ *\^.*\n/gm, "")));
   test("not reported without a deletionTimestamp", () =>
     checkDiagnostics(
       fixture("")
@@ -192,11 +194,15 @@ describe("unreadable-owners", () => {
     ]));
   test("an entry at a version that is no longer served gives a warning", () => {
     const widget = "apiVersion: example.dev/v2\nkind: Widget\nspec: {size: 1}\n";
-    const [snapshot] = readFixture(`//- manifest\n${widget}//- live\nspec:\n  size: 1   # @a=Update@example.dev/v1\n`).snapshots;
+    const [snapshot] = readFixture(
+      `//- manifest\n${widget}//- live\nspec:\n  size: 1   # @a=Update@example.dev/v1\n`,
+    ).snapshots;
     const codesWith = (served: readonly string[]) =>
       snapshot === undefined
         ? []
-        : checkSnapshot({ ...snapshot, kind: { ...snapshot.kind, served } }).map(({ severity, code }) => `${severity} ${code}`);
+        : checkSnapshot({ ...snapshot, kind: { ...snapshot.kind, served } }).map(
+            ({ severity, code }) => `${severity} ${code}`,
+          );
     expect(codesWith(["example.dev/v2"])).toEqual(["warning unreadable-owners"]);
     expect(codesWith(["example.dev/v1", "example.dev/v2"])).toEqual([]);
   });
@@ -213,7 +219,10 @@ describe("status-ignored", () => {
   });
   test.each([
     ["an empty one", "kind: PodDisruptionBudget\nspec: {minAvailable: 1}\nstatus: {}\n"],
-    ["the empty status of a generated Service", "kind: Service\nspec: {ports: [{port: 80}]}\nstatus:\n  loadBalancer: {}\n"],
+    [
+      "the empty status of a generated Service",
+      "kind: Service\nspec: {ports: [{port: 80}]}\nstatus:\n  loadBalancer: {}\n",
+    ],
     [
       "the empty status of a generated CRD",
       "kind: CustomResourceDefinition\nstatus:\n  acceptedNames: {kind: '', plural: ''}\n  conditions: []\n  storedVersions: null\n",

@@ -222,9 +222,12 @@ spec:
         - name: app
           image: app:2
 `;
-  test("text that does not parse", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2}          command: [\n${job}`));
-  test("a placeholder", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2.replace("app:2", '"<IMAGE>"')}${job}`));
-  test("the live object cannot be read", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2}//- live state=denied\n`));
+  test("text that does not parse", () =>
+    checkDiagnostics(`\n//- manifest manager=ci\n${job2}          command: [\n${job}`));
+  test("a placeholder", () =>
+    checkDiagnostics(`\n//- manifest manager=ci\n${job2.replace("app:2", '"<IMAGE>"')}${job}`));
+  test("the live object cannot be read", () =>
+    checkDiagnostics(`\n//- manifest manager=ci\n${job2}//- live state=denied\n`));
 });
 
 describe("fields made immutable by a CRD's CEL rule", () => {
@@ -278,11 +281,19 @@ describe("fields made immutable by a CRD's CEL rule", () => {
   const moment = (type: string): string => `{type: object, properties: {at: {${type}, ${rule("self == oldSelf")}}}}`;
   test("equal values, timestamps and durations are not changes", () => {
     against(size(rule("self == oldSelf")), "  size: 1", "  size: 1 # @ci");
-    against(moment("type: string, format: date-time"), '  at: "2026-01-01T01:00:00+01:00"', '  at: "2026-01-01T00:00:00Z" # @ci');
+    against(
+      moment("type: string, format: date-time"),
+      '  at: "2026-01-01T01:00:00+01:00"',
+      '  at: "2026-01-01T00:00:00Z" # @ci',
+    );
     against(moment("type: string, format: duration"), "  at: 60s\n  ^^ hint spelling 💡", "  at: 1m # @ci");
   });
   test("equal durations differ if the field is a plain string", () =>
-    against(moment("type: string"), '  at: 60s\n  ^^ error immutable-field 💡 live "1m", file "60s"', "  at: 1m # @ci"));
+    against(
+      moment("type: string"),
+      '  at: 60s\n  ^^ error immutable-field 💡 live "1m", file "60s"',
+      "  at: 1m # @ci",
+    ));
   test.each([
     "self > oldSelf",
     "self == oldSelf || self > 3",
@@ -305,7 +316,9 @@ describe("fields made immutable by a CRD's CEL rule", () => {
     const { snapshots } = readFixture(
       `\n//- manifest manager=ci\n${widget("  size: 2")}\n//- live\nspec:\n  size: 1 # @ci\n${definition(size(rule("self == oldSelf")))}`,
     );
-    const found = snapshots.flatMap((one) => checkSnapshot({ ...one, kind: { ...one.kind, schemaSource: "workspace" } }));
+    const found = snapshots.flatMap((one) =>
+      checkSnapshot({ ...one, kind: { ...one.kind, schemaSource: "workspace" } }),
+    );
     expect(found.map(({ code, severity, certainty }) => [code, severity, certainty])).toEqual([
       ["immutable-field", "warning", { kind: "serverDecides", reason: "judged by the CRD in this workspace" }],
     ]);

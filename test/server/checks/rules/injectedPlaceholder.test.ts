@@ -26,7 +26,8 @@ test.each([
 });
 
 test("a CRD's conversion webhook and an APIService", () => {
-  const conversion = "kind: CustomResourceDefinition\nspec: {conversion: {webhook: {clientConfig: {caBundle: Cg==}}}}\n";
+  const conversion =
+    "kind: CustomResourceDefinition\nspec: {conversion: {webhook: {clientConfig: {caBundle: Cg==}}}}\n";
   const service = "kind: APIService\nspec: {caBundle: Cg==, version: v1}\n";
   for (const manifest of [conversion, service])
     expect(
@@ -74,8 +75,12 @@ describe("no finding", () => {
     ["a certificate", webhook(real)],
     ["a placeholder", webhook("<CA>")],
     ["a ClusterRole with rules of its own", "kind: ClusterRole\nmetadata: {name: web}\nrules: [{verbs: [get]}]\n"],
-    ["a Service without a cluster IP", "kind: Service\nspec: {clusterIP: None, ports: [{port: 80, nodePort: 30080}]}\n"],
+    [
+      "a Service without a cluster IP",
+      "kind: Service\nspec: {clusterIP: None, ports: [{port: 80, nodePort: 30080}]}\n",
+    ],
     ["text that does not parse", 'kind: Service\nspec: {clusterIP: ""\n'],
   ])("%s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n//- live state=denied\n`));
-  test("client-side apply", () => checkDiagnostics('\n//- manifest with=client-side\nkind: Service\nspec: {clusterIP: ""}\n'));
+  test("client-side apply", () =>
+    checkDiagnostics('\n//- manifest with=client-side\nkind: Service\nspec: {clusterIP: ""}\n'));
 });

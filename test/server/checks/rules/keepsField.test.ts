@@ -131,7 +131,9 @@ types:
 
   test("no finding if the file is configured as partial", () => {
     const found = readFixture(widget("servers: [{name: a}]", ".@one")).snapshots.flatMap((snapshot) =>
-      [false, true].map((partial) => checkSnapshot({ ...snapshot, applier: applier("one", partial ? { partial } : {}) }).length),
+      [false, true].map(
+        (partial) => checkSnapshot({ ...snapshot, applier: applier("one", partial ? { partial } : {}) }).length,
+      ),
     );
     expect(found).toEqual([1, 0]);
   });
@@ -153,5 +155,10 @@ template:
     serviceAccountName: ci  # @ci
     serviceAccount: ci
 `;
-  checkDiagnostics(source.replace("spec:\n", 'spec:\n  ^^^^ warning keeps-field 💡 serviceAccountName (live "ci") … Write "default"\n'));
+  checkDiagnostics(
+    source.replace(
+      "spec:\n",
+      'spec:\n  ^^^^ warning keeps-field 💡 serviceAccountName (live "ci") … Write "default"\n',
+    ),
+  );
 });

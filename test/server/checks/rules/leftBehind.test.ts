@@ -40,7 +40,9 @@ data:
 `).snapshots;
     if (snapshot === undefined) throw new Error("no object");
     expect(checkSnapshot(snapshot)).toEqual([]);
-    expect(checkSnapshot({ ...snapshot, names: { aliases: {}, us: ["old-*"] } }).map(({ code }) => code)).toEqual(["left-behind"]);
+    expect(checkSnapshot({ ...snapshot, names: { aliases: {}, us: ["old-*"] } }).map(({ code }) => code)).toEqual([
+      "left-behind",
+    ]);
     const inferred = { ...snapshot, applier: applier("ci", { inferred: true }), names: { aliases: {}, us: ["old-*"] } };
     expect(checkSnapshot(inferred).map(({ code }) => code)).toEqual(["left-behind"]);
   });

@@ -22,7 +22,9 @@ spec:
     checkDiagnostics(service("# .@ci @ci", "hint moved-item 💡 delete ports[80/TCP] and add ports[8080/TCP]")));
 
   test("co-owned: both items remain, and the duplicate port name is rejected", () =>
-    checkDiagnostics(service("# .@ci .@ops @ci @ops", 'error moved-item 💡 ports[80/TCP] stays … "ops" set it … "http"')));
+    checkDiagnostics(
+      service("# .@ci .@ops @ci @ops", 'error moved-item 💡 ports[80/TCP] stays … "ops" set it … "http"'),
+    ));
 
   test("a renamed container loses other managers' fields, and so lacks an image", () =>
     checkDiagnostics(`

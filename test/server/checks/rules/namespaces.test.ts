@@ -30,11 +30,13 @@ data:
 ${absent} namespace=assumed
 `));
 
-  test.each(["denied", "unreachable", "noSuchKind", "stale"])("is not reported if the object's state is unknown: %s", (state) =>
-    checkDiagnostics(`${manifest("")}//- live state=${state} space=${space}\ndata:\n  a: x    # @ci`),
+  test.each(["denied", "unreachable", "noSuchKind", "stale"])(
+    "is not reported if the object's state is unknown: %s",
+    (state) => checkDiagnostics(`${manifest("")}//- live state=${state} space=${space}\ndata:\n  a: x    # @ci`),
   );
 
-  test("is not reported for saved live objects", () => checkDiagnostics(`${manifest("")}//- live state=absent space=${space}`));
+  test("is not reported for saved live objects", () =>
+    checkDiagnostics(`${manifest("")}//- live state=absent space=${space}`));
 
   test("is not reported for text that does not parse", () =>
     checkDiagnostics(`
@@ -59,7 +61,8 @@ ${absent}
 });
 
 describe("-n", () => {
-  test("a different namespace is a mismatch", () => checkDiagnostics(`${manifest("namespace-mismatch", "namespace=staging")}`));
+  test("a different namespace is a mismatch", () =>
+    checkDiagnostics(`${manifest("namespace-mismatch", "namespace=staging")}`));
 
   test.each(["shop"])("%s is not a mismatch", (flag) => checkDiagnostics(manifest("", `namespace=${flag}`)));
 
@@ -82,5 +85,6 @@ metadata:
     checkDiagnostics(`${manifest("namespace-mismatch", "namespace=staging")}//- live state=${state} context=prod`),
   );
 
-  test("is not checked in text that does not parse", () => checkDiagnostics(manifest("", "namespace=staging").replace("data:", "data: [")));
+  test("is not checked in text that does not parse", () =>
+    checkDiagnostics(manifest("", "namespace=staging").replace("data:", "data: [")));
 });

@@ -44,10 +44,19 @@ describe("no finding", () => {
   const live = (spec: string): string => `//- live\nspec:\n${spec}`;
   test.each([
     ["an empty map with a meaning", "kind: NetworkPolicy\nspec: {podSelector: {}}\n"],
-    ["emptyDir", "kind: Pod\nspec: {volumes: [{name: a, emptyDir: {}}], containers: [{name: a, image: a, resources: {}}]}\n"],
+    [
+      "emptyDir",
+      "kind: Pod\nspec: {volumes: [{name: a, emptyDir: {}}], containers: [{name: a, image: a, resources: {}}]}\n",
+    ],
     ["null without a default", "kind: Deployment\nspec: {minReadySeconds: null}\n"],
-    ["defaults in an empty map", `kind: Deployment\nspec:\n  strategy: {}\n${live("  strategy:   # .@ci\n    type: RollingUpdate\n")}`],
-    ["applied before: nothing changes", `kind: Deployment\nspec:\n  replicas: null\n${live("  replicas: 1   # @ci\n")}`],
+    [
+      "defaults in an empty map",
+      `kind: Deployment\nspec:\n  strategy: {}\n${live("  strategy:   # .@ci\n    type: RollingUpdate\n")}`,
+    ],
+    [
+      "applied before: nothing changes",
+      `kind: Deployment\nspec:\n  replicas: null\n${live("  replicas: 1   # @ci\n")}`,
+    ],
     ["a kind without schema", "apiVersion: example.dev/v1\nkind: Widget\nspec: {a: null}\n"],
     ["denied", "kind: Deployment\nspec: {replicas: null}\n//- live state=denied\n"],
     ["text that does not parse", "kind: Deployment\nspec: {replicas: null\n"],

@@ -1,4 +1,7 @@
-/** The object's hover names an assumed namespace or context with its source. Findings leave that to the hover and the status. */
+/**
+ * The object's hover names an assumed namespace or context with its source. Findings leave that to the hover and the
+ * status.
+ */
 
 import { expect, test } from "vitest";
 import { buildHover } from "../../../../server/checks/hovers/hover.ts";
@@ -17,7 +20,13 @@ function readFrom(snapshot: Snapshot, source: ClusterSource): Snapshot {
   return { ...snapshot, live: read, object: source.namespaceAssumed ? { ...object, namespace: undefined } : object };
 }
 
-const inContext: ClusterSource = { from: "cluster", context: "prod", contextAssumed: true, namespace: "shop", namespaceAssumed: false };
+const inContext: ClusterSource = {
+  from: "cluster",
+  context: "prod",
+  contextAssumed: true,
+  namespace: "shop",
+  namespaceAssumed: false,
+};
 const inNamespace: ClusterSource = { ...inContext, namespaceAssumed: true, namespaceFrom: "default" };
 
 test("the hover on kind names the context and the namespace", () => {
@@ -31,4 +40,5 @@ test("the hover on kind names the context and the namespace", () => {
   }
 });
 
-test("every rule has an example", () => expect(ruleExamples.map(([code]) => code).sort()).toEqual(rules.map(({ code }) => code).sort()));
+test("every rule has an example", () =>
+  expect(ruleExamples.map(([code]) => code).sort()).toEqual(rules.map(({ code }) => code).sort()));

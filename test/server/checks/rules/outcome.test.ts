@@ -15,13 +15,16 @@ const appliers: readonly (Applier | undefined)[] = [
   { decided: false, ask: true, candidates: [], evidence: "why" },
 ];
 
-test.each(ruleExamples.flatMap(([code, source]) => appliers.map((as) => [code, as, source] as const)))("%s, %o", (_, as, source) => {
-  for (const given of readFixture(source).snapshots) {
-    const snapshot = as === undefined ? given : { ...given, applier: as };
-    const found = checkSnapshot(snapshot);
-    const fails = ["conflict", "refused"].includes(getFinalApplyOutcome(snapshot).verdict);
-    if (found.some(({ severity }) => severity === "error")) expect(fails).toBe(true);
-    // A finding based only on another version's schema is a warning, and one that only kubectl rejects is a note.
-    if (fails) expect(found.filter(({ severity }) => severity !== "hint")).not.toEqual([]);
-  }
-});
+test.each(ruleExamples.flatMap(([code, source]) => appliers.map((as) => [code, as, source] as const)))(
+  "%s, %o",
+  (_, as, source) => {
+    for (const given of readFixture(source).snapshots) {
+      const snapshot = as === undefined ? given : { ...given, applier: as };
+      const found = checkSnapshot(snapshot);
+      const fails = ["conflict", "refused"].includes(getFinalApplyOutcome(snapshot).verdict);
+      if (found.some(({ severity }) => severity === "error")) expect(fails).toBe(true);
+      // A finding based only on another version's schema is a warning, and one that only kubectl rejects is a note.
+      if (fails) expect(found.filter(({ severity }) => severity !== "hint")).not.toEqual([]);
+    }
+  },
+);

@@ -16,7 +16,9 @@ ${field}
   const marks = `${mark}  annotations:\n    deployment.kubernetes.io/revision: "3"\n`;
 
   test("a default value in an export is reported", () =>
-    checkDiagnostics(exported(marks, "  progressDeadlineSeconds: 600\n  ^^^^^^^^^^^^^^^^^^^^^^^ warning over-claimed 💡 600")));
+    checkDiagnostics(
+      exported(marks, "  progressDeadlineSeconds: 600\n  ^^^^^^^^^^^^^^^^^^^^^^^ warning over-claimed 💡 600"),
+    ));
   test("not reported with only one sign of an export, or for a non-default value", () => {
     checkDiagnostics(exported(mark, "  progressDeadlineSeconds: 600"));
     checkDiagnostics(exported(marks, "  progressDeadlineSeconds: 601"));

@@ -1,6 +1,7 @@
 /**
- * The example of each rule's page gives exactly the documented finding, message and fixed text. After rewording, `vitest run
- * test/server/checks/rules/pages.test.ts -u` updates the messages and titles, and `npm run generate` the pages.
+ * The example of each rule's page gives exactly the documented finding, message and fixed text. After rewording,
+ * `vitest run test/server/checks/rules/pages.test.ts -u` updates the messages and titles, and `npm run generate` the
+ * pages.
  */
 
 import { existsSync, readFileSync } from "node:fs";
@@ -24,7 +25,10 @@ async function findTitle(source: string, after: string): Promise<string> {
   const fixture = readFixture(source);
   const isContested = fixture.snapshots.flatMap(checkSnapshot).some(({ contested }) => contested !== undefined);
   const menu = isContested ? await readMenu(source) : offersAt(fixture);
-  return menu.find(({ edits }) => applied(fixture.text, edits) === withFixtureDefaults(after))?.title ?? expect.unreachable(after);
+  return (
+    menu.find(({ edits }) => applied(fixture.text, edits) === withFixtureDefaults(after))?.title ??
+    expect.unreachable(after)
+  );
 }
 
 test("each rule's example matches its recorded findings and fixes", async () => {
@@ -32,7 +36,9 @@ test("each rule's example matches its recorded findings and fixes", async () => 
     const file = path.join(folder, `${code}.txt`);
     const source = readFileSync(file, "utf8");
     expect(source, file).toContain(` ${code} `);
-    const messages = readFixture(source).snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map(({ message }) => message));
+    const messages = readFixture(source).snapshots.flatMap((snapshot) =>
+      checkSnapshot(snapshot).map(({ message }) => message),
+    );
     const sections = source
       .replace(/^( *\^+ \w+ [\w.-]+(?: 💡)?) .*$/gmu, (_, mark: string) => `${mark} ${messages.shift()}`)
       .split(/^(?=\/\/- )/m);
@@ -50,14 +56,21 @@ test("the example of each rule about a whole unit prints the recorded report", a
   for (const { code } of unitRules.filter(({ code }) => existsSync(path.join(folder, `${code}.txt`)))) {
     const file = path.join(folder, `${code}.txt`);
     const [, setup = "", line = ""] = /^(.*)^\/\/- run ([^\n]*)\n/ms.exec(readFileSync(file, "utf8")) ?? [];
-    const files = [...setup.matchAll(/^\/\/- file (.*)\n((?:(?!\/\/- ).*\n)*)/gm)].map(([, name = "", text = ""]) => [name, text]);
-    const { stdout } = await cli(line, { cwd: folderWith({ ".git/HEAD": "", ...Object.fromEntries(files) }).root, cluster: {} });
+    const files = [...setup.matchAll(/^\/\/- file (.*)\n((?:(?!\/\/- ).*\n)*)/gm)].map(([, name = "", text = ""]) => [
+      name,
+      text,
+    ]);
+    const { stdout } = await cli(line, {
+      cwd: folderWith({ ".git/HEAD": "", ...Object.fromEntries(files) }).root,
+      cluster: {},
+    });
     expect(stdout, file).toContain(`[${code}]`);
     await expect.soft(`${setup}//- run ${line}\n${stdout}`, code).toMatchFileSnapshot(file);
   }
 });
 
 test("every rule has an up-to-date page (npm run generate)", () => {
-  for (const { path: page, text } of rulePages) expect(existsSync(page) && readFileSync(page, "utf8"), page).toBe(text());
+  for (const { path: page, text } of rulePages)
+    expect(existsSync(page) && readFileSync(page, "utf8"), page).toBe(text());
   expect(strayPages()).toEqual([]);
 });

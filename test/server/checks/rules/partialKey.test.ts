@@ -25,7 +25,10 @@ describe("no finding", () => {
   test.each([
     ["the live item has none either", widget("  - port: 80\n", live)],
     ["all keys", widget("  - {port: 80, protocol: TCP}\n", "//- live state=absent\n")],
-    ["client-side", widget("  - port: 80\n  - {port: 80, protocol: UDP}\n", "//- live state=absent\n", "with=client-side")],
+    [
+      "client-side",
+      widget("  - port: 80\n  - {port: 80, protocol: UDP}\n", "//- live state=absent\n", "with=client-side"),
+    ],
     ["a default", "\n//- manifest\nkind: Service\nspec: {ports: [{port: 80}, {port: 80, protocol: UDP}]}\n"],
     ["text that does not parse", widget("  - {port: 80\n", live)],
   ])("%s", (_, fixture) => checkDiagnostics(fixture));

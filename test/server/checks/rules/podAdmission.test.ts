@@ -1,4 +1,7 @@
-/** Where the policies for a workload's pods come from, and when a violation is not reported. test/cluster compares the checks themselves. */
+/**
+ * Where the policies for a workload's pods come from, and when a violation is not reported. test/cluster compares the
+ * checks themselves.
+ */
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
@@ -10,23 +13,34 @@ import { repositoryWith } from "../../../support/repository.ts";
 const { createApplication, createManifest, print, toLive } = argo;
 const label = "pod-security.kubernetes.io/enforce";
 
-const inShop = (manifest: argo.Manifest): argo.Manifest => ({ ...manifest, metadata: { ...manifest.metadata, namespace: "shop" } });
+const inShop = (manifest: argo.Manifest): argo.Manifest => ({
+  ...manifest,
+  metadata: { ...manifest.metadata, namespace: "shop" },
+});
 const namespace = (level: string, annotations = {}): argo.Manifest => ({
   ...{ apiVersion: "v1", kind: "Namespace" },
   metadata: { name: "shop", labels: { [label]: level }, annotations },
 });
-const quota = (hard: argo.Json): argo.Manifest => inShop(createManifest("v1", "ResourceQuota", "compute", { spec: { hard } }));
-const defaults = inShop(createManifest("v1", "LimitRange", "sizes", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } }));
+const quota = (hard: argo.Json): argo.Manifest =>
+  inShop(createManifest("v1", "ResourceQuota", "compute", { spec: { hard } }));
+const defaults = inShop(
+  createManifest("v1", "LimitRange", "sizes", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } }),
+);
 
 function web({ image = "web:1", replicas = 1, ...podSpec }: argo.Json = {}): argo.Manifest {
   const template = { metadata: { labels: { app: "web" } }, spec: { ...podSpec, containers: [{ name: "web", image }] } };
   return inShop(
-    createManifest("apps/v1", "Deployment", "web", { spec: { replicas, selector: { matchLabels: { app: "web" } }, template } }),
+    createManifest("apps/v1", "Deployment", "web", {
+      spec: { replicas, selector: { matchLabels: { app: "web" } }, template },
+    }),
   );
 }
 const exposed = web({ hostNetwork: true });
 const traced: argo.Manifest = JSON.parse(
-  JSON.stringify(web()).replace('"labels"', '"annotations":{"container.seccomp.security.alpha.kubernetes.io/web":"unconfined"},$&'),
+  JSON.stringify(web()).replace(
+    '"labels"',
+    '"annotations":{"container.seccomp.security.alpha.kubernetes.io/web":"unconfined"},$&',
+  ),
 );
 const pinnedNamespace = (version: string): argo.Manifest => ({
   ...namespace("baseline"),
@@ -37,8 +51,11 @@ function listMessages({ stdout }: { readonly stdout: string }): readonly string[
   const { findings }: JsonReport = JSON.parse(stdout);
   return findings.filter(({ code }) => code.startsWith("pod-")).map(({ message }) => message);
 }
-const check = async (commit: argo.Commit): Promise<readonly string[]> => listMessages(await argo.run(commit, "check -R -f . -o json"));
-const hostNetworkRefused = [expect.stringMatching(/succeeds, but no pod will start: .*enforce=baseline, which forbids hostNetwork: true/)];
+const check = async (commit: argo.Commit): Promise<readonly string[]> =>
+  listMessages(await argo.run(commit, "check -R -f . -o json"));
+const hostNetworkRefused = [
+  expect.stringMatching(/succeeds, but no pod will start: .*enforce=baseline, which forbids hostNetwork: true/),
+];
 
 /** A policy that was there before the workload was last applied. */
 function toOld(policy: argo.Manifest): argo.Manifest {
@@ -54,7 +71,11 @@ describe("with a cluster", () => {
     ["a Namespace in the same file", { before: [], after: [namespace("baseline"), exposed] }, hostNetworkRefused],
     [
       "a new image under a label that is newer than the pods",
-      { before: [exposed], after: [web({ hostNetwork: true, image: "web:2" })], otherLiveObjects: [toLive(namespace("baseline"))] },
+      {
+        before: [exposed],
+        after: [web({ hostNetwork: true, image: "web:2" })],
+        otherLiveObjects: [toLive(namespace("baseline"))],
+      },
       hostNetworkRefused,
     ],
     [
@@ -64,7 +85,11 @@ describe("with a cluster", () => {
     ],
     [
       "a hook",
-      { before: [web()], after: [web(), argo.config("new"), argo.hook()], otherLiveObjects: [toOld(namespace("restricted"))] },
+      {
+        before: [web()],
+        after: [web(), argo.config("new"), argo.hook()],
+        otherLiveObjects: [toOld(namespace("restricted"))],
+      },
       [
         expect.stringContaining(
           "set allowPrivilegeEscalation: false, capabilities.drop: [ALL], runAsNonRoot: true and seccompProfile.type",
@@ -78,32 +103,64 @@ describe("with a cluster", () => {
     ],
     [
       "more replicas than the quota has room for",
-      { before: [web()], after: [web({ replicas: 3 })], otherLiveObjects: [quota({ "limits.cpu": "2" }), defaults].map(toOld) },
-      [expect.stringContaining("at most 2 of its pods will start: ResourceQuota compute allows 2 of limits.cpu in all")],
+      {
+        before: [web()],
+        after: [web({ replicas: 3 })],
+        otherLiveObjects: [quota({ "limits.cpu": "2" }), defaults].map(toOld),
+      },
+      [
+        expect.stringContaining(
+          "at most 2 of its pods will start: ResourceQuota compute allows 2 of limits.cpu in all",
+        ),
+      ],
     ],
     [
       "a seccomp annotation under a standard before 1.19",
       { before: [], after: [traced], otherLiveObjects: [toOld(pinnedNamespace("v1.18"))] },
       [expect.stringContaining('forbids the seccomp profile "unconfined"')],
     ],
-    ["the same under a later one", { before: [], after: [traced], otherLiveObjects: [toOld(pinnedNamespace("v1.19"))] }, []],
+    [
+      "the same under a later one",
+      { before: [], after: [traced], otherLiveObjects: [toOld(pinnedNamespace("v1.19"))] },
+      [],
+    ],
     ["an unchanged workload", { before: [exposed], otherLiveObjects: [toLive(namespace("baseline"))] }, []],
-    ["a violation that already runs", { before: [exposed], after: [web({ hostNetwork: true, image: "web:2" })], otherLiveObjects }, []],
+    [
+      "a violation that already runs",
+      { before: [exposed], after: [web({ hostNetwork: true, image: "web:2" })], otherLiveObjects },
+      [],
+    ],
     ["no replicas", { before: [], after: [web({ hostNetwork: true, replicas: 0 })], otherLiveObjects }, []],
-    ["a level that the same file relaxes", { before: [], after: [namespace("privileged"), exposed], otherLiveObjects }, []],
-    ["defaults from the same file", { before: [], after: [defaults, web()], otherLiveObjects: [toOld(quota({ cpu: "2" }))] }, []],
+    [
+      "a level that the same file relaxes",
+      { before: [], after: [namespace("privileged"), exposed], otherLiveObjects },
+      [],
+    ],
+    [
+      "defaults from the same file",
+      { before: [], after: [defaults, web()], otherLiveObjects: [toOld(quota({ cpu: "2" }))] },
+      [],
+    ],
     [
       "OpenShift, which completes the pod",
-      { before: [], after: [web()], otherLiveObjects: [toOld(namespace("restricted", { "openshift.io/sa.scc.uid-range": "1/1" }))] },
+      {
+        before: [],
+        after: [web()],
+        otherLiveObjects: [toOld(namespace("restricted", { "openshift.io/sa.scc.uid-range": "1/1" }))],
+      },
       [],
     ],
   ])("%s", async (_title, commit, expected) => {
     expect(await check(commit)).toEqual(expected);
-    expect((await argo.showInEditor(commit, "app/all.yaml")).filter((line) => line.includes("succeeds, but"))).toEqual(expected);
+    expect((await argo.showInEditor(commit, "app/all.yaml")).filter((line) => line.includes("succeeds, but"))).toEqual(
+      expected,
+    );
   });
 
   test("a quota that the commit deletes", async () => {
-    expect(await check({ before: [argo.config("a"), quota({ cpu: "2" })], after: [argo.config("a"), web()] })).toEqual([]);
+    expect(await check({ before: [argo.config("a"), quota({ cpu: "2" })], after: [argo.config("a"), web()] })).toEqual(
+      [],
+    );
   });
 
   test.each([
@@ -111,18 +168,34 @@ describe("with a cluster", () => {
     ["baseline", "privileged", []],
   ])("another Application changes the level from %s to %s", async (from, to, expected) => {
     const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "spaces" };
-    const files = { "argo/spaces.yaml": print(createApplication({ source }, "spaces")), "spaces/shop.yaml": print(namespace(to)) };
-    expect(await check({ before: [], after: [exposed], files, otherLiveObjects: [toLive(namespace(from), "spaces")] })).toEqual(expected);
+    const files = {
+      "argo/spaces.yaml": print(createApplication({ source }, "spaces")),
+      "spaces/shop.yaml": print(namespace(to)),
+    };
+    expect(
+      await check({ before: [], after: [exposed], files, otherLiveObjects: [toLive(namespace(from), "spaces")] }),
+    ).toEqual(expected);
   });
 
-  test.each([["LimitRange"], ["LimitRange", "ResourceQuota"]])("a role that may not list %s passes --strict", async (...deniedKinds) => {
-    const { cluster } = argo.setUp({ before: [], otherLiveObjects: [namespace("baseline"), quota({ cpu: "2" }), defaults].map(toOld) });
-    const listObjects: Cluster["listObjects"] = async (...request) =>
-      deniedKinds.includes(request[1].kind) ? { problem: "forbidden", isDenied: true } : cluster.listObjects(...request);
-    const cwd = folderWith({ "web.yaml": print(web()) }).root;
-    const result = await cli("check -f web.yaml --server-side --strict -o json", { cwd, client: { ...cluster, listObjects } });
-    expect([result.code, listMessages(result)]).toEqual([0, []]);
-  });
+  test.each([["LimitRange"], ["LimitRange", "ResourceQuota"]])(
+    "a role that may not list %s passes --strict",
+    async (...deniedKinds) => {
+      const { cluster } = argo.setUp({
+        before: [],
+        otherLiveObjects: [namespace("baseline"), quota({ cpu: "2" }), defaults].map(toOld),
+      });
+      const listObjects: Cluster["listObjects"] = async (...request) =>
+        deniedKinds.includes(request[1].kind)
+          ? { problem: "forbidden", isDenied: true }
+          : cluster.listObjects(...request);
+      const cwd = folderWith({ "web.yaml": print(web()) }).root;
+      const result = await cli("check -f web.yaml --server-side --strict -o json", {
+        cwd,
+        client: { ...cluster, listObjects },
+      });
+      expect([result.code, listMessages(result)]).toEqual([0, []]);
+    },
+  );
 });
 
 test.each([
@@ -135,8 +208,13 @@ test.each([
   // Version 1.29 of the standard allows this sysctl. The workload before it has the namespace's policies read first.
   const tuned = web({ securityContext: { sysctls: [{ name: "net.ipv4.tcp_fin_timeout", value: "30" }] } });
   const { cluster } = argo.setUp({ before: [], otherLiveObjects: [toOld(pinnedNamespace(version))] });
-  const client: Cluster = { ...cluster, getCapabilities: async () => (kubeVersion === undefined ? {} : { kubeVersion }) };
-  const cwd = folderWith({ "web.yaml": print({ ...web(), metadata: { name: "first", namespace: "shop" } }, tuned) }).root;
+  const client: Cluster = {
+    ...cluster,
+    getCapabilities: async () => (kubeVersion === undefined ? {} : { kubeVersion }),
+  };
+  const cwd = folderWith({
+    "web.yaml": print({ ...web(), metadata: { name: "first", namespace: "shop" } }, tuned),
+  }).root;
   expect(listMessages(await cli("check -f web.yaml -o json", { cwd, client }))).toHaveLength(count);
 });
 
@@ -147,34 +225,81 @@ describe("claims and Services", () => {
     storageClassName: "gold",
     resources: { requests: { storage } },
   });
-  const claim = (storage: string) => inShop(createManifest("v1", "PersistentVolumeClaim", "data", { spec: claimSpec(storage) }));
-  const balancer = inShop(createManifest("v1", "Service", "web", { spec: { type: "LoadBalancer", ports: [{ port: 80 }] } }));
+  const claim = (storage: string) =>
+    inShop(createManifest("v1", "PersistentVolumeClaim", "data", { spec: claimSpec(storage) }));
+  const balancer = inShop(
+    createManifest("v1", "Service", "web", { spec: { type: "LoadBalancer", ports: [{ port: 80 }] } }),
+  );
   const range = inShop(
-    createManifest("v1", "LimitRange", "disks", { spec: { limits: [{ type: "PersistentVolumeClaim", max: { storage: "5Gi" } }] } }),
+    createManifest("v1", "LimitRange", "disks", {
+      spec: { limits: [{ type: "PersistentVolumeClaim", max: { storage: "5Gi" } }] },
+    }),
   );
   const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: claimSpec("4Gi") }];
-  const statefulSet = { ...web(), kind: "StatefulSet", spec: { ...(web({ replicas: 3 }).spec as argo.Json), volumeClaimTemplates } };
+  const statefulSet = {
+    ...web(),
+    kind: "StatefulSet",
+    spec: { ...(web({ replicas: 3 }).spec as argo.Json), volumeClaimTemplates },
+  };
   const gold = createManifest("storage.k8s.io/v1", "StorageClass", "gold", { allowVolumeExpansion: true });
   const tenGi = { "requests.storage": "10Gi" };
 
   test.each<[string, argo.Manifest[], argo.Manifest[], argo.Manifest, RegExp | undefined]>([
-    ["a claim above the quota", [], [claim("50Gi")], enforced(tenGi), /will fail: ResourceQuota compute allows 10Gi .* needs 50Gi/],
+    [
+      "a claim above the quota",
+      [],
+      [claim("50Gi")],
+      enforced(tenGi),
+      /will fail: ResourceQuota compute allows 10Gi .* needs 50Gi/,
+    ],
     ["a claim that grows above it", [claim("5Gi")], [claim("50Gi")], enforced(tenGi), /will fail: ResourceQuota/],
-    ["a class without room", [], [claim("1Gi")], enforced({ "gold.storageclass.storage.k8s.io/persistentvolumeclaims": "0" }), /will fail/],
-    ["a claim above the range", [], [claim("6Gi")], toOld(range), /will fail: LimitRange disks requires a claim of at most 5Gi/],
-    ["a load balancer", [], [balancer], enforced({ "services.loadbalancers": "0" }), /will fail: .* 0 of services.loadbalancers/],
+    [
+      "a class without room",
+      [],
+      [claim("1Gi")],
+      enforced({ "gold.storageclass.storage.k8s.io/persistentvolumeclaims": "0" }),
+      /will fail/,
+    ],
+    [
+      "a claim above the range",
+      [],
+      [claim("6Gi")],
+      toOld(range),
+      /will fail: LimitRange disks requires a claim of at most 5Gi/,
+    ],
+    [
+      "a load balancer",
+      [],
+      [balancer],
+      enforced({ "services.loadbalancers": "0" }),
+      /will fail: .* 0 of services.loadbalancers/,
+    ],
     ["a quota that is not in force yet", [], [claim("50Gi")], toOld(quota(tenGi)), /may fail/],
     ["claim templates", [], [statefulSet], enforced(tenGi), /at most 2 of its pods will start: .* each pod needs 4Gi/],
     ["a claim that just fits", [], [claim("10Gi")], enforced(tenGi), undefined],
-    ["a claim that was there before the quota", [claim("50Gi")], [claim("50Gi"), argo.config("a")], enforced(tenGi), undefined],
-    ["a quota that the commit raises", [], [quota({ "requests.storage": "99Gi" }), claim("50Gi")], enforced(tenGi), undefined],
+    [
+      "a claim that was there before the quota",
+      [claim("50Gi")],
+      [claim("50Gi"), argo.config("a")],
+      enforced(tenGi),
+      undefined,
+    ],
+    [
+      "a quota that the commit raises",
+      [],
+      [quota({ "requests.storage": "99Gi" }), claim("50Gi")],
+      enforced(tenGi),
+      undefined,
+    ],
   ])("%s", async (_title, before, after, policy, message) => {
     const commit = { before, after, otherLiveObjects: [policy, toLive(gold)] };
     const expected = message === undefined ? [] : [expect.stringMatching(message)];
     const result = await argo.run(commit, "check -R -f . -o json");
     expect(listMessages(result)).toEqual(expected);
     expect(result.stdout.includes('"action": "fail"')).toBe(message?.source.startsWith("will fail") === true);
-    expect((await argo.showInEditor(commit, "app/all.yaml")).filter((line) => /in all|requires a claim/.test(line))).toEqual(expected);
+    expect(
+      (await argo.showInEditor(commit, "app/all.yaml")).filter((line) => /in all|requires a claim/.test(line)),
+    ).toEqual(expected);
   });
 });
 
@@ -200,14 +325,19 @@ test.each([
   git("remote", "add", "origin", source.repoURL);
   write("app/web.yaml", print(after));
   const variables = { PATH: process.env.PATH ?? "" };
-  expect(listMessages(await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root, variables }))).toEqual(expected);
+  expect(
+    listMessages(await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root, variables })),
+  ).toEqual(expected);
 });
 
 test.each([
   ["v1.34.3", 1],
   ["v1.37.2", 0],
 ])("an unmasked /proc in a user namespace, under the latest standard of the server %s", async (kubeVersion, count) => {
-  const manifest = JSON.stringify(web({ hostUsers: false })).replace('"image"', '"securityContext":{"procMount":"Unmasked"},$&');
+  const manifest = JSON.stringify(web({ hostUsers: false })).replace(
+    '"image"',
+    '"securityContext":{"procMount":"Unmasked"},$&',
+  );
   const { root } = folderWith({ "web.yaml": manifest });
   const { cluster } = argo.setUp({ before: [], otherLiveObjects: [toOld(pinnedNamespace("latest"))] });
   const client: Cluster = { ...cluster, getCapabilities: async () => ({ kubeVersion }) };

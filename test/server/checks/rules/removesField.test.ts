@@ -177,12 +177,18 @@ data:
 `);
   const found = (earlier: string): string[] =>
     snapshots.flatMap((snapshot) => {
-      const known = readFixture(`//- manifest\nkind: ConfigMap\n${earlier}`).snapshots.map(({ object }) => object.value);
-      return checkSnapshot({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(({ verdict }) => verdict);
+      const known = readFixture(`//- manifest\nkind: ConfigMap\n${earlier}`).snapshots.map(
+        ({ object }) => object.value,
+      );
+      return checkSnapshot({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(
+        ({ verdict }) => verdict,
+      );
     });
 
-  test("a conditional note if no known version of the file had the field", () => expect(found("data: { a: x }")).toEqual(["note"]));
-  test("a definite removal if an earlier version had it", () => expect(found("data: { a: x, b: y }")).toEqual(["changes"]));
+  test("a conditional note if no known version of the file had the field", () =>
+    expect(found("data: { a: x }")).toEqual(["note"]));
+  test("a definite removal if an earlier version had it", () =>
+    expect(found("data: { a: x, b: y }")).toEqual(["changes"]));
   test("no finding if another document defines the same object", () => {
     const given = snapshots.map((snapshot) => ({ ...snapshot, duplicates: { before: undefined, after: 1 } }));
     expect(given.flatMap(checkSnapshot)).toEqual([]);

@@ -63,9 +63,13 @@ ${live}
     ["a sole owner", "# .@ci @ci"],
     ["a co-owner by Update", "# .@ci .@ops=Update @ci @ops=Update"],
   ])("%s", (_, owners) => ports("", `${item(80, owners)}\n${item(443, owners)}`));
-  test("another manager owns only one item", () => ports("", `${item(80, "# .@ci .@ops @ci @ops")}\n${item(443, "# .@ci @ci")}`));
-  test("the same order", () => ports("", ["# .@ci .@ops @ci @ops"].flatMap((owners) => [item(443, owners), item(80, owners)]).join("\n")));
-  test.each(["denied", "stale"])("the live object is %s", (state) => ports("", item(80, "# .@ops @ops"), `state=${state}`));
+  test("another manager owns only one item", () =>
+    ports("", `${item(80, "# .@ci .@ops @ci @ops")}\n${item(443, "# .@ci @ci")}`));
+  test("the same order", () =>
+    ports("", ["# .@ci .@ops @ci @ops"].flatMap((owners) => [item(443, owners), item(80, owners)]).join("\n")));
+  test.each(["denied", "stale"])("the live object is %s", (state) =>
+    ports("", item(80, "# .@ops @ops"), `state=${state}`),
+  );
 
   test("text that does not parse", () =>
     checkDiagnostics(`

@@ -75,7 +75,9 @@ const account = `
 
 describe("the preview", () => {
   test("lists what the next apply overwrites and deletes, gravest first", () =>
-    expect(preview(deployment("manager=ci", account)).filter((sentence) => /deletes|restarts|changes/.test(sentence))).toEqual([
+    expect(
+      preview(deployment("manager=ci", account)).filter((sentence) => /deletes|restarts|changes/.test(sentence)),
+    ).toEqual([
       'The next apply then deletes serviceAccountName ("web")',
       "The next apply then restarts the pods",
       expect.stringContaining("deletes the template's labels.chart"),
@@ -83,7 +85,9 @@ describe("the preview", () => {
     ]));
 
   test("says that a removal restarts the pods at once", () =>
-    expect(preview(deployment("manager=kubectl-client-side-apply with=client-side"))).toContain("The command restarts the pods"));
+    expect(preview(deployment("manager=kubectl-client-side-apply with=client-side"))).toContain(
+      "The command restarts the pods",
+    ));
 });
 
 test("a service account is a leftover, and is removed together with its deprecated alias", () => {
@@ -92,13 +96,18 @@ test("a service account is a leftover, and is removed together with its deprecat
   expect(leftovers.map((path) => printPath(path)).filter((path) => path.includes("Account"))).toEqual([
     ".spec.template.spec.serviceAccountName",
   ]);
-  expect(retireHelm(snapshot).step?.immediate[0]).toMatchObject({ category: "permissions", change: { before: "web", after: undefined } });
+  expect(retireHelm(snapshot).step?.immediate[0]).toMatchObject({
+    category: "permissions",
+    change: { before: "web", after: undefined },
+  });
 });
 
 test("an account that was set only under the deprecated name is a leftover too", () => {
   const deprecatedAccount = "\n      serviceAccountName: web\n      serviceAccount: web      # @helm=Update";
   const text = deployment("manager=ci", deprecatedAccount);
-  const leftovers = checkSnapshot(readSnapshot(text)).flatMap(({ code, fields = [] }) => (code === "left-behind" ? fields : []));
+  const leftovers = checkSnapshot(readSnapshot(text)).flatMap(({ code, fields = [] }) =>
+    code === "left-behind" ? fields : [],
+  );
   expect(leftovers.map((path) => printPath(path))).toContain(".spec.template.spec.serviceAccount");
   expect(preview(text).filter((sentence) => sentence.includes("Account"))).toEqual([
     'The next apply then deletes serviceAccountName ("web")',
@@ -163,10 +172,17 @@ spec:
 describe("the patch and its undo", () => {
   const snapshot = readSnapshot(deployment("manager=ci"));
   const { step } = retireHelm(snapshot);
-  const statusEntry = { manager: "operator", operation: "Apply", apiVersion: "apps/v1", subresource: "status", fieldsType: "FieldsV1" };
+  const statusEntry = {
+    manager: "operator",
+    operation: "Apply",
+    apiVersion: "apps/v1",
+    subresource: "status",
+    fieldsType: "FieldsV1",
+  };
   const applyStatus = (state: Snapshot | undefined): Snapshot =>
     add(state, "/metadata/managedFields/-", { ...statusEntry, fieldsV1: { "f:status": { "f:replicas": {} } } });
-  const listManagers = (state: Snapshot | undefined): readonly string[] => (state ? listEntries(state) : []).map(({ manager }) => manager);
+  const listManagers = (state: Snapshot | undefined): readonly string[] =>
+    (state ? listEntries(state) : []).map(({ manager }) => manager);
 
   test("survive a status write that moves the entries", () => {
     expect(listManagers(patch(applyStatus(snapshot), step?.operations))).toEqual(["ci", "operator"]);
@@ -177,13 +193,19 @@ describe("the patch and its undo", () => {
     ["/metadata/generation", 5],
     ["/metadata/labels", { tier: "front" }],
     ["/metadata/uid", "2"],
-  ])("are refused after a change of %s", (path, value) => expect(patch(add(snapshot, path, value), step?.operations)).toBeUndefined());
+  ])("are refused after a change of %s", (path, value) =>
+    expect(patch(add(snapshot, path, value), step?.operations)).toBeUndefined(),
+  );
 
   test("do not overwrite a value that was set after a removal", () => {
     const removal = retireHelm(readSnapshot(deployment("manager=kubectl-client-side-apply with=client-side"))).step;
     const restored = patch(removal?.after, removal?.undoOperations);
-    expect(valueAt(restored && getUpToDateLiveObject(restored.live), "spec", "template", "metadata", "labels", "chart")).toBe("web-1");
-    expect(patch(add(removal?.after, "/spec/template/metadata/labels/chart", "web-2"), removal?.undoOperations)).toBeUndefined();
+    expect(
+      valueAt(restored && getUpToDateLiveObject(restored.live), "spec", "template", "metadata", "labels", "chart"),
+    ).toBe("web-1");
+    expect(
+      patch(add(removal?.after, "/spec/template/metadata/labels/chart", "web-2"), removal?.undoOperations),
+    ).toBeUndefined();
   });
 });
 
@@ -208,15 +230,21 @@ spec:
   test.each([named, service("", "")])("gets one finding, whose command ends it", (source) => {
     const snapshot = readSnapshot(source);
     const findings = checkSnapshot(snapshot);
-    expect(findings).toMatchObject([{ code: "invalid-field", detail: expect.stringMatching(/^the number of .*\(live 8080, file 80\)/) }]);
+    expect(findings).toMatchObject([
+      { code: "invalid-field", detail: expect.stringMatching(/^the number of .*\(live 8080, file 80\)/) },
+    ]);
     const effect = findings[0]?.command?.effect;
     const after = effect?.kind === "jsonPatch" ? patch(snapshot, effect.operations) : undefined;
     expect(after && checkSnapshot(after)).toEqual([]);
   });
 
   test("is not assumed of a port with another name", () => {
-    const findings = checkSnapshot(readSnapshot(service(", name: http", "\n      name: admin  # @kubectl-edit=Update")));
-    expect(findings).toMatchObject([{ code: "edited-by-hand", detail: expect.stringContaining("added in the cluster") }]);
+    const findings = checkSnapshot(
+      readSnapshot(service(", name: http", "\n      name: admin  # @kubectl-edit=Update")),
+    );
+    expect(findings).toMatchObject([
+      { code: "edited-by-hand", detail: expect.stringContaining("added in the cluster") },
+    ]);
     // The server refuses a Service without ports.
     expect(findings[0]?.command).toBeUndefined();
   });

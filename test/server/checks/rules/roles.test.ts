@@ -1,4 +1,7 @@
-/** The role of each managedFields entry, and what follows from it. test/cluster/formerDeployers.test.ts carries the cures out. */
+/**
+ * The role of each managedFields entry, and what follows from it. test/cluster/formerDeployers.test.ts carries the
+ * cures out.
+ */
 
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
@@ -15,7 +18,8 @@ function readSnapshot(source: string, overrides: Partial<Snapshot> = {}): Snapsh
   return { ...snapshot, ...overrides };
 }
 
-const check = (source: string, overrides?: Partial<Snapshot>): readonly Finding[] => checkSnapshot(readSnapshot(source, overrides));
+const check = (source: string, overrides?: Partial<Snapshot>): readonly Finding[] =>
+  checkSnapshot(readSnapshot(source, overrides));
 
 /** `owner` shares the file's keys a and b, and alone holds `old`. */
 const sharedConfigMap = (owner: string, options = ""): string => `
@@ -60,12 +64,16 @@ test.each([
   ["helm", { helm: "controller" }, []],
   ["old-name", { "old-*": "deployer", "old-name": "unknown" }, []],
 ] as const)("the user corrects the role of %s to %j", (owner, roles, codes) =>
-  expect(check(sharedConfigMap(owner), { names: { aliases: {}, us: [], roles } }).map(({ code }) => code)).toEqual(codes),
+  expect(check(sharedConfigMap(owner), { names: { aliases: {}, us: [], roles } }).map(({ code }) => code)).toEqual(
+    codes,
+  ),
 );
 
-test.each(["team-b", "kubectl", "Terraform", "helm"])("two teams with the same labels share a ConfigMap quietly: %s", (other) =>
-  expect(
-    check(`
+test.each(["team-b", "kubectl", "Terraform", "helm"])(
+  "two teams with the same labels share a ConfigMap quietly: %s",
+  (other) =>
+    expect(
+      check(`
 //- manifest
 kind: ConfigMap
 metadata: { name: web, namespace: shop, labels: { app: web, tier: front } }
@@ -82,7 +90,7 @@ data:
   a: x   # @ci
   b: x   # @${other}
 `),
-  ).toEqual([]),
+    ).toEqual([]),
 );
 
 describe("one finding for an object and a former deployer", () => {
@@ -131,7 +139,9 @@ spec:
   test("an ignore for one place leaves the others", () => {
     const withoutMetadata = ['.spec.template.spec.containers[name="web"].env[name="A"]', ".spec.replicas"];
     expect(listFields(check(deployment(" # field-ownership-ignore: left-behind wanted")))).toEqual(withoutMetadata);
-    expect(listFields(check(deployment(), { ignores: [{ code: "left-behind", field: ".metadata.labels" }] }))).toEqual(withoutMetadata);
+    expect(listFields(check(deployment(), { ignores: [{ code: "left-behind", field: ".metadata.labels" }] }))).toEqual(
+      withoutMetadata,
+    );
   });
 
   test("a field that a second former deployer holds too is retired with both", () => {
@@ -166,7 +176,9 @@ spec:
 `;
 
   test("is undone by writing its default, if the apply overwrites", () =>
-    expect(check(suspended("force=on"))).toMatchObject([{ advice: expect.stringContaining("write suspend: false into the file") }]));
+    expect(check(suspended("force=on"))).toMatchObject([
+      { advice: expect.stringContaining("write suspend: false into the file") },
+    ]));
 
   test("is removed by a command, if that default would conflict", () =>
     expect(check(suspended("force=off"))[0]?.command?.line).toContain('{"op":"remove","path":"/spec/suspend"}'));

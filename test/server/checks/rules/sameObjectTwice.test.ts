@@ -62,7 +62,11 @@ data:
 `));
 
 test("a rendered duplicate is not said to be in the same file", () => {
-  const { snapshots } = readFixture("\n//- manifest\nkind: ConfigMap\ndata: {a: x}\n//- before\nkind: ConfigMap\ndata: {a: z}\n");
+  const { snapshots } = readFixture(
+    "\n//- manifest\nkind: ConfigMap\ndata: {a: x}\n//- before\nkind: ConfigMap\ndata: {a: z}\n",
+  );
   const findings = snapshots.flatMap((snapshot) => checkSnapshot({ ...snapshot, rendered: "alone" }));
-  expect(findings.map(({ message }) => message)).toEqual([expect.stringContaining("the rendered output defines it earlier")]);
+  expect(findings.map(({ message }) => message)).toEqual([
+    expect.stringContaining("the rendered output defines it earlier"),
+  ]);
 });

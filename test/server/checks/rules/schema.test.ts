@@ -1,4 +1,7 @@
-/** What the API server refuses by the kind's schema, whatever the owners say: unknown fields, wrong types, items that cannot be told apart. */
+/**
+ * What the API server refuses by the kind's schema, whatever the owners say: unknown fields, wrong types, items that
+ * cannot be told apart.
+ */
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
@@ -35,9 +38,15 @@ spec:
 
   test.each([
     ["a kind without schema", "apiVersion: example.dev/v1\nkind: Widget\nspecs: {a: 1}"],
-    ["a strategic merge patch", "kind: Deployment\nspec:\n  template: {spec: {containers: [{name: a, $patch: delete}]}}"],
+    [
+      "a strategic merge patch",
+      "kind: Deployment\nspec:\n  template: {spec: {containers: [{name: a, $patch: delete}]}}",
+    ],
     ["a placeholder as name", "kind: Deployment\nspec:\n  <FIELD>: 1"],
-    ["a test assertion file", "kind: Deployment\n(status.replicas == spec.replicas): true\nspec:\n  (replicas > `1`): true"],
+    [
+      "a test assertion file",
+      "kind: Deployment\n(status.replicas == spec.replicas): true\nspec:\n  (replicas > `1`): true",
+    ],
     ["text that does not parse", "kind: Deployment\nspec: {replica: 1"],
   ])("no finding: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n`));
 
@@ -121,7 +130,10 @@ spec:
         name: a
       volumes: none
       ^^^^^^^ error wrong-type volumes must be a list, not the text "none"
-`.replace("      containers:\n", "      containers:\n      ^^^^^^^^^^ error wrong-type containers must be a list, not a map\n"),
+`.replace(
+        "      containers:\n",
+        "      containers:\n      ^^^^^^^^^^ error wrong-type containers must be a list, not a map\n",
+      ),
     ));
 
   test("a Secret's value is not shown", () =>
@@ -137,21 +149,34 @@ stringData:
     ["yes", 'debug: "yes" # always', "debug: yes # always"],
     ["a number", 'debug: "0644"', "debug: 0644"],
   ])("the fix adds quotes: %s", (_, after, before) =>
-    checkFix(`\n//- manifest\nkind: ConfigMap\ndata:\n  ${before}\n`, "retype-value", `kind: ConfigMap\ndata:\n  ${after}\n`),
+    checkFix(
+      `\n//- manifest\nkind: ConfigMap\ndata:\n  ${before}\n`,
+      "retype-value",
+      `kind: ConfigMap\ndata:\n  ${after}\n`,
+    ),
   );
 
   test("the fix removes quotes", () =>
-    checkFix("\n//- manifest\nkind: Deployment\nspec: {replicas: '3'}\n", "retype-value", "kind: Deployment\nspec: {replicas: 3}\n"));
+    checkFix(
+      "\n//- manifest\nkind: Deployment\nspec: {replicas: '3'}\n",
+      "retype-value",
+      "kind: Deployment\nspec: {replicas: 3}\n",
+    ));
 
   test.each([
     ["a placeholder", 'kind: Deployment\nspec: {replicas: "<REPLICAS>"}'],
-    ["a quantity or a port may be a number or a string", "kind: Service\nspec: {ports: [{port: 80, targetPort: http}]}"],
+    [
+      "a quantity or a port may be a number or a string",
+      "kind: Service\nspec: {ports: [{port: 80, targetPort: http}]}",
+    ],
     ["null", "kind: Deployment\nspec: {minReadySeconds: null}"],
   ])("no finding: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n`));
 
   test("an anchored value has no fix", () =>
     expect(
-      fixIds('\n//- manifest\nkind: ConfigMap\nmetadata: {name: web, annotations: {x: "y"}}\ndata:\n  a: &a yes\nbinaryData: {}\n'),
+      fixIds(
+        '\n//- manifest\nkind: ConfigMap\nmetadata: {name: web, annotations: {x: "y"}}\ndata:\n  a: &a yes\nbinaryData: {}\n',
+      ),
     ).toEqual([]));
 });
 
@@ -209,11 +234,16 @@ metadata:
   test("no safe fix if another variable references the earlier one", () =>
     checkFixAll(`\n//- manifest\n${env(one, "{name: B, value: $(A)}", two)}`, undefined));
   test("no safe fix for two different ports with one key", () =>
-    checkFixAll("\n//- manifest\nkind: Service\nspec:\n  ports:\n    - {port: 80, name: a}\n    - {port: 80, name: b}\n", undefined));
+    checkFixAll(
+      "\n//- manifest\nkind: Service\nspec:\n  ports:\n    - {port: 80, name: a}\n    - {port: 80, name: b}\n",
+      undefined,
+    ));
   test("removing an identical duplicate is preferred", () =>
     expect(fixIds(`\n//- manifest\n${env(one, one)}`)[0]).toBe("★ remove-duplicate"));
 
-  test.each(["client-side", "helm3"])("%s accepts duplicates", (way) => checkDiagnostics(`\n//- manifest with=${way}\n${env(one, two)}`));
+  test.each(["client-side", "helm3"])("%s accepts duplicates", (way) =>
+    checkDiagnostics(`\n//- manifest with=${way}\n${env(one, two)}`),
+  );
 });
 
 describe("missing-merge-key", () => {
@@ -244,7 +274,9 @@ servers:
 ${schema}`));
 
   test("not reported for client-side apply", () =>
-    checkDiagnostics(`\n//- manifest with=client-side\napiVersion: example.dev/v1\nkind: Widget\nservers: [{port: 1}]\n${schema}`));
+    checkDiagnostics(
+      `\n//- manifest with=client-side\napiVersion: example.dev/v1\nkind: Widget\nservers: [{port: 1}]\n${schema}`,
+    ));
 });
 
 test("a file full of type errors is checked in linear time", { tags: "cpu-ratio" }, () => {
@@ -272,7 +304,10 @@ data:
 
   test.each([`\${TOKEN}`, "<path:vault/data/shop#token>", "TOKEN_HERE", "aHVudGVyMg=="])(
     "no finding for a possible placeholder: %s",
-    (text) => checkDiagnostics(`\n//- manifest\nkind: Secret\ndata:\n  token: "${text}"\n//- live\ndata:\n  token: aHVudGVyMg== # @ci\n`),
+    (text) =>
+      checkDiagnostics(
+        `\n//- manifest\nkind: Secret\ndata:\n  token: "${text}"\n//- live\ndata:\n  token: aHVudGVyMg== # @ci\n`,
+      ),
   );
 
   // Each is what a real server refuses.
@@ -345,7 +380,9 @@ data:
     ],
   ])("%s", (_, manifest, live, message) => {
     const { snapshots } = readFixture(`//- manifest manager=ci force=on\n${manifest}\n//- live\n${live}\n`);
-    expect(snapshots.flatMap(checkSnapshot).map((finding) => finding.message)).toContainEqual(expect.stringContaining(message));
+    expect(snapshots.flatMap(checkSnapshot).map((finding) => finding.message)).toContainEqual(
+      expect.stringContaining(message),
+    );
   });
 
   test("growing a StatefulSet's volumeClaimTemplates is an immutable-field error", () =>

@@ -63,7 +63,8 @@ spec:
 });
 
 describe("no finding", () => {
-  const lastApplied = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"web","namespace":"shop"},"data":{"mode":"slow"}}';
+  const lastApplied =
+    '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"web","namespace":"shop"},"data":{"mode":"slow"}}';
   test("a field covered by kubectl's unchanged last-applied annotation", () =>
     checkDiagnostics(`
 //- manifest manager=kubectl

@@ -16,15 +16,25 @@ describe("shared-field", () => {
   test("off unless a severity is chosen", () => checkDiagnostics(shared("", "  replicas: 5", "@hpa=Update/scale")));
   test("names all co-owners except the applier", () =>
     checkDiagnostics(
-      shared("levels=shared-field:warning", `${held} "hpa" and "ops" set replicas to the same value`, "@ci @hpa=Update/scale @ops"),
+      shared(
+        "levels=shared-field:warning",
+        `${held} "hpa" and "ops" set replicas to the same value`,
+        "@ci @hpa=Update/scale @ops",
+      ),
     ));
-  test("no finding for a sole owner", () => checkDiagnostics(shared("levels=shared-field:warning", "  replicas: 5", "@ci")));
+  test("no finding for a sole owner", () =>
+    checkDiagnostics(shared("levels=shared-field:warning", "  replicas: 5", "@ci")));
   test("another value is a conflict", () =>
-    checkDiagnostics(shared("levels=shared-field:warning", "  replicas: 4\n  ^^^^^^^^ error apply-conflict 💡", "@ops")));
+    checkDiagnostics(
+      shared("levels=shared-field:warning", "  replicas: 4\n  ^^^^^^^^ error apply-conflict 💡", "@ops"),
+    ));
   test("no finding for client-side apply", () =>
     checkDiagnostics(shared("levels=shared-field:warning with=client-side", "  replicas: 5", "@ops")));
   test("no finding for a placeholder", () =>
     checkDiagnostics(
-      shared("levels=shared-field:warning", "  replicas: <REPLICAS>", "@ops").replace("replicas: 5 ", "replicas: <REPLICAS> "),
+      shared("levels=shared-field:warning", "  replicas: <REPLICAS>", "@ops").replace(
+        "replicas: 5 ",
+        "replicas: <REPLICAS> ",
+      ),
     ));
 });

@@ -51,7 +51,10 @@ types:
 describe("a conflict names an equivalent value as its cause", () => {
   test("defaults inside an atomic list", () => {
     checkDiagnostics(
-      policy("  ingress:\n  ^^^^^^^ error apply-conflict 💡 defaults that the cluster filled in\n  - ports:\n    - port: 80", "other"),
+      policy(
+        "  ingress:\n  ^^^^^^^ error apply-conflict 💡 defaults that the cluster filled in\n  - ports:\n    - port: 80",
+        "other",
+      ),
     );
   });
   test("using the live spelling is part of fix all, and keeps comments", () => {
@@ -62,8 +65,16 @@ describe("a conflict names an equivalent value as its cause", () => {
     );
   });
   test("durations, numbers as strings, base64", () => {
-    checkDiagnostics(widget("  wait: 1h30m\n  ^^^^ error apply-conflict 💡 Same duration: write 90m0s", "  wait: 90m0s", "other"));
-    checkDiagnostics(widget('  port: "80"\n  ^^^^ error apply-conflict 💡 port is "80" here and 80 in the cluster', "  port: 80", "other"));
+    checkDiagnostics(
+      widget("  wait: 1h30m\n  ^^^^ error apply-conflict 💡 Same duration: write 90m0s", "  wait: 90m0s", "other"),
+    );
+    checkDiagnostics(
+      widget(
+        '  port: "80"\n  ^^^^ error apply-conflict 💡 port is "80" here and 80 in the cluster',
+        "  port: 80",
+        "other",
+      ),
+    );
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -99,10 +110,14 @@ data:
   });
   test("a long near-duration does not cause regex backtracking", () => {
     const endless = `${"1111111111m".repeat(17)}!`;
-    checkDiagnostics(widget(`  wait: ${endless}\n  ^^^^ error apply-conflict 💡 live "10m", file 1111`, "  wait: 10m", "other"));
+    checkDiagnostics(
+      widget(`  wait: ${endless}\n  ^^^^ error apply-conflict 💡 live "10m", file 1111`, "  wait: 10m", "other"),
+    );
   });
   test("a different value is not called equivalent", () => {
-    checkDiagnostics(widget('  wait: 61s\n  ^^^^ error apply-conflict 💡 live "1m", file "61s")', "  wait: 1m", "other"));
+    checkDiagnostics(
+      widget('  wait: 61s\n  ^^^^ error apply-conflict 💡 live "1m", file "61s")', "  wait: 1m", "other"),
+    );
     checkDiagnostics(
       policy(
         "  ingress:\n  ^^^^^^^ error apply-conflict 💡 changes the item 80 (its ports)\n  - ports:\n    - port: 80\n      protocol: UDP",
@@ -132,7 +147,9 @@ describe("a hint if the applier is the sole owner", () => {
     );
   });
   test("also for client-side apply", () =>
-    checkDiagnostics(widget("  wait: 60s\n  ^^^^ hint spelling 💡", "  wait: 1m").replace("manager=ci", "manager=ci with=client-side")));
+    checkDiagnostics(
+      widget("  wait: 60s\n  ^^^^ hint spelling 💡", "  wait: 1m").replace("manager=ci", "manager=ci with=client-side"),
+    ));
   test("not for a co-owned field or a placeholder", () => {
     checkDiagnostics(widget("  wait: 60s\n  ^^^^ error apply-conflict 💡", "  wait: 1m", "ci @other"));
     checkDiagnostics(widget("  wait: <WAIT>", "  wait: 1m"));

@@ -22,10 +22,12 @@ properties:
     properties:
       backends: {type: array, items: {type: object, properties: {name: {type: string}, weight: {type: integer, default: 1}}}}
 `;
-  const widget = (mark = ""): string => `\nkind: Widget\nspec:\n  backends:\n${mark}    - name: a\n    - name: b\n      weight: 5\n`;
+  const widget = (mark = ""): string =>
+    `\nkind: Widget\nspec:\n  backends:\n${mark}    - name: a\n    - name: b\n      weight: 5\n`;
 
   test("remain under server-side apply, until they are written", () => {
-    const mark = "  ^^^^^^^^ warning stays-out-of-sync 💡 Application shop will stay OutOfSync: the server adds weight to backends\n";
+    const mark =
+      "  ^^^^^^^^ warning stays-out-of-sync 💡 Application shop will stay OutOfSync: the server adds weight to backends\n";
     const source = serverSideManifest + widget(mark) + definition + application(serverSide);
     checkDiagnostics(source);
     checkFix(source, "write-as-stored", widget().slice(1).replace("- name: a\n", "- name: a\n      weight: 1\n"));
@@ -33,14 +35,22 @@ properties:
 
   test.each([
     ["client-side", clientSideManifest, application()],
-    ["server-side diff", serverSideManifest, application(serverSide, "{argocd.argoproj.io/compare-options: ServerSideDiff=true}")],
+    [
+      "server-side diff",
+      serverSideManifest,
+      application(serverSide, "{argocd.argoproj.io/compare-options: ServerSideDiff=true}"),
+    ],
     ["an ignore rule", serverSideManifest, ignoring(".spec.backends[]?.weight")],
     ["an ignore rule that is not modelled", serverSideManifest, ignoring(".spec | .. | .weight?")],
     ["an unknown Application", serverSideManifest, ""],
-  ])("are not reported with %s", (_, manifest, deployer) => checkDiagnostics(manifest + widget() + definition + deployer));
+  ])("are not reported with %s", (_, manifest, deployer) =>
+    checkDiagnostics(manifest + widget() + definition + deployer),
+  );
 
   function ignoring(jqPath: string): string {
-    return application(`${serverSide.slice(0, -1)}, ignoreDifferences: [{group: "*", kind: Widget, jqPathExpressions: ["${jqPath}"]}]}`);
+    return application(
+      `${serverSide.slice(0, -1)}, ignoreDifferences: [{group: "*", kind: Widget, jqPathExpressions: ["${jqPath}"]}]}`,
+    );
   }
 });
 
@@ -116,14 +126,24 @@ describe("a child Application", () => {
     ));
 
   test("keeps a map that loses all its fields", () => {
-    const source = child("  syncPolicy:\n    retry:\n      limit: 0\n      ^^^^^ warning stays-out-of-sync 💡 Write retry: {}\n");
+    const source = child(
+      "  syncPolicy:\n    retry:\n      limit: 0\n      ^^^^^ warning stays-out-of-sync 💡 Write retry: {}\n",
+    );
     checkDiagnostics(source);
-    checkFix(source, "write-as-stored", "apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec:\n  syncPolicy:\n    retry: {}\n");
+    checkFix(
+      source,
+      "write-as-stored",
+      "apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec:\n  syncPolicy:\n    retry: {}\n",
+    );
   });
 });
 
 describe("a field that the autoscaler keeps rewriting", () => {
-  const fixture = (manager: string, words: string, deployer: string): string => `//- manifest manager=${manager} force=on
+  const fixture = (
+    manager: string,
+    words: string,
+    deployer: string,
+  ): string => `//- manifest manager=${manager} force=on
 kind: Deployment
 spec:
   replicas: 3
@@ -134,13 +154,18 @@ spec:
 ${deployer}`;
   const flux = (group: string, kind: string, spec: string): string =>
     `//- deployer\napiVersion: ${group}.toolkit.fluxcd.io/v1\nkind: ${kind}\nmetadata: {name: apps}\nspec: ${spec}\n`;
-  const release = (driftDetection: string): string => flux("helm", "HelmRelease", `{driftDetection: ${driftDetection}}`);
+  const release = (driftDetection: string): string =>
+    flux("helm", "HelmRelease", `{driftDetection: ${driftDetection}}`);
   const ignoringManager = `${serverSide.slice(0, -1)}, ignoreDifferences: [{group: apps, kind: Deployment, managedFieldsManagers: [kube-controller-manager]}]}`;
 
   test.each([
     ["argocd-controller", "raises it again, so Application shop will stay OutOfSync. Remove", application(serverSide)],
     ["argocd-controller", "raises it again. Remove", application(ignoringManager)],
-    ["kustomize-controller", "raises it again, so Kustomization apps will keep correcting drift", flux("kustomize", "Kustomization", "{}")],
+    [
+      "kustomize-controller",
+      "raises it again, so Kustomization apps will keep correcting drift",
+      flux("kustomize", "Kustomization", "{}"),
+    ],
     ["helm-controller", "raises it again, so HelmRelease apps will keep correcting drift", release("{mode: enabled}")],
     ["helm-controller", "raises it again, so HelmRelease apps will keep reporting drift", release("{mode: warn}")],
     ["helm-controller", "raises it again. Remove", release("{mode: enabled, ignore: [{paths: [/spec/replicas]}]}")],
@@ -153,7 +178,9 @@ describe("a StatefulSet that the real Argo CD never called Synced", () => {
     editLive: (text: string) => string,
     edits: Readonly<Record<string, (text: string) => string>> = {},
   ): Promise<string> {
-    const { root, write } = folderWith({ ".git/config": '[remote "origin"]\n\turl = https://git.example.test/acme/sts-ssa-vct.git\n' });
+    const { root, write } = folderWith({
+      ".git/config": '[remote "origin"]\n\turl = https://git.example.test/acme/sts-ssa-vct.git\n',
+    });
     cpSync("test/data/settling/claim-templates", root, { recursive: true });
     for (const [name, edit] of Object.entries({ "live.yaml": editLive, ...edits }))
       write(name, edit(readFileSync(`${root}/${name}`, "utf8")));
@@ -166,10 +193,12 @@ describe("a StatefulSet that the real Argo CD never called Synced", () => {
       /all\.yaml:21:3: warning: Application sts-ssa-vct will stay OutOfSync: the server adds apiVersion and kind/,
     ));
 
-  test("is quiet if the live Application calls it Synced", async () => expect(await check(toSynced)).not.toContain("OutOfSync"));
+  test("is quiet if the live Application calls it Synced", async () =>
+    expect(await check(toSynced)).not.toContain("OutOfSync"));
 
   test("is reported all the same if the commit changes how it is compared", async () => {
-    const wasClientSide = (text: string): string => toSynced(text).replaceAll("- ServerSideApply=true", "- Validate=true");
+    const wasClientSide = (text: string): string =>
+      toSynced(text).replaceAll("- ServerSideApply=true", "- Validate=true");
     expect(await check(wasClientSide)).toContain("will stay OutOfSync");
   });
 
@@ -181,23 +210,60 @@ describe("a StatefulSet that the real Argo CD never called Synced", () => {
 });
 
 describe("an Application that is OutOfSync now", () => {
-  const manifest = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop" }, data: { registry: "public" } };
-  const spec = { source: { repoURL: "https://example.test/shop", path: "shop" }, destination: { namespace: "shop", name: "in-cluster" } };
-  const app = { apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name: "shop", namespace: "argocd" }, spec };
+  const manifest = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "web", namespace: "shop" },
+    data: { registry: "public" },
+  };
+  const spec = {
+    source: { repoURL: "https://example.test/shop", path: "shop" },
+    destination: { namespace: "shop", name: "in-cluster" },
+  };
+  const app = {
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Application",
+    metadata: { name: "shop", namespace: "argocd" },
+    spec,
+  };
   const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(manifest) };
   const check = async (manager: string, operationState = {}): Promise<string> => {
-    const entry = { manager, operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:registry": {} } } };
+    const entry = {
+      manager,
+      operation: "Update",
+      apiVersion: "v1",
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:data": { "f:registry": {} } },
+    };
     const items = [
-      { ...manifest, metadata: { ...manifest.metadata, annotations, managedFields: [entry] }, data: { registry: "mirror" } },
-      { ...app, status: { resources: [{ version: "v1", kind: "ConfigMap", ...manifest.metadata, status: "OutOfSync" }], operationState } },
+      {
+        ...manifest,
+        metadata: { ...manifest.metadata, annotations, managedFields: [entry] },
+        data: { registry: "mirror" },
+      },
+      {
+        ...app,
+        status: {
+          resources: [{ version: "v1", kind: "ConfigMap", ...manifest.metadata, status: "OutOfSync" }],
+          operationState,
+        },
+      },
     ];
-    const files = { "app.yaml": app, "shop/web.yaml": manifest, "live.json": { apiVersion: "v1", kind: "List", items } };
-    const { root } = folderWith(Object.fromEntries(Object.entries(files).map(([name, object]) => [name, JSON.stringify(object)])));
+    const files = {
+      "app.yaml": app,
+      "shop/web.yaml": manifest,
+      "live.json": { apiVersion: "v1", kind: "List", items },
+    };
+    const { root } = folderWith(
+      Object.fromEntries(Object.entries(files).map(([name, object]) => [name, JSON.stringify(object)])),
+    );
     return (await cli("check -f shop --live live.json", { cwd: root })).stdout;
   };
 
   test("because an admission webhook changes a value", async () => {
-    expect(await check("argocd-controller")).toContain('an admission webhook changes data.registry (live "mirror", file "public")');
+    expect(await check("argocd-controller")).toContain(
+      'an admission webhook changes data.registry (live "mirror", file "public")',
+    );
   });
 
   test("because a program has written again since the last self-heal", async () => {

@@ -19,7 +19,10 @@ spec:
 
   test.each([
     ["kubectl-edit=Update", "undo a change … kubectl edit: data.mode"],
-    ["cert-manager-cainjector=Update", "until cert-manager writes it again … Remove the line to leave it to cert-manager"],
+    [
+      "cert-manager-cainjector=Update",
+      "until cert-manager writes it again … Remove the line to leave it to cert-manager",
+    ],
     ["other", 'which "other" set'],
     ["argocd-controller", "until Argo CD writes it again"],
     ["tuner=Update", 'which "tuner" set'],
@@ -80,7 +83,9 @@ metadata:
 spec:
   selector: {app: web}   # @router=Update
 `);
-  expect(snapshots.flatMap(checkSnapshot).flatMap(({ code, managers }) => (managers.length > 0 ? code : []))).toEqual(codes);
+  expect(snapshots.flatMap(checkSnapshot).flatMap(({ code, managers }) => (managers.length > 0 ? code : []))).toEqual(
+    codes,
+  );
 });
 
 test("leaving the field is offered but not preferred", async () => {
@@ -134,13 +139,23 @@ spec:
 
   test("replicas in last-applied: the advice is to edit that first", () =>
     checkDiagnostics(
-      fixture("with=client-side", `💡 ${cut}. Remove the line, but first make kubectl forget that it set this field`, ',"replicas":3'),
+      fixture(
+        "with=client-side",
+        `💡 ${cut}. Remove the line, but first make kubectl forget that it set this field`,
+        ',"replicas":3',
+      ),
     ));
   test("replicas not in last-applied: the line is the user's edit, and can be removed", () =>
-    checkDiagnostics(fixture("with=client-side", `💡 ${cut}. To leave it to the autoscaler, remove the line (drops your edit)`, "")));
+    checkDiagnostics(
+      fixture("with=client-side", `💡 ${cut}. To leave it to the autoscaler, remove the line (drops your edit)`, ""),
+    ));
   test("Helm 3: the advice warns of one reset to the default", () =>
     checkDiagnostics(
-      fixture("with=helm3", `💡 ${cut}. Remove the line to leave it to the autoscaler, after one reset to the default`, ""),
+      fixture(
+        "with=helm3",
+        `💡 ${cut}. Remove the line to leave it to the autoscaler, after one reset to the default`,
+        "",
+      ),
     ));
 });
 
@@ -226,7 +241,8 @@ spec:
 
   test("are not overwritten if the file is the same", () => against("apps", "apps"));
   test("are not overwritten by an edit of the file", () => against("services", "apps"));
-  test("are overwritten if they were edited in the cluster", () => against("apps", "services", "\n  ^^^^^^^^^^ warning replaces-list 💡"));
+  test("are overwritten if they were edited in the cluster", () =>
+    against("apps", "services", "\n  ^^^^^^^^^^ warning replaces-list 💡"));
 });
 
 test.each([

@@ -20,7 +20,9 @@ items:
 ${lost}`;
 
 test("a problem belongs to the object that contains it, otherwise to the first", () => {
-  const found = readFixture(list("...\nlost\n")).snapshots.map((snapshot) => checkSnapshot(snapshot).map(({ code }) => code));
+  const found = readFixture(list("...\nlost\n")).snapshots.map((snapshot) =>
+    checkSnapshot(snapshot).map(({ code }) => code),
+  );
   expect(found).toEqual([["text-after-document-end"], ["yaml-duplicate-key"]]);
 });
 

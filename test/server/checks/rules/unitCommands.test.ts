@@ -11,9 +11,13 @@ const version = (name: string, spec: object, served = true) => ({
   served,
   schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
 });
-const crd = (...versions: readonly object[]): Value => fromPlainJson({ metadata: { name: "queues.example.org" }, spec: { versions } });
+const crd = (...versions: readonly object[]): Value =>
+  fromPlainJson({ metadata: { name: "queues.example.org" }, spec: { versions } });
 const spec = (properties: object) => ({ type: "object", properties });
-const live = crd(version("v1beta1", spec({})), version("v1", spec({ size: text, rules: { type: "array", items: spec({ host: text }) } })));
+const live = crd(
+  version("v1beta1", spec({})),
+  version("v1", spec({ size: text, rules: { type: "array", items: spec({ host: text }) } })),
+);
 const withV1 = (schema: object): Value => crd(version("v1beta1", spec({})), version("v1", schema));
 
 test.each([
@@ -30,7 +34,8 @@ test.each([
 });
 
 test("a missing CRD may be applied, and one that was not read may not", () => {
-  const judge = (state: "absent" | "unread") => findCommandHarm({ kind: "applyCrds", crds: [{ manifest: live, live: state }] }, undefined);
+  const judge = (state: "absent" | "unread") =>
+    findCommandHarm({ kind: "applyCrds", crds: [{ manifest: live, live: state }] }, undefined);
   expect([judge("absent"), judge("unread")]).toEqual([undefined, expect.stringContaining("was not read")]);
 });
 
@@ -38,7 +43,11 @@ const workload = (replicas?: number): Value =>
   fromPlainJson({ kind: "Deployment", metadata: { name: "web" }, spec: replicas ? { replicas } : {} });
 
 test.each<[string, RolledBackObject, string | undefined]>([
-  ["cuts replicas", { live: workload(5), target: workload(2), next: workload() }, "cut the replicas of Deployment web from 5 to 2"],
+  [
+    "cuts replicas",
+    { live: workload(5), target: workload(2), next: workload() },
+    "cut the replicas of Deployment web from 5 to 2",
+  ],
   ["cuts what the upgrade cuts anyway", { live: workload(5), target: workload(2), next: workload(2) }, undefined],
   ["leaves replicas to the autoscaler", { live: workload(5), target: workload(), next: workload() }, undefined],
   ["deletes an object without data", { live: workload(5), target: "absent", next: workload() }, undefined],

@@ -113,8 +113,10 @@ data:
   b: one   # @provisioner=Update
 `));
 
-test.each(["eks", "cluster-version-operator", "deploy@node-1"])("%s is not taken for the user, and may revert the edit", (manager) =>
-  checkDiagnostics(`
+test.each(["eks", "cluster-version-operator", "deploy@node-1"])(
+  "%s is not taken for the user, and may revert the edit",
+  (manager) =>
+    checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
 ^^^^ warning controlled-object An edit may be reverted: "${manager}" manages this ConfigMap and sets data.b

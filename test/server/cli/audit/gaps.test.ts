@@ -3,12 +3,22 @@ import { expect, test } from "vitest";
 import { createCluster } from "../../../../server/io/cluster/cluster.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { type Answer, failure } from "../../../support/apiServer.ts";
-import { type AuditedServer, createEntry, createItem, createPage, listPaths, startAuditedServer } from "../../../support/auditedServer.ts";
+import {
+  type AuditedServer,
+  createEntry,
+  createItem,
+  createPage,
+  listPaths,
+  startAuditedServer,
+} from "../../../support/auditedServer.ts";
 import { patientLimits } from "../../../support/patientLimits.ts";
 
 const deployed = createItem("deployed", [createEntry("helm", 5)]);
 const edited = createItem("edited", [createEntry("kubectl-edit", 1)]);
-const expired = (continueToken?: string): Answer => ({ status: 410, body: { kind: "Status", metadata: { continue: continueToken } } });
+const expired = (continueToken?: string): Answer => ({
+  status: 410,
+  body: { kind: "Status", metadata: { continue: continueToken } },
+});
 
 async function serveCleanConfigMap(...staleVersions: readonly string[]): Promise<AuditedServer> {
   const server = await startAuditedServer(...staleVersions);
@@ -26,7 +36,11 @@ test.each<[string, Answer, string]>([
   ["whole objects", { body: { kind: "SecretList", items: [edited] } }, "no list of metadata"],
   ["items that are no list", { body: { kind: "PartialObjectMetadataList", items: {} } }, "no list of metadata"],
   ["items without names", createPage([{}]), "no list of metadata"],
-  ["unreadable managedFields", createPage([createItem("odd", [{ manager: "planted" }])]), "1 object cannot be read, such as shop/odd"],
+  [
+    "unreadable managedFields",
+    createPage([createItem("odd", [{ manager: "planted" }])]),
+    "1 object cannot be read, such as shop/odd",
+  ],
 ])("%s is named as not checked", async (_name, answer, reason) => {
   const server = await serveCleanConfigMap();
   server.answer(listPaths.secrets, answer);
@@ -42,7 +56,10 @@ test("pages are followed, also past an expired token that the server replaces", 
   server.answer(`${listPaths.configMaps}&continue=a%2Fb`, expired("fresh"));
   server.answer(`${listPaths.configMaps}&continue=fresh`, createPage([], "last"));
   server.answer(`${listPaths.configMaps}&continue=last`, createPage([edited]));
-  expect(await server.audit()).toMatchObject({ code: 0, stdout: expect.stringMatching(/2 objects .*: 1 edit by hand\n$/) });
+  expect(await server.audit()).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/2 objects .*: 1 edit by hand\n$/),
+  });
 });
 
 test.each<[Answer, string]>([
@@ -55,7 +72,11 @@ test.each<[Answer, string]>([
   server.answer(`${listPaths.configMaps}&continue=next`, answer);
   const { code, stdout, stderr } = await server.audit("-o json");
   expect(code).toBe(3);
-  expect(JSON.parse(stdout)).toMatchObject({ complete: false, editedByHand: [{}], notChecked: [{ kind: "ConfigMap", message }] });
+  expect(JSON.parse(stdout)).toMatchObject({
+    complete: false,
+    editedByHand: [{}],
+    notChecked: [{ kind: "ConfigMap", message }],
+  });
   expect(stderr).toBe(`warning: not checked: configmaps: ${message}\n`);
   expect((await server.audit("--fail-on any")).code).toBe(1);
 });
@@ -75,8 +96,14 @@ test("a page that is too large is asked for in smaller ones", async () => {
   const toPath = (pageSize: number): string => listPaths.configMaps.replace("500", String(pageSize));
   for (const pageSize of [500, 100]) server.answer(toPath(pageSize), largePage);
   server.answer(toPath(20), createPage([edited]), largePage);
-  expect(await server.audit("", { limits })).toMatchObject({ code: 0, stdout: expect.stringContaining("1 edit by hand") });
-  expect(await server.audit("", { limits })).toMatchObject({ code: 3, stdout: expect.stringContaining("the answer is larger than") });
+  expect(await server.audit("", { limits })).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("1 edit by hand"),
+  });
+  expect(await server.audit("", { limits })).toMatchObject({
+    code: 3,
+    stdout: expect.stringContaining("the answer is larger than"),
+  });
 });
 
 test("a throttled list is tried again after the backoff", async () => {
@@ -93,7 +120,10 @@ test("an aggregated API that is down is a gap, unless other types were asked for
     stdout: expect.stringContaining("metrics.k8s.io/v1beta1: the API does not answer"),
   });
   expect((await server.audit("configmaps")).code).toBe(0);
-  expect(await server.audit("podmetrics")).toMatchObject({ code: 3, stderr: expect.stringContaining("v1beta1 did not answer") });
+  expect(await server.audit("podmetrics")).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining("v1beta1 did not answer"),
+  });
 });
 
 test.each([
@@ -104,34 +134,54 @@ test.each([
 ])("--out-of-scope %s exits with %i", async (names, code) => {
   const server = await serveCleanConfigMap("metrics.k8s.io/v1beta1");
   server.answer(listPaths.secrets, failure(403, "forbidden"));
-  expect(await server.audit(`--out-of-scope ${names}`)).toMatchObject({ code, stdout: expect.stringContaining("secrets: no permission") });
+  expect(await server.audit(`--out-of-scope ${names}`)).toMatchObject({
+    code,
+    stdout: expect.stringContaining("secrets: no permission"),
+  });
 });
 
 test("an audit that could list nothing fails, whatever is out of scope", async () => {
   const server = await startAuditedServer();
   for (const path of Object.values(listPaths)) server.answer(path, failure(403, "forbidden"));
   const result = await server.audit("--out-of-scope not-permitted");
-  expect(result).toMatchObject({ code: 3, stdout: expect.stringContaining("Nothing could be checked in namespace shop") });
+  expect(result).toMatchObject({
+    code: 3,
+    stdout: expect.stringContaining("Nothing could be checked in namespace shop"),
+  });
 });
 
 test("a misspelled namespace is an error, and an empty one is not called clean", async () => {
   const server = await startAuditedServer();
   server.answer("/api/v1/namespaces/shop", failure(404, "not found", "shop"), failure(403, "forbidden"));
-  expect(await server.audit()).toEqual({ code: 2, stdout: "", stderr: 'error: context test has no namespace "shop"\n' });
-  expect(await server.audit()).toEqual({ code: 0, stdout: "No objects in namespace shop of context test\n", stderr: "" });
+  expect(await server.audit()).toEqual({
+    code: 2,
+    stdout: "",
+    stderr: 'error: context test has no namespace "shop"\n',
+  });
+  expect(await server.audit()).toEqual({
+    code: 0,
+    stdout: "No objects in namespace shop of context test\n",
+    stderr: "",
+  });
 });
 
 test("a selector that the server refuses is a usage error", async () => {
   const server = await startAuditedServer();
   server.answer(`${listPaths.secrets}&labelSelector=%21`, failure(400, "unable to parse requirement"));
-  expect(await server.audit("secrets -l !")).toMatchObject({ code: 2, stderr: expect.stringContaining("unable to parse requirement") });
+  expect(await server.audit("secrets -l !")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("unable to parse requirement"),
+  });
 });
 
-test.each([failure(403, "forbidden"), failure(500, "broken"), { body: {} }])("failed discovery gives no report (%#)", async (answer) => {
-  const server = await serveCleanConfigMap();
-  server.answer("/apis", answer);
-  expect(await server.audit()).toEqual({ code: 3, stdout: "", stderr: expect.stringMatching(/^error: /) });
-});
+test.each([failure(403, "forbidden"), failure(500, "broken"), { body: {} }])(
+  "failed discovery gives no report (%#)",
+  async (answer) => {
+    const server = await serveCleanConfigMap();
+    server.answer("/apis", answer);
+    expect(await server.audit()).toEqual({ code: 3, stdout: "", stderr: expect.stringMatching(/^error: /) });
+  },
+);
 
 test("a server without aggregated discovery is asked for each API version", async () => {
   const server = await serveCleanConfigMap();
@@ -148,7 +198,10 @@ test("a server without aggregated discovery is asked for each API version", asyn
 
 test("no annotation's value leaves the cluster client", async () => {
   const server = await startAuditedServer();
-  server.answer(listPaths.secrets, createPage([{ ...createItem("db", [], { annotations: { copy: "planted" } }), data: { a: "planted" } }]));
+  server.answer(
+    listPaths.secrets,
+    createPage([{ ...createItem("db", [], { annotations: { copy: "planted" } }), data: { a: "planted" } }]),
+  );
   const cluster = createCluster({ limits: patientLimits });
   const survey = cluster.openSurvey?.({ kubeconfig: server.kubeconfig(), context: undefined, namespace: undefined });
   if (survey === undefined || "problem" in survey) return expect.unreachable();

@@ -3,11 +3,22 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { parsePathRules } from "../../../../shared/manifest/pathRules.ts";
-import { type AuditedServer, createEntry, createItem, createPage, listPaths, startAuditedServer } from "../../../support/auditedServer.ts";
+import {
+  type AuditedServer,
+  createEntry,
+  createItem,
+  createPage,
+  listPaths,
+  startAuditedServer,
+} from "../../../support/auditedServer.ts";
 
 const apply = { operation: "Apply" };
-const imageFields = { "f:spec": { "f:template": { "f:spec": { "f:containers": { 'k:{"name":"app"}': { "f:image": {} } } } } } };
-const annotate = (key: string): object => ({ fieldsV1: { "f:metadata": { "f:annotations": { ".": {}, [`f:${key}`]: {} } } } });
+const imageFields = {
+  "f:spec": { "f:template": { "f:spec": { "f:containers": { 'k:{"name":"app"}': { "f:image": {} } } } } },
+};
+const annotate = (key: string): object => ({
+  fieldsV1: { "f:metadata": { "f:annotations": { ".": {}, [`f:${key}`]: {} } } },
+});
 
 async function serveConfigMaps(...items: readonly object[]): Promise<AuditedServer> {
   const server = await startAuditedServer();
@@ -22,7 +33,11 @@ async function readJson(server: AuditedServer, line = ""): Promise<Record<string
 test("the guide's example is what the command prints", async () => {
   const server = await serveConfigMaps(createItem("flags", [createEntry("team-portal", 220)]));
   const image = { apiVersion: "apps/v1", fieldsV1: imageFields };
-  const helm = createEntry("helm", 220, { ...apply, apiVersion: "apps/v1", fieldsV1: { "f:spec": { "f:replicas": {} } } });
+  const helm = createEntry("helm", 220, {
+    ...apply,
+    apiVersion: "apps/v1",
+    fieldsV1: { "f:spec": { "f:replicas": {} } },
+  });
   const web = createItem("web", [helm, createEntry("kubectl-set", 2, image)]);
   server.answer(
     listPaths.deployments,
@@ -68,7 +83,13 @@ test("a manager has one row, which counts an object once and has its latest writ
   expect(await readJson(server)).toMatchObject({
     summary: { objects: 3, withoutManagers: 1 },
     managers: [
-      { manager: "kubectl", role: "deployer", objectsByRole: { deployer: 2, hand: 1 }, objects: 2, lastWrite: "2026-11-30T10:00:00Z" },
+      {
+        manager: "kubectl",
+        role: "deployer",
+        objectsByRole: { deployer: 2, hand: 1 },
+        objects: 2,
+        lastWrite: "2026-11-30T10:00:00Z",
+      },
     ],
   });
 });
@@ -77,7 +98,9 @@ test.each(["1d", "23h60m", "2026-11-29", "2026-11-29T12:00:00Z"])(
   "--since %s keeps newer and undated edits, newest first",
   async (since) => {
     const hoursByName = { old: 50, undated: undefined, earlier: 20, latest: 1 };
-    const items = Object.entries(hoursByName).map(([name, hours]) => createItem(name, [createEntry("kubectl-edit", hours)]));
+    const items = Object.entries(hoursByName).map(([name, hours]) =>
+      createItem(name, [createEntry("kubectl-edit", hours)]),
+    );
     expect(await readJson(await serveConfigMaps(...items), `--since ${since}`)).toMatchObject({
       summary: { olderEdits: 1 },
       editedByHand: ["latest", "earlier", "undated"].map((name) => ({ object: { name }, fields: [".data.mode"] })),
@@ -97,14 +120,25 @@ test.each([
   ["Helm and Argo CD", 1, [createEntry("helm", 2), createEntry("argocd-controller", 1, apply)]],
   ["Flux's two controllers", 1, [createEntry("helm-controller", 2), createEntry("kustomize-controller", 1, apply)]],
   ["Helm 3 and Helm 4", 0, [createEntry("helm", 2), createEntry("helm", 1, apply)]],
-  ["Argo CD under both names", 0, [createEntry("argocd-application-controller", 2), createEntry("argocd-controller", 1, apply)]],
-  ["a deployer and a status", 0, [createEntry("helm", 2), createEntry("kustomize-controller", 1, { subresource: "status" })]],
+  [
+    "Argo CD under both names",
+    0,
+    [createEntry("argocd-application-controller", 2), createEntry("argocd-controller", 1, apply)],
+  ],
+  [
+    "a deployer and a status",
+    0,
+    [createEntry("helm", 2), createEntry("kustomize-controller", 1, { subresource: "status" })],
+  ],
   [
     "what a migration to server-side apply leaves",
     0,
     [
       createEntry("kubectl", 1, apply),
-      createEntry("kubectl-last-applied", 1, { ...apply, ...annotate("kubectl.kubernetes.io/last-applied-configuration") }),
+      createEntry("kubectl-last-applied", 1, {
+        ...apply,
+        ...annotate("kubectl.kubernetes.io/last-applied-configuration"),
+      }),
     ],
   ],
 ])("%s: %i with two deployers", async (_name, count, entries) => {
@@ -132,7 +166,9 @@ test.each([
   ["--fail-on any --since 1h", 0],
   ["--fail-on unknown-manager --since 1h", 1],
 ])("with an edit by hand and an unknown manager, audit %s exits with %i", async (line, code) => {
-  const server = await serveConfigMaps(createItem("a", [createEntry("kubectl-edit", 2), createEntry("team-portal", 2)]));
+  const server = await serveConfigMaps(
+    createItem("a", [createEntry("kubectl-edit", 2), createEntry("team-portal", 2)]),
+  );
   expect((await server.audit(line)).code).toBe(code);
 });
 
@@ -147,12 +183,16 @@ test("long lists are shortened, and say so", async () => {
 
 test("commands repeat the context and the user", async () => {
   const server = await serveConfigMaps(createItem("a", [createEntry("kubectl-edit", 1)]));
-  expect((await server.audit("--context test --as ada")).stdout).toContain("blame configmap/a --namespace=shop --context=test --as=ada\n");
+  expect((await server.audit("--context test --as ada")).stdout).toContain(
+    "blame configmap/a --namespace=shop --context=test --as=ada\n",
+  );
 });
 
 test("the roles block sets only unknown and configured managers, and the audit then uses it", async () => {
   const managers = ["helm", "team-portal", 'odd"\n: #name', "team-*"];
-  const server = await serveConfigMaps(...managers.map((manager, index) => createItem(`c${index}`, [createEntry(manager, 1)])));
+  const server = await serveConfigMaps(
+    ...managers.map((manager, index) => createItem(`c${index}`, [createEntry(manager, 1)])),
+  );
   const { stdout } = await server.audit("-o roles");
   expect(stdout).toContain('    # "helm": deployer  # 1 object: ConfigMap\n');
   expect(parsePathRules(stdout).problems).toEqual([]);
@@ -164,16 +204,28 @@ test("the roles block sets only unknown and configured managers, and the audit t
 
 test("a roles block without unknown managers is valid", async () => {
   const server = await serveConfigMaps(createItem("a", [createEntry("helm", 1)]));
-  expect(parsePathRules((await server.audit("-o roles")).stdout)).toMatchObject({ rules: [{ path: "**" }], problems: [] });
+  expect(parsePathRules((await server.audit("-o roles")).stdout)).toMatchObject({
+    rules: [{ path: "**" }],
+    problems: [],
+  });
 });
 
 test.each(["text", "json", "roles"])("-o %s prints no value and no control character", async (format) => {
   const server = await startAuditedServer();
   const hostile = "x\u001b[2J\u202e\n::error::";
   const fieldsV1 = { [`f:${hostile}`]: {}, "f:metadata": { "f:finalizers": { 'v:"planted"': {} } } };
-  const metadata = { annotations: { "kubectl.kubernetes.io/last-applied-configuration": "planted" }, labels: { a: "planted" } };
-  const entries = [createEntry("kubectl-edit", 1, { fieldsV1 }), createEntry(hostile, 1, { apiVersion: hostile, time: hostile })];
-  server.answer(listPaths.secrets, createPage([createItem(hostile, entries, metadata), createItem("$(reboot)", entries, metadata)]));
+  const metadata = {
+    annotations: { "kubectl.kubernetes.io/last-applied-configuration": "planted" },
+    labels: { a: "planted" },
+  };
+  const entries = [
+    createEntry("kubectl-edit", 1, { fieldsV1 }),
+    createEntry(hostile, 1, { apiVersion: hostile, time: hostile }),
+  ];
+  server.answer(
+    listPaths.secrets,
+    createPage([createItem(hostile, entries, metadata), createItem("$(reboot)", entries, metadata)]),
+  );
   const { stdout, stderr } = await server.audit(`-o ${format}`);
   expect(stdout).toContain("kubectl-edit");
   expect(stdout + stderr).not.toMatch(/planted|^::error|[^\P{Cc}\n]|\u202e/mu);
@@ -195,5 +247,9 @@ test.each([
   ["--fail-on error", "edited-by-hand, two-deployers"],
   ["--limit many", "use a number"],
 ])("audit %s is a usage error", async (line, message) => {
-  expect(await (await startAuditedServer()).audit(line)).toEqual({ code: 2, stdout: "", stderr: expect.stringContaining(message) });
+  expect(await (await startAuditedServer()).audit(line)).toEqual({
+    code: 2,
+    stdout: "",
+    stderr: expect.stringContaining(message),
+  });
 });

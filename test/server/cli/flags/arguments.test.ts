@@ -74,7 +74,10 @@ describe("parseCommandLine", () => {
 
   test.each([
     ["check -Rf deploy -o json --color never", "kubectl ownership resolve -f deploy -R"],
-    ["check a.yaml --live live --field-manager=team-cd", "kubectl ownership resolve --live live --field-manager team-cd a.yaml"],
+    [
+      "check a.yaml --live live --field-manager=team-cd",
+      "kubectl ownership resolve --live live --field-manager team-cd a.yaml",
+    ],
   ])("%s passes its inputs on to resolve", (line, resolveCommand) => {
     expect(parse(line.split(" "))).toMatchObject({ options: { resolveCommand } });
   });
@@ -90,7 +93,10 @@ describe("parseCommandLine", () => {
 
   test.each([
     ["check -f a.yaml --fieldmanager=x", "unknown flag: --fieldmanager (did you mean --field-manager?)"],
-    ["check a.yaml --server-side --apply-with helm3", "--server-side=true contradicts --apply-with helm3: use one of them"],
+    [
+      "check a.yaml --server-side --apply-with helm3",
+      "--server-side=true contradicts --apply-with helm3: use one of them",
+    ],
     ["check -f a.yaml --zzz", "unknown flag: --zzz"],
     ["check -f a.yaml -x", "unknown flag: -x"],
     ["check -f a.yaml --__proto__", "unknown flag: --__proto__"],
@@ -135,7 +141,10 @@ test.each([
     "check --helm web --server-side false --kube-as-user ann --devel",
     { applyWith: "helm3", impersonation: { user: "ann" }, chart: { allowsPrerelease: true } },
   ],
-  ["-n check check -Rf a.yaml -- --odd.yaml", { namespace: "check", recursive: true, inputs: ["--odd.yaml", "a.yaml"] }],
+  [
+    "-n check check -Rf a.yaml -- --odd.yaml",
+    { namespace: "check", recursive: true, inputs: ["--odd.yaml", "a.yaml"] },
+  ],
 ])("kubectl's spelling: %s", (line, options) => {
   expect(parse(line.split(" "))).toMatchObject({ options });
 });
@@ -161,7 +170,15 @@ test("the help of check starts with the common flags, and groups the others", ()
     .split("\n\n")
     .filter((paragraph) => /^\w+ flags:/.test(paragraph))
     .map((paragraph) => [paragraph.split(" ")[0], paragraph.match(/(?<=^ {2}(?:-\w,| {3}) --)[\w-]+/gm)] as const);
-  expect(sections.map(([heading]) => heading)).toEqual(["Common", "Apply", "Report", "CI", "Cluster", "Helm", "Download"]);
+  expect(sections.map(([heading]) => heading)).toEqual([
+    "Common",
+    "Apply",
+    "Report",
+    "CI",
+    "Cluster",
+    "Helm",
+    "Download",
+  ]);
   expect(Object.fromEntries(sections)).toMatchObject({
     Common: ["filename", "recursive", "kustomize", "helm", "namespace", "context", "output", "verify"],
     Apply: ["field-manager", "force-conflicts", "server-side", "apply-with"],
@@ -177,6 +194,8 @@ test("a long description is wrapped within its column", () => {
   const [command = expect.unreachable()] = commands;
   const flags = [{ name: "long", description: "word ".repeat(30).trim() }];
   expect(parseCommandLine([command.name, "--help"], [{ ...command, flags }])).toMatchObject({
-    text: expect.stringContaining(`Flags:\n      --long ${" word".repeat(21)}\n${" ".repeat(13)}${" word".repeat(9)}\n`),
+    text: expect.stringContaining(
+      `Flags:\n      --long ${" word".repeat(21)}\n${" ".repeat(13)}${" word".repeat(9)}\n`,
+    ),
   });
 });

@@ -17,5 +17,7 @@ test.each([
 });
 
 test("a flag that chooses another cluster than the kubeconfig is refused", () => {
-  expect(parse("--kube-apiserver https://cluster.test")).toMatchObject({ message: expect.stringContaining("pass --kubeconfig") });
+  expect(parse("--kube-apiserver https://cluster.test")).toMatchObject({
+    message: expect.stringContaining("pass --kubeconfig"),
+  });
 });

@@ -86,7 +86,10 @@ test("suggests --release when no object of the release exists", async () => {
 });
 
 test("a chart that can't be rendered is an error", async () => {
-  expect(await check("--values none.yaml")).toEqual({ code: 2, said: "error: cannot read none.yaml: no such file or folder\n" });
+  expect(await check("--values none.yaml")).toEqual({
+    code: 2,
+    said: "error: cannot read none.yaml: no such file or folder\n",
+  });
 });
 
 test("--helm takes the release from .field-ownership.yaml where no flag names it", async () => {
@@ -113,8 +116,16 @@ test("a chart applied by kubectl is treated as a release only if one is named", 
 });
 
 test("values from stdin still count after a guessed release name is corrected", async () => {
-  const live = chart["live.yaml"].replace("name: store", "name: shop\n  annotations: {meta.helm.sh/release-name: store}");
+  const live = chart["live.yaml"].replace(
+    "name: store",
+    "name: shop\n  annotations: {meta.helm.sh/release-name: store}",
+  );
   const files = { ".field-ownership.yaml": "", "live.yaml": `${live}---\n${chart["live.yaml"]}` };
-  const { said } = await check("--values - --live live.yaml --field-manager ci", "--helm shop", files, '{"replicas": 7}');
+  const { said } = await check(
+    "--values - --live live.yaml --field-manager ci",
+    "--helm shop",
+    files,
+    '{"replicas": 7}',
+  );
   expect(said).toContain("<stdin>:1:2: error: Apply of store will fail: the autoscaler sets replicas (live 5, file 7)");
 });

@@ -30,7 +30,11 @@ describe("readInputs", () => {
   test.each<[string[], boolean, string[]]>([
     [["deploy"], false, ["deploy/a.yaml a: 1", "deploy/b.yml b: 1", "deploy/c.json {}"]],
     [["deploy"], true, ["deploy/a.yaml a: 1", "deploy/b.yml b: 1", "deploy/below/d.yaml d: 1", "deploy/c.json {}"]],
-    [["deploy/b.yml", "./deploy/a.yaml", "deploy"], false, ["deploy/b.yml b: 1", "./deploy/a.yaml a: 1", "deploy/c.json {}"]],
+    [
+      ["deploy/b.yml", "./deploy/a.yaml", "deploy"],
+      false,
+      ["deploy/b.yml b: 1", "./deploy/a.yaml a: 1", "deploy/c.json {}"],
+    ],
     [["deploy/notes.md"], false, ["deploy/notes.md no manifest"]],
     [["-", "-"], false, ["<stdin> in: 1"]],
     [["gone.yaml", "deploy/b.yml"], false, ["deploy/b.yml b: 1", "cannot read gone.yaml: no such file or folder"]],
@@ -41,7 +45,9 @@ describe("readInputs", () => {
 
   test("a folder without manifests gives an error with advice", async () => {
     await mkdir(path.join(cwd, "outer/inner"), { recursive: true });
-    expect(await read(["outer"])).toEqual(["cannot read outer: no .yaml, .yml, .json file in this folder; add -R to include subfolders"]);
+    expect(await read(["outer"])).toEqual([
+      "cannot read outer: no .yaml, .yml, .json file in this folder; add -R to include subfolders",
+    ]);
     expect(await read(["outer"], true)).toEqual(["cannot read outer: no .yaml, .yml, .json file in this folder"]);
   });
 });

@@ -7,12 +7,16 @@ import { warmUpRuns } from "../../../../server/cli/process/codeCache.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const codeCache = new URL("../../../../server/cli/process/codeCache.ts", import.meta.url).href;
-const printing = (word: string): string => `const print = () => console.log(require("node:path").basename("/${word}")); print();`;
+const printing = (word: string): string =>
+  `const print = () => console.log(require("node:path").basename("/${word}")); print();`;
 
 function install() {
   const { root, write } = folderWith({ "bundle.cjs": printing("first") });
   const bundle = path.join(root, "bundle.cjs");
-  const launcher = write("launcher.mjs", `import { runWithCodeCache } from "${codeCache}"; runWithCodeCache(${JSON.stringify(bundle)});`);
+  const launcher = write(
+    "launcher.mjs",
+    `import { runWithCodeCache } from "${codeCache}"; runWithCodeCache(${JSON.stringify(bundle)});`,
+  );
   return {
     write,
     run: (): string => execFileSync(process.execPath, [launcher], { encoding: "utf8" }).trim(),

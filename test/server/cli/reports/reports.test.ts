@@ -49,7 +49,13 @@ const conflict: ObjectFinding<PlanFinding> = {
   range: { start: 12, end: 20 },
   related: [{ message: "the anchor", file: "a.yaml", range: { start: 5, end: 9 } }],
   managers: [
-    { manager: "kube-controller-manager", operation: "Update", apiVersion: "apps/v1", subresource: "scale", time: undefined },
+    {
+      manager: "kube-controller-manager",
+      operation: "Update",
+      apiVersion: "apps/v1",
+      subresource: "scale",
+      time: undefined,
+    },
     { manager: "team-ui", operation: "Apply", apiVersion: "apps/v1", subresource: "", time: "2026-11-03T08:14:51Z" },
   ],
   certainty: { kind: "serverDecides", reason: "admission" },
@@ -94,7 +100,12 @@ interface CheckedFile {
 }
 
 /** A run of one file; the findings belong to its first object. */
-function checked({ name = "a.yaml", findings = [], objects = [report(decided, live)], skipped = [] }: Partial<CheckedFile>): PlanRun {
+function checked({
+  name = "a.yaml",
+  findings = [],
+  objects = [report(decided, live)],
+  skipped = [],
+}: Partial<CheckedFile>): PlanRun {
   const fragment = {
     objects: objects.map((one, index) => (index === 0 ? { ...one, findings } : one)),
     leftOut: skipped.map((one) => ({ ...one, file: "a.yaml" })),
@@ -125,7 +136,11 @@ Apply will fail: 1 error
   });
 
   test("prints the API server's multi-line message after an object's findings", () => {
-    const refused = { ...report(decided, live), range: { start: 7, end: 28 }, serverMessage: "Apply failed:\n- .a\n- .b\u001b" };
+    const refused = {
+      ...report(decided, live),
+      range: { start: 7, end: 28 },
+      serverMessage: "Apply failed:\n- .a\n- .b\u001b",
+    };
     const accepted = { ...fine, range: { start: 0, end: 6 } };
     const lines = printTextReport(checked({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
     expect(lines.slice(7)).toEqual([
@@ -171,7 +186,11 @@ describe("jsonReport", () => {
   test("has all findings with 1-based lines and UTF-16 columns, all objects and a summary", () => {
     const refused = { ...report(decided, live), serverMessage: "Apply failed with 1 conflict: …" };
     const skipped = [{ range: { start: 0, end: 9 }, reason: "encrypted with SOPS", broken: false }];
-    const file = checked({ findings: [conflict, hint], objects: [refused, report(undecided, { state: "pending" })], skipped });
+    const file = checked({
+      findings: [conflict, hint],
+      objects: [refused, report(undecided, { state: "pending" })],
+      skipped,
+    });
     const finding = {
       severity: "error",
       code: "apply-conflict",
@@ -183,7 +202,13 @@ describe("jsonReport", () => {
       object,
       managers: [
         { manager: "kube-controller-manager", operation: "Update", apiVersion: "apps/v1", subresource: "scale" },
-        { manager: "team-ui", operation: "Apply", apiVersion: "apps/v1", subresource: "", time: "2026-11-03T08:14:51Z" },
+        {
+          manager: "team-ui",
+          operation: "Apply",
+          apiVersion: "apps/v1",
+          subresource: "",
+          time: "2026-11-03T08:14:51Z",
+        },
       ],
       certainty: { kind: "serverDecides", reason: "admission" },
       dataLoss: false,
@@ -227,19 +252,25 @@ describe("notes", () => {
     [
       "an inferred manager once, with its evidence",
       { objects: [report(decided, live), report(decided, live, "api"), report(decided, live, "db")] },
-      ["applies server-side as team-cd: Deployment shop/web and 2 more (because it set 12 of this file's 13 fields in the cluster)"],
+      [
+        "applies server-side as team-cd: Deployment shop/web and 2 more (because it set 12 of this file's 13 fields in the cluster)",
+      ],
     ],
     [
       "a manager that forces",
       { objects: [report({ ...decided, force: true }, live)] },
-      ["applies server-side as team-cd, with force: Deployment shop/web (because it set 12 of this file's 13 fields in the cluster)"],
+      [
+        "applies server-side as team-cd, with force: Deployment shop/web (because it set 12 of this file's 13 fields in the cluster)",
+      ],
     ],
     ["nothing for a configured manager", { objects: [report({ ...decided, inferred: false }, live)] }, []],
     ["no manager for an absent object", { objects: [report(decided, { state: "absent", source: cluster })] }, []],
     [
       "a request to name an unknown manager",
       { objects: [report(undecided, live)] },
-      ['not checked: Deployment shop/web; name the tool that applies it with --field-manager=NAME ("A" set 42 fields of it)'],
+      [
+        'not checked: Deployment shop/web; name the tool that applies it with --field-manager=NAME ("A" set 42 fields of it)',
+      ],
     ],
     [
       "a live object that may be unrelated",

@@ -35,9 +35,13 @@ describe("ciphertext", () => {
   test.each([
     ["Sealed Secrets", seal],
     ["SOPS", encrypt],
-    ["age", (letter: string) => `-----BEGIN AGE ENCRYPTED FILE-----\n${letter.repeat(64)}\n-----END AGE ENCRYPTED FILE-----`],
+    [
+      "age",
+      (letter: string) => `-----BEGIN AGE ENCRYPTED FILE-----\n${letter.repeat(64)}\n-----END AGE ENCRYPTED FILE-----`,
+    ],
   ])("of %s is shortened inside any text, and a swap shows", async (_, toCiphertext) => {
-    const values = (a: string, b: string): Tree => inApp(configMap("values", { text: `a: ${toCiphertext(a)}\nb: ${toCiphertext(b)}\n` }));
+    const values = (a: string, b: string): Tree =>
+      inApp(configMap("values", { text: `a: ${toCiphertext(a)}\nb: ${toCiphertext(b)}\n` }));
     const stdout = await comment({ ...application, ...values("x", "y") }, values("y", "x"));
     expect(stdout).toMatch(/^\+ +a: \(changed\)\n\+ +b: \(changed\)$/m);
     expect(stdout).not.toMatch(/xxxx|yyyy/);
@@ -50,14 +54,17 @@ describe("ciphertext", () => {
       { ...application, ...secret({ password: encrypt("x"), user: encrypt("u") }, "m") },
       secret({ password: encrypt("y"), plain: "planted", user: encrypt("u") }, "n"),
     );
-    expect(stdout).toContain("-stringData.password: (encrypted)\n+stringData.password: (changed)\n+stringData.plain: (hidden)\n```");
+    expect(stdout).toContain(
+      "-stringData.password: (encrypted)\n+stringData.password: (changed)\n+stringData.plain: (hidden)\n```",
+    );
     expect(stdout).not.toMatch(/ENC\[|planted|mac/);
     expect(stdout).toContain("not checked");
   });
 });
 
 describe("what the base left unchecked too", () => {
-  const kustomization = (ref: string): string => `resources: [config.yaml, "https://git.example.com/acme/base//web?ref=${ref}"]\n`;
+  const kustomization = (ref: string): string =>
+    `resources: [config.yaml, "https://git.example.com/acme/base//web?ref=${ref}"]\n`;
   const withRemoteBase = (folder: string): Tree => ({
     [`${folder}/kustomization.yaml`]: kustomization("v1"),
     [`${folder}/config.yaml`]: printObjects(configMap(folder)),
@@ -88,7 +95,10 @@ describe("what the base left unchecked too", () => {
 });
 
 const printFluxRelease = (spec: object, source: object): string =>
-  printObjects(createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", { spec: { interval: "1h", ...spec } }), source);
+  printObjects(
+    createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", { spec: { interval: "1h", ...spec } }),
+    source,
+  );
 const fluxSource = (kind: string, spec: object): object =>
   createObject("source.toolkit.fluxcd.io/v1", kind, "charts", { spec: { interval: "1h", ...spec } });
 const repoURL = "https://charts.example.com";
@@ -116,9 +126,14 @@ test.each<[string, (version: string) => Tree]>([
   ],
   [
     "an Application",
-    (targetRevision) => ({ "web.yaml": argo.print(argo.createApplication({ source: { repoURL, chart: "web", targetRevision } })) }),
+    (targetRevision) => ({
+      "web.yaml": argo.print(argo.createApplication({ source: { repoURL, chart: "web", targetRevision } })),
+    }),
   ],
-  ["the dependency of an Application's chart", (version) => ({ ...application, "app/Chart.yaml": printChart(version) })],
+  [
+    "the dependency of an Application's chart",
+    (version) => ({ ...application, "app/Chart.yaml": printChart(version) }),
+  ],
   [
     "a helmfile",
     (version) => ({
@@ -126,5 +141,7 @@ test.each<[string, (version: string) => Tree]>([
     }),
   ],
 ])("a new chart version in %s says in one line how to allow the download", async (_, toTree) => {
-  expect(await comment(toTree("1.0.0"), toTree("1.1.0"))).toMatch(/^> To see the objects of .*, add ` --fetch=charts.example.com `$/m);
+  expect(await comment(toTree("1.0.0"), toTree("1.1.0"))).toMatch(
+    /^> To see the objects of .*, add ` --fetch=charts.example.com `$/m,
+  );
 });

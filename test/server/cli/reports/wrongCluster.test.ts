@@ -4,8 +4,14 @@ import { applied, type ClusterContent, claim, clusterWith, toYaml } from "../../
 import { folderWith } from "../../../support/folder.ts";
 
 const teams = ["a", "b", "c", "d", "e", "f"];
-const widget = (namespace: string) => ({ apiVersion: "example.org/v1", kind: "Widget", metadata: { name: "web", namespace } });
-const files = Object.fromEntries(teams.map((team) => [`${team}/all.yaml`, toYaml(claim("fast", "data", team), widget(team))]));
+const widget = (namespace: string) => ({
+  apiVersion: "example.org/v1",
+  kind: "Widget",
+  metadata: { name: "web", namespace },
+});
+const files = Object.fromEntries(
+  teams.map((team) => [`${team}/all.yaml`, toYaml(claim("fast", "data", team), widget(team))]),
+);
 
 async function check(flags: string, content: ClusterContent) {
   const { root } = folderWith({ ".git/HEAD": "", ...files });

@@ -6,7 +6,11 @@ const plain = { gutter: (text: string) => text, squiggle: (text: string) => text
 
 /** The frame of the first occurrence of `marked` in the text. */
 function frame(text: string, marked: string): string[] {
-  return formatCodeFrame(createLineIndex(text), { start: text.indexOf(marked), end: text.indexOf(marked) + marked.length }, plain);
+  return formatCodeFrame(
+    createLineIndex(text),
+    { start: text.indexOf(marked), end: text.indexOf(marked) + marked.length },
+    plain,
+  );
 }
 
 describe("codeFrame", () => {
@@ -28,7 +32,12 @@ describe("codeFrame", () => {
   });
 
   test("right-aligns line numbers of different widths", () => {
-    expect(frame(`${"a: 1\n".repeat(8)}b: 1\nc: 2\n`, "b")).toEqual(["   8 | a: 1", ">  9 | b: 1", "     | ^", "  10 | c: 2"]);
+    expect(frame(`${"a: 1\n".repeat(8)}b: 1\nc: 2\n`, "b")).toEqual([
+      "   8 | a: 1",
+      ">  9 | b: 1",
+      "     | ^",
+      "  10 | c: 2",
+    ]);
   });
 
   test("underlines the first line of a multi-line range, and an empty range with one caret", () => {
@@ -37,7 +46,10 @@ describe("codeFrame", () => {
   });
 
   test("aligns the carets after tabs and wide characters", () => {
-    expect(frame('{"名": "😀",\t"b": 1}', '"b"')).toEqual(['> 1 | {"名": "😀",  "b": 1}', `    | ${" ".repeat(14)}^^^`]);
+    expect(frame('{"名": "😀",\t"b": 1}', '"b"')).toEqual([
+      '> 1 | {"名": "😀",  "b": 1}',
+      `    | ${" ".repeat(14)}^^^`,
+    ]);
   });
 
   test("no control character reaches the terminal", () => {
@@ -45,7 +57,10 @@ describe("codeFrame", () => {
   });
 
   test("a long line is cut around the field", () => {
-    const [line, squiggle] = frame(`{"x": "${"x".repeat(300)}", "replicas": 2, "y": "${"y".repeat(300)}"}`, '"replicas"');
+    const [line, squiggle] = frame(
+      `{"x": "${"x".repeat(300)}", "replicas": 2, "y": "${"y".repeat(300)}"}`,
+      '"replicas"',
+    );
     expect(line).toMatch(/^> 1 \| …x{37}", "replicas": 2, "y": "y+…$/);
     expect(line?.length).toBeLessThan(130);
     expect(squiggle?.indexOf("^")).toBe(line?.indexOf('"replicas"'));

@@ -9,7 +9,9 @@ import { readFixture } from "../../../support/fixture.ts";
 /** The lines for these consecutive versions of a Deployment. */
 function watchVersions(...contents: readonly string[]): readonly string[] {
   const versions = contents.map((content) => {
-    const [snapshot] = readFixture(`//- manifest\nkind: Deployment\nmetadata: {name: web}\n//- live\n${content}\n`).snapshots;
+    const [snapshot] = readFixture(
+      `//- manifest\nkind: Deployment\nmetadata: {name: web}\n//- live\n${content}\n`,
+    ).snapshots;
     if (snapshot?.live.state !== "live") throw new Error("The fixture has no live object");
     return { live: snapshot.live.live, type: snapshot.kind.type };
   });
@@ -24,13 +26,19 @@ function watchVersions(...contents: readonly string[]): readonly string[] {
   });
 }
 
-const describeFold = (writer: string): string => `the status was updated by ${writer}; add --show-status to see each update`;
-const withStatus = (replicas: number, manager: string): string => `status:\n  replicas: ${replicas}  # @${manager}=Update/status`;
-const withRevision = (revision: number, owner: string): string => `metadata:\n  annotations:\n    revision: "${revision}"  # @${owner}`;
+const describeFold = (writer: string): string =>
+  `the status was updated by ${writer}; add --show-status to see each update`;
+const withStatus = (replicas: number, manager: string): string =>
+  `status:\n  replicas: ${replicas}  # @${manager}=Update/status`;
+const withRevision = (revision: number, owner: string): string =>
+  `metadata:\n  annotations:\n    revision: "${revision}"  # @${owner}`;
 
 test("the updates of one controller are one line, and the edits between them stay", () => {
-  const version = (wanted: number, actual: number): string => `spec:\n  replicas: ${wanted}  # @ci\n${withStatus(actual, "controller")}`;
-  expect(watchVersions(version(1, 1), version(3, 1), version(3, 2), version(3, 3), version(2, 3), version(2, 2))).toEqual([
+  const version = (wanted: number, actual: number): string =>
+    `spec:\n  replicas: ${wanted}  # @ci\n${withStatus(actual, "controller")}`;
+  expect(
+    watchVersions(version(1, 1), version(3, 1), version(3, 2), version(3, 3), version(2, 3), version(2, 2)),
+  ).toEqual([
     '.spec.replicas: 1 → 3, set by "ci" (Apply)',
     describeFold('"controller" (status update)'),
     '.spec.replicas: 3 → 2, set by "ci" (Apply)',
@@ -38,16 +46,20 @@ test("the updates of one controller are one line, and the edits between them sta
 });
 
 test("a second writer of the status is named, and so is their fight", () => {
-  expect(watchVersions(withStatus(0, "one"), withStatus(1, "one"), withStatus(2, "two"), withStatus(1, "one"))).toEqual([
-    describeFold('"one" (status update)'),
-    describeFold('"two" (status update)'),
-    expect.stringMatching(/^fight: .* keep overwriting each other's \.status\.replicas/),
-  ]);
+  expect(watchVersions(withStatus(0, "one"), withStatus(1, "one"), withStatus(2, "two"), withStatus(1, "one"))).toEqual(
+    [
+      describeFold('"one" (status update)'),
+      describeFold('"two" (status update)'),
+      expect.stringMatching(/^fight: .* keep overwriting each other's \.status\.replicas/),
+    ],
+  );
 });
 
 test("a removal from the status is folded, although its writer is unknown", () => {
   const status = withStatus(1, "controller");
-  expect(watchVersions(`${status}\n  readyReplicas: 1  # @controller=Update/status`, status)).toEqual([describeFold("unknown")]);
+  expect(watchVersions(`${status}\n  readyReplicas: 1  # @controller=Update/status`, status)).toEqual([
+    describeFold("unknown"),
+  ]);
 });
 
 test("metadata that comes with the status is folded, unless it is taken from another writer", () => {

@@ -1,4 +1,7 @@
-/** The events of `blame --watch` for a field that comes and goes. test/cluster/blameWatch.test.ts watches a real API server. */
+/**
+ * The events of `blame --watch` for a field that comes and goes. test/cluster/blameWatch.test.ts watches a real API
+ * server.
+ */
 import { expect, test } from "vitest";
 import { attributeChanges } from "../../../../server/cli/watch/attribution.ts";
 import { describeWatchEvent } from "../../../../server/cli/watch/eventText.ts";
@@ -8,7 +11,9 @@ import { readFixture } from "../../../support/fixture.ts";
 /** The lines for a ConfigMap that alternates between two contents. */
 function watchAlternation(...contents: readonly string[]): readonly string[] {
   const versions = [...contents, ...contents, ...contents].map((data) => {
-    const [snapshot] = readFixture(`//- manifest\nkind: ConfigMap\nmetadata: {name: web}\n//- live\ndata:\n${data}\n`).snapshots;
+    const [snapshot] = readFixture(
+      `//- manifest\nkind: ConfigMap\nmetadata: {name: web}\n//- live\ndata:\n${data}\n`,
+    ).snapshots;
     if (snapshot?.live.state !== "live") throw new Error("The fixture has no live object");
     return { live: snapshot.live.live, type: snapshot.kind.type };
   });
@@ -25,7 +30,9 @@ test("two applies under one name remove each other's field", () => {
   const lines = watchAlternation("  a: x  # @olm", "  b: x  # @olm");
   expect(lines).toContain('.data.a: "x" → (none), removed by "olm" (Apply)');
   expect(lines.filter((line) => line.startsWith("fight:"))).toEqual(
-    ["b", "a"].map((key) => expect.stringMatching(`data.${key} goes back and forth under the one name "olm".*its own field manager$`)),
+    ["b", "a"].map((key) =>
+      expect.stringMatching(`data.${key} goes back and forth under the one name "olm".*its own field manager$`),
+    ),
   );
 });
 

@@ -17,7 +17,10 @@ type Change = Readonly<Record<string, readonly [string, string] | string | null>
 const folder = path.join(import.meta.dirname, "../../../data/causes");
 const liveFile = path.join(folder, "live.json");
 const argo: Tree = Object.fromEntries(
-  globSync("**/*.yaml", { cwd: folder }).map((name) => [name.replaceAll("\\", "/"), readFileSync(path.join(folder, name), "utf8")]),
+  globSync("**/*.yaml", { cwd: folder }).map((name) => [
+    name.replaceAll("\\", "/"),
+    readFileSync(path.join(folder, name), "utf8"),
+  ]),
 );
 const againstBase = "--base main";
 const sinceBase = `--changed-since main --live ${liveFile}`;
@@ -29,7 +32,10 @@ function checkAfter(tree: Tree, change: Change, flags: string) {
   for (const [name, edit] of Object.entries(change))
     if (edit === null) rmSync(path.join(root, name));
     else write(name, typeof edit === "string" ? edit : (tree[name] ?? "").replace(...edit));
-  return cli(`check -R -f . ${flags}`, { cwd: root, variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) } });
+  return cli(`check -R -f . ${flags}`, {
+    cwd: root,
+    variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
+  });
 }
 
 /** The distinct lines that have an error or a warning. */
@@ -56,7 +62,9 @@ spec:
 `;
   const from = (folder: string) => ({ source: { repoURL: "https://git.example.com/acme/gitops.git", path: folder } });
   const tree = {
-    "root.yaml": print(createApplication({ ...from("argo"), destination: { name: "in-cluster", namespace: "argocd" } }, "root")),
+    "root.yaml": print(
+      createApplication({ ...from("argo"), destination: { name: "in-cluster", namespace: "argocd" } }, "root"),
+    ),
     "argo/project.yaml": project,
     "argo/apps.yaml": print(createApplication(from("app")), createApplication(from("gone"), "broken")),
     "app/config.yaml": print(config("a")),
@@ -73,7 +81,9 @@ spec:
   test("is not blamed at the destination of another namespace", async () => {
     const refusing = project.replace("namespace: shop", "namespace: store");
     const change = { "argo/project.yaml": refusing.replace("namespace: store", "namespace: depot") };
-    expect((await listBlamedLines({ ...tree, "argo/project.yaml": refusing }, change)).join()).not.toContain("project.yaml");
+    expect((await listBlamedLines({ ...tree, "argo/project.yaml": refusing }, change)).join()).not.toContain(
+      "project.yaml",
+    );
   });
 });
 
@@ -85,7 +95,8 @@ describe("an ignore comment at the blamed line", () => {
     ["apply-conflict", ["apps/wiki.yaml:16"]],
   ])("for %s leaves %j of a deletion", async (code, lines) => {
     const change: Change = { "apps/wiki.yaml": ["namespace: wiki", `namespace: docs ${ignore(code)}`] };
-    for (const flags of [againstBase, againstLive]) expect(await listBlamedLines(argo, change, flags), flags).toEqual(lines);
+    for (const flags of [againstBase, againstLive])
+      expect(await listBlamedLines(argo, change, flags), flags).toEqual(lines);
   });
 
   test("waives the failure of an object", async () => {
@@ -99,7 +110,11 @@ describe("an ignore comment at the blamed line", () => {
   });
 
   test("gives no all-clear for a unit that does not build", async () => {
-    const { stdout } = await checkAfter(argo, { "apps/files.yaml": ["path: files", `path: file ${ignore("build-fails")}`] }, againstBase);
+    const { stdout } = await checkAfter(
+      argo,
+      { "apps/files.yaml": ["path: files", `path: file ${ignore("build-fails")}`] },
+      againstBase,
+    );
     expect(stdout).not.toContain("[build-fails]");
     expect(stdout).toContain("not checked");
   });
@@ -117,18 +132,27 @@ describe("an Application", () => {
     ],
     ["a renamed claim", { "wiki/claim.yaml": ["wiki-data", "pages"] }, "wiki/claim.yaml:4"],
   ])("%s, with and without a revision", async (_, change, line) => {
-    for (const flags of [sinceBase, againstLive]) expect(await listBlamedLines(argo, change, flags), flags).toEqual([line]);
+    for (const flags of [sinceBase, againstLive])
+      expect(await listBlamedLines(argo, change, flags), flags).toEqual([line]);
   });
 
   test.each<[string, Change, string]>([
     ["another namespace", newNamespace, "apps/wiki.yaml:16"],
-    ["a removed entry", { "wiki/kustomization.yaml": ["- claim", "# - claim"], ...newImage }, "wiki/kustomization.yaml:3"],
+    [
+      "a removed entry",
+      { "wiki/kustomization.yaml": ["- claim", "# - claim"], ...newImage },
+      "wiki/kustomization.yaml:3",
+    ],
     [
       "a file deleted with its entry",
       { "wiki/claim.yaml": null, "wiki/kustomization.yaml": ["  - claim.yaml\n", ""] },
       "wiki/kustomization.yaml:2",
     ],
-    ["a renamed file", { "wiki/claim.yaml": null, "wiki/pvc.yaml": argo["wiki/claim.yaml"] ?? "" }, "wiki/kustomization.yaml:3"],
+    [
+      "a renamed file",
+      { "wiki/claim.yaml": null, "wiki/pvc.yaml": argo["wiki/claim.yaml"] ?? "" },
+      "wiki/kustomization.yaml:3",
+    ],
     ["a file deleted from its folder", { "files/claim.yaml": null }, "apps/files.yaml:13"],
     ["its own file deleted", { "apps/wiki.yaml": null }, "root.yaml:13"],
     [
@@ -142,7 +166,10 @@ describe("an Application", () => {
 
   test("an edit is not blamed for a deletion that the base already had", async () => {
     const { "files/claim.yaml": _, ...tree } = argo;
-    const change: Change = { "apps/files.yaml": ["prune: true", "prune: true, selfHeal: true"], "files/settings.yaml": ['"5"', '"6"'] };
+    const change: Change = {
+      "apps/files.yaml": ["prune: true", "prune: true, selfHeal: true"],
+      "files/settings.yaml": ['"5"', '"6"'],
+    };
     expect(await listBlamedLines(tree, change, sinceBase)).toEqual(["files/settings.yaml:1"]);
   });
 });
@@ -176,7 +203,11 @@ spec:
 };
 
 test.each<[string, Change, readonly string[]]>([
-  ["another target namespace", { "cluster/shop.yaml": ["targetNamespace: shop", "targetNamespace: default"] }, ["cluster/shop.yaml:6"]],
+  [
+    "another target namespace",
+    { "cluster/shop.yaml": ["targetNamespace: shop", "targetNamespace: default"] },
+    ["cluster/shop.yaml:6"],
+  ],
   [
     "a removed base",
     { "prod/kustomization.yaml": ["- ../storage\n", ""], "cluster/shop.yaml": ["1h", "2h"] },
@@ -187,7 +218,11 @@ test.each<[string, Change, readonly string[]]>([
     { "prod/all.yaml": [`---\n${claim("logs")}`, ""], "storage/kustomization.yaml": "# none\nresources: []\n" },
     ["prod/all.yaml:5", "storage/kustomization.yaml:2"],
   ],
-  ["an immutable field", { "storage/claim.yaml": ["fast", "slow"], "cluster/shop.yaml": ["1h", "2h"] }, ["storage/claim.yaml:7"]],
+  [
+    "an immutable field",
+    { "storage/claim.yaml": ["fast", "slow"], "cluster/shop.yaml": ["1h", "2h"] },
+    ["storage/claim.yaml:7"],
+  ],
 ])("a Flux Kustomization: %s", async (_, change, lines) => {
   expect(await listBlamedLines(flux, change)).toEqual(lines);
 });
@@ -231,11 +266,16 @@ describe("a chart", () => {
     ),
     "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
     "chart/values.yaml": '{"dns": "None"}\n',
-    "chart/templates/claim.yaml": claim("{{ .Release.Name }}-data").replace("PersistentVolumeClaim", "{{ .Values.kind }}"),
+    "chart/templates/claim.yaml": claim("{{ .Release.Name }}-data").replace(
+      "PersistentVolumeClaim",
+      "{{ .Values.kind }}",
+    ),
   };
 
   test("another release name, beside another edit", async () => {
-    const change: Change = { "app.yaml": tree["app.yaml"]?.replace("Name: wiki", "Name: docs").replace("hunter2", "hunter3") ?? "" };
+    const change: Change = {
+      "app.yaml": tree["app.yaml"]?.replace("Name: wiki", "Name: docs").replace("hunter2", "hunter3") ?? "",
+    };
     expect(await listBlamedLines(tree, change)).toEqual(["app.yaml:15"]);
   });
 
@@ -246,7 +286,9 @@ describe("a chart", () => {
   });
 
   test("of two changed values, none is blamed", async () => {
-    const change: Change = { "app.yaml": ["hunter2\n        kind: PersistentVolumeClaim", "hunter3\n        kind: Other"] };
+    const change: Change = {
+      "app.yaml": ["hunter2\n        kind: PersistentVolumeClaim", "hunter3\n        kind: Other"],
+    };
     const { stdout } = await checkAfter(tree, change, againstBase);
     expect(stdout).toMatch(/Data loss/);
     expect(stdout).not.toMatch(/app\.yaml:1[78]:\d+: warning: Data loss/);
@@ -258,20 +300,34 @@ describe("one cause is one problem", () => {
 
   test("in the terminal, in annotations and in SARIF, while JSON has each finding", async () => {
     const [text = "", github = "", sarif = "", json = ""] = await Promise.all(
-      ["text", "github", "sarif", "json"].map(async (format) => (await checkAfter(argo, newNamespace, `${sinceBase} -o ${format}`)).stdout),
+      ["text", "github", "sarif", "json"].map(
+        async (format) => (await checkAfter(argo, newNamespace, `${sinceBase} -o ${format}`)).stdout,
+      ),
     );
     expect(text.match(/^.*: warning: .*/gm)).toEqual([expect.stringMatching(headline)]);
     expect(text).toMatch(/note: .*delete Deployment wiki\/wiki/);
-    expect(github.match(/^::warning.*/gm)).toEqual([expect.stringMatching(/file=apps\/wiki\.yaml,line=16,.*Data loss/)]);
+    expect(github.match(/^::warning.*/gm)).toEqual([
+      expect.stringMatching(/file=apps\/wiki\.yaml,line=16,.*Data loss/),
+    ]);
     expect(JSON.parse(sarif).runs[0].results).toContainEqual(
-      expect.objectContaining({ level: "warning", relatedLocations: expect.arrayContaining([expect.objectContaining({ id: 0 })]) }),
+      expect.objectContaining({
+        level: "warning",
+        relatedLocations: expect.arrayContaining([expect.objectContaining({ id: 0 })]),
+      }),
     );
     expect((JSON.parse(json) as JsonReport).findings.filter(({ code }) => code === "removes-object")).toHaveLength(2);
   });
 
   test("in the Problems of Check Workspace", async () => {
-    const tree = { ...argo, "apps/wiki.yaml": argo["apps/wiki.yaml"]?.replace("namespace: wiki", "namespace: docs") ?? "" };
-    const { request, uriOf } = await startWorkspace({ ...tree, "live/live.json": readFileSync(liveFile, "utf8"), ".git/HEAD": "" });
+    const tree = {
+      ...argo,
+      "apps/wiki.yaml": argo["apps/wiki.yaml"]?.replace("namespace: wiki", "namespace: docs") ?? "",
+    };
+    const { request, uriOf } = await startWorkspace({
+      ...tree,
+      "live/live.json": readFileSync(liveFile, "utf8"),
+      ".git/HEAD": "",
+    });
     await request(checkWorkspaceRequest, { uris: Object.keys(tree).map(uriOf) });
     const problems = await request(unitProblemsRequest, { tabs: [], previewed: [] });
     expect(problems.filter(({ severity }) => severity === "warning")).toMatchObject([
@@ -279,7 +335,9 @@ describe("one cause is one problem", () => {
         uri: uriOf("apps/wiki.yaml"),
         range: { start: { line: 15 } },
         message: expect.stringMatching(headline),
-        related: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining("Deployment wiki/wiki") })]),
+        related: expect.arrayContaining([
+          expect.objectContaining({ message: expect.stringContaining("Deployment wiki/wiki") }),
+        ]),
       },
     ]);
   });

@@ -1,4 +1,7 @@
-/** No change slips through a review: each changed file is accounted for, and each plan agrees with the renderings of base and head. */
+/**
+ * No change slips through a review: each changed file is accounted for, and each plan agrees with the renderings of
+ * base and head.
+ */
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -12,10 +15,19 @@ type Files = Readonly<Record<string, string>>;
 /** The texts of files; undefined deletes one. */
 type Change = Readonly<Record<string, string | undefined>>;
 
-const manifest = (kind: string, name: string, rest: string, apiVersion = "v1", metadata = ", namespace: shop"): string =>
-  `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: ${name}${metadata}}\n${rest}\n`;
+const manifest = (
+  kind: string,
+  name: string,
+  rest: string,
+  apiVersion = "v1",
+  metadata = ", namespace: shop",
+): string => `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: ${name}${metadata}}\n${rest}\n`;
 const settings = (mode: string, name = "settings"): string => manifest("ConfigMap", name, `data: {mode: ${mode}}`);
-const claim = manifest("PersistentVolumeClaim", "orders", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}");
+const claim = manifest(
+  "PersistentVolumeClaim",
+  "orders",
+  "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}",
+);
 const hookMetadata = (event: string): string => `, namespace: shop, annotations: {helm.sh/hook: ${event}}`;
 const hook = (argument: string, event = "pre-upgrade"): string =>
   manifest(
@@ -54,7 +66,9 @@ function prepare(before: Files, change: Change) {
     async describe(flags = "-o json", inputs?: string): Promise<readonly string[]> {
       const { changedFiles = [], units }: JsonReport = JSON.parse((await run(flags, inputs)).stdout);
       const objects = units.flatMap(({ objects, unapplied = [] }) => [
-        ...objects.flatMap(({ action, object }) => (action === "unchanged" ? [] : `${action} ${object.kind} ${object.name}`)),
+        ...objects.flatMap(({ action, object }) =>
+          action === "unchanged" ? [] : `${action} ${object.kind} ${object.name}`,
+        ),
         ...unapplied.map(({ change, object }) => `only ${change} ${object.kind} ${object.name}`),
       ]);
       return [...changedFiles.map(({ file, change, status }) => `${file} ${change}: ${status}`), ...objects];
@@ -75,10 +89,25 @@ describe("a changed file", () => {
   };
 
   test.each<[string, Files, Change, string[]]>([
-    ["is shown", apps, { "apps/web/settings.yaml": settings("b") }, ["apps/web/settings.yaml changed: shown", "update ConfigMap settings"]],
-    ["has no effect", apps, { "apps/web/settings.yaml": `${settings("a")}\n` }, ["apps/web/settings.yaml changed: noEffect"]],
+    [
+      "is shown",
+      apps,
+      { "apps/web/settings.yaml": settings("b") },
+      ["apps/web/settings.yaml changed: shown", "update ConfigMap settings"],
+    ],
+    [
+      "has no effect",
+      apps,
+      { "apps/web/settings.yaml": `${settings("a")}\n` },
+      ["apps/web/settings.yaml changed: noEffect"],
+    ],
     ["is read by no unit", apps, { "envs/production.yaml": "replicas: 0\n" }, ["envs/production.yaml added: unread"]],
-    ["is a test's input", apps, { "apps/web/tests/a.yaml": settings("a", "test") }, ["apps/web/tests/a.yaml added: unread"]],
+    [
+      "is a test's input",
+      apps,
+      { "apps/web/tests/a.yaml": settings("a", "test") },
+      ["apps/web/tests/a.yaml added: unread"],
+    ],
     ["is a static Pod", pod("kube-system", "a"), pod("kube-system", "b"), ["nodes/proxy.yaml changed: unread"]],
     ["is another Pod", pod("shop", "a"), pod("shop", "b"), ["nodes/proxy.yaml changed: shown", "fail Pod proxy"]],
     [
@@ -87,7 +116,12 @@ describe("a changed file", () => {
       { "chart/envs/prod.yaml": "a: 2\n" },
       ["chart/envs/prod.yaml changed: unread"],
     ],
-    ["is a deleted values file", { ...apps, "helm/values.yaml": "a: 1\n" }, { helm: undefined }, ["helm/values.yaml deleted: notChecked"]],
+    [
+      "is a deleted values file",
+      { ...apps, "helm/values.yaml": "a: 1\n" },
+      { helm: undefined },
+      ["helm/values.yaml deleted: notChecked"],
+    ],
     [
       "is the last overlay of a base",
       { ...apps, "prod/kustomization.yaml": "resources: [../apps/web]\n" },
@@ -97,7 +131,11 @@ describe("a changed file", () => {
     [
       "is in a renamed folder, whose objects are not new",
       apps,
-      { "apps/db": undefined, "apps/store/kustomization.yaml": apps["apps/db/kustomization.yaml"], "apps/store/claim.yaml": claim },
+      {
+        "apps/db": undefined,
+        "apps/store/kustomization.yaml": apps["apps/db/kustomization.yaml"],
+        "apps/store/claim.yaml": claim,
+      },
       [
         "apps/db/claim.yaml renamed: notChecked",
         "apps/db/kustomization.yaml renamed: notChecked",
@@ -129,7 +167,10 @@ describe("a changed file", () => {
     const { run } = prepare(apps, { "apps/db": undefined });
     for (const format of ["text", "markdown", "github", "gitlab", "sarif"]) {
       const { code, stdout } = await run(`-o ${format}`);
-      expect([code, stdout]).toEqual([0, expect.stringContaining("apps/db/claim.yaml (deleted; loses PersistentVolumeClaim shop/orders)")]);
+      expect([code, stdout]).toEqual([
+        0,
+        expect.stringContaining("apps/db/claim.yaml (deleted; loses PersistentVolumeClaim shop/orders)"),
+      ]);
       expect(stdout).not.toMatch(/No changes|no apply unit|empty plan|no findings/);
     }
     expect([(await run("--strict")).code, (await run("--strict --out-of-scope unknown-applier")).code]).toEqual([1, 0]);
@@ -145,7 +186,10 @@ describe("a changed file", () => {
     ],
     [
       "a kustomization that includes it",
-      { "chart/kustomization.yaml": "configMapGenerator: [{name: help, files: [README.md], options: {disableNameSuffixHash: true}}]\n" },
+      {
+        "chart/kustomization.yaml":
+          "configMapGenerator: [{name: help, files: [README.md], options: {disableNameSuffixHash: true}}]\n",
+      },
       ["chart/README.md changed: shown", "update ConfigMap help"],
     ],
   ])("that is the documentation of %s", async (_, files, lines) => {
@@ -156,10 +200,15 @@ describe("a changed file", () => {
 
   describe("beside an encrypted Secret", () => {
     const secret = (letter: string): string =>
-      manifest("Secret", "login", `stringData: {word: "ENC[AES256_GCM,data:${letter},type:str]"}\nsops: {mac: "ENC[AES256_GCM,data:m]"}`);
+      manifest(
+        "Secret",
+        "login",
+        `stringData: {word: "ENC[AES256_GCM,data:${letter},type:str]"}\nsops: {mac: "ENC[AES256_GCM,data:m]"}`,
+      );
     const before = {
       "cluster/apps.yaml": toYaml(fluxKustomization("apps", "./apps", { decryption: { provider: "sops" } })),
-      "apps/kustomization.yaml": "namespace: shop\nresources: [a.yaml, secret.yaml]\nconfigMapGenerator: [{name: env, envs: [a.env]}]\n",
+      "apps/kustomization.yaml":
+        "namespace: shop\nresources: [a.yaml, secret.yaml]\nconfigMapGenerator: [{name: env, envs: [a.env]}]\n",
       "apps/a.yaml": settings("a"),
       "apps/a.env": "LEVEL=info\n",
       "apps/secret.yaml": secret("a"),
@@ -186,11 +235,17 @@ describe("a changed file", () => {
     });
 
     test("has no effect if only its comment changes", async () =>
-      expect(await prepare(before, { "apps/a.yaml": `# Note\n${settings("a")}` }).getComment()).toMatch(/^### No changes: /));
+      expect(await prepare(before, { "apps/a.yaml": `# Note\n${settings("a")}` }).getComment()).toMatch(
+        /^### No changes: /,
+      ));
 
     test("names the changed keys of an encrypted env file", async () => {
-      const env = (word: string): Files => ({ "apps/b.env": `A=ENC[data:a]\nB=ENC[data:${word}]\nsops_mac=ENC[data:${word}]\n` });
-      const generator = { "apps/kustomization.yaml": "namespace: shop\nsecretGenerator: [{name: env, envs: [b.env]}]\n" };
+      const env = (word: string): Files => ({
+        "apps/b.env": `A=ENC[data:a]\nB=ENC[data:${word}]\nsops_mac=ENC[data:${word}]\n`,
+      });
+      const generator = {
+        "apps/kustomization.yaml": "namespace: shop\nsecretGenerator: [{name: env, envs: [b.env]}]\n",
+      };
       const comment = await prepare({ ...before, ...generator, ...env("planted-a") }, env("planted-b")).getComment();
       expect(comment).toContain("diff\n-B: (encrypted)\n+B: (changed)\n```");
       expect(comment).not.toContain("planted");
@@ -205,7 +260,12 @@ describe("a changed file", () => {
   describe("of an Application with a missing chart and with manifests", () => {
     const { spec, ...rest } = application("shop", "");
     const sources = [
-      { repoURL: "https://charts.example.com", chart: "web", targetRevision: "1.0.0", helm: { valueFiles: ["$own/web/values.yaml"] } },
+      {
+        repoURL: "https://charts.example.com",
+        chart: "web",
+        targetRevision: "1.0.0",
+        helm: { valueFiles: ["$own/web/values.yaml"] },
+      },
       { repoURL: repositoryUrl, ref: "own" },
       { repoURL: repositoryUrl, path: "web/manifests" },
     ];
@@ -213,7 +273,12 @@ describe("a changed file", () => {
       "argo/shop.yaml": toYaml({ ...rest, spec: { ...(spec as object), source: undefined, sources } }),
       "web/values.yaml": "replicas: 1\n",
       "web/manifests/a.yaml": settings("a"),
-      "web/manifests/login.yaml": manifest("ExternalSecret", "login", "spec: {data: [{secretKey: a}]}", "external-secrets.io/v1"),
+      "web/manifests/login.yaml": manifest(
+        "ExternalSecret",
+        "login",
+        "spec: {data: [{secretKey: a}]}",
+        "external-secrets.io/v1",
+      ),
     };
     const edit = { "web/manifests/a.yaml": settings("b") };
 
@@ -232,21 +297,31 @@ describe("a changed file", () => {
 
   test("is listed against a cluster too, by one shard, and only within the inputs", async () => {
     const { describe } = prepare(apps, { "apps/notes.yaml": "a: 1\n", "other/notes.yaml": "a: 1\n" });
-    const shares = [await describe("-o json --shard 1/2", "-R -f apps"), await describe("-o json --shard 2/2", "-R -f apps")];
+    const shares = [
+      await describe("-o json --shard 1/2", "-R -f apps"),
+      await describe("-o json --shard 2/2", "-R -f apps"),
+    ];
     expect(shares.flat()).toEqual(["apps/notes.yaml added: unread"]);
   });
 
   test("that a generator reads is no stray file", async () => {
     const { metadata, spec } = application("{{name}}", "apps/web");
     const generators = [{ git: { repoURL: repositoryUrl, files: [{ path: "tenants/*.yaml" }] } }];
-    const set = { ...application("set", ""), kind: "ApplicationSet", spec: { generators, template: { metadata, spec } } };
+    const set = {
+      ...application("set", ""),
+      kind: "ApplicationSet",
+      spec: { generators, template: { metadata, spec } },
+    };
     const before = { ...apps, "argo/set.yaml": toYaml(set), "tenants/a.yaml": "name: a\n" };
-    expect(await prepare(before, { "tenants/a.yaml": "name: a\nowner: b\n" }).describe()).toEqual(["tenants/a.yaml changed: noEffect"]);
+    expect(await prepare(before, { "tenants/a.yaml": "name: a\nowner: b\n" }).describe()).toEqual([
+      "tenants/a.yaml changed: noEffect",
+    ]);
   });
 });
 
 describe("an object whose rendering differs", () => {
-  const database = (version: string): string => manifest("Database", "orders", "spec: {size: 1}", `db.example.com/${version}`);
+  const database = (version: string): string =>
+    manifest("Database", "orders", "spec: {size: 1}", `db.example.com/${version}`);
   const crd = (...versions: readonly string[]): string =>
     toYaml({
       apiVersion: "apiextensions.k8s.io/v1",
@@ -264,7 +339,8 @@ describe("an object whose rendering differs", () => {
         })),
       },
     });
-  const budget = (version: string): string => manifest("PodDisruptionBudget", "web", "spec: {minAvailable: 1}", `policy/${version}`);
+  const budget = (version: string): string =>
+    manifest("PodDisruptionBudget", "web", "spec: {minAvailable: 1}", `policy/${version}`);
 
   test.each<[string, Files]>([
     ["Helm", release],
@@ -273,13 +349,20 @@ describe("an object whose rendering differs", () => {
     const withHook = { ...chart, ...deployer, "chart/templates/migrate.yaml": hook("check") };
     const edited = await prepare(withHook, { "chart/templates/migrate.yaml": hook("drop-tables") }).getComment();
     expect(edited).toMatch(/^### Apply plan: 1 to update.*\n- +- check\n\+ +- drop-tables\n/s);
-    const added = await prepare({ ...chart, ...deployer }, { "chart/templates/migrate.yaml": hook("check") }).describe();
+    const added = await prepare(
+      { ...chart, ...deployer },
+      { "chart/templates/migrate.yaml": hook("check") },
+    ).describe();
     expect(added).toContain("create Job migrate");
-    expect(await prepare(withHook, { "chart/templates/migrate.yaml": undefined }).describe()).toContain("only removed Job migrate");
+    expect(await prepare(withHook, { "chart/templates/migrate.yaml": undefined }).describe()).toContain(
+      "only removed Job migrate",
+    );
   });
 
   test("is named if it is a hook that an upgrade does not run", async () => {
-    const [before, change] = ["check", "drop-tables"].map((argument) => ({ "chart/templates/a.yaml": hook(argument, "pre-delete") }));
+    const [before, change] = ["check", "drop-tables"].map((argument) => ({
+      "chart/templates/a.yaml": hook(argument, "pre-delete"),
+    }));
     expect(await prepare({ ...chart, ...release, ...before }, { ...change }).getComment()).toMatch(
       /^### Apply plan: 1 unchanged; 1 edit not applied.*the hook Job shop\/migrate changed, and this upgrade does not run it/s,
     );
@@ -287,7 +370,13 @@ describe("an object whose rendering differs", () => {
 
   test("hides its values if it is a Secret and a hook", async () => {
     const secret = (value: string): Files => ({
-      "chart/templates/login.yaml": manifest("Secret", "login", `stringData: {word: planted-${value}}`, "v1", hookMetadata("pre-upgrade")),
+      "chart/templates/login.yaml": manifest(
+        "Secret",
+        "login",
+        `stringData: {word: planted-${value}}`,
+        "v1",
+        hookMetadata("pre-upgrade"),
+      ),
     });
     const comment = await prepare({ ...chart, ...release, ...secret("a") }, secret("b")).getComment();
     expect(comment).toContain("(hidden, 9 bytes, changed)");
@@ -295,7 +384,12 @@ describe("an object whose rendering differs", () => {
   });
 
   test.each<[string, Files, string, RegExp]>([
-    ["that its CRD lacks", { "apps/crd.yaml": crd("v1") }, database("v2"), /^### Apply will fail.*does not serve db.example.com\/v2/s],
+    [
+      "that its CRD lacks",
+      { "apps/crd.yaml": crd("v1") },
+      database("v2"),
+      /^### Apply will fail.*does not serve db.example.com\/v2/s,
+    ],
     [
       "that its CRD has",
       { "apps/crd.yaml": crd("v1", "v2") },
@@ -303,7 +397,12 @@ describe("an object whose rendering differs", () => {
       /^### Apply plan: 1 to update.*\+apiVersion: db.example.com\/v2/s,
     ],
     ["without a CRD", {}, database("v2"), /^### Apply plan: 1 not checked.*\+apiVersion: db.example.com\/v2/s],
-    ["that Kubernetes has removed", { "apps/a.yaml": budget("v1") }, budget("v1beta1"), /Apply may fail: .* at policy\/v1beta1/],
+    [
+      "that Kubernetes has removed",
+      { "apps/a.yaml": budget("v1") },
+      budget("v1beta1"),
+      /Apply may fail: .* at policy\/v1beta1/,
+    ],
   ])("is shown with an apiVersion %s", async (_, files, text, expected) => {
     const before = { ...underFlux, "apps/a.yaml": database("v1"), ...files };
     expect(await prepare(before, { "apps/a.yaml": text }).getComment()).toMatch(expected);
@@ -314,13 +413,16 @@ describe("an object whose rendering differs", () => {
       "argo/shop.yaml": toYaml({ ...application("shop", "apps"), metadata: { name: "shop" } }),
       "apps/a.yaml": settings("a"),
     };
-    const { code, stdout } = await prepare({ ...before, "apps/b.yaml": claim }, { "apps/b.yaml": undefined }).run("--fail-on data-loss");
+    const { code, stdout } = await prepare({ ...before, "apps/b.yaml": claim }, { "apps/b.yaml": undefined }).run(
+      "--fail-on data-loss",
+    );
     expect([code, stdout]).toEqual([1, expect.stringContaining("will delete PersistentVolumeClaim shop/orders")]);
     expect(stdout).not.toContain("not checked");
   });
 
   test("may be deleted beside a remote base", async () => {
-    const listing = (names: string): string => `resources: [${names}, "https://git.example.com/vendor/addon//deploy?ref=v1.0.0"]\n`;
+    const listing = (names: string): string =>
+      `resources: [${names}, "https://git.example.com/vendor/addon//deploy?ref=v1.0.0"]\n`;
     const before = {
       ...underFlux,
       "apps/kustomization.yaml": listing("a.yaml, b.yaml"),
@@ -381,9 +483,9 @@ describe("an input beside a gap", () => {
   ])("%s", async (_, change, line) => expect(await prepare(before, { ...edit, ...change }).describe()).toContain(line));
 
   test("is out of scope if the remote base is", async () =>
-    expect(await prepare(before, { ...edit, "apps/a.env": "LEVEL=debug\n" }).describe("-o json --out-of-scope not-fetched")).toContain(
-      "apps/a.env changed: outOfScope",
-    ));
+    expect(
+      await prepare(before, { ...edit, "apps/a.env": "LEVEL=debug\n" }).describe("-o json --out-of-scope not-fetched"),
+    ).toContain("apps/a.env changed: outOfScope"));
 
   test("names the variables that change in an env file, and no value", async () => {
     const comment = await prepare(before, { "apps/a.env": "LEVEL=info\nSIZE=1\n" }).getComment();
@@ -397,9 +499,9 @@ describe("an input beside a gap", () => {
   });
 
   test("shows a remote base's new version", async () =>
-    expect(await prepare(before, { "apps/kustomization.yaml": listing(`a.yaml, ${remote("v2")}`) }).getComment()).toMatch(
-      /^-resources: .*ref=v1\n\+resources: .*ref=v2$/m,
-    ));
+    expect(
+      await prepare(before, { "apps/kustomization.yaml": listing(`a.yaml, ${remote("v2")}`) }).getComment(),
+    ).toMatch(/^-resources: .*ref=v1\n\+resources: .*ref=v2$/m));
 
   test.each([
     ["v1", "shown"],
@@ -407,12 +509,21 @@ describe("an input beside a gap", () => {
   ])("gives an unchecked object the version %s", async (version, status) => {
     const patched = (value: string): string =>
       `resources: [a.yaml, db.yaml]\npatches: [{target: {kind: Database}, patch: '[{"op": "replace", "path": "/apiVersion", "value": "db.example.com/${value}"}]'}]\n`;
-    const database = (name: string, of: string): string => manifest("Database", name, "spec: {size: 1}", `db.example.com/${of}`);
+    const database = (name: string, of: string): string =>
+      manifest("Database", name, "spec: {size: 1}", `db.example.com/${of}`);
     const files = { ...underFlux, "apps/a.yaml": settings("a"), "apps/db.yaml": database("orders", "v1") };
     const other = (of: string): string => manifest("Cache", "web", "spec: {size: 1}", `db.example.com/${of}`);
     const { describe } = prepare(
-      { ...files, "apps/cache.yaml": other("v1"), "apps/kustomization.yaml": patched("v1").replace("[a.", "[cache.yaml, a.") },
-      { ...edit, "apps/cache.yaml": other("v2"), "apps/kustomization.yaml": patched(version).replace("db.yaml", "db.yaml, cache.yaml") },
+      {
+        ...files,
+        "apps/cache.yaml": other("v1"),
+        "apps/kustomization.yaml": patched("v1").replace("[a.", "[cache.yaml, a."),
+      },
+      {
+        ...edit,
+        "apps/cache.yaml": other("v2"),
+        "apps/kustomization.yaml": patched(version).replace("db.yaml", "db.yaml, cache.yaml"),
+      },
     );
     expect(await describe()).toContain(`apps/kustomization.yaml changed: ${status}`);
   });
@@ -428,9 +539,16 @@ describe("a unit that cannot be rendered", () => {
       "apps/b.yaml": secret(value),
       "apps/patch.yaml": manifest("Any", "any", `stringData: {other: planted-${value}}`),
     });
-    const submodule = { ".gitmodules": '[submodule "base"]\n\tpath = base\n\turl = https://git.example.com/acme/base.git\n' };
+    const submodule = {
+      ".gitmodules": '[submodule "base"]\n\tpath = base\n\turl = https://git.example.com/acme/base.git\n',
+    };
     const comment = await prepare({ ...underFlux, ...submodule, ...files("a", 1) }, files("b", 2)).getComment();
-    for (const line of ["+images[web].newTag: v2", "+  mode: b", "(hidden, 9 bytes, changed)", "+stringData.other: (hidden, changed)"])
+    for (const line of [
+      "+images[web].newTag: v2",
+      "+  mode: b",
+      "(hidden, 9 bytes, changed)",
+      "+stringData.other: (hidden, changed)",
+    ])
       expect(comment).toContain(line);
     expect(comment).not.toMatch(/planted|cGxhbnRlZ/);
   });
@@ -460,7 +578,9 @@ describe("a unit that cannot be rendered", () => {
     ["nothing is known to apply", {}],
     ["Argo CD evaluates", { "argo/shop.yaml": toYaml(application("shop", "apps")) }],
   ])("shows the fields of Jsonnet that %s", async (_, deployer) => {
-    const source = (count: number): Files => ({ "apps/web.jsonnet": `{ spec: { replicas: ${count}, word: 'planted-${count}' } }\n` });
+    const source = (count: number): Files => ({
+      "apps/web.jsonnet": `{ spec: { replicas: ${count}, word: 'planted-${count}' } }\n`,
+    });
     const comment = await prepare({ ...deployer, ...source(1) }, source(0)).getComment();
     expect(comment).toContain("+spec.replicas: 0\n+spec.word: (hidden, changed)\n");
     expect(comment).not.toContain("planted");
@@ -475,10 +595,16 @@ describe("against a cluster, an object whose rendering differs", () => {
     data,
   });
   async function check(before: object, after: object, live: object | undefined): Promise<string> {
-    const { root, write } = repositoryWith({ "apps/a.yaml": toYaml(before), "live.yaml": toYaml(live ?? configMap({}, "other")) });
+    const { root, write } = repositoryWith({
+      "apps/a.yaml": toYaml(before),
+      "live.yaml": toYaml(live ?? configMap({}, "other")),
+    });
     write("apps/a.yaml", toYaml(after));
     return (
-      await cli("check -f apps --live live.yaml --changed-since HEAD --field-manager kustomize-controller -o markdown", { cwd: root })
+      await cli(
+        "check -f apps --live live.yaml --changed-since HEAD --field-manager kustomize-controller -o markdown",
+        { cwd: root },
+      )
     ).stdout;
   }
   const former = configMap({ mode: "a" });
@@ -526,9 +652,9 @@ describe("a removed app of apps", () => {
     ));
 
   test("names no data that an Application without a finalizer leaves behind", async () =>
-    expect(await prepare({ ...before, "team/db.yaml": toYaml(application("db", "db")) }, { boot: undefined }).getComment()).not.toContain(
-      "orders",
-    ));
+    expect(
+      await prepare({ ...before, "team/db.yaml": toYaml(application("db", "db")) }, { boot: undefined }).getComment(),
+    ).not.toContain("orders"));
 
   test("names generated Applications, and says if a child could not be rendered", async () => {
     const { metadata, spec } = application("{{name}}", "chart");
@@ -537,12 +663,20 @@ describe("a removed app of apps", () => {
       kind: "ApplicationSet",
       spec: { generators: [{ list: { elements: [{ name: "web" }] } }], template: { metadata, spec } },
     };
-    const comment = await prepare({ ...before, ...umbrella, "root/team.yaml": toYaml(set) }, { boot: undefined }).getComment();
-    expect(comment).toContain("ApplicationSet argocd/set and Application argocd/web, and deletes objects that could not be rendered");
+    const comment = await prepare(
+      { ...before, ...umbrella, "root/team.yaml": toYaml(set) },
+      { boot: undefined },
+    ).getComment();
+    expect(comment).toContain(
+      "ApplicationSet argocd/set and Application argocd/web, and deletes objects that could not be rendered",
+    );
   });
 
   test("may lose the data of a child in another cluster", async () => {
-    const { run } = prepare({ ...before, "team/db.yaml": cascading("db", "db", { name: "edge" }) }, { "root/team.yaml": undefined });
+    const { run } = prepare(
+      { ...before, "team/db.yaml": cascading("db", "db", { name: "edge" }) },
+      { "root/team.yaml": undefined },
+    );
     const { code, stdout } = await run("--fail-on data-loss");
     expect([code, stdout]).toEqual([
       1,
@@ -572,7 +706,9 @@ describe("an overlay that others include", () => {
       "1 object in the affected apply units: 1 to update",
     ],
   ])("counts each object once if %s", async (_, files, summary) =>
-    expect((await prepare({ ...layers, ...files }, { "base/a.yaml": settings("b") }).run("-o text")).stdout).toContain(summary),
+    expect((await prepare({ ...layers, ...files }, { "base/a.yaml": settings("b") }).run("-o text")).stdout).toContain(
+      summary,
+    ),
   );
 });
 
@@ -592,14 +728,18 @@ describe("an object whose rendering is equal", () => {
   });
 
   test("does not hide the edit of the other definition", async () =>
-    expect(await prepare(twice, { "k8s/a.yaml": settings("two") }).getComment()).toContain("-  mode: one\n+  mode: two"));
+    expect(await prepare(twice, { "k8s/a.yaml": settings("two") }).getComment()).toContain(
+      "-  mode: one\n+  mode: two",
+    ));
 
   test.each<[string, Files]>([
     ["Argo CD", underArgo],
     ["Helm", release],
   ])("is not applied by %s because it lies in a chart that cannot be rendered", async (_, deployer) => {
     const before = { ...umbrella, ...deployer, "chart/setup/account.yaml": manifest("ServiceAccount", "setup", "") };
-    expect(await prepare(before, { "chart/values.yaml": "replicas: 2\n" }).describe()).toEqual(["chart/values.yaml changed: notChecked"]);
+    expect(await prepare(before, { "chart/values.yaml": "replicas: 2\n" }).describe()).toEqual([
+      "chart/values.yaml changed: notChecked",
+    ]);
   });
 
   test.each<[string, Files]>([
@@ -609,7 +749,8 @@ describe("an object whose rendering is equal", () => {
     const before = {
       ...deployer,
       ".gitmodules": '[submodule "base"]\n\tpath = base\n\turl = https://git.example.com/acme/base.git\n',
-      "apps/kustomization.yaml": "namespace: shop\nlabels: [{pairs: {team: a}}]\nresources: [../base/web, a.yaml, other.yaml]\n",
+      "apps/kustomization.yaml":
+        "namespace: shop\nlabels: [{pairs: {team: a}}]\nresources: [../base/web, a.yaml, other.yaml]\n",
       "apps/a.yaml": settings("a"),
       "apps/other.yaml": settings("a", "other"),
     };
@@ -621,7 +762,10 @@ describe("an object whose rendering is equal", () => {
     const moved = Object.entries({ ...chart, ...release }).map(([name, text]) =>
       [name, text].map((one) => one.replace("chart/", "moved/")),
     );
-    const comment = await prepare({ ...chart, ...release }, { chart: undefined, ...Object.fromEntries(moved) }).getComment();
+    const comment = await prepare(
+      { ...chart, ...release },
+      { chart: undefined, ...Object.fromEntries(moved) },
+    ).getComment();
     expect(comment).toMatch(/^### No changes: 1 unchanged/);
   });
 

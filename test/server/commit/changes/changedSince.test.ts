@@ -11,7 +11,8 @@ import { type Repository, repositoryIn, repositoryWith } from "../../../support/
 type Tree = Readonly<Record<string, string | undefined>>;
 
 const account = (name: string): string => `apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: ${name}\n`;
-const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {word: a}\n`;
+const configMap = (name: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {word: a}\n`;
 const application = (name: string, source: string): string =>
   `metadata: {name: "${name}"}, spec: {destination: {namespace: shop}, source: {repoURL: "https://example.org/fleet.git", ${source}}}`;
 const chart = (folder: string): Tree => ({
@@ -36,7 +37,11 @@ async function listAffected(before: Tree, change: Tree, folder = "."): Promise<r
   commit();
   apply(change);
   const variables = { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) };
-  const { stdout } = await cli(`check -R -o json -f ${folder} --changed-since main`, { cwd: root, cluster: {}, variables });
+  const { stdout } = await cli(`check -R -o json -f ${folder} --changed-since main`, {
+    cwd: root,
+    cluster: {},
+    variables,
+  });
   return (JSON.parse(stdout).units as JsonUnit[]).map(({ name }) => name).sort();
 }
 
@@ -64,7 +69,11 @@ describe.skipIf(process.platform === "win32")("links", () => {
 
   test("what a linked base includes", async () => {
     const including = { ...tree, "base/kustomization.yaml": "resources: [../common]\n" };
-    expect(await listAffected(including, { "common/c.yaml": account("new") })).toEqual(["base", "deploy/overlay", "other"]);
+    expect(await listAffected(including, { "common/c.yaml": account("new") })).toEqual([
+      "base",
+      "deploy/overlay",
+      "other",
+    ]);
   });
 
   test.each(["charts/web/templates/a.yaml", "shared/values.yaml"])("%s of a linked chart", async (file) => {
@@ -81,7 +90,9 @@ describe.skipIf(process.platform === "win32")("links", () => {
 
   test("links that lead in circles end", async () => {
     const circles = Object.fromEntries([..."abcdefghijkl"].map((name) => [`loops/${name}`, "-> .."]));
-    expect(await listAffected({ ...tree, ...circles }, { "deploy/apart/d.yaml": account("new") }, "deploy")).toEqual(["deploy/apart"]);
+    expect(await listAffected({ ...tree, ...circles }, { "deploy/apart/d.yaml": account("new") }, "deploy")).toEqual([
+      "deploy/apart",
+    ]);
   });
 });
 
@@ -93,7 +104,8 @@ describe("deleted inputs", () => {
     "flux/mail.yaml": flux("mail"),
     "inputs/vars.yaml": configMap("vars"),
     "inputs/unused.yaml": configMap("unused"),
-    "inputs/source.yaml": "apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: mail}\nspec: {url: x}\n",
+    "inputs/source.yaml":
+      "apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: mail}\nspec: {url: x}\n",
     "shop/a.yaml": account("shop"),
     "mail/a.yaml": account("mail"),
     ...chart("charts/web"),
@@ -144,9 +156,21 @@ describe("a Flux repository", () => {
   };
   test.each<[string, Tree, string[]]>([
     ["a renamed folder", renamed, ["apps", "cart"]],
-    ["an enabled application", { "apps/kustomization.yaml": tree["apps/kustomization.yaml"]?.replace("# ", "") }, ["apps", "mail"]],
-    ["one variable", { "cluster/vars.yaml": variables("ConfigMap", "vars", "cart: b, unused: b") }, ["cart", "cluster"]],
-    ["one secret variable", { "cluster/keys.yaml": variables("Secret", "keys", "web: Yg==, unused: Yg==") }, ["cluster", "web"]],
+    [
+      "an enabled application",
+      { "apps/kustomization.yaml": tree["apps/kustomization.yaml"]?.replace("# ", "") },
+      ["apps", "mail"],
+    ],
+    [
+      "one variable",
+      { "cluster/vars.yaml": variables("ConfigMap", "vars", "cart: b, unused: b") },
+      ["cart", "cluster"],
+    ],
+    [
+      "one secret variable",
+      { "cluster/keys.yaml": variables("Secret", "keys", "web: Yg==, unused: Yg==") },
+      ["cluster", "web"],
+    ],
     [
       "the source of an unfetched chart",
       { "cluster/sources.yaml": `${source("db", "2.0.0")}---\n${source("cache", "1.0.0")}` },
@@ -164,7 +188,9 @@ describe("a Flux repository", () => {
     const files = { "apps/cart/app/a.yaml": account(`cart-\${basket}`) };
     const before = { ...tree, "cluster/vars.yaml": variables("ConfigMap", "vars", "cart: a, basket: a") };
     expect(await listAffected(before, files)).toEqual([]);
-    expect(await listAffected(tree, { ...files, "cluster/vars.yaml": variables("ConfigMap", "vars", "basket: a") })).toContain("cart");
+    expect(
+      await listAffected(tree, { ...files, "cluster/vars.yaml": variables("ConfigMap", "vars", "basket: a") }),
+    ).toContain("cart");
   });
 });
 
@@ -214,7 +240,10 @@ describe("the inputs of an ApplicationSet", () => {
     "one/a.yaml": account("one"),
     "two/a.yaml": account("two"),
   });
-  const byFiles = createTree('files: [{path: "envs/*/config.yaml"}]', application("{{path.basename}}", 'path: "{{folder}}"'));
+  const byFiles = createTree(
+    'files: [{path: "envs/*/config.yaml"}]',
+    application("{{path.basename}}", 'path: "{{folder}}"'),
+  );
   const byFolders = createTree('directories: [{path: "envs/*"}]', application("{{path.basename}}", "path: one"));
   test.each<[string, Tree, Tree, string[]]>([
     ["an edited file", byFiles, { "envs/dev/config.yaml": "folder: two\n" }, ["dev"]],
@@ -226,7 +255,9 @@ describe("the inputs of an ApplicationSet", () => {
 });
 
 describe("a submodule", () => {
-  const listAffectedBy = async (change: (submodule: Repository, parent: Repository) => void): Promise<readonly string[]> => {
+  const listAffectedBy = async (
+    change: (submodule: Repository, parent: Repository) => void,
+  ): Promise<readonly string[]> => {
     const parent = repositoryWith({
       "deploy/overlay/kustomization.yaml": "resources: [../../vendor/base]\n",
       "deploy/apart/kustomization.yaml": "resources: [b.yaml]\n",

@@ -1,4 +1,7 @@
-/** A unit is unaffected only if all its inputs are known, and stays out of the report where a build proves that nothing changes. */
+/**
+ * A unit is unaffected only if all its inputs are known, and stays out of the report where a build proves that nothing
+ * changes.
+ */
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -52,7 +55,13 @@ const flux = (name: string, folder: string, ...more: readonly string[]): Tree =>
 });
 const destination = "destination: {server: 'https://kubernetes.default.svc', namespace: shop}";
 const application = (source: string): Tree => ({
-  "argo/web.yaml": deployerObject("Application", "web", "project: default", destination, `source: {repoURL: "${repoURL}", ${source}}`),
+  "argo/web.yaml": deployerObject(
+    "Application",
+    "web",
+    "project: default",
+    destination,
+    `source: {repoURL: "${repoURL}", ${source}}`,
+  ),
 });
 const applicationSet = (generator: string, name: string, source: string): Tree => ({
   "argo/set.yaml": deployerObject(
@@ -79,7 +88,10 @@ describe("an incomplete set of inputs", () => {
     "web/naming.yaml": `apiVersion: builtin\nkind: PatchTransformer\nmetadata: {name: naming}\npath: ${file}\n`,
   });
   const jsonnet = (main: string): Tree => ({ ...application("path: web"), "web/main.jsonnet": main });
-  const plugin = (settings: string): Tree => ({ ...application(`path: web, plugin: {${settings}}`), "web/Makefile": "all:\n" });
+  const plugin = (settings: string): Tree => ({
+    ...application(`path: web, plugin: {${settings}}`),
+    "web/Makefile": "all:\n",
+  });
 
   test.for<[string, Tree, string, string]>([
     ["a transformer's patch", transformer("name.json"), "web/name.json", "web"],
@@ -91,8 +103,18 @@ describe("an incomplete set of inputs", () => {
       "web",
     ],
     ["a README in the folder of a plugin", plugin("name: make"), "web/README.md", "web"],
-    ["a file that a plugin's script names", { ...plugin("name: make"), "web/Makefile": "all:\n\tcat ../shared/a\n" }, "shared/a", "web"],
-    ["a file that a plugin's settings name", plugin("env: [{name: FILE, value: shared/a.conf}]"), "shared/a.conf", "web"],
+    [
+      "a file that a plugin's script names",
+      { ...plugin("name: make"), "web/Makefile": "all:\n\tcat ../shared/a\n" },
+      "shared/a",
+      "web",
+    ],
+    [
+      "a file that a plugin's settings name",
+      plugin("env: [{name: FILE, value: shared/a.conf}]"),
+      "shared/a.conf",
+      "web",
+    ],
     ["a text that Jsonnet imports", jsonnet("importstr '../docs/README.md'"), "docs/README.md", "web"],
     [
       "an import of a library",
@@ -100,12 +122,25 @@ describe("an incomplete set of inputs", () => {
       "lib/shop/sizes.json",
       "web",
     ],
-    ["an import of Jsonnet without a deployer", { "web/main.jsonnet": "importstr '../a.txt'" }, "a.txt", "web/main.jsonnet"],
+    [
+      "an import of Jsonnet without a deployer",
+      { "web/main.jsonnet": "importstr '../a.txt'" },
+      "a.txt",
+      "web/main.jsonnet",
+    ],
     ["a folder that a variable may name", flux("web", `envs/\${ENV}`), "envs/prod/app.properties", "web"],
-    ["a path that only a cluster knows", applicationSet("{clusters: {}}", "{{name}}", 'path: "{{name}}"'), "prod/app.env", "set"],
+    [
+      "a path that only a cluster knows",
+      applicationSet("{clusters: {}}", "{{name}}", 'path: "{{name}}"'),
+      "prod/app.env",
+      "set",
+    ],
     [
       "a hidden values file that only a cluster can name",
-      { ...chart, ...applicationSet("{clusters: {}}", "{{name}}", 'path: chart, helm: {valueFiles: ["/envs/.{{name}}.yaml"]}') },
+      {
+        ...chart,
+        ...applicationSet("{clusters: {}}", "{{name}}", 'path: chart, helm: {valueFiles: ["/envs/.{{name}}.yaml"]}'),
+      },
       "envs/.prod.yaml",
       "set",
     ],
@@ -122,14 +157,21 @@ describe("an incomplete set of inputs", () => {
   });
 
   test("is not affected by what the project excludes", async () => {
-    const tree = { ...plugin("name: make"), ".field-ownership.yaml": "paths:\n- path: web/src/\n  deploymentInput: false\n" };
+    const tree = {
+      ...plugin("name: make"),
+      ".field-ownership.yaml": "paths:\n- path: web/src/\n  deploymentInput: false\n",
+    };
     expect((await review(tree, { "web/src/main.go": "package main\n" })).statuses).toEqual({});
   });
 });
 
 describe("a generator of folders", () => {
   const tenants = { "tenants/ash/values.yaml": "plan: large\n", "tenants/birch/README.md": "Uses the defaults.\n" };
-  const tree = { ...tenants, "web/claim.yaml": claim("data"), ...applicationSet(tenantFolders, "{{path.basename}}", "path: web") };
+  const tree = {
+    ...tenants,
+    "web/claim.yaml": claim("data"),
+    ...applicationSet(tenantFolders, "{{path.basename}}", "path: web"),
+  };
 
   test("deletes the Application of a folder that held only a README", async () =>
     expect((await review(tree, { "tenants/birch/README.md": undefined })).deleted).toContain("birch"));
@@ -141,18 +183,32 @@ describe("a generator of folders", () => {
     expect((await review(tree, { "tenants/birch/README.md": "New.\n" })).units).toEqual([]));
 
   test("is not checked if it also depends on the cluster", async () => {
-    const set = applicationSet(`{matrix: {generators: [{clusters: {}}, ${tenantFolders}]}}`, "{{name}}", 'path: "{{path}}/{{name}}"');
-    expect((await review({ ...tenants, ...set }, { "tenants/birch/README.md": undefined })).uncheckedUnits).toContain("set");
+    const set = applicationSet(
+      `{matrix: {generators: [{clusters: {}}, ${tenantFolders}]}}`,
+      "{{name}}",
+      'path: "{{path}}/{{name}}"',
+    );
+    expect((await review({ ...tenants, ...set }, { "tenants/birch/README.md": undefined })).uncheckedUnits).toContain(
+      "set",
+    );
     expect((await review({ ...tenants, ...set }, { "src/main.go": "package main\n" })).units).toEqual([]);
   });
 });
 
 describe("variables that another unit builds", () => {
   const takesVariables = "postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}";
-  const consumer = { ...flux("root", "cluster"), ...flux("db", "db", takesVariables), "db/claim.yaml": claim(`\${CLAIM}`) };
+  const consumer = {
+    ...flux("root", "cluster"),
+    ...flux("db", "db", takesVariables),
+    "db/claim.yaml": claim(`\${CLAIM}`),
+  };
   const generator = (name = "vars"): string =>
     `namespace: default\nconfigMapGenerator:\n- {name: ${name}, envs: [vars.env], options: {disableNameSuffixHash: true}}\n`;
-  const generated = { ...flux("vars", "vars"), "vars/kustomization.yaml": generator(), "vars/vars.env": "CLAIM=data\n" };
+  const generated = {
+    ...flux("vars", "vars"),
+    "vars/kustomization.yaml": generator(),
+    "vars/vars.env": "CLAIM=data\n",
+  };
   const inlinePatch = (name: string): string =>
     `namespace: default\nresources: [vars.yaml]\npatches:\n- target: {kind: ConfigMap}\n  patch: '[{"op": "add", "path": "/data/CLAIM", "value": "${name}"}]'\n`;
   const renamed = { "vars/vars.env": "CLAIM=files\n" };
@@ -164,20 +220,32 @@ describe("variables that another unit builds", () => {
     ["a generator whose parent takes them too", { ...generated, ...flux("root", "cluster", takesVariables) }, renamed],
     [
       "a patch",
-      { ...flux("vars", "vars"), "vars/kustomization.yaml": inlinePatch("data"), "vars/vars.yaml": configMap("vars", "{CLAIM: other}") },
+      {
+        ...flux("vars", "vars"),
+        "vars/kustomization.yaml": inlinePatch("data"),
+        "vars/vars.yaml": configMap("vars", "{CLAIM: other}"),
+      },
       { "vars/kustomization.yaml": inlinePatch("files") },
     ],
   ])("rename a claim through %s", async ([, provider, change, inputs]) =>
-    expect(await review({ ...consumer, ...provider }, change, inputs)).toMatchObject({ deleted: ["data"], created: ["files"], code: 1 }),
+    expect(await review({ ...consumer, ...provider }, change, inputs)).toMatchObject({
+      deleted: ["data"],
+      created: ["files"],
+      code: 1,
+    }),
   );
 
   test("affect no unit that does not use them", async () =>
-    expect((await review({ ...consumer, ...generated }, { "vars/vars.env": "CLAIM=data\nOTHER=1\n" })).units).toEqual(["vars"]));
+    expect((await review({ ...consumer, ...generated }, { "vars/vars.env": "CLAIM=data\nOTHER=1\n" })).units).toEqual([
+      "vars",
+    ]));
 
   test("leave a unit not checked if only a build gives them their name", async () => {
     const prefixed = { ...generated, "vars/kustomization.yaml": `namePrefix: v\n${generator("ars")}` };
     expect((await review({ ...consumer, ...prefixed }, renamed)).uncheckedUnits).toEqual(["db"]);
-    expect((await review({ ...consumer, ...prefixed }, { "vars/vars.env": "CLAIM=data\nOTHER=1\n" })).units).toEqual(["vars"]);
+    expect((await review({ ...consumer, ...prefixed }, { "vars/vars.env": "CLAIM=data\nOTHER=1\n" })).units).toEqual([
+      "vars",
+    ]);
   });
 });
 

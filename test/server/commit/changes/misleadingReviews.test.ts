@@ -4,7 +4,8 @@ import { application, fluxKustomization, toYaml } from "../../../support/environ
 import { configMap, printObjects } from "../../../support/linkedObjects.ts";
 import { check, createHistory, plan } from "../../../support/reviewedHistory.ts";
 
-const list = (...entries: readonly string[]): string => `resources:\n${entries.map((entry) => `  - ${entry}\n`).join("")}`;
+const list = (...entries: readonly string[]): string =>
+  `resources:\n${entries.map((entry) => `  - ${entry}\n`).join("")}`;
 const settings = (name: string, mode = "fast"): string => printObjects({ ...configMap(name), data: { mode } });
 
 describe("a file of a catalog", () => {
@@ -24,7 +25,10 @@ describe("a file of a catalog", () => {
     ["a neighbour", { "catalog/c.yaml": settings("c", "slow") }, ["update ConfigMap c"]],
     ["the file", { "catalog/b.yaml": settings("b", "slow") }, []],
   ])("that is unlisted is only deleted, also with an edit of %s", async (_, edit, updates) => {
-    const repository = createHistory({ ...flux, "prod/kustomization.yaml": both }, { "prod/kustomization.yaml": onlyA, ...edit });
+    const repository = createHistory(
+      { ...flux, "prod/kustomization.yaml": both },
+      { "prod/kustomization.yaml": onlyA, ...edit },
+    );
     expect(await plan(repository)).toEqual(["delete ConfigMap b", ...updates]);
   });
 });
@@ -55,7 +59,11 @@ describe("a chart that fails", () => {
 
 test("an error that has only moved to another line is old", async () => {
   const broken = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: [\n";
-  const tree = { "argo/app.yaml": toYaml(application("app", "app")), "app/kustomization.yaml": list("a.yaml"), "app/a.yaml": broken };
+  const tree = {
+    "argo/app.yaml": toYaml(application("app", "app")),
+    "app/kustomization.yaml": list("a.yaml"),
+    "app/a.yaml": broken,
+  };
   const { stdout } = await check(createHistory(tree, { "app/a.yaml": `# Settings\n${broken}` }), "text");
   expect(stdout).toContain("The base has this error too");
 });

@@ -69,31 +69,55 @@ test.for<[string, Tree, Tree]>([
   ["a workflow", {}, { [workflow]: "on: push\n" }],
   ["a document that a script mentions", { "web/script.yaml": configMap("script", "{run: cat notes.md}") }, notes],
   ["a hidden file of another tool", applicationWith(""), status],
-  ["a hidden file beside the folders of a generator", generatorWith("directories:\n- path: apps/*\n- path: 'teams/*/apps'"), status],
+  [
+    "a hidden file beside the folders of a generator",
+    generatorWith("directories:\n- path: apps/*\n- path: 'teams/*/apps'"),
+    status,
+  ],
   ["a README outside the folder of a plugin", applicationWith("plugin: {name: make}"), { "README.md": "# Fleet\n" }],
   ["a hidden file that no templated name fits", generatorWithValues("/envs/{{ .env }}/values.yaml"), status],
   ["a README beside a templated name", generatorWithValues("/envs/{{ .file }}"), { "README.md": "# Fleet\n" }],
 ])("%s needs no comparison", async ([, tree, change]) => {
-  expect(await review(tree, change)).toMatchObject({ isCompared: false, code: 0, stderr: expect.stringContaining("affect 0 apply units") });
+  expect(await review(tree, change)).toMatchObject({
+    isCompared: false,
+    code: 0,
+    stderr: expect.stringContaining("affect 0 apply units"),
+  });
 });
 
 test.for<[string, Tree, Tree]>([
   ["a manifest beside the document", {}, { ...notes, "web/settings.yaml": configMap("settings", "{mode: fast}") }],
   ["a script", {}, { "web/generate.sh": "echo\n" }],
   ["a manifest among the workflows", {}, { [workflow]: configMap("stray") }],
-  ["a generator's input", { "web/kustomization.yaml": "configMapGenerator: [{name: notes, files: [notes.md]}]\n" }, notes],
+  [
+    "a generator's input",
+    { "web/kustomization.yaml": "configMapGenerator: [{name: notes, files: [notes.md]}]\n" },
+    notes,
+  ],
   ["a document in a chart", { "web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" }, notes],
   ["a file parameter", applicationWith("helm: {fileParameters: [{name: notes, path: notes.md}]}"), notes],
   ["a document in the folder of a plugin", applicationWith("plugin: {name: make}"), notes],
   ["a README in the folder of a plugin", applicationWith("plugin: {name: make}"), { "web/README.md": "# Web\n" }],
   ["a hidden file whose name a template puts together", generatorWithValues("/notes/web/.{{ .name }}.yaml"), status],
-  ["a document whose name a template puts together", applicationWith("helm: {fileParameters: [{name: a, path: '{{ .a }}.md'}]}"), notes],
+  [
+    "a document whose name a template puts together",
+    applicationWith("helm: {fileParameters: [{name: a, path: '{{ .a }}.md'}]}"),
+    notes,
+  ],
   ["a document that Jsonnet imports", { "main.jsonnet": "importstr 'web/notes.md'" }, notes],
-  ["a README that is all of a new folder", generatorWith("directories:\n- path: apps/*"), { "apps/new/README.md": "# New\n" }],
+  [
+    "a README that is all of a new folder",
+    generatorWith("directories:\n- path: apps/*"),
+    { "apps/new/README.md": "# New\n" },
+  ],
   ["a hidden manifest", {}, { "web/.settings.yaml": configMap("hidden") }],
   ["a hidden file of overrides", applicationWith(""), { "web/.argocd-source.yaml": "kustomize: {namePrefix: a-}\n" }],
   ["a hidden values file", applicationWith("helm: {valueFiles: [../notes/web/.status.yaml]}"), status],
-  ["a hidden file that a pattern of values files matches", applicationWith("helm: {valueFiles: ['../notes/web/*.yaml']}"), status],
+  [
+    "a hidden file that a pattern of values files matches",
+    applicationWith("helm: {valueFiles: ['../notes/web/*.yaml']}"),
+    status,
+  ],
   ["a hidden file beside Flux", { "flux.yaml": deployerObject("Kustomization", "all", "path: ./notes") }, status],
   [
     "a hidden file in a folder of a generator",

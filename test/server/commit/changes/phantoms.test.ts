@@ -1,4 +1,7 @@
-/** Changes that move, copy or unlist a deployer object, or that touch files which nothing deploys: the plan invents nothing for them. */
+/**
+ * Changes that move, copy or unlist a deployer object, or that touch files which nothing deploys: the plan invents
+ * nothing for them.
+ */
 import { describe, expect, test } from "vitest";
 import { cli } from "../../../support/cli.ts";
 import { application, claim, fluxKustomization, repositoryUrl, toYaml } from "../../../support/environments.ts";
@@ -6,7 +9,8 @@ import { configMap, createObject, printObjects } from "../../../support/linkedOb
 import type { Repository } from "../../../support/repository.ts";
 import { check, createHistory, openEditor, plan, type Tree } from "../../../support/reviewedHistory.ts";
 
-const list = (...entries: readonly string[]): string => `resources:\n${entries.map((entry) => `  - ${entry}\n`).join("")}`;
+const list = (...entries: readonly string[]): string =>
+  `resources:\n${entries.map((entry) => `  - ${entry}\n`).join("")}`;
 const shop = { "shop/settings.yaml": printObjects(configMap("settings")), "shop/claim.yaml": toYaml(claim("fast")) };
 const shopApplication = application("shop", "shop");
 
@@ -23,7 +27,9 @@ function printSet(generator: object, name: string, spec: unknown): string {
 
 describe("a deployer object that is declared anew", () => {
   const withApplication = { ...shop, "argo/shop.yaml": toYaml(shopApplication) };
-  const toSet = (spec: unknown): Tree => ({ "argo/set.yaml": printSet({ list: { elements: [{ app: "shop" }] } }, "{{app}}", spec) });
+  const toSet = (spec: unknown): Tree => ({
+    "argo/set.yaml": printSet({ list: { elements: [{ app: "shop" }] } }, "{{app}}", spec),
+  });
 
   test("by an ApplicationSet finds what the Application of that name has deployed", async () => {
     const repository = createHistory(withApplication, toSet(shopApplication.spec));
@@ -45,7 +51,11 @@ describe("a deployer object that is declared anew", () => {
   });
 
   test("with another source is taken for another environment's, and creates its objects", async () => {
-    const before = { ...shop, "argo/prod.yaml": toYaml(application("prod", "prod")), "prod/shop.yaml": toYaml(shopApplication) };
+    const before = {
+      ...shop,
+      "argo/prod.yaml": toYaml(application("prod", "prod")),
+      "prod/shop.yaml": toYaml(shopApplication),
+    };
     const repository = createHistory(before, {
       "argo/staging.yaml": toYaml(application("staging", "staging")),
       "staging/shop.yaml": toYaml(application("shop", "staged")),
@@ -73,13 +83,19 @@ describe("a Flux Kustomization that nothing lists any more", () => {
     "apps/other.yaml": printObjects(configMap("other")),
     "apps/shop/ks.yaml": toYaml(fluxKustomization("shop", "./shop")),
   };
-  const listCreations = async (repository: Repository) => (await plan(repository)).filter((line) => line.startsWith("create"));
+  const listCreations = async (repository: Repository) =>
+    (await plan(repository)).filter((line) => line.startsWith("create"));
 
   test.each<[string, Readonly<Record<string, string>>]>([
     ["its file", { "apps/kustomization.yaml": list("other.yaml", "shop/ks.yaml") }],
-    ["its folder", { "apps/kustomization.yaml": list("other.yaml", "shop"), "apps/shop/kustomization.yaml": list("ks.yaml") }],
+    [
+      "its folder",
+      { "apps/kustomization.yaml": list("other.yaml", "shop"), "apps/shop/kustomization.yaml": list("ks.yaml") },
+    ],
   ])("only deletes, if the entry of %s is removed", async (_, entries) => {
-    const lines = await plan(createHistory({ ...twoClusters, ...entries }, { "apps/kustomization.yaml": list("other.yaml") }));
+    const lines = await plan(
+      createHistory({ ...twoClusters, ...entries }, { "apps/kustomization.yaml": list("other.yaml") }),
+    );
     expect(new Set(lines)).toEqual(
       new Set(["delete ConfigMap settings", "delete Kustomization shop", "delete PersistentVolumeClaim data"]),
     );
@@ -99,7 +115,9 @@ describe("a Flux Kustomization that nothing lists any more", () => {
   test("is new if its entry was restored while its parent did not build", async () => {
     const broken = list("other.yaml", "shop/ks.yaml", "typo.yaml");
     const mended = list("other.yaml", "shop/ks.yaml");
-    const lines = await plan(createHistory(disabled, { "apps/kustomization.yaml": broken }, { "apps/kustomization.yaml": mended }));
+    const lines = await plan(
+      createHistory(disabled, { "apps/kustomization.yaml": broken }, { "apps/kustomization.yaml": mended }),
+    );
     expect(new Set(lines)).toEqual(
       new Set(["create ConfigMap settings", "create Kustomization shop", "create PersistentVolumeClaim data"]),
     );
@@ -124,7 +142,11 @@ describe("a new manifest that no deployer reads", () => {
   test.each<[string, Readonly<Record<string, string>>, Tree]>([
     ["in a repository without a deployer", shop, spare],
     ["beside a deployer object", deployed, { "argo/spare.yaml": text }],
-    ["if it has a manager", { ...deployed, ".field-ownership.yaml": "paths: [{path: parts/, manager: kubectl}]\n" }, spare],
+    [
+      "if it has a manager",
+      { ...deployed, ".field-ownership.yaml": "paths: [{path: parts/, manager: kubectl}]\n" },
+      spare,
+    ],
   ])("is created %s", async (_, before, change) => {
     expect(await plan(createHistory(before, change))).toEqual(["create ConfigMap spare"]);
   });
@@ -172,7 +194,9 @@ describe("an invalid manifest that no deployer reads", () => {
     const { open, viewWith, getSquiggles } = await openEditor(repository);
     await open("shop/patches/b.yaml");
     await viewWith("b.yaml");
-    expect(await getSquiggles("shop/patches/b.yaml")).toContainEqual(expect.stringContaining("will fail if it is deployed"));
+    expect(await getSquiggles("shop/patches/b.yaml")).toContainEqual(
+      expect.stringContaining("will fail if it is deployed"),
+    );
   });
 });
 
@@ -180,15 +204,26 @@ test.each([
   ["its folder has other files", { files: [{ path: "apps/*/claim.yaml" }] }, { "apps/shop/README.md": "The shop" }],
   ["its folder stays behind, empty", { directories: [{ path: "apps/*" }] }, {}],
 ])("an Application that is no longer generated loses its claim if %s", async (_, patterns, otherFiles) => {
-  const set = printSet({ git: { repoURL: repositoryUrl, ...patterns } }, "{{path.basename}}", application("", "{{path}}").spec);
-  const claims = { "apps/shop/claim.yaml": toYaml(claim("fast")), "apps/wiki/claim.yaml": toYaml(claim("fast", "pages")) };
-  const repository = createHistory({ "argo/set.yaml": set, ...claims, ...otherFiles }, { "apps/shop/claim.yaml": undefined });
+  const set = printSet(
+    { git: { repoURL: repositoryUrl, ...patterns } },
+    "{{path.basename}}",
+    application("", "{{path}}").spec,
+  );
+  const claims = {
+    "apps/shop/claim.yaml": toYaml(claim("fast")),
+    "apps/wiki/claim.yaml": toYaml(claim("fast", "pages")),
+  };
+  const repository = createHistory(
+    { "argo/set.yaml": set, ...claims, ...otherFiles },
+    { "apps/shop/claim.yaml": undefined },
+  );
   expect(await plan(repository)).toEqual(["delete Application shop", "delete PersistentVolumeClaim data"]);
   expect(await (await openEditor(repository)).viewWith("Data loss")).toContain("Data loss: claim shop/data");
 });
 
 test("only a new ExternalSecret may delete the keys of its Secret", async () => {
-  const printSecret = (name: string): string => printObjects(createObject("external-secrets.io/v1", "ExternalSecret", name, { spec: {} }));
+  const printSecret = (name: string): string =>
+    printObjects(createObject("external-secrets.io/v1", "ExternalSecret", name, { spec: {} }));
   const before = { "argo/shop.yaml": toYaml(shopApplication), "shop/old.yaml": printSecret("old") };
   expect(await plan(createHistory(before, { "shop/new.yaml": printSecret("new") }))).toEqual([
     expect.stringContaining("it deletes any other keys of Secret new"),
@@ -225,16 +260,24 @@ describe("an Application that a pipeline fills in", () => {
   const toVariable = (name: string): string => `\${${name}}`;
   const chart = {
     "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
-    "chart/templates/all.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  level: x{{ .Values.level }}\n",
+    "chart/templates/all.yaml":
+      "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  level: x{{ .Values.level }}\n",
     "chart/values.yaml": JSON.stringify({ dns: "None" }),
     "envs/prod/values.yaml": "level: info\n",
   };
   const printRelease = (variable: string, options: object = {}): string =>
-    toYaml(application("shop", "chart", undefined, { helm: { valueFiles: [`/envs/${toVariable(variable)}/values.yaml`], ...options } }));
+    toYaml(
+      application("shop", "chart", undefined, {
+        helm: { valueFiles: [`/envs/${toVariable(variable)}/values.yaml`], ...options },
+      }),
+    );
 
   test.each([toVariable("ENV"), "__ENV__", "<ENV>"])("is not checked if its path has %s", async (placeholder) => {
     const change = { "argo/shop.yaml": toYaml(application("shop", `envs/${placeholder}`)) };
-    expect(await plan(createHistory(chart, change))).toEqual(["create Application shop", `envs/${placeholder} is not in this repository`]);
+    expect(await plan(createHistory(chart, change))).toEqual([
+      "create Application shop",
+      `envs/${placeholder} is not in this repository`,
+    ]);
   });
 
   test("does not fail for a values file whose path has a variable", async () => {
@@ -247,21 +290,30 @@ describe("an Application that a pipeline fills in", () => {
     expect(await (await openEditor(repository)).viewWith("create argocd/shop")).not.toContain("fail");
   });
 
-  test.each([false, true])("lists an edit of a values file that it may read (ignoreMissingValueFiles: %s)", async (ignores) => {
-    const before = { ...chart, "argo/shop.yaml": printRelease("ENV", { ignoreMissingValueFiles: ignores }) };
-    const { stdout } = await check(createHistory(before, { "envs/prod/values.yaml": "level: debug\n" }), "markdown");
-    expect(stdout).toMatch(/^### Apply plan: 1 unchanged, 3 not checked\n/);
-    expect(stdout).toContain("envs/prod/values.yaml (changed)");
-    expect(stdout).toContain("are not read, and may change what the chart renders");
-  });
+  test.each([false, true])(
+    "lists an edit of a values file that it may read (ignoreMissingValueFiles: %s)",
+    async (ignores) => {
+      const before = { ...chart, "argo/shop.yaml": printRelease("ENV", { ignoreMissingValueFiles: ignores }) };
+      const { stdout } = await check(createHistory(before, { "envs/prod/values.yaml": "level: debug\n" }), "markdown");
+      expect(stdout).toMatch(/^### Apply plan: 1 unchanged, 3 not checked\n/);
+      expect(stdout).toContain("envs/prod/values.yaml (changed)");
+      expect(stdout).toContain("are not read, and may change what the chart renders");
+    },
+  );
 
   test("fails if its parent applies the variable as it is", async () => {
-    const before = { ...chart, "root.yaml": toYaml(application("root", "argo")), "argo/other.yaml": printObjects(configMap("other")) };
+    const before = {
+      ...chart,
+      "root.yaml": toYaml(application("root", "argo")),
+      "argo/other.yaml": printObjects(configMap("other")),
+    };
     expect(await plan(createHistory(before, { "argo/shop.yaml": printRelease("ENV") }))).toContain("error build-fails");
   });
 
   test("fails for a missing file whose path has a variable of Argo CD", async () => {
-    expect(await plan(createHistory(chart, { "argo/shop.yaml": printRelease("ARGOCD_APP_NAME") }))).toContain("error build-fails");
+    expect(await plan(createHistory(chart, { "argo/shop.yaml": printRelease("ARGOCD_APP_NAME") }))).toContain(
+      "error build-fails",
+    );
   });
 });
 
@@ -270,12 +322,20 @@ describe("the comment", () => {
     (await check(createHistory(before, change), "markdown")).stdout;
   const chart = { "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n" };
   const printRelease = (name: string): string =>
-    toYaml(application(name, "chart", { name: "in-cluster", namespace: name }, { helm: { valueFiles: [`values-${name}.yaml`] } }));
+    toYaml(
+      application(
+        name,
+        "chart",
+        { name: "in-cluster", namespace: name },
+        { helm: { valueFiles: [`values-${name}.yaml`] } },
+      ),
+    );
 
   test("leaves out the releases that do not take an edited values file", async () => {
     const before = {
       ...chart,
-      "chart/templates/all.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  level: x{{ .Values.level }}\n",
+      "chart/templates/all.yaml":
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  level: x{{ .Values.level }}\n",
       "chart/values.yaml": JSON.stringify({ dns: "None" }),
       "chart/values-dev.yaml": JSON.stringify({ level: "info" }),
       "chart/values-prod.yaml": JSON.stringify({ level: "info" }),
@@ -289,7 +349,9 @@ describe("the comment", () => {
 
   test("keeps the edits of a template together", async () => {
     const templates = (wrap: (text: string, name: string) => string) =>
-      Object.fromEntries(["a", "b"].map((name) => [`chart/templates/${name}.yaml`, wrap(printObjects(configMap(name)), name)]));
+      Object.fromEntries(
+        ["a", "b"].map((name) => [`chart/templates/${name}.yaml`, wrap(printObjects(configMap(name)), name)]),
+      );
     const dependency = 'dependencies: [{name: web, version: 1.0.0, repository: "https://charts.example.com"}]\n';
     const before = {
       "chart/Chart.yaml": chart["chart/Chart.yaml"] + dependency,
@@ -329,7 +391,10 @@ test("overlays that move with their base and are edited keep their objects", asy
   const before = Object.fromEntries(
     ["east", "west"].map((stage) => [`overlays/${stage}/kustomization.yaml`, overlay(stage, "../../base")]),
   );
-  const moved = ["east", "west", "north"].map((stage) => [`stages/${stage}/shop/kustomization.yaml`, overlay(stage, "../../../shop")]);
+  const moved = ["east", "west", "north"].map((stage) => [
+    `stages/${stage}/shop/kustomization.yaml`,
+    overlay(stage, "../../../shop"),
+  ]);
   const repository = createHistory({ ...before, ...base("base", true) } as Record<string, string>, {
     ...Object.fromEntries(Object.keys(before).map((name) => [name, undefined])),
     ...base("base", false),
@@ -355,11 +420,20 @@ describe("under a Flux Kustomization that has not built since a slip in its list
     const printRelease = (version: string): string =>
       printObjects(
         createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", {
-          spec: { interval: "1h", chart: { spec: { chart: "web", version, sourceRef: { kind: "HelmRepository", name: "charts" } } } },
+          spec: {
+            interval: "1h",
+            chart: { spec: { chart: "web", version, sourceRef: { kind: "HelmRepository", name: "charts" } } },
+          },
         }),
       );
-    const tree = { "cluster/system/root.yaml": before["cluster/root.yaml"], "cluster/system/kustomization.yaml": list("root.yaml") };
-    const broken = { "cluster/system/kustomization.yaml": list("root.yaml", "missing.yaml"), "cluster/web.yaml": printRelease("1.0.0") };
+    const tree = {
+      "cluster/system/root.yaml": before["cluster/root.yaml"],
+      "cluster/system/kustomization.yaml": list("root.yaml"),
+    };
+    const broken = {
+      "cluster/system/kustomization.yaml": list("root.yaml", "missing.yaml"),
+      "cluster/web.yaml": printRelease("1.0.0"),
+    };
     const repository = createHistory(tree, broken, { "cluster/web.yaml": printRelease("2.0.0") });
     expect((await check(repository, "text")).stdout).not.toContain("takes-over");
     expect(await plan(repository)).toContain("create HelmRelease web");

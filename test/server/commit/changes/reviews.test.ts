@@ -42,7 +42,10 @@ test("broken YAML fails the build once, at its line", async () => {
   const { edit, review } = open("syntax-error-reads-as-plan");
   edit("web/deployment.yaml", /$/, "        volumes:\n          - name: data\n");
   const { code, stdout } = await review();
-  expect([code, stdout]).toEqual([1, expect.stringMatching(/^### Apply will fail\n.*invalid YAML.*web\/deployment.yaml:16/s)]);
+  expect([code, stdout]).toEqual([
+    1,
+    expect.stringMatching(/^### Apply will fail\n.*invalid YAML.*web\/deployment.yaml:16/s),
+  ]);
   expect(stdout).not.toContain("not checked");
 });
 
@@ -69,18 +72,26 @@ test("each change and failure names its cluster, and the image comes first", asy
 
 test("what breaks in several clusters is said once, above the diffs and in the headline", async () => {
   const web = deployment(fromConfigMap("a"));
-  const { write, review } = open("environments-not-named", { "base/deployment.yaml": printObjects(web, configMap("a"), configMap("b")) });
+  const { write, review } = open("environments-not-named", {
+    "base/deployment.yaml": printObjects(web, configMap("a"), configMap("b")),
+  });
   write("base/deployment.yaml", printObjects(deployment({ ...fromConfigMap("a"), name: "renamed", image: "web:2" })));
   const { stdout } = await review();
-  expect(stdout).toMatch(/^### .*; 2 warnings\n.*#### Likely to break\n\n[^\n]*a of apps \(clusters\/prod, clusters\/staging\) ` at/s);
+  expect(stdout).toMatch(
+    /^### .*; 2 warnings\n.*#### Likely to break\n\n[^\n]*a of apps \(clusters\/prod, clusters\/staging\) ` at/s,
+  );
   expect(stdout.match(/To keep it/g)).toHaveLength(1);
   expect(stdout).toContain("` web:1 → 2 `");
 });
 
 test("an edit of a generated text with a variable shows that edit", async () => {
   const { edit, review } = open("old-warnings-fill-comment", {
-    "cluster/all.yaml": kustomization("all").replace("prune:", "postBuild: {substituteFrom: [{kind: Secret, name: settings}]}, $&"),
-    "all/kustomization.yaml": "namespace: shop\nresources: [web.yaml]\nconfigMapGenerator: [{name: web, files: [web.ini]}]\n",
+    "cluster/all.yaml": kustomization("all").replace(
+      "prune:",
+      "postBuild: {substituteFrom: [{kind: Secret, name: settings}]}, $&",
+    ),
+    "all/kustomization.yaml":
+      "namespace: shop\nresources: [web.yaml]\nconfigMapGenerator: [{name: web, files: [web.ini]}]\n",
     "all/web.yaml": printObjects(deployment(fromConfigMap("web"))),
     "all/web.ini": `host=\${host}\nlevel=info\n`,
   });
@@ -103,7 +114,10 @@ test("a deletion by one of a template's edits names that template", async () => 
   const { root, write } = repositoryWith({
     "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
     "chart/values.yaml": JSON.stringify({ dns: "None" }),
-    "chart/templates/all.yaml": printObjects(configMap("a"), configMap("b", { of: "x{{ .Values.dns }}", level: "info" })),
+    "chart/templates/all.yaml": printObjects(
+      configMap("a"),
+      configMap("b", { of: "x{{ .Values.dns }}", level: "info" }),
+    ),
   });
   write("chart/templates/all.yaml", printObjects(configMap("b", { of: "x{{ .Values.dns }}", level: "debug" })));
   const variables = { PATH: `${pathWithHelm()}${path.delimiter}${process.env.PATH}` };
@@ -151,17 +165,24 @@ test("an unknown value is no gap while its object stays the same", async () => {
   const { edit, write, commit, review } = open("old-warnings-fill-comment");
   edit("cluster/all.yaml", /substitute:.*/s, "substituteFrom: [{kind: Secret, name: settings}]\n");
   edit("all/deployment.yaml", "spec:\n", "spec:\n  replicas: $" + "{count}\n");
-  write("parts/kustomization.yaml", "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [a.yaml]\n");
+  write(
+    "parts/kustomization.yaml",
+    "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [a.yaml]\n",
+  );
   commit();
   write("parts/a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: $" + "{app}\n");
   write("all/new.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: new, namespace: shop}\n");
-  expect(await review("--strict")).toMatchObject({ code: 0, stdout: expect.stringContaining("1 to create, 5 unchanged") });
+  expect(await review("--strict")).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("1 to create, 5 unchanged"),
+  });
   edit("all/deployment.yaml", "{count}", "{other}");
   expect((await review("--strict")).code).toBe(1);
 });
 
 test("a chart that was not fetched shows its version and values, and the flag that renders it", async () => {
-  const kustomization = "helmCharts:\n- {name: web, repo: https://charts.example.com, version: 1.0.0, valuesFile: values.yaml}\n";
+  const kustomization =
+    "helmCharts:\n- {name: web, repo: https://charts.example.com, version: 1.0.0, valuesFile: values.yaml}\n";
   const values = "image: {tag: v1}\nreplicas: 1\npassword: planted-one\n";
   const { edit, review } = open("phantom-diff", { "web/kustomization.yaml": kustomization, "web/values.yaml": values });
   edit("web/kustomization.yaml", "1.0.0", "1.1.0");
@@ -195,13 +216,21 @@ spec:
     return stdout;
   }
 
-  test("shows its diff", async () => expect(await reviewEdit("web/values.yaml")).toContain("no known release takes this values file"));
+  test("shows its diff", async () =>
+    expect(await reviewEdit("web/values.yaml")).toContain("no known release takes this values file"));
 
   test("does not show keys that only moved", async () => {
-    const { edit, review } = open("phantom-diff", { "web/values.yaml": "old: a\nregion: b\nreplicas: 1\nport: 80\nzone: c\n" });
+    const { edit, review } = open("phantom-diff", {
+      "web/values.yaml": "old: a\nregion: b\nreplicas: 1\nport: 80\nzone: c\n",
+    });
     edit("web/values.yaml", /.+/s, "zone: c\nport: 80\nadded: d\nreplicas: 2\nregion: b\n");
     const { stdout } = await review();
-    expect(stdout.match(/^[+-]\w.*/gm)?.sort()).toEqual(["+added: (hidden)", "+replicas: 2", "-old: (hidden)", "-replicas: 1"]);
+    expect(stdout.match(/^[+-]\w.*/gm)?.sort()).toEqual([
+      "+added: (hidden)",
+      "+replicas: 2",
+      "-old: (hidden)",
+      "-replicas: 1",
+    ]);
   });
 
   test.each(["$values/roles/{{name}}/web.yaml", "/roles/edge/web.yaml", "../../roles/{{name}}/web.yaml"])(
@@ -223,7 +252,10 @@ describe("a chart value", () => {
     "chart/templates/web.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  level: {{ .Values.${key} }}\n`,
   });
   async function listWarnings(change: Readonly<Record<string, string>>): Promise<readonly string[]> {
-    const { root, write } = repositoryWith({ ...chart("1.0.0", "loglevel"), "prod.yaml": '{"loglevel": "debug", "old": 1}' });
+    const { root, write } = repositoryWith({
+      ...chart("1.0.0", "loglevel"),
+      "prod.yaml": '{"loglevel": "debug", "old": 1}',
+    });
     for (const [file, text] of Object.entries(change)) write(file, text);
     const line = "check --helm chart --release shop --values prod.yaml --base HEAD -o json";
     const { findings }: JsonReport = JSON.parse((await cli(line, { cwd: root, variables: { PATH } })).stdout);
@@ -265,8 +297,14 @@ describe("a clusters generator", () => {
 
   test("keeps an edit of the template", async () => {
     const { root, edit } = open("clusters-generator-not-checked", {}, "acme/o-clusters");
-    edit("argocd/set.yaml", "        path: '{{.path.path}}'\n", "$&        kustomize: {commonAnnotations: {team: shop}}\n");
-    expect((await check(root)).stdout).toMatch(/Service [^\n]* of o-clusters--web-in-cluster \(after apply\)[^@]*@@.*\+ +team: shop/s);
+    edit(
+      "argocd/set.yaml",
+      "        path: '{{.path.path}}'\n",
+      "$&        kustomize: {commonAnnotations: {team: shop}}\n",
+    );
+    expect((await check(root)).stdout).toMatch(
+      /Service [^\n]* of o-clusters--web-in-cluster \(after apply\)[^@]*@@.*\+ +team: shop/s,
+    );
   });
 });
 
@@ -275,7 +313,11 @@ describe("a generator plugin", () => {
 
   test.each([
     ["KSOPS", {}, "encrypted"],
-    ["KSOPS with secretFrom", { "web/secrets.yaml": secretFrom, "web/a.env": "A=ENC[AES256_GCM,data:AAAA]\n" }, "encrypted"],
+    [
+      "KSOPS with secretFrom",
+      { "web/secrets.yaml": secretFrom, "web/a.env": "A=ENC[AES256_GCM,data:AAAA]\n" },
+      "encrypted",
+    ],
     [
       "an unknown one",
       { "web/secrets.yaml": "apiVersion: example.com/v1\nkind: Vault\n" },
@@ -318,14 +360,24 @@ describe("on a merge into a target that has moved on", () => {
     commit();
     git(...identity, "merge", "-q", "--no-ff", "-m", describeMerge(source), source);
     const check = async (variables: object): Promise<number> =>
-      (await repository.review("--fail-on data-loss", base, { GITHUB_ACTIONS: "", GITHUB_EVENT_PATH: "", ...variables })).code;
+      (
+        await repository.review("--fail-on data-loss", base, {
+          GITHUB_ACTIONS: "",
+          GITHUB_EVENT_PATH: "",
+          ...variables,
+        })
+      ).code;
     return { base, head: getHead(), check };
   }
 
   test("the pull request's base stands for the first parent, only where CI made that merge", async () => {
     const { base, head, check } = merge();
     const github = { GITHUB_SHA: head, GITHUB_REF: "refs/pull/1/merge" };
-    const gitlab = { CI_COMMIT_SHA: head, CI_MERGE_REQUEST_DIFF_BASE_SHA: base, CI_MERGE_REQUEST_EVENT_TYPE: "merged_result" };
+    const gitlab = {
+      CI_COMMIT_SHA: head,
+      CI_MERGE_REQUEST_DIFF_BASE_SHA: base,
+      CI_MERGE_REQUEST_EVENT_TYPE: "merged_result",
+    };
     const otherBase = folderWith().write("event.json", JSON.stringify({ pull_request: { base: { sha: head } } }));
     expect([await check(github), await check(gitlab)]).toEqual([0, 0]);
     for (const variables of [
@@ -355,7 +407,8 @@ test("a submodule is compared with its repository, and named if it is not checke
 test("line ends that Git converts are no change", async () => {
   const kustomization = "configMapGenerator:\n- name: a\n  files: [a.conf]\n  options: {disableNameSuffixHash: true}\n";
   const { root, git, write } = repositoryWith({ "a/kustomization.yaml": kustomization, "a/a.conf": "one\ntwo\n" });
-  const check = async (): Promise<string> => (await cli("check -R -f . --base HEAD --changed-since HEAD", { cwd: root })).stderr;
+  const check = async (): Promise<string> =>
+    (await cli("check -R -f . --base HEAD --changed-since HEAD", { cwd: root })).stderr;
   utimesSync(write("a/a.conf", "one\r\ntwo\r\n"), 1, 1);
   expect(await check()).toContain("affect 1 apply unit");
   git("config", "core.autocrlf", "true");
@@ -363,16 +416,23 @@ test("line ends that Git converts are no change", async () => {
 });
 
 test("a repository of another user gets Git's advice", async () => {
-  const variables = { GIT_TEST_ASSUME_DIFFERENT_OWNER: "1", GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_SYSTEM: "/dev/null" };
+  const variables = {
+    GIT_TEST_ASSUME_DIFFERENT_OWNER: "1",
+    GIT_CONFIG_GLOBAL: "/dev/null",
+    GIT_CONFIG_SYSTEM: "/dev/null",
+  };
   const { code, stderr } = await open("phantom-diff").review("-o text", "HEAD", variables);
   expect([code, stderr]).toEqual([2, expect.stringContaining("run: git config --global --add safe.directory ")]);
 });
 
-test.each(["/srv/mirrors/deploy.git", "../deploy", "C:/mirrors/deploy"])("a clone of the folder %s keeps its Applications", async (url) => {
-  const { git, edit, review } = open("phantom-diff");
-  edit("apps/login.yaml", "name: login", "name: sign-in");
-  const { stdout } = await review();
-  expect(stdout).toContain("1 to delete");
-  git("remote", "set-url", "origin", url);
-  expect((await review()).stdout).toBe(stdout);
-});
+test.each(["/srv/mirrors/deploy.git", "../deploy", "C:/mirrors/deploy"])(
+  "a clone of the folder %s keeps its Applications",
+  async (url) => {
+    const { git, edit, review } = open("phantom-diff");
+    edit("apps/login.yaml", "name: login", "name: sign-in");
+    const { stdout } = await review();
+    expect(stdout).toContain("1 to delete");
+    git("remote", "set-url", "origin", url);
+    expect((await review()).stdout).toBe(stdout);
+  },
+);

@@ -1,4 +1,7 @@
-/** `--fail-on data-loss` stops a change after which nothing accounts for a claim, whatever was not rendered, and passes the others. */
+/**
+ * `--fail-on data-loss` stops a change after which nothing accounts for a claim, whatever was not rendered, and passes
+ * the others.
+ */
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
@@ -26,7 +29,11 @@ async function listLosses(tree: Files, change: Tree): Promise<readonly string[]>
 }
 
 function printClaim(name = "data", metadata: object = {}): string {
-  const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "fast", resources: { requests: { storage: "1Gi" } } };
+  const spec = {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "fast",
+    resources: { requests: { storage: "1Gi" } },
+  };
   return toYaml({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name, ...metadata }, spec });
 }
 
@@ -40,7 +47,12 @@ const remotePatch = { patch: '[{"op": "add", "path": "/spec/replicas", "value": 
 const kustomize = (resources: readonly string[], fields: object = {}): string => toYaml({ resources, ...fields });
 
 describe.each<[string, string, readonly string[], object]>([
-  ["Argo CD beside a chart", "argo", [], { helmCharts: [{ name: "cache", version: "1.0.0", repo: "https://charts.example.com" }] }],
+  [
+    "Argo CD beside a chart",
+    "argo",
+    [],
+    { helmCharts: [{ name: "cache", version: "1.0.0", repo: "https://charts.example.com" }] },
+  ],
   ["Flux beside a patched remote base", "flux", [remoteBase], { patches: [remotePatch] }],
   ["Flux with a remote component", "flux", [], { components: [remoteBase] }],
 ])("%s that was not fetched", (_, tool, remotes, fields) => {
@@ -55,7 +67,9 @@ describe.each<[string, string, readonly string[], object]>([
     "apps/other.yaml": printObjects(configMap("other")),
     "apps/db.yaml": toYaml(tool === "argo" ? withFinalizer(application("db", "db")) : fluxKustomization("db", "./db")),
   };
-  const deleteClaim = { patch: toYaml({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, $patch: "delete" }) };
+  const deleteClaim = {
+    patch: toYaml({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, $patch: "delete" }),
+  };
 
   test.each<[string, Tree]>([
     ["deleted", { ...build(["settings.yaml"]), "db/claim.yaml": undefined }],
@@ -71,7 +85,10 @@ describe.each<[string, string, readonly string[], object]>([
 
   test.each<[string, Tree]>([
     ["a ConfigMap is deleted", { ...build(["claim.yaml"]), "db/settings.yaml": undefined }],
-    ["the claim's file is renamed", { ...build(["pvc.yaml", "settings.yaml"]), "db/claim.yaml": undefined, "db/pvc.yaml": printClaim() }],
+    [
+      "the claim's file is renamed",
+      { ...build(["pvc.yaml", "settings.yaml"]), "db/claim.yaml": undefined, "db/pvc.yaml": printClaim() },
+    ],
     ["the claim states its namespace", { "db/claim.yaml": printClaim("data", { namespace: "shop" }) }],
     ["the unit's file is renamed", { "apps/db.yaml": undefined, "apps/database.yaml": tree["apps/db.yaml"] }],
   ])("loses nothing if %s", async (_, change) => {
@@ -80,7 +97,12 @@ describe.each<[string, string, readonly string[], object]>([
 
   test("loses an operator's database", async () => {
     const spec = { instances: 1, storage: { size: "1Gi" } };
-    const database = toYaml({ apiVersion: "postgresql.cnpg.io/v1", kind: "Cluster", metadata: { name: "orders" }, spec });
+    const database = toYaml({
+      apiVersion: "postgresql.cnpg.io/v1",
+      kind: "Cluster",
+      metadata: { name: "orders" },
+      spec,
+    });
     const losses = await listLosses({ ...tree, "db/claim.yaml": database }, build(["settings.yaml"]));
     expect(losses).toEqual([expect.stringContaining("may delete Cluster shop/orders")]);
   });
@@ -97,7 +119,9 @@ describe.each<[string, string, readonly string[], object]>([
       return toYaml({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name }, spec });
     };
     const before = { ...tree, "db/claim.yaml": printSet("db") };
-    expect(await listLosses(before, { "db/claim.yaml": printSet("orders") })).toEqual([expect.stringContaining("StatefulSet shop/db")]);
+    expect(await listLosses(before, { "db/claim.yaml": printSet("orders") })).toEqual([
+      expect.stringContaining("StatefulSet shop/db"),
+    ]);
     expect(await listLosses(before, build(["settings.yaml"]))).toEqual([]);
   });
 
@@ -107,8 +131,13 @@ describe.each<[string, string, readonly string[], object]>([
   });
 
   test("keeps a claim that is protected from pruning", async () => {
-    const annotations = { "argocd.argoproj.io/sync-options": "Prune=false", "kustomize.toolkit.fluxcd.io/prune": "disabled" };
-    expect(await listLosses({ ...tree, "db/claim.yaml": printClaim("data", { annotations }) }, build(["settings.yaml"]))).toEqual([]);
+    const annotations = {
+      "argocd.argoproj.io/sync-options": "Prune=false",
+      "kustomize.toolkit.fluxcd.io/prune": "disabled",
+    };
+    expect(
+      await listLosses({ ...tree, "db/claim.yaml": printClaim("data", { annotations }) }, build(["settings.yaml"])),
+    ).toEqual([]);
   });
 });
 
@@ -142,10 +171,18 @@ describe("a removed Flux Kustomization", () => {
   });
 
   test.each<[string, Files, Tree]>([
-    ["did not prune", { "cluster/db.yaml": toYaml(fluxKustomization("db", "./db", { prune: false })) }, { "cluster/db.yaml": undefined }],
+    [
+      "did not prune",
+      { "cluster/db.yaml": toYaml(fluxKustomization("db", "./db", { prune: false })) },
+      { "cluster/db.yaml": undefined },
+    ],
     ["was a backup", { "backup/db.yaml": unit }, { "backup/db.yaml": undefined }],
     ["moves to another file", { "cluster/db.yaml": unit }, { "cluster/db.yaml": undefined, "cluster/all.yaml": unit }],
-    ["was not listed", { ...below({}), "apps/kustomization.yaml": kustomize([remoteBase]) }, { "apps/db.yaml": undefined }],
+    [
+      "was not listed",
+      { ...below({}), "apps/kustomization.yaml": kustomize([remoteBase]) },
+      { "apps/db.yaml": undefined },
+    ],
   ])("loses nothing if it %s", async (_, tree, change) => {
     expect(await listLosses({ ...database, ...tree }, change)).toEqual([]);
   });
@@ -154,7 +191,9 @@ describe("a removed Flux Kustomization", () => {
 describe("an Application that is generated for each folder", () => {
   function printSet(namespace: string, forEachCluster = false): string {
     const { spec } = application("", "{{ .path.path }}", { name: "in-cluster", namespace });
-    const folders = { git: { repoURL: repositoryUrl, revision: "HEAD", directories: [{ path: "apps/*" }, { path: "infra/*" }] } };
+    const folders = {
+      git: { repoURL: repositoryUrl, revision: "HEAD", directories: [{ path: "apps/*" }, { path: "infra/*" }] },
+    };
     const generators = [forEachCluster ? { matrix: { generators: [folders, { clusters: {} }] } } : folders];
     const template = { metadata: { name: `${forEachCluster ? "{{ .name }}-" : ""}{{ .path.basename }}` }, spec };
     const metadata = { name: "all", namespace: "argocd" };
@@ -175,13 +214,15 @@ describe("an Application that is generated for each folder", () => {
 
   test("loses its claim if the folder's move changes the namespace, in the editor too", async () => {
     expect(await listLosses(tree, move)).toEqual(["apps/data"]);
-    expect(await (await openEditor(createHistory(tree, move))).viewWith("data loss")).toContain("Possible data loss: claim apps/data");
+    expect(await (await openEditor(createHistory(tree, move))).viewWith("data loss")).toContain(
+      "Possible data loss: claim apps/data",
+    );
   });
 
   test("loses its claim with the folder, also if the clusters are not known", async () => {
-    expect(await listLosses({ ...tree, "argo/set.yaml": printSet("shop", true) }, { "apps/db/claim.yaml": undefined })).toEqual([
-      "shop/data",
-    ]);
+    expect(
+      await listLosses({ ...tree, "argo/set.yaml": printSet("shop", true) }, { "apps/db/claim.yaml": undefined }),
+    ).toEqual(["shop/data"]);
   });
 
   test("keeps its claim if the namespace stays", async () => {
@@ -212,7 +253,9 @@ test("a chart whose dependency was not fetched loses the claim of a deleted temp
     "chart/templates/settings.yaml": settings,
   };
   expect(await listLosses(tree, { "chart/templates/claim.yaml": undefined })).toHaveLength(1);
-  expect(await listLosses(tree, { "chart/templates/claim.yaml": undefined, "chart/templates/pvc.yaml": template })).toEqual([]);
+  expect(
+    await listLosses(tree, { "chart/templates/claim.yaml": undefined, "chart/templates/pvc.yaml": template }),
+  ).toEqual([]);
 });
 
 test("a claim that another cluster gains is lost all the same", async () => {

@@ -6,7 +6,8 @@ import { check, createHistory, openEditor, plan, type Tree } from "../../../supp
 
 type Files = Readonly<Record<string, string>>;
 
-const list = (...entries: readonly string[]): string => `resources:\n${entries.map((entry) => `  - ${entry}\n`).join("")}`;
+const list = (...entries: readonly string[]): string =>
+  `resources:\n${entries.map((entry) => `  - ${entry}\n`).join("")}`;
 const printApplication = (name: string, folder: string): string => toYaml(application(name, folder));
 const printSettings = (level: string): string => printObjects(configMap("settings", { level }));
 const shop = { "shop/settings.yaml": printSettings("info"), "shop/claim.yaml": toYaml(claim("fast")) };
@@ -48,7 +49,9 @@ describe("an Application that is declared twice", () => {
   test("counts it once in the editor too", async () => {
     // The view has a total only above many units.
     const copies = Object.fromEntries([..."cdefg"].map((name) => [`argo/${name}.yaml`, shopApplication]));
-    expect(await (await openEditor(createHistory({ ...twice, ...copies }, editSettings))).viewWith("to update")).toContain("1 to update");
+    expect(
+      await (await openEditor(createHistory({ ...twice, ...copies }, editSettings))).viewWith("to update"),
+    ).toContain("1 to update");
   });
 
   test.each([
@@ -75,7 +78,10 @@ describe("an Application that is declared twice", () => {
 
   test("does not fail for the declaration that a move leaves behind", async () => {
     const { code, stdout: text } = await moveSource(twice, "argo/b.yaml");
-    expect([code, text]).toEqual([0, expect.stringMatching(/^### .*not checked.*will fail if it is deployed: shop is not in/s)]);
+    expect([code, text]).toEqual([
+      0,
+      expect.stringMatching(/^### .*not checked.*will fail if it is deployed: shop is not in/s),
+    ]);
   });
 
   test("fails if the move is made only in what is named as a copy", async () => {
@@ -84,7 +90,9 @@ describe("an Application that is declared twice", () => {
   });
 
   test("fails if the other declaration is deleted", async () => {
-    expect((await review(twice, { "argo/b.yaml": undefined, "shop/kustomization.yaml": list("typo.yaml") })).code).toBe(1);
+    expect((await review(twice, { "argo/b.yaml": undefined, "shop/kustomization.yaml": list("typo.yaml") })).code).toBe(
+      1,
+    );
   });
 
   test("fails if both declarations do", async () => {
@@ -100,18 +108,28 @@ describe("an Application that is declared twice", () => {
 describe("an error that the base has too", () => {
   const { spec, ...rest } = application("wiki", "wiki");
   const { source } = spec as { source: object };
-  const leftover = toYaml({ ...rest, spec: { ...(spec as object), source: { ...source, helm: { valueFiles: ["/values.yaml"] } } } });
+  const leftover = toYaml({
+    ...rest,
+    spec: { ...(spec as object), source: { ...source, helm: { valueFiles: ["/values.yaml"] } } },
+  });
   const values = { "values.yaml": "level: info\n" };
   const editValues = { "values.yaml": "level: debug\n" };
 
   test("is a warning for an Application without a source that nothing applies", async () => {
     const { code, text } = await review({ ...values, "argo/wiki.yaml": leftover }, editValues);
-    expect([code, text]).toEqual([0, expect.stringMatching(/^### .*1 not checked.*base already had.*will fail if it is deployed/s)]);
+    expect([code, text]).toEqual([
+      0,
+      expect.stringMatching(/^### .*1 not checked.*base already had.*will fail if it is deployed/s),
+    ]);
   });
 
   test.each<[string, Files, Tree]>([
     ["a deployer applies it", { ...appOfApps, ...values, "apps/wiki.yaml": leftover }, editValues],
-    ["the change edits it", { ...values, "argo/wiki.yaml": leftover }, { "argo/wiki.yaml": leftover.replace("true", "false") }],
+    [
+      "the change edits it",
+      { ...values, "argo/wiki.yaml": leftover },
+      { "argo/wiki.yaml": leftover.replace("true", "false") },
+    ],
   ])("counts, and is called old, if %s", async (_, before, change) => {
     const { code, text } = await review(before, change);
     expect([code, text]).toEqual([1, expect.stringContaining("The base has this error too")]);
@@ -123,7 +141,11 @@ describe("an error that the base has too", () => {
   });
 
   test("is a gap if it is a syntax error in a manifest that nothing reads", async () => {
-    const before = { ...appOfApps, "drafts/a.yaml": printSettings("info"), "drafts/b.yaml": `${printSettings("info")}\nbad: %\n` };
+    const before = {
+      ...appOfApps,
+      "drafts/a.yaml": printSettings("info"),
+      "drafts/b.yaml": `${printSettings("info")}\nbad: %\n`,
+    };
     const { code, heading } = await review(before, { "drafts/a.yaml": printSettings("debug") });
     expect([code, heading]).toEqual([0, expect.stringContaining("not checked")]);
     expect((await review(before, { "drafts/b.yaml": `${printSettings("debug")}\nbad: %\n` })).code).toBe(2);
@@ -131,16 +153,24 @@ describe("an error that the base has too", () => {
 });
 
 describe("a kustomization that no deployer builds", () => {
-  const deployed = { ...shop, "shop/kustomization.yaml": list("settings.yaml", "claim.yaml"), "argo/shop.yaml": shopApplication };
+  const deployed = {
+    ...shop,
+    "shop/kustomization.yaml": list("settings.yaml", "claim.yaml"),
+    "argo/shop.yaml": shopApplication,
+  };
   const gathered = { ...deployed, "all/kustomization.yaml": list("../shop") };
 
   test("does not repeat the change of a deployer", async () => {
-    expect((await review(gathered, editSettings)).heading).toMatch(/^Apply plan: 1 to update, \d unchanged, 1 out of scope/);
+    expect((await review(gathered, editSettings)).heading).toMatch(
+      /^Apply plan: 1 to update, \d unchanged, 1 out of scope/,
+    );
   });
 
   test("shows a change of its own to the same object", async () => {
     const change = { ...editSettings, "all/kustomization.yaml": `${list("../shop")}commonAnnotations: {team: a}\n` };
-    expect((await plan(createHistory(gathered, change))).filter((line) => line === "update ConfigMap settings")).toHaveLength(2);
+    expect(
+      (await plan(createHistory(gathered, change))).filter((line) => line === "update ConfigMap settings"),
+    ).toHaveLength(2);
   });
 
   const withSpare = { ...gathered, "all/spare.yaml": printObjects(configMap("spare")) };
@@ -172,7 +202,10 @@ describe("a deployer object that leaves its deployer, or is never listed,", () =
       "apps/kustomization.yaml": list("other.yaml"),
       "apps/other.yaml": printObjects(configMap("other")),
     };
-    const { heading, text } = await review(before, { ...shop, "apps/shop/ks.yaml": toYaml(fluxKustomization("shop", "./shop")) });
+    const { heading, text } = await review(before, {
+      ...shop,
+      "apps/shop/ks.yaml": toYaml(fluxKustomization("shop", "./shop")),
+    });
     expect(heading).toMatch(/^Apply plan: 3 out of scope.*changed files not checked/);
     expect(text).toContain("nothing deploys Kustomization shop");
   });
@@ -196,7 +229,10 @@ describe("a root that moves to another folder", () => {
       [`clusters/${name}/settings.yaml`]: printSettings("info"),
     });
     const before = createCluster("first");
-    const { heading } = await review(before, { ...move(before, "clusters/first", "clusters/home"), ...createCluster("home") });
+    const { heading } = await review(before, {
+      ...move(before, "clusters/first", "clusters/home"),
+      ...createCluster("home"),
+    });
     expect(heading).toMatch(/^Apply plan: 1 to update, 1 unchanged/);
   });
 });
@@ -211,7 +247,11 @@ describe("an object that may have been applied by hand", () => {
 
   test.each<[string, Files, Tree]>([
     ["moves into a source", { "argo/team.yaml": project }, { "argo/team.yaml": undefined, "apps/team.yaml": project }],
-    ["gets an Application", { "projects/team.yaml": project }, { "apps/projects.yaml": printApplication("projects", "projects") }],
+    [
+      "gets an Application",
+      { "projects/team.yaml": project },
+      { "apps/projects.yaml": printApplication("projects", "projects") },
+    ],
   ])("is not known to be new when it %s", async (_, files, change) => {
     const repository = createHistory({ ...appOfApps, ...files }, change);
     expect(await plan(repository)).toContain("notChecked AppProject team");
@@ -219,8 +259,14 @@ describe("an object that may have been applied by hand", () => {
   });
 
   test("is new in the folder of another stage", async () => {
-    const before = { "staging/settings.yaml": printSettings("info"), "staging/a.yaml": project, "prod/a.yaml": project };
-    expect(await plan(createHistory(before, move(before, "staging/settings", "prod/settings")))).toEqual(["create ConfigMap settings"]);
+    const before = {
+      "staging/settings.yaml": printSettings("info"),
+      "staging/a.yaml": project,
+      "prod/a.yaml": project,
+    };
+    expect(await plan(createHistory(before, move(before, "staging/settings", "prod/settings")))).toEqual([
+      "create ConfigMap settings",
+    ]);
   });
 });
 

@@ -3,7 +3,12 @@ import { configMap, deployerObject } from "../../../support/catalog.ts";
 import { cli } from "../../../support/cli.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 
-const flux = deployerObject("Kustomization", "apps", "sourceRef: {kind: GitRepository, name: flux-system}", "path: ./apps/prod");
+const flux = deployerObject(
+  "Kustomization",
+  "apps",
+  "sourceRef: {kind: GitRepository, name: flux-system}",
+  "path: ./apps/prod",
+);
 
 async function checkNewBase(files: Record<string, string>, flags: string) {
   const { root, write } = repositoryWith({

@@ -41,18 +41,26 @@ test("an error that names no object is matched by manager and path", async () =>
     "  help: Remove the line to keep 5",
     "",
   ]);
-  expect((await cli("explain -f apps --live live/web.json", { cwd, stdin: conflict })).stdout).toMatch(/possibly at .*api\.yaml:7/);
+  expect((await cli("explain -f apps --live live/web.json", { cwd, stdin: conflict })).stdout).toMatch(
+    /possibly at .*api\.yaml:7/,
+  );
 });
 
 test("every rule that predicts a failure has a real error text that leads to it", () => {
   const texts = readFileSync(path.join(data, "applyErrors.txt"), "utf8").split(/^### /m);
-  const errors = texts.flatMap((text) => (text.startsWith("REAL") ? parseApplyFailures(text) : [])).flatMap((failure) => failure.errors);
+  const errors = texts
+    .flatMap((text) => (text.startsWith("REAL") ? parseApplyFailures(text) : []))
+    .flatMap((failure) => failure.errors);
   const explainedCodes = errors.flatMap(({ cause }) =>
     "manager" in cause ? ["apply-conflict", "self-conflict"] : (cause.ruleCodes ?? []),
   );
-  const failureRules = [...rules, ...unitRules].filter(({ code, severity }) => severity === "error" || code.startsWith("pod-"));
+  const failureRules = [...rules, ...unitRules].filter(
+    ({ code, severity }) => severity === "error" || code.startsWith("pod-"),
+  );
   // Flux's error for an ignore rule has a pattern, but no recorded text.
-  expect(failureRules.map(({ code }) => code).filter((code) => !explainedCodes.includes(code))).toEqual(["ignored-field"]);
+  expect(failureRules.map(({ code }) => code).filter((code) => !explainedCodes.includes(code))).toEqual([
+    "ignored-field",
+  ]);
   expect(knownApplyErrors.flatMap(({ ruleCodes = [] }) => ruleCodes)).toContain("ignored-field");
 });
 
@@ -62,7 +70,13 @@ const settings = (name: string, data: string): string =>
 /** Three ConfigMaps that conflict on `a`. The first also conflicts on `b`. */
 function createConflictingObjects(): string {
   const managedFields = [
-    { manager: "ops", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } } },
+    {
+      manager: "ops",
+      operation: "Apply",
+      apiVersion: "v1",
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } },
+    },
   ];
   const files = ["first", "second", "third"].flatMap((name) => [
     [`apps/${name}.yaml`, settings(name, name === "first" ? "{a: file, b: file}" : "{a: file, b: live}")],
@@ -102,7 +116,9 @@ test("an error about a field that only the live object has leads to the field th
   const stdin =
     "The Deployment \"web\" is invalid: spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'";
   const { stdout } = await cli("explain -f web.yaml --live live", { cwd, stdin });
-  expect(stdout).toMatch(/cannot be combined with another field\n {2}at web\.yaml:9 .*\n {2}help: Change both fields in the cluster/);
+  expect(stdout).toMatch(
+    /cannot be combined with another field\n {2}at web\.yaml:9 .*\n {2}help: Change both fields in the cluster/,
+  );
 });
 
 test("values that an error quotes are not repeated, and names stay text", async () => {

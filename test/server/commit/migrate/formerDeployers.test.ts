@@ -23,7 +23,8 @@ test.each(recorded)("as recorded: $name", async ({ stays, manifest, checkArgumen
   const { root, write } = folderWith({ "web.yaml": manifest });
   const checkAgainst = (live: unknown): Promise<JsonReport["findings"]> =>
     check(`${checkArguments.join(" ")} --live ${write("live.json", JSON.stringify(live))}`, root);
-  for (const live of [before, after]) expect(listFieldsSaidToStay(await checkAgainst(live))).toEqual(stays ? droppedFields : []);
+  for (const live of [before, after])
+    expect(listFieldsSaidToStay(await checkAgainst(live))).toEqual(stays ? droppedFields : []);
   expect(await checkAgainst(cured)).toEqual([]);
 });
 
@@ -48,14 +49,19 @@ describe("a probe whose old handler a renamed manager holds", () => {
     metadata: { name: "web", namespace: "shop", ...metadata },
     spec: {
       selector: { matchLabels: { app: "web" } },
-      template: { metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "web", image: "web", ...toProbes(handler) }] } },
+      template: {
+        metadata: { labels: { app: "web" } },
+        spec: { containers: [{ name: "web", image: "web", ...toProbes(handler) }] },
+      },
     },
   });
   const probeFields = Object.fromEntries(probeKeys.map((key) => [`f:${key}`, { "f:tcpSocket": { "f:port": {} } }]));
   const containers = { 'k:{"name":"web"}': { ".": {}, "f:name": {}, "f:image": {}, ...probeFields } };
   const template = { "f:metadata": { "f:labels": { "f:app": {} } }, "f:spec": { "f:containers": containers } };
   const fieldsV1 = { "f:spec": { "f:selector": {}, "f:template": template } };
-  const managedFields = [{ manager: "ekn", operation: "Apply", apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1 }];
+  const managedFields = [
+    { manager: "ekn", operation: "Apply", apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1 },
+  ];
   const flags = "-f web.json --live live.yaml --server-side --field-manager successor";
   const createFolder = (): string =>
     folderWith({
@@ -64,14 +70,19 @@ describe("a probe whose old handler a renamed manager holds", () => {
     }).root;
 
   test("is cured by retiring that manager", async () => {
-    const cure = { code: "excluded-field", advice: expect.stringMatching(/^If "ekn" no longer deploys this.*deletes.*tcpSocket/) };
+    const cure = {
+      code: "excluded-field",
+      advice: expect.stringMatching(/^If "ekn" no longer deploys this.*deletes.*tcpSocket/),
+    };
     expect(await check(flags, createFolder())).toMatchObject([cure, cure, cure]);
   });
 
   test("is explained for the field manager that the flags name", async () => {
     const stdin =
       'The Deployment "web" is invalid: spec.template.spec.containers[0].livenessProbe.tcpSocket: Forbidden: may not specify more than 1 handler type';
-    expect((await cli(`explain ${flags}`, { cwd: createFolder(), stdin })).stdout).toContain("`kubectl ownership migrate --retire ekn`");
+    expect((await cli(`explain ${flags}`, { cwd: createFolder(), stdin })).stdout).toContain(
+      "`kubectl ownership migrate --retire ekn`",
+    );
   });
 });
 
@@ -79,7 +90,12 @@ test("blame says how to remove a value that no manager owns", async () => {
   const fieldsV1 = { "f:data": { "f:a": {} } };
   const managedFields = [{ manager: "ci", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 }];
   const blame = async (data: object): Promise<string> => {
-    const live = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "flags", namespace: "shop", managedFields }, data };
+    const live = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "flags", namespace: "shop", managedFields },
+      data,
+    };
     const { root: cwd } = folderWith({ "live.json": JSON.stringify(live) });
     return (await cli("blame configmap/flags -n shop --live live.json", { cwd })).stdout;
   };
@@ -97,17 +113,27 @@ describe("migrate --retire", () => {
     const metadata = { name: "flags", namespace: "shop", uid: "1", managedFields };
     const live = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { a: "x", b: "x", old: "x" } };
     const { root } = folderWith({ "flags.yaml": manifest, "live.json": JSON.stringify(live), ...files });
-    return { root, run: (line: string) => cli(`${line} -f flags.yaml --live live.json --field-manager ci --server-side`, { cwd: root }) };
+    return {
+      root,
+      run: (line: string) =>
+        cli(`${line} -f flags.yaml --live live.json --field-manager ci --server-side`, { cwd: root }),
+    };
   };
   const entries = [toEntry("ci", "a", "b"), toEntry("jenkins", "a", "b", "old")];
 
   test("prints the preview and a command that tests the uid of a saved object, and writes the undo", async () => {
     const { root, run } = open(entries);
     const { code, stdout } = await run("migrate --retire all");
-    const [undoFile, file] = [...stdout.matchAll(/^kubectl patch [^"'\n]* --patch-file (\S+)$/gm)].map(([, name = ""]) => name);
+    const [undoFile, file] = [...stdout.matchAll(/^kubectl patch [^"'\n]* --patch-file (\S+)$/gm)].map(
+      ([, name = ""]) => name,
+    );
     expect(stdout).toContain("ConfigMap shop/flags has changed: preview again");
     for (const name of [undoFile, file])
-      expect(JSON.parse(readFileSync(path.join(root, name ?? ""), "utf8"))[0]).toEqual({ op: "test", path: "/metadata/uid", value: "1" });
+      expect(JSON.parse(readFileSync(path.join(root, name ?? ""), "utf8"))[0]).toEqual({
+        op: "test",
+        path: "/metadata/uid",
+        value: "1",
+      });
     expect([code, existsSync(path.join(root, "undo-retirement.sh"))]).toEqual([1, true]);
   });
 
@@ -123,7 +149,10 @@ describe("migrate --retire", () => {
       "live.json": names.map(toLive).join("\n---\n"),
     });
     const [summary] = (await run("migrate --retire all")).stdout.split("\n\nObjects:");
-    expect(summary?.split("\n").slice(2)).toEqual(["The next apply then:", '  Value: deletes data.old ("x") (all 15 objects)']);
+    expect(summary?.split("\n").slice(2)).toEqual([
+      "The next apply then:",
+      '  Value: deletes data.old ("x") (all 15 objects)',
+    ]);
   });
 
   test("JSON has the consequences", async () => {
@@ -140,7 +169,9 @@ describe("migrate --retire", () => {
   test("a script whose name ends in .ps1 is for PowerShell", async () => {
     const { root, run } = open(entries);
     expect((await run("migrate --retire all --script retire.ps1")).stdout).toMatch(/-File retire\.ps1\n$/);
-    expect(readFileSync(path.join(root, "retire.ps1"), "utf8")).toMatch(/\$PSScriptRoot.*ConfigMap shop\/flags was not patched/s);
+    expect(readFileSync(path.join(root, "retire.ps1"), "utf8")).toMatch(
+      /\$PSScriptRoot.*ConfigMap shop\/flags was not patched/s,
+    );
   });
 
   test("check names this command in place of the patch, which --full-commands and JSON have", async () => {
@@ -160,21 +191,33 @@ describe("migrate --retire", () => {
     }));
 
   test("malformed managedFields get a message and no command", async () => {
-    const { code, stdout } = await open([...entries, { manager: "broken", operation: "Apply" }]).run("migrate --retire jenkins");
+    const { code, stdout } = await open([...entries, { manager: "broken", operation: "Apply" }]).run(
+      "migrate --retire jenkins",
+    );
     expect([code, stdout]).toEqual([1, expect.stringContaining("No command: its managedFields cannot be read")]);
     expect(stdout).not.toContain("kubectl patch");
   });
 
   test("an object that the inputs lack is an error", async () =>
-    expect(await open(entries).run("migrate --retire all --object ConfigMap/other")).toMatchObject({ code: 2, stdout: "" }));
+    expect(await open(entries).run("migrate --retire all --object ConfigMap/other")).toMatchObject({
+      code: 2,
+      stdout: "",
+    }));
 
   test("an existing script is not overwritten, and no command is printed", async () =>
-    expect(await open(entries, { "undo.sh": "mine" }).run("migrate --retire all --undo undo.sh")).toMatchObject({ code: 2, stdout: "" }));
+    expect(await open(entries, { "undo.sh": "mine" }).run("migrate --retire all --undo undo.sh")).toMatchObject({
+      code: 2,
+      stdout: "",
+    }));
 
   test("a role in .field-ownership.yaml is followed by check, migrate and blame", async () => {
-    const { run, root } = open(entries, { ".field-ownership.yaml": 'paths:\n- {path: "**", roles: {jenkins: controller}}\n' });
+    const { run, root } = open(entries, {
+      ".field-ownership.yaml": 'paths:\n- {path: "**", roles: {jenkins: controller}}\n',
+    });
     expect((await run("check")).stdout).toContain("no findings");
     expect((await run("migrate --retire jenkins")).stdout).toMatch(/^Nothing to retire/);
-    expect((await cli("blame -f flags.yaml --live live.json", { cwd: root })).stdout).toContain('"jenkins" (Apply), a controller');
+    expect((await cli("blame -f flags.yaml --live live.json", { cwd: root })).stdout).toContain(
+      '"jenkins" (Apply), a controller',
+    );
   });
 });

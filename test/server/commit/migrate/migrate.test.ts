@@ -16,11 +16,17 @@ function live(name: string, data: string, annotations = annotation): ObjectReadR
   if (type === undefined) throw new Error("no schema");
   const head = `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  namespace: shop\n  resourceVersion: "7"\n`;
   const object = readOwnerComments(`${head}${annotations}data:\n${data}`, type, undefined);
-  return { state: "live", object, source: { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: true }, readAt: 0 };
+  return {
+    state: "live",
+    object,
+    source: { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: true },
+    readAt: 0,
+  };
 }
 
 const applied = (text: string): string => `  ${text} # @kubectl-client-side-apply=Update\n`;
-const manifest = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {a: "1"}\n`;
+const manifest = (name: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {a: "1"}\n`;
 const cluster = {
   web: live("web", applied('a: "1"') + applied("gone: x")),
   api: live("api", applied('a: "1"')),
@@ -28,9 +34,15 @@ const cluster = {
 };
 
 test("prints the result and the commands, and writes the undo file", async () => {
-  const { root } = folderWith({ "web.yaml": manifest("web"), "api.yaml": manifest("api"), "job.yaml": manifest("job") });
+  const { root } = folderWith({
+    "web.yaml": manifest("web"),
+    "api.yaml": manifest("api"),
+    "job.yaml": manifest("job"),
+  });
   const { code, stdout, stderr } = await cli("migrate -f .", { cwd: root, cluster });
-  expect(stdout).toBe(`The migration to server-side apply will remove fields from 1 of 3 objects, and fail for 1 of 3 objects unless forced
+  expect(
+    stdout,
+  ).toBe(`The migration to server-side apply will remove fields from 1 of 3 objects, and fail for 1 of 3 objects unless forced
 
 job.yaml: ConfigMap job
   will fail unless forced: data.a, set by kubectl edit (live "2", file "1")
@@ -90,7 +102,8 @@ test("a chart is migrated as one unit, by Helm or helm template; commands repeat
     return JSON.parse(stdout);
   };
   const released = live("store", '  a: "1" # @helm=Update\n  gone: x # @helm=Update\n', marks);
-  const command = "helm upgrade store ./chart --values=prod.yaml --namespace=shop --kube-context=prod --server-side=true";
+  const command =
+    "helm upgrade store ./chart --values=prod.yaml --namespace=shop --kube-context=prod --server-side=true";
   expect(await moved(" --values prod.yaml", released)).toMatchObject({
     objects: [{ file: "chart", removed: [".data.gone"] }],
     commands: [command],
@@ -106,7 +119,9 @@ test("a chart is migrated as one unit, by Helm or helm template; commands repeat
 test("an unreachable cluster is not reported as nothing to migrate", async () => {
   const { root } = folderWith({ "web.yaml": manifest("web") });
   const source = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: true } as const;
-  expect(await cli("migrate -f web.yaml", { cwd: root, cluster: { state: "unreachable", source, message: "no way there" } })).toEqual({
+  expect(
+    await cli("migrate -f web.yaml", { cwd: root, cluster: { state: "unreachable", source, message: "no way there" } }),
+  ).toEqual({
     code: 3,
     stdout: "The result of the migration is not known: 1 object could not be read\n",
     stderr: "not checked: ConfigMap web; no way there\n",
@@ -115,7 +130,10 @@ test("an unreachable cluster is not reported as nothing to migrate", async () =>
 
 test.each([
   ["kubectl", []],
-  ["ci", ['Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.']],
+  [
+    "ci",
+    ['Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.'],
+  ],
   ["kustomize-controller", ["Suspend Flux for these objects first: it migrates them again at its next run."]],
   ["argocd-controller", ["Remove ServerSideApply=true first, and sync once."]],
 ])("rollback advice for %s is in the output and the undo file", async (manager, advice) => {
@@ -152,13 +170,22 @@ test("an existing undo file is never overwritten", async () => {
     stdout: "",
     stderr: "error: undo-migration.sh is there already and is not written over: name another file with --undo\n",
   });
-  expect(readdirSync(root).sort()).toEqual(["mine.sh", "ownership-patches", "undo-migration-2.sh", "undo-migration.sh", "web.yaml"]);
+  expect(readdirSync(root).sort()).toEqual([
+    "mine.sh",
+    "ownership-patches",
+    "undo-migration-2.sh",
+    "undo-migration.sh",
+    "web.yaml",
+  ]);
   expect(readFileSync(path.join(root, "undo-migration.sh"), "utf8")).toBe("other commands");
 });
 
 test("with --force-conflicts and another field manager", async () => {
   const { root } = folderWith({ "job.yaml": manifest("job") });
-  const { code, stdout } = await cli("migrate -f job.yaml --force-conflicts --field-manager=ci -o json", { cwd: root, cluster });
+  const { code, stdout } = await cli("migrate -f job.yaml --force-conflicts --field-manager=ci -o json", {
+    cwd: root,
+    cluster,
+  });
   expect(code).toBe(0);
   expect(JSON.parse(stdout)).toEqual({
     objects: [
@@ -174,7 +201,9 @@ test("with --force-conflicts and another field manager", async () => {
       },
     ],
     undo: "undo-migration.sh",
-    commands: ["kubectl apply --server-side --force-conflicts --field-manager=ci -f job.yaml --context=prod --namespace=shop"],
+    commands: [
+      "kubectl apply --server-side --force-conflicts --field-manager=ci -f job.yaml --context=prod --namespace=shop",
+    ],
   });
 });
 
@@ -183,7 +212,8 @@ test("saved live objects give a result but no commands, since the cluster is unk
   const { code, stdout } = await cli("migrate -f web.yaml --live live", { cwd: root });
   expect({ code, stdout }).toEqual({
     code: 1,
-    stdout: 'The migration to server-side apply will remove fields\n\nweb.yaml: ConfigMap web\n  will delete data.gone (live "x")\n',
+    stdout:
+      'The migration to server-side apply will remove fields\n\nweb.yaml: ConfigMap web\n  will delete data.gone (live "x")\n',
   });
   expect(readdirSync(root).sort()).toEqual(["live", "web.yaml"]);
 });
@@ -211,7 +241,10 @@ const savedLive = JSON.stringify({
 });
 
 test.each([
-  ["new", "none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release"],
+  [
+    "new",
+    "none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release",
+  ],
   ["moved", "no object was applied client-side"],
 ])("nothing to migrate: the object is %s", async (name, why) => {
   const { root } = folderWith({ "a.yaml": manifest(name) });
@@ -235,8 +268,11 @@ test("an overlay with a base that was not fetched is not reported as nothing to 
 
 test("conflicts are not forced for an overlay whose objects are not all known", async () => {
   const migrate = async (files: Readonly<Record<string, string>>): Promise<string> =>
-    (await cli("migrate -k .", { cwd: folderWith(files).root, cluster: { web: live("web", applied('a: "2"')) } })).stdout;
-  expect(await migrate({ ...overlayWithRemoteBase, "kustomization.yaml": "resources: [web.yaml]\n" })).toContain("--force-conflicts");
+    (await cli("migrate -k .", { cwd: folderWith(files).root, cluster: { web: live("web", applied('a: "2"')) } }))
+      .stdout;
+  expect(await migrate({ ...overlayWithRemoteBase, "kustomization.yaml": "resources: [web.yaml]\n" })).toContain(
+    "--force-conflicts",
+  );
   const output = await migrate(overlayWithRemoteBase);
   expect(output).toContain("was not fully checked");
   expect(output).not.toContain("--force-conflicts");

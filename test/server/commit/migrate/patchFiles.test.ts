@@ -6,7 +6,11 @@ import { writeCommandFiles } from "../../../../server/commit/migrate/public.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { folderWith } from "../../../support/folder.ts";
 
-const deletion: AdvisedCommand = { line: "kubectl delete job/a", purpose: "delete it", effect: { kind: "delete", orphans: false } };
+const deletion: AdvisedCommand = {
+  line: "kubectl delete job/a",
+  purpose: "delete it",
+  effect: { kind: "delete", orphans: false },
+};
 const patchCommand: AdvisedCommand = {
   line: "kubectl patch role/a -p '[1]'",
   purpose: "patch it",
@@ -21,7 +25,9 @@ const patchCommand: AdvisedCommand = {
 
 async function writeFiles(root: string): Promise<readonly string[]> {
   const result = await writeCommandFiles([deletion, patchCommand], root);
-  return "problem" in result ? [result.problem] : result.commands.flatMap(({ line, undoLine }) => [line, undoLine ?? []].flat());
+  return "problem" in result
+    ? [result.problem]
+    : result.commands.flatMap(({ line, undoLine }) => [line, undoLine ?? []].flat());
 }
 
 const findFile = (root: string, line = ""): string => path.join(root, line.split(" ").at(-1) ?? "");

@@ -4,7 +4,8 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { checkFleet, type Edits } from "../../../support/fleet.ts";
 
-const readCase = (file: string): string => readFileSync(path.join(import.meta.dirname, "../../../data/flux", file), "utf8");
+const readCase = (file: string): string =>
+  readFileSync(path.join(import.meta.dirname, "../../../data/flux", file), "utf8");
 const unordered: Edits = { "clusters/prod/apps.yaml": [/ {2}dependsOn:\n.*\n/, ""] };
 const reversed: Edits = { ...unordered, "clusters/prod/infra.yaml": [/$/, "  dependsOn: [{name: apps}]\n"] };
 
@@ -15,7 +16,10 @@ describe("a CRD", () => {
   test("that is changed first accepts the new field", async () => {
     const { code, changes, findings } = await check();
     expect(changes).toEqual(
-      expect.arrayContaining(["apps: update Widget one", "infra: update CustomResourceDefinition widgets.acme.example.test"]),
+      expect.arrayContaining([
+        "apps: update Widget one",
+        "infra: update CustomResourceDefinition widgets.acme.example.test",
+      ]),
     );
     expect([code, findings.filter((finding) => !finding.startsWith("information"))]).toEqual([0, []]);
   });
@@ -70,7 +74,10 @@ describe("a claim that moves from apps to infra", () => {
 
   test("may be lost if nothing orders them", async () => {
     expect(await move(unordered)).toEqual({
-      changes: ["apps: delete PersistentVolumeClaim data (uncertain)", "infra: replace PersistentVolumeClaim data (uncertain)"],
+      changes: [
+        "apps: delete PersistentVolumeClaim data (uncertain)",
+        "infra: replace PersistentVolumeClaim data (uncertain)",
+      ],
       findings: [expect.stringMatching(/Data loss: .* may delete .*only if Kustomization infra is applied first/)],
     });
   });
@@ -85,12 +92,18 @@ describe("a claim that moves from apps to infra", () => {
 
     test("fails if infra is applied first", async () => {
       const { changes } = await move({ ...shrunk, "clusters/prod/apps.yaml": ["force: true", "force: false"] });
-      expect(changes).toEqual(["apps: delete PersistentVolumeClaim data (deferred)", "infra: fail PersistentVolumeClaim data"]);
+      expect(changes).toEqual([
+        "apps: delete PersistentVolumeClaim data (deferred)",
+        "infra: fail PersistentVolumeClaim data",
+      ]);
     });
 
     test.each([reversed, unordered])("may fail if apps can delete the old one first (%#)", async (order) => {
       const { changes, findings } = await move({ ...shrunk, ...order });
-      expect(changes).toEqual(["apps: delete PersistentVolumeClaim data", "infra: notChecked PersistentVolumeClaim data"]);
+      expect(changes).toEqual([
+        "apps: delete PersistentVolumeClaim data",
+        "infra: notChecked PersistentVolumeClaim data",
+      ]);
       expect(findings.toSorted()).toEqual([
         expect.stringMatching(/may fail: .*That ends once Kustomization apps has deleted the old object/),
         expect.stringMatching(/Data loss: .* will delete .*Kustomization infra then creates a new one/),
@@ -113,13 +126,27 @@ test("a Namespace that moves to a later unit may still be terminating", async ()
   });
   expect(changes).toEqual(expect.arrayContaining(["infra: delete Namespace shop", "apps: replace Namespace shop"]));
   const { stdout, stderr } = await run("check");
-  expect(stdout + stderr).toContain("Kustomization apps fails until its next retry if Namespace shop is still terminating");
+  expect(stdout + stderr).toContain(
+    "Kustomization apps fails until its next retry if Namespace shop is still terminating",
+  );
 });
 
 test.each<[string, Edits, string]>([
-  ["is suspended", { "clusters/prod/infra.yaml": [/$/, "  suspend: true\n"] }, "it waits for Kustomization infra, which is suspended"],
-  ["is misspelled", { "clusters/prod/apps.yaml": ["name: infra", "name: infar"] }, "flux-system/infar, which does not exist"],
-  ["depends on it", { "clusters/prod/infra.yaml": [/$/, "  dependsOn: [{name: apps}]\n"] }, "its dependencies form a cycle"],
+  [
+    "is suspended",
+    { "clusters/prod/infra.yaml": [/$/, "  suspend: true\n"] },
+    "it waits for Kustomization infra, which is suspended",
+  ],
+  [
+    "is misspelled",
+    { "clusters/prod/apps.yaml": ["name: infra", "name: infar"] },
+    "flux-system/infar, which does not exist",
+  ],
+  [
+    "depends on it",
+    { "clusters/prod/infra.yaml": [/$/, "  dependsOn: [{name: apps}]\n"] },
+    "its dependencies form a cycle",
+  ],
 ])("a unit is blocked if its dependency %s", async (_, edits, reason) => {
   const { changes, report } = await checkFleet("unknown-field-dropped", edits);
   expect(changes).toEqual(["apps: update Deployment web (deferred)"]);
@@ -141,7 +168,10 @@ describe("a dependency that the commit takes away", () => {
 
   test.each<[string, Edits]>([
     ["dependsOn has the new name", { "clusters/prod/apps.yaml": ["name: infra", "name: platform"] }],
-    ["its parent does not start", { "clusters/prod/flux-system/gotk-sync.yaml": ["  prune: true", "$&\n  dependsOn: [{name: gone}]"] }],
+    [
+      "its parent does not start",
+      { "clusters/prod/flux-system/gotk-sync.yaml": ["  prune: true", "$&\n  dependsOn: [{name: gone}]"] },
+    ],
   ])("does not if %s", async (_, edits) => {
     const apps = await findApps({ ...renamed, ...edits });
     expect(apps?.decision?.reason ?? "").not.toContain("removes");
@@ -154,7 +184,8 @@ describe("a unit whose dependency needs a CRD that the commit deletes", () => {
     checkFleet("crd-and-field-together", {
       "infrastructure/kustomization.yaml": ["- crd.yaml\n", ""],
       "infrastructure/crd.yaml": null,
-      "apps/base/web/cr.yaml": "apiVersion: acme.example.test/v1\nkind: Widget\nmetadata: {name: one}\nspec: {size: 1}\n",
+      "apps/base/web/cr.yaml":
+        "apiVersion: acme.example.test/v1\nkind: Widget\nmetadata: {name: one}\nspec: {size: 1}\n",
       "clusters/prod/reports.yaml": readCase("fleet/clusters/prod/apps.yaml")
         .replace("name: apps", "name: reports")
         .replace("name: infra", "name: apps")
@@ -178,7 +209,10 @@ test("a unit that is pointed at another folder still has its deletions", async (
   const { changes, code } = await checkFleet("force-deletes-claim", {
     "clusters/prod/apps.yaml": ["./apps/prod", "./teams/shop"],
     "apps/prod/kustomization.yaml": null,
-    "teams/shop/kustomization.yaml": readCase("force-deletes-claim/apps/prod/kustomization.yaml").replace("../base", "../../apps/base"),
+    "teams/shop/kustomization.yaml": readCase("force-deletes-claim/apps/prod/kustomization.yaml").replace(
+      "../base",
+      "../../apps/base",
+    ),
     "apps/base/web/kustomization.yaml": ["- pvc.yaml\n", ""],
     "apps/base/web/pvc.yaml": null,
   });
@@ -186,8 +220,13 @@ test("a unit that is pointed at another folder still has its deletions", async (
 });
 
 test("the folder that a mistyped path meant is not taken for one that kubectl applies", async () => {
-  const { changes, findings } = await checkFleet("force-deletes-claim", { "clusters/prod/apps.yaml": ["./apps/prod", "./aps/prod"] });
-  expect([changes, findings]).toEqual([[], [expect.stringMatching(/^error build-fails: .*aps\/prod is not in this repository/)]]);
+  const { changes, findings } = await checkFleet("force-deletes-claim", {
+    "clusters/prod/apps.yaml": ["./apps/prod", "./aps/prod"],
+  });
+  expect([changes, findings]).toEqual([
+    [],
+    [expect.stringMatching(/^error build-fails: .*aps\/prod is not in this repository/)],
+  ]);
 });
 
 test("a unit that is suspended in the cluster fails to build only once it is resumed", async () => {
@@ -203,7 +242,9 @@ test("a renamed unit races with the deletion of the old one, and relabels what i
     "clusters/prod/apps.yaml": ["name: apps", "name: shop"],
     "live.yaml": ["    suspend: true\n", ""],
   });
-  expect(changes).toEqual(expect.arrayContaining(["flux-system: delete Service web (uncertain)", "shop: replace Service web (uncertain)"]));
+  expect(changes).toEqual(
+    expect.arrayContaining(["flux-system: delete Service web (uncertain)", "shop: replace Service web (uncertain)"]),
+  );
   expect((await run("diff")).stdout).toMatch(/^\+ +kustomize.toolkit.fluxcd.io\/name: shop$/m);
 });
 
@@ -216,21 +257,28 @@ test.each(["prune: false", "prune: true\n  suspend: true"])(
       "apps/base/web/pvc.yaml": null,
     });
     expect(changes).toEqual(["apps: delete PersistentVolumeClaim data (uncertain)"]);
-    expect(report.findings.filter(({ dataLoss }) => dataLoss)).toMatchObject([{ message: expect.stringContaining("may delete") }]);
+    expect(report.findings.filter(({ dataLoss }) => dataLoss)).toMatchObject([
+      { message: expect.stringContaining("may delete") },
+    ]);
   },
 );
 
 describe("the shards together report what the whole run does", () => {
   test.each<[string, Edits]>([
     ["a claim that moves", {}],
-    ["a cycle of dependencies", { "clusters/prod/units.yaml": ["  path: ./storage\n", "$&  dependsOn: [{name: apps}]\n"] }],
+    [
+      "a cycle of dependencies",
+      { "clusters/prod/units.yaml": ["  path: ./storage\n", "$&  dependsOn: [{name: apps}]\n"] },
+    ],
   ])("for %s", async (_, edits) => {
     const { report, run } = await checkFleet(
       "ordered-move",
       { ...edits, "live.yaml": readCase("ordered-move/live/objects.yaml"), "live/objects.yaml": null },
       { isFleet: false },
     );
-    const shards = await Promise.all([1, 2, 3].map(async (index) => JSON.parse((await run(`check -o json --shard ${index}/3`)).stdout)));
+    const shards = await Promise.all(
+      [1, 2, 3].map(async (index) => JSON.parse((await run(`check -o json --shard ${index}/3`)).stdout)),
+    );
     const sortUnits = (units: typeof report.units) => units.toSorted((a, b) => a.name.localeCompare(b.name));
     expect(shards.filter(({ units }) => units.length > 0).length).toBeGreaterThan(1);
     expect(sortUnits(shards.flatMap(({ units }) => units))).toEqual(sortUnits(report.units));
@@ -244,12 +292,16 @@ describe("a unit that keeps objects whose", () => {
 
   test("Namespace is deleted will fail", async () => {
     expect(await listErrors(keepOnly("crd.yaml"))).toEqual([
-      expect.stringMatching(/^error namespace-missing: Apply of apps will fail once Kustomization infra has deleted Namespace shop/),
+      expect.stringMatching(
+        /^error namespace-missing: Apply of apps will fail once Kustomization infra has deleted Namespace shop/,
+      ),
     ]);
   });
 
   test("CRD is deleted will fail", async () => {
-    expect(await listErrors({ ...keepOnly("namespaces.yaml"), "apps/base/web/cr.yaml": ["  colour: red\n", ""] })).toContainEqual(
+    expect(
+      await listErrors({ ...keepOnly("namespaces.yaml"), "apps/base/web/cr.yaml": ["  colour: red\n", ""] }),
+    ).toContainEqual(
       expect.stringMatching(
         /^error unknown-kind: Apply of apps will fail once .* deleted CustomResourceDefinition widgets.*Widget.* needs/,
       ),
@@ -257,6 +309,8 @@ describe("a unit that keeps objects whose", () => {
   });
 
   test("Namespace is not pruned is fine", async () => {
-    expect(await listErrors({ ...keepOnly("crd.yaml"), "clusters/prod/infra.yaml": ["prune: true", "prune: false"] })).toEqual([]);
+    expect(
+      await listErrors({ ...keepOnly("crd.yaml"), "clusters/prod/infra.yaml": ["prune: true", "prune: false"] }),
+    ).toEqual([]);
   });
 });

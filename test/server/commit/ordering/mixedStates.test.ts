@@ -30,8 +30,14 @@ describe("a claim that moves into a component which the same commit adds to the 
   test.each<[string, Edits]>([
     ["the old spec waits for its parent", dependsOnParent],
     ["the old spec does not prune", { "live.yaml": [/("path":"\.\/apps\/prod","prune":)true/, "$1false"] }],
-    ["the new spec is in the cluster already", { "live.yaml": [/"path":"\.\/apps\/prod"/, '"components":["../volume"],$&'] }],
-    ["the old folder is gone, so that the old spec builds nothing", { "live.yaml": ['"path":"./apps/prod"', '"path":"./apps/old"'] }],
+    [
+      "the new spec is in the cluster already",
+      { "live.yaml": [/"path":"\.\/apps\/prod"/, '"components":["../volume"],$&'] },
+    ],
+    [
+      "the old folder is gone, so that the old spec builds nothing",
+      { "live.yaml": ['"path":"./apps/prod"', '"path":"./apps/old"'] },
+    ],
   ])("stays if %s", async (_, edits) => {
     const { changes, findings } = await run(edits);
     expect([changes, findings]).toEqual([[], []]);
@@ -80,7 +86,8 @@ describe("a Kustomization that drops a component, whose claim moves into its fol
     ),
     "apps/kustomization.yaml": "namespace: shop\nresources: [all.yaml]\n",
     "apps/all.yaml": print(config("settings"), ...(hasComponent ? [] : [claim()])),
-    "volume/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [all.yaml]\n",
+    "volume/kustomization.yaml":
+      "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [all.yaml]\n",
     "volume/all.yaml": print(hasComponent ? claim() : config("volume")),
   });
   const warning = expect.stringMatching(
@@ -113,10 +120,15 @@ describe("a claim that is named by a variable", () => {
           sourceRef: { kind: "GitRepository", name: "flux-system" },
           path: "./apps",
           prune: true,
-          postBuild: { substitute: { cluster: "prod" }, substituteFrom: [{ kind: "ConfigMap", name: "settings", optional: true }] },
+          postBuild: {
+            substitute: { cluster: "prod" },
+            substituteFrom: [{ kind: "ConfigMap", name: "settings", optional: true }],
+          },
         },
       },
-      ...(data ? [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "flux-system" }, data }] : []),
+      ...(data
+        ? [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "flux-system" }, data }]
+        : []),
     ),
     "apps/claim.yaml": print({ ...claim(), metadata: { name: `data-\${${variable}:=basic}`, namespace: "shop" } }),
   });
@@ -124,7 +136,9 @@ describe("a claim that is named by a variable", () => {
 
   test("may be pruned if one commit renames the variable in the files and in its ConfigMap", async () => {
     expect(await checkChange(before, createFiles("level", { level: "gold" }))).toEqual([
-      expect.stringMatching(/may delete PersistentVolumeClaim shop\/data-gold: .*before its new variables.*add the new variables beside/),
+      expect.stringMatching(
+        /may delete PersistentVolumeClaim shop\/data-gold: .*before its new variables.*add the new variables beside/,
+      ),
     ]);
   });
 

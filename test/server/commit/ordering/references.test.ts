@@ -62,7 +62,9 @@ function checkChange(before: readonly object[], after: readonly object[], files:
 const externalSecret = (name: string): object =>
   createObject("external-secrets.io/v1", "ExternalSecret", "source", { spec: { target: { name } } });
 
-const passwordUser = deployment({ env: [{ name: "A", valueFrom: { secretKeyRef: { name: "login", key: "password" } } }] });
+const passwordUser = deployment({
+  env: [{ name: "A", valueFrom: { secretKeyRef: { name: "login", key: "password" } } }],
+});
 const sealedKey = (key: string): object =>
   createObject("bitnami.com/v1alpha1", "SealedSecret", "login", { spec: { encryptedData: { [key]: "Ag" } } });
 const externalKey = (secretKey: string, spec = {}): object =>
@@ -76,7 +78,13 @@ const minion = (name: string): object => ({
   metadata: { name, namespace: "shop", annotations: { "nginx.org/mergeable-ingress-type": "minion" } },
 });
 const unvalidated = { "validations.keda.sh/hpa-ownership": "false" };
-const scaledObject = createObject("keda.sh/v1alpha1", "ScaledObject", "web", { spec: { scaleTargetRef: { name: "web" } } }, unvalidated);
+const scaledObject = createObject(
+  "keda.sh/v1alpha1",
+  "ScaledObject",
+  "web",
+  { spec: { scaleTargetRef: { name: "web" } } },
+  unvalidated,
+);
 const release = createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "db", {
   spec: { valuesFrom: [{ kind: "ConfigMap", name: "values" }] },
 });
@@ -84,7 +92,9 @@ const release = createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "db", {
 test("a claim template and serviceAccountName override what else a pod names", () => {
   const listNeeded = (pod: object, claimName: string) => {
     const spec = { template: { spec: pod }, volumeClaimTemplates: [{ metadata: { name: claimName } }] };
-    const [object = null] = readDocumentsAsKubectl(printObjects(createObject("apps/v1", "StatefulSet", "db", { spec }))).documents;
+    const [object = null] = readDocumentsAsKubectl(
+      printObjects(createObject("apps/v1", "StatefulSet", "db", { spec })),
+    ).documents;
     return listReferences(object).flatMap(({ name, isOptional }) => (isOptional ? [] : name));
   };
   const pod = { serviceAccount: "old", volumes: [{ name: "data", persistentVolumeClaim: { claimName: "disk" } }] };
@@ -94,7 +104,10 @@ test("a claim template and serviceAccountName override what else a pod names", (
 
 test("a StatefulSet asks for the claim of each replica", () => {
   const spec = { replicas: 2, volumeClaimTemplates: [{ metadata: { name: "data" } }] };
-  expect(listRequestedNames(fromPlainJson(createObject("apps/v1", "StatefulSet", "db", { spec }, {})))).toEqual(["data-db-0", "data-db-1"]);
+  expect(listRequestedNames(fromPlainJson(createObject("apps/v1", "StatefulSet", "db", { spec }, {})))).toEqual([
+    "data-db-0",
+    "data-db-1",
+  ]);
 });
 
 test.each([
@@ -115,7 +128,9 @@ test("a renamed generator breaks its references, and an edited one does not", as
   write("app/kustomization.yaml", generator("settings", "debug"));
   expect(await check(root, "-R -f . --base HEAD")).toEqual([]);
   write("app/kustomization.yaml", generator("options", "info"));
-  expect(await check(root, "-R -f . --base HEAD")).toEqual([expect.stringMatching(/removes ConfigMap shop\/settings.*to options$/)]);
+  expect(await check(root, "-R -f . --base HEAD")).toEqual([
+    expect.stringMatching(/removes ConfigMap shop\/settings.*to options$/),
+  ]);
 });
 
 describe("without a cluster", () => {
@@ -186,24 +201,52 @@ describe("without a cluster", () => {
       /^error .*a already has/,
     ],
     ["one with another node port", [service("a", { nodePort: 30080 })], [service("b", { nodePort: 30081 })], undefined],
-    ["a renamed Ingress", [ingress("a", "web")], [ingress("b", "web")], /^warning `- host: shop.test`: .*ingress-nginx's webhook refuses/],
-    ["one of another controller", [ingress("a", "web", 80, "traefik")], [ingress("b", "web", 80, "traefik")], undefined],
+    [
+      "a renamed Ingress",
+      [ingress("a", "web")],
+      [ingress("b", "web")],
+      /^warning `- host: shop.test`: .*ingress-nginx's webhook refuses/,
+    ],
+    [
+      "one of another controller",
+      [ingress("a", "web", 80, "traefik")],
+      [ingress("b", "web", 80, "traefik")],
+      undefined,
+    ],
     ["a renamed canary", [canary("a", "true")], [canary("b", "true")], /still has the canary of shop.test/],
     ["an Ingress that says it is none", [canary("a", "false")], [canary("b", "false")], undefined],
     ["a ScaledObject, which cannot exempt itself", [autoscaler("web")], [scaledObject], /KEDA's webhook refuses/],
-    ["a sealed key", [passwordUser, sealedKey("password")], [passwordUser, sealedKey("token")], /`encryptedData:`.*removes key password/],
-    ["an external key", [passwordUser, externalKey("password")], [passwordUser, externalKey("token")], /removes key password/],
+    [
+      "a sealed key",
+      [passwordUser, sealedKey("password")],
+      [passwordUser, sealedKey("token")],
+      /`encryptedData:`.*removes key password/,
+    ],
+    [
+      "an external key",
+      [passwordUser, externalKey("password")],
+      [passwordUser, externalKey("token")],
+      /removes key password/,
+    ],
     [
       "one that dataFrom may bring",
       [passwordUser, externalKey("password")],
       [passwordUser, externalKey("token", { dataFrom: [{}] })],
       undefined,
     ],
-    ["their key", [release, configMap("values", { "values.yaml": "" })], [release, configMap("values")], /removes key values.yaml/],
+    [
+      "their key",
+      [release, configMap("values", { "values.yaml": "" })],
+      [release, configMap("values")],
+      /removes key values.yaml/,
+    ],
     [
       "a key that a generator adds",
       [deployment(), configMap("settings")],
-      [deployment(fromKey("settings", "token")), configMap("settings", undefined, { "example.test/autogenerate": "token" })],
+      [
+        deployment(fromKey("settings", "token")),
+        configMap("settings", undefined, { "example.test/autogenerate": "token" }),
+      ],
       undefined,
     ],
     [
@@ -222,7 +265,15 @@ describe("without a cluster", () => {
     [
       "a removal beside an operator's object in another namespace",
       [web, configMap("settings")],
-      [web, { apiVersion: "example.test/v1", kind: "Cache", metadata: { name: "set", namespace: "other" }, spec: { size: 1 } }],
+      [
+        web,
+        {
+          apiVersion: "example.test/v1",
+          kind: "Cache",
+          metadata: { name: "set", namespace: "other" },
+          spec: { size: 1 },
+        },
+      ],
       /removes ConfigMap shop\/settings/,
     ],
   ])("%s", async (_, before, after, expected) => {
@@ -240,7 +291,10 @@ describe("without a cluster", () => {
   });
 
   test.each([
-    ["- name: certs", /^warning `- name: certs`: .*Kustomization shop\/certs is not in the repository\. Did you mean certs\/certs\?/],
+    [
+      "- name: certs",
+      /^warning `- name: certs`: .*Kustomization shop\/certs is not in the repository\. Did you mean certs\/certs\?/,
+    ],
     ["- {name: cert, namespace: certs}", /Did you mean certs\?/],
     ["- {name: certs, namespace: certs}", undefined],
     ["- name: from-another-repository", undefined],
@@ -250,8 +304,13 @@ describe("without a cluster", () => {
     cpSync(path.join(import.meta.dirname, "../../../data/references/dependency"), folder.root, { recursive: true });
     const { root, write, git } = repositoryIn(folder);
     git("remote", "add", "origin", "https://git.example.com/team/deploy.git");
-    write("cluster/web.yaml", `${readFileSync(path.join(root, "cluster/web.yaml"), "utf8")}  dependsOn:\n    ${entry}\n`);
-    expect(await check(root, "-R -f . --base HEAD --changed-since HEAD")).toEqual(expected ? [expect.stringMatching(expected)] : []);
+    write(
+      "cluster/web.yaml",
+      `${readFileSync(path.join(root, "cluster/web.yaml"), "utf8")}  dependsOn:\n    ${entry}\n`,
+    );
+    expect(await check(root, "-R -f . --base HEAD --changed-since HEAD")).toEqual(
+      expected ? [expect.stringMatching(expected)] : [],
+    );
   });
 
   test("a missing dependency is said of the Kustomization that waits, not of its parent", async () => {
@@ -259,8 +318,13 @@ describe("without a cluster", () => {
     cpSync(path.join(import.meta.dirname, "../../../data/references/dependency"), folder.root, { recursive: true });
     const { root, write, git } = repositoryIn(folder);
     git("remote", "add", "origin", "https://git.example.com/team/deploy.git");
-    write("cluster/web.yaml", `${readFileSync(path.join(root, "cluster/web.yaml"), "utf8")}  dependsOn:\n    - name: certs\n`);
-    expect(await check(root, "-R -f . --base HEAD --changed-since HEAD")).toEqual([expect.stringContaining("`: web: Flux will wait")]);
+    write(
+      "cluster/web.yaml",
+      `${readFileSync(path.join(root, "cluster/web.yaml"), "utf8")}  dependsOn:\n    - name: certs\n`,
+    );
+    expect(await check(root, "-R -f . --base HEAD --changed-since HEAD")).toEqual([
+      expect.stringContaining("`: web: Flux will wait"),
+    ]);
   });
 
   test.each([
@@ -295,14 +359,22 @@ describe("with a cluster that lacks the target", () => {
       [deployment(fromConfigMap("setings")), configMap("settings")],
       /`name: setings`: New pods .*does not exist\. Did you mean settings\?/,
     ],
-    ["a ServiceAccount", [deployment({}, { serviceAccountName: "robot" })], /ServiceAccount shop\/robot does not exist/],
+    [
+      "a ServiceAccount",
+      [deployment({}, { serviceAccountName: "robot" })],
+      /ServiceAccount shop\/robot does not exist/,
+    ],
     ["the default one", [deployment({}, { serviceAccountName: "default" })], undefined],
     [
       "a claim",
       [deployment({}, { volumes: [{ name: "a", persistentVolumeClaim: { claimName: "data" } }] })],
       /PersistentVolumeClaim shop\/data/,
     ],
-    ["a mounted volume", [deployment({ volumeMounts: [{ name: "files", mountPath: "/a" }] }, { volumes })], /`secretName: login`/],
+    [
+      "a mounted volume",
+      [deployment({ volumeMounts: [{ name: "files", mountPath: "/a" }] }, { volumes })],
+      /`secretName: login`/,
+    ],
     ["a volume that nothing mounts", [deployment({}, { volumes })], undefined],
     ["a backend", [ingress("a", "web")], /Requests will get no backend: Service shop\/web does not exist/],
     ["a placeholder", [deployment(fromSecret("$(NAME)"))], undefined],
@@ -312,7 +384,11 @@ describe("with a cluster that lacks the target", () => {
       [secretUser, externalKey("a", { target: { creationPolicy } })],
       /Secret shop\/login does not exist, and ExternalSecret shop\/login does not create it/,
     ]),
-    ["an ExternalSecret with Orphan", [secretUser, externalKey("a", { target: { creationPolicy: "Orphan" } })], undefined],
+    [
+      "an ExternalSecret with Orphan",
+      [secretUser, externalKey("a", { target: { creationPolicy: "Orphan" } })],
+      undefined,
+    ],
     [
       "a key that is merged into a Secret",
       [
@@ -323,7 +399,11 @@ describe("with a cluster that lacks the target", () => {
       undefined,
     ],
     ["a SealedSecret", [secretUser, createObject("bitnami.com/v1alpha1", "SealedSecret", "login")], undefined],
-    ["a Certificate", [secretUser, createObject("cert-manager.io/v1", "Certificate", "a", { spec: { secretName: "login" } })], undefined],
+    [
+      "a Certificate",
+      [secretUser, createObject("cert-manager.io/v1", "Certificate", "a", { spec: { secretName: "login" } })],
+      undefined,
+    ],
     ["a Job that may make it", [secretUser, job({ args: ["--secret-name=login"] })], undefined],
     ["a script that may", [secretUser, configMap("script", { run: "kubectl create secret generic login" })], undefined],
     [
@@ -334,7 +414,11 @@ describe("with a cluster that lacks the target", () => {
           spec: {
             schedule: "@daily",
             jobTemplate: {
-              spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a", args: ["login"] }] } } },
+              spec: {
+                template: {
+                  spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a", args: ["login"] }] },
+                },
+              },
             },
           },
         }),
@@ -366,7 +450,9 @@ describe("with a cluster that lacks the target", () => {
     const { cluster } = createFakeCluster();
     const get: Cluster["get"] = async (target, key, signal) => {
       const answer = await cluster.get(target, key, signal);
-      return key.kind === "Secret" && "source" in answer ? { state: "denied", source: answer.source, message: "forbidden" } : answer;
+      return key.kind === "Secret" && "source" in answer
+        ? { state: "denied", source: answer.source, message: "forbidden" }
+        : answer;
     };
     const { root } = folderWith({ "web.yaml": printObjects(secretUser) });
     expect(await cli("check -f web.yaml --strict", { cwd: root, client: { ...cluster, get } })).toMatchObject({
@@ -392,7 +478,10 @@ describe("with a cluster that lacks the target", () => {
   });
 
   test("an encrypted Secret is a target, and hides no other kind", async () => {
-    const secret = createObject("v1", "Secret", "login", { data: { a: "ENC[AES256_GCM,data:AA==]" }, sops: { version: "3.9.0" } });
+    const secret = createObject("v1", "Secret", "login", {
+      data: { a: "ENC[AES256_GCM,data:AA==]" },
+      sops: { version: "3.9.0" },
+    });
     const { root } = folderWith({
       ".git/HEAD": "",
       "cluster/all.yaml": `${kustomization("web")}---\n${kustomization("config")}`,
@@ -411,16 +500,30 @@ describe("with a cluster that lacks the target", () => {
       [job(fromConfigMap("settings"), { "argocd.argoproj.io/hook": "PreSync" }), configMap("settings")],
       /^error `name: settings`: Sync of app will fail: ConfigMap shop\/settings is created only after this hook/,
     ],
-    ["a PostSync hook", [job(fromConfigMap("settings"), { "argocd.argoproj.io/hook": "PostSync" }), configMap("settings")], undefined],
+    [
+      "a PostSync hook",
+      [job(fromConfigMap("settings"), { "argocd.argoproj.io/hook": "PostSync" }), configMap("settings")],
+      undefined,
+    ],
     [
       "an early wave",
       [deployment(fromConfigMap("settings"), {}, wave(-1)), configMap("settings")],
       /^warning .*only after this wave.*sync-wave: "-2"/,
     ],
-    ["the same wave", [deployment(fromConfigMap("settings"), {}, wave(1)), configMap("settings", undefined, wave(1))], undefined],
+    [
+      "the same wave",
+      [deployment(fromConfigMap("settings"), {}, wave(1)), configMap("settings", undefined, wave(1))],
+      undefined,
+    ],
   ])("%s of Argo CD", async (_, objects, expected) => {
-    const { root } = folderWith({ ".git/HEAD": "", "cluster/app.yaml": application(), "app/all.yaml": printObjects(...objects) });
-    expect(await check(root, "-f app", createFakeCluster().cluster)).toEqual(expected ? [expect.stringMatching(expected)] : []);
+    const { root } = folderWith({
+      ".git/HEAD": "",
+      "cluster/app.yaml": application(),
+      "app/all.yaml": printObjects(...objects),
+    });
+    expect(await check(root, "-f app", createFakeCluster().cluster)).toEqual(
+      expected ? [expect.stringMatching(expected)] : [],
+    );
     const { stdout } = await cli("check -f app", { cwd: root, client: createFakeCluster().cluster });
     expect(stdout).toMatch(expected ? /^Sync (?:is|may be) blocked: app/m : /^Syncs: app/m);
   });

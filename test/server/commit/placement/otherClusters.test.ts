@@ -30,12 +30,17 @@ describe("a destination", () => {
   const inventory = { resources: [{ version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: "old" }] };
   const hub = { objects: [applied(dev), applied(prod, undefined, inventory), applied(claim("dev"), "dev")] };
 
-  test.each(["-R -f .", "-f argo/apps.yaml", "-f envs/prod/data.yaml"])("that is not this cluster is not compared: %s", async (flags) => {
-    const { code, units, report, stderr } = await checkEnvironments(folder(files), flags, hub);
-    expect([code, report.findings]).toEqual([0, []]);
-    expect(units).toContain("prod: other-target");
-    expect(stderr).toContain("not checked: Application prod deploys to the cluster prod-eu. Check that with its own --context");
-  });
+  test.each(["-R -f .", "-f argo/apps.yaml", "-f envs/prod/data.yaml"])(
+    "that is not this cluster is not compared: %s",
+    async (flags) => {
+      const { code, units, report, stderr } = await checkEnvironments(folder(files), flags, hub);
+      expect([code, report.findings]).toEqual([0, []]);
+      expect(units).toContain("prod: other-target");
+      expect(stderr).toContain(
+        "not checked: Application prod deploys to the cluster prod-eu. Check that with its own --context",
+      );
+    },
+  );
 
   test("is not compared in the editor either", async () => {
     const { session, root, open } = startSession(files, { cluster: clusterWith(hub) });
@@ -43,7 +48,9 @@ describe("a destination", () => {
     await session.waitForLiveReads("envs/prod/data.yaml");
     expect(await session.getDiagnostics("envs/prod/data.yaml")).toEqual([]);
     const [plan] = await session.getPlans("envs/prod/data.yaml");
-    expect(plan?.objects.map(({ notChecked }) => notChecked?.reason)).toEqual(["Application prod deploys to the cluster prod-eu"]);
+    expect(plan?.objects.map(({ notChecked }) => notChecked?.reason)).toEqual([
+      "Application prod deploys to the cluster prod-eu",
+    ]);
     session.dispose();
   });
 
@@ -57,16 +64,29 @@ describe("a destination", () => {
     const spoke = { objects: [applied(claim("prod"), "prod")], missingKinds: ["Application"] };
     const { code, units } = await checkEnvironments(root, "-R -f .", spoke);
     // Deletions stay unknown, since the Applications and their inventories are in the hub.
-    expect(units).toEqual(["argo: other-target", "dev: other-target", "mail: create no-schema", "prod: unchanged create no-schema"]);
+    expect(units).toEqual([
+      "argo: other-target",
+      "dev: other-target",
+      "mail: create no-schema",
+      "prod: unchanged create no-schema",
+    ]);
     expect(code).toBe(0);
   });
 
   test.each([
     ["the context's name", { name: "test" }, {}],
     ["the context's address", { server: "https://test.example:6443/" }, {}],
-    ["the context of its path", { name: "prod-eu" }, { ".field-ownership.yaml": "paths:\n- {path: envs/prod/**, context: test}\n" }],
+    [
+      "the context of its path",
+      { name: "prod-eu" },
+      { ".field-ownership.yaml": "paths:\n- {path: envs/prod/**, context: test}\n" },
+    ],
   ])("is proven by %s", async (_, destination, config) => {
-    const root = folder({ ...files, ...config, "argo/apps.yaml": toYaml(application("prod", "envs/prod", destination)) });
+    const root = folder({
+      ...files,
+      ...config,
+      "argo/apps.yaml": toYaml(application("prod", "envs/prod", destination)),
+    });
     expect((await checkEnvironments(root, "-f argo/apps.yaml --context test", {})).units).toContain("prod: create");
   });
 
@@ -81,7 +101,10 @@ describe("a destination", () => {
 });
 
 describe("Flux clusters", () => {
-  const declare = (name: string) => [fluxKustomization("apps", `./apps/${name}`), fluxKustomization("infra", "./infra")];
+  const declare = (name: string) => [
+    fluxKustomization("apps", `./apps/${name}`),
+    fluxKustomization("infra", "./infra"),
+  ];
   const files = {
     "clusters/dev/all.yaml": toYaml(...declare("dev")),
     "clusters/prod/all.yaml": toYaml(...declare("prod")),
@@ -103,7 +126,9 @@ describe("Flux clusters", () => {
       "infra: other-target",
     ]);
     expect(units.filter((unit) => unit.endsWith("unchanged"))).toHaveLength(3);
-    expect(stderr.match(/^not checked: .*/gm)).toEqual([expect.stringContaining("3 apply units are for other clusters")]);
+    expect(stderr.match(/^not checked: .*/gm)).toEqual([
+      expect.stringContaining("3 apply units are for other clusters"),
+    ]);
     expect(code).toBe(0);
   });
 
@@ -125,9 +150,16 @@ describe("Flux clusters", () => {
 
 describe("overlays of one base", () => {
   const overlay = (storageClassName: string): string =>
-    toYaml({ resources: ["../../base"], patches: [{ patch: JSON.stringify({ ...claim(""), spec: { storageClassName } }) }] });
+    toYaml({
+      resources: ["../../base"],
+      patches: [{ patch: JSON.stringify({ ...claim(""), spec: { storageClassName } }) }],
+    });
   const base = { "base/kustomization.yaml": "resources: [data.yaml]\n", "base/data.yaml": toYaml(claim("base")) };
-  const files = { ...base, "overlays/prod/kustomization.yaml": overlay("prod"), "overlays/test/kustomization.yaml": overlay("test") };
+  const files = {
+    ...base,
+    "overlays/prod/kustomization.yaml": overlay("prod"),
+    "overlays/test/kustomization.yaml": overlay("test"),
+  };
   const prod = { objects: [applied(claim("prod"))] };
 
   test("the one that contradicts the live objects is set aside, and counted", async () => {
@@ -151,12 +183,16 @@ describe("overlays of one base", () => {
       session.open({ uri: name, path: path.join(root, name), text: files[name], version: 1 });
       await session.waitForLiveReads(name);
       expect(await session.getDiagnostics(name)).toEqual([]);
-      return (await session.getPlans(name)).map(({ unit, objects }) => `${unit.name}: ${objects.map(({ action }) => action)}`);
+      return (await session.getPlans(name)).map(
+        ({ unit, objects }) => `${unit.name}: ${objects.map(({ action }) => action)}`,
+      );
     }
     expect(await planInEditor("base/data.yaml")).toEqual(["overlays/prod: unchanged"]);
     expect(await planInEditor("overlays/test/kustomization.yaml")).toEqual(["overlays/test: notChecked"]);
     expect(await planInEditor("overlays/prod/kustomization.yaml")).toEqual(["overlays/prod: unchanged"]);
-    expect((await session.getStatus("overlays/test/kustomization.yaml"))?.tooltip).toContain("seems to be for another cluster");
+    expect((await session.getStatus("overlays/test/kustomization.yaml"))?.tooltip).toContain(
+      "seems to be for another cluster",
+    );
     session.dispose();
   });
 
@@ -185,10 +221,14 @@ describe("overlays of one base", () => {
   test("a change to another environment is set aside, although its rival is not in the run", async () => {
     const { root, write } = repositoryWith(files);
     write("overlays/test/kustomization.yaml", overlay("new"));
-    expect((await checkEnvironments(root, "-R -f . --changed-since HEAD", prod)).units).toEqual(["overlays/test: other-target"]);
+    expect((await checkEnvironments(root, "-R -f . --changed-since HEAD", prod)).units).toEqual([
+      "overlays/test: other-target",
+    ]);
   });
 
-  const inNamespace = (name: string) => ({ [`overlays/${name}/kustomization.yaml`]: `namespace: ${name}\nresources: [../../base]\n` });
+  const inNamespace = (name: string) => ({
+    [`overlays/${name}/kustomization.yaml`]: `namespace: ${name}\nresources: [../../base]\n`,
+  });
   const tenants = { ...base, ...inNamespace("a"), ...inNamespace("b") };
   const runsA = { objects: [applied(claim("base", "data", "a"))], missingNamespaces: ["b"] };
 
@@ -229,7 +269,10 @@ describe.each([
     metadata: { name: "settings", namespace: "shop" },
     data: { queue },
   });
-  const till = { "deploy/till.yaml": toYaml(declare("till", "apps/till")), "apps/till/settings.yaml": toYaml(settings("till")) };
+  const till = {
+    "deploy/till.yaml": toYaml(declare("till", "apps/till")),
+    "apps/till/settings.yaml": toYaml(settings("till")),
+  };
   const stock = {
     "deploy/stock.yaml": toYaml(declare("stock", "apps/stock")),
     "apps/stock/settings.yaml": toYaml(settings("stock")),
@@ -238,21 +281,32 @@ describe.each([
   const cluster = { objects: [applied(declare("till", "apps/till")), appliedBy(settings("till"), "till")] };
 
   test("is checked", async () => {
-    const { code, report } = await checkEnvironments(repositoryWith({ ...till, ...stock }).root, "-R -f deploy -f apps", cluster);
-    expect([code, report.findings.map((finding) => finding.code)]).toEqual([1, expect.arrayContaining(["shared-object"])]);
+    const { code, report } = await checkEnvironments(
+      repositoryWith({ ...till, ...stock }).root,
+      "-R -f deploy -f apps",
+      cluster,
+    );
+    expect([code, report.findings.map((finding) => finding.code)]).toEqual([
+      1,
+      expect.arrayContaining(["shared-object"]),
+    ]);
   });
 
   test("is checked in the editor", async () => {
     const { session, open } = startSession({ ".git/HEAD": "", ...till, ...stock }, { cluster: clusterWith(cluster) });
     open("apps/stock/settings.yaml", stock["apps/stock/settings.yaml"]);
     await session.waitForLiveReads("apps/stock/settings.yaml");
-    expect((await session.getDiagnostics("apps/stock/settings.yaml"))?.map(({ code }) => code)).toContain("shared-object");
+    expect((await session.getDiagnostics("apps/stock/settings.yaml"))?.map(({ code }) => code)).toContain(
+      "shared-object",
+    );
     session.dispose();
   });
 
   test("is set aside if the base already had it", async () => {
     const { root, write } = repositoryWith({ ...till, ...stock });
     write("apps/stock/settings.yaml", toYaml(settings("other")));
-    expect((await checkEnvironments(root, "-R -f . --changed-since HEAD", cluster)).units).toEqual(["stock: other-target"]);
+    expect((await checkEnvironments(root, "-R -f . --changed-since HEAD", cluster)).units).toEqual([
+      "stock: other-target",
+    ]);
   });
 });

@@ -29,7 +29,9 @@ function createCountedProgram(name: string, script: string): { readonly PATH: st
 }
 
 function createFiles(count: number, print: (name: string) => string): Record<string, string> {
-  return Object.fromEntries(Array.from({ length: count }, (_, index) => [`app/item${index}.yaml`, print(`item${index}`)]));
+  return Object.fromEntries(
+    Array.from({ length: count }, (_, index) => [`app/item${index}.yaml`, print(`item${index}`)]),
+  );
 }
 
 test("a finding at an object's kind needs no second run of kustomize", async () => {
@@ -38,7 +40,9 @@ test("a finding at an object's kind needs no second run of kustomize", async () 
     ...cluster,
     async get(target, key, signal) {
       const answer = await cluster.get(target, key, signal);
-      return key.kind === "Gadget" && "source" in answer ? { state: "noSuchKind", source: answer.source, message: "unknown" } : answer;
+      return key.kind === "Gadget" && "source" in answer
+        ? { state: "noSuchKind", source: answer.source, message: "unknown" }
+        : answer;
     },
   };
   const { root } = folderWith({
@@ -48,7 +52,9 @@ test("a finding at an object's kind needs no second run of kustomize", async () 
   const { PATH, countRuns } = createCountedProgram("kubectl", `exec ${path.join(pathWithKubectl(), "kubectl")}`);
   const { stdout } = await cli("check -k app -o json", { cwd: root, client, variables: { PATH } });
   const { findings }: JsonReport = JSON.parse(stdout);
-  expect(findings).toMatchObject([{ code: "unknown-kind", file: path.join("app", "gadget.yaml"), range: { start: { line: 3 } } }]);
+  expect(findings).toMatchObject([
+    { code: "unknown-kind", file: path.join("app", "gadget.yaml"), range: { start: { line: 3 } } },
+  ]);
   expect(countRuns()).toBe(1);
 });
 
@@ -59,7 +65,10 @@ spec:
   source: {repoURL: "https://git.example.org/ops/platform.git", path: web}
   destination: {namespace: shop}
 `;
-const chartOfApplications = { "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n", "apps/templates/web.yaml": application };
+const chartOfApplications = {
+  "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
+  "apps/templates/web.yaml": application,
+};
 const printApplicationScript = 'echo ---; echo "# Source: apps/templates/web.yaml"; /bin/cat chart/templates/web.yaml';
 
 test("a chart that does not apply itself is not traced", async () => {
@@ -81,21 +90,26 @@ spec:
 `;
   const checkSnapshot = vi.spyOn(checks, "checkSnapshot");
   const { root } = folderWith(createFiles(10, printDeployment));
-  expect((await cli("check -f app", { cwd: root, client: createFakeCluster().cluster })).stdout).toContain("10 to create");
+  expect((await cli("check -f app", { cwd: root, client: createFakeCluster().cluster })).stdout).toContain(
+    "10 to create",
+  );
   // The first file is also analyzed to learn that it starts pods.
   expect(checkSnapshot.mock.calls.length).toBeLessThanOrEqual(11);
 });
 
 test("a run with more files than stay parsed analyzes each at its first parse", { timeout: 60_000 }, async () => {
   const count = maxBatchDocuments + 1;
-  const printAccount = (name: string): string => `apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: ${name}, namespace: shop}\n`;
+  const printAccount = (name: string): string =>
+    `apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: ${name}, namespace: shop}\n`;
   const { root } = folderWith({ ...overlayFiles, ...createFiles(count, printAccount) });
   const parseDocument = vi.spyOn(parsing, "parseDocument");
   expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain(`${count} objects`);
   expect(parseDocument.mock.calls.filter(([text]) => text.includes("name: item7,"))).toHaveLength(1);
 });
 
-test("such a run relates its objects without a second parse, and still locates a broken reference", { timeout: 60_000 }, async () => {
+test("such a run relates its objects without a second parse, and still locates a broken reference", {
+  timeout: 60_000,
+}, async () => {
   const printPod = (name: string, key = "mode"): string => `apiVersion: v1
 kind: Pod
 metadata: {name: ${name}, namespace: shop}
@@ -117,7 +131,9 @@ spec:
   const { findings }: JsonReport = JSON.parse(
     (await cli("check -f app -o json", { cwd: root, client: createFakeCluster().cluster })).stdout,
   );
-  expect(findings).toMatchObject([{ code: "broken-reference", file: path.join("app", "added.yaml"), range: { start: { line: 11 } } }]);
+  expect(findings).toMatchObject([
+    { code: "broken-reference", file: path.join("app", "added.yaml"), range: { start: { line: 11 } } },
+  ]);
 });
 
 test("base and head share the parse of a kustomization that the change does not reach", async () => {
@@ -129,7 +145,10 @@ test("base and head share the parse of a kustomization that the change does not 
   });
   write("app/settings.yaml", configMap("settings", "{mode: fast}"));
   const readDocuments = vi.spyOn(kubectlValues, "readDocumentsAsKubectl");
-  const { stderr } = await cli("check -R -f . --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster });
+  const { stderr } = await cli("check -R -f . --changed-since HEAD", {
+    cwd: root,
+    client: createFakeCluster().cluster,
+  });
   expect(stderr).toContain("affect 1 apply unit");
   expect(readDocuments.mock.calls.filter(([text]) => text === kustomization)).toHaveLength(1);
 });
@@ -139,7 +158,11 @@ test("base and head share the runs of Helm that discover the units of an unchang
   const { root, write } = repositoryWith({ ...chartOfApplications, "web/settings.yaml": configMap("settings") });
   write("Makefile", "all:\n");
   const variables = { PATH: [PATH, process.env.PATH].join(path.delimiter) };
-  const { stderr } = await cli("check -R -f web --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster, variables });
+  const { stderr } = await cli("check -R -f web --changed-since HEAD", {
+    cwd: root,
+    client: createFakeCluster().cluster,
+    variables,
+  });
   expect(stderr).toContain("affect 0 apply units");
   expect(countRuns()).toBe(1);
 });
@@ -152,8 +175,10 @@ test("the globs of saved objects are not parsed again for each file", async () =
 });
 
 test("the units below a root that applies itself are built only if the change reaches them", async () => {
-  const source = (folder: string): string => `source: {repoURL: "https://git.example.org/ops/platform.git", path: ${folder}}`;
-  const printApplication = (name: string): string => deployerObject("Application", name, source(name), "destination: {namespace: shop}");
+  const source = (folder: string): string =>
+    `source: {repoURL: "https://git.example.org/ops/platform.git", path: ${folder}}`;
+  const printApplication = (name: string): string =>
+    deployerObject("Application", name, source(name), "destination: {namespace: shop}");
   const { root, write } = repositoryWith({
     "apps/Chart.yaml": chartOfApplications["apps/Chart.yaml"],
     "apps/templates/web.yaml": ["apps", "web", "api"].map(printApplication).join(""),
@@ -161,9 +186,15 @@ test("the units below a root that applies itself are built only if the change re
     "api/settings.yaml": configMap("api"),
   });
   write("web/settings.yaml", configMap("web", "{mode: fast}"));
-  const variables = { PATH: [createCountedProgram("helm", printApplicationScript).PATH, process.env.PATH].join(path.delimiter) };
+  const variables = {
+    PATH: [createCountedProgram("helm", printApplicationScript).PATH, process.env.PATH].join(path.delimiter),
+  };
   const buildUnit = vi.spyOn(unitTree, "buildUnit");
-  const { stderr } = await cli("check -R -f . --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster, variables });
+  const { stderr } = await cli("check -R -f . --changed-since HEAD", {
+    cwd: root,
+    client: createFakeCluster().cluster,
+    variables,
+  });
   expect(stderr).toContain("affect 1 apply unit");
   expect(new Set(buildUnit.mock.calls.map(([, { unit }]) => unit.name))).toEqual(new Set(["apps", "web"]));
 });

@@ -5,14 +5,19 @@ import { cli } from "../../../support/cli.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 
 const repoURL = "https://example.org/fleet.git";
-const managedFields = [{ manager: "ci", operation: "Apply", apiVersion: "argoproj.io/v1alpha1", fieldsType: "FieldsV1", fieldsV1: {} }];
+const managedFields = [
+  { manager: "ci", operation: "Apply", apiVersion: "argoproj.io/v1alpha1", fieldsType: "FieldsV1", fieldsV1: {} },
+];
 const createSet = (name: string, spec: object, metadata: object = {}) => ({
   apiVersion: "argoproj.io/v1alpha1",
   kind: "ApplicationSet",
   metadata: { name: "set", namespace: "argocd", ...metadata },
   spec: {
     generators: [{ git: { repoURL, directories: [{ path: "apps/*" }] } }],
-    template: { metadata: { name }, spec: { source: { repoURL, path: "{{path}}" }, destination: { name: "in-cluster" } } },
+    template: {
+      metadata: { name },
+      spec: { source: { repoURL, path: "{{path}}" }, destination: { name: "in-cluster" } },
+    },
     ...spec,
   },
 });
@@ -21,7 +26,9 @@ const createApplication = (name: string, owner: string, finalizers: readonly str
   kind: "Application",
   metadata: { name, namespace: "argocd", finalizers, ownerReferences: [{ kind: "ApplicationSet", name: owner }] },
   spec: { source: { repoURL, path: `apps/${name}` }, destination: { name: "in-cluster" } },
-  status: { resources: [{ version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: `${name}-data`, hook }] },
+  status: {
+    resources: [{ version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: `${name}-data`, hook }],
+  },
 });
 const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "two-data", namespace: "shop" } };
 const account = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: one, namespace: shop}\n";
@@ -60,7 +67,9 @@ async function check({
   const { stdout } = await cli("check -R -f argo --live live.txt --field-manager ci -o json", { cwd: root });
   const { units, findings }: JsonReport = JSON.parse(stdout);
   return {
-    deleted: units.flatMap(({ objects }) => objects.flatMap(({ action, object }) => (action === "delete" ? object.name : []))),
+    deleted: units.flatMap(({ objects }) =>
+      objects.flatMap(({ action, object }) => (action === "delete" ? object.name : [])),
+    ),
     gaps: units.flatMap(({ notChecked }) =>
       notChecked.map(({ reason }) => reason).filter((reason) => reason.includes("no longer generate")),
     ),
@@ -74,7 +83,9 @@ test("the Application of a deleted folder goes, with its resources", async () =>
     gaps: [],
     messages: [
       expect.stringMatching(/^Data loss: .*it goes with Application argocd\/two/),
-      expect.stringContaining("Application argocd/two with what it deployed: ApplicationSet set no longer generates it"),
+      expect.stringContaining(
+        "Application argocd/two with what it deployed: ApplicationSet set no longer generates it",
+      ),
     ],
   });
 });
@@ -93,13 +104,18 @@ test.each<[string, Case, string[]]>([
   ["only the cluster knows the rows", { spec: { generators: [{ clusters: {} }] } }, []],
 ])("%s", async (_, given, deleted) => expect(await check(given)).toMatchObject({ deleted, gaps: [] }));
 
-const perCluster = [{ matrix: { generators: [{ clusters: {} }, { git: { repoURL, directories: [{ path: "apps/*" }] } }] } }];
+const perCluster = [
+  { matrix: { generators: [{ clusters: {} }, { git: { repoURL, directories: [{ path: "apps/*" }] } }] } },
+];
 
 test.each<[string, Case]>([
   ["the names depend on the cluster", { name: "{{name}}-{{path.basename}}", spec: { generators: perCluster } }],
   [
     "no name is live, and another file has the set too",
-    { ...renaming, files: { "apps/one/a.yaml": account, "prod/set.yaml": JSON.stringify(createSet("{{path.basename}}", {})) } },
+    {
+      ...renaming,
+      files: { "apps/one/a.yaml": account, "prod/set.yaml": JSON.stringify(createSet("{{path.basename}}", {})) },
+    },
   ],
 ])("is a gap where %s", async (_, given) => {
   expect(await check(given)).toMatchObject({ deleted: [], gaps: [expect.stringContaining("Application argocd/two")] });

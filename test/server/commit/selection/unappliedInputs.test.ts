@@ -62,22 +62,30 @@ test("an edit below a commented-out Flux object is told that it will not arrive"
     "apps/old/app/data.yaml": toYaml(claim("b")),
   });
   write("apps/old/app/data.yaml", toYaml(claim("b", "renamed")));
-  const { findings, units } = JSON.parse((await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root })).stdout);
+  const { findings, units } = JSON.parse(
+    (await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root })).stdout,
+  );
   expect(units).toMatchObject([{ objects: [] }]);
   expect(findings).toMatchObject([{ code: "unused-file", file: "apps/old/app/data.yaml" }]);
-  expect(findings[0].message).toContain("apps/old/ks.yaml, which deploys it, is commented out in apps/kustomization.yaml");
+  expect(findings[0].message).toContain(
+    "apps/old/ks.yaml, which deploys it, is commented out in apps/kustomization.yaml",
+  );
 });
 
 test("sources that are never rendered are named with their pipe, and vendor/ is skipped", async () => {
   const root = folder({
     "environments/prod/main.jsonnet": "{ web: { apiVersion: 'v1', kind: 'ConfigMap' } }\n",
-    "environments/prod/spec.json": '{"apiVersion": "tanka.dev/v1alpha1", "kind": "Environment", "metadata": {"name": "prod"}}',
+    "environments/prod/spec.json":
+      '{"apiVersion": "tanka.dev/v1alpha1", "kind": "Environment", "metadata": {"name": "prod"}}',
     "synth/cdk8s.yaml": "language: typescript\n",
     "helm/prod-values.yaml": "replicas: 3\n",
     "vendor/example.yaml": toYaml(claim("a")),
   });
   const { code, units, stderr } = await checkEnvironments(root, "-R -f .", {});
-  expect([code, units]).toEqual([0, ["environments/prod: unsupported", "helm/prod-values.yaml: unknown-applier", "synth: unsupported"]]);
+  expect([code, units]).toEqual([
+    0,
+    ["environments/prod: unsupported", "helm/prod-values.yaml: unknown-applier", "synth: unsupported"],
+  ]);
   expect(stderr).toContain("tk show --dangerous-allow-redirect environments/prod | kubectl ownership check -f -");
   expect(stderr).toContain("(cd synth && cdk8s synth --stdout) | kubectl ownership check -f -");
   expect(stderr).toContain("note: skipped vendor/");
@@ -97,7 +105,11 @@ test("a Namespace that a build renames exists", async () => {
 });
 
 test("a change selects the unrendered source or unused file that it touches, and no other", async () => {
-  const { root, write } = repositoryWith({ ...app, "environments/a/main.jsonnet": "{}\n", "environments/b/main.jsonnet": "{}\n" });
+  const { root, write } = repositoryWith({
+    ...app,
+    "environments/a/main.jsonnet": "{}\n",
+    "environments/b/main.jsonnet": "{}\n",
+  });
   write("environments/a/main.jsonnet", "{ a: {} }\n");
   write("app/forgotten.yaml", toYaml(claim("a", "other")));
   const { units, report } = await checkEnvironments(root, "-R -f . --changed-since HEAD", {});
@@ -109,5 +121,8 @@ test("a component that nothing uses is a note", async () => {
   const component = "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\npatches: [{path: patch.yaml}]\n";
   const root = folder({ ...app, "extra/kustomization.yaml": component, "extra/patch.yaml": patch });
   const { code, report } = await checkEnvironments(root, "-R -f . --strict", {});
-  expect([code, report.findings.map(({ file, code }) => `${file} ${code}`)]).toEqual([0, ["extra/kustomization.yaml unused-file"]]);
+  expect([code, report.findings.map(({ file, code }) => `${file} ${code}`)]).toEqual([
+    0,
+    ["extra/kustomization.yaml unused-file"],
+  ]);
 });

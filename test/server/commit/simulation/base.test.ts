@@ -13,7 +13,8 @@ type Tree = Readonly<Record<string, string | undefined>>;
 
 const manifest = (kind: string, name: string, rest: string, apiVersion = "v1"): string =>
   `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: ${name}, namespace: shop}\n${rest}\n`;
-const settings = (mode: string, more = ""): string => manifest("ConfigMap", "settings", `data:\n  mode: ${mode}${more}`);
+const settings = (mode: string, more = ""): string =>
+  manifest("ConfigMap", "settings", `data:\n  mode: ${mode}${more}`);
 const claim = (storage: string, className = "fast"): string =>
   manifest(
     "PersistentVolumeClaim",
@@ -33,15 +34,26 @@ function runAfter(before: Readonly<Record<string, string>>, change: Tree, line: 
   for (const [name, text] of Object.entries(change))
     if (text === undefined) rmSync(path.join(root, name), { recursive: true });
     else write(name, text);
-  return cli(`${line} --base main`, { cwd: root, variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) } });
+  return cli(`${line} --base main`, {
+    cwd: root,
+    variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
+  });
 }
 
 /** Lists the actions, gaps and finding codes of a check, apart from unchanged objects. */
-async function planAfter(before: Readonly<Record<string, string>>, change: Tree, inputs = "-R -f ."): Promise<readonly string[]> {
-  const { units, findings } = JSON.parse((await runAfter(before, change, `check -o json ${inputs}`)).stdout) as JsonReport;
+async function planAfter(
+  before: Readonly<Record<string, string>>,
+  change: Tree,
+  inputs = "-R -f .",
+): Promise<readonly string[]> {
+  const { units, findings } = JSON.parse(
+    (await runAfter(before, change, `check -o json ${inputs}`)).stdout,
+  ) as JsonReport;
   return [
     ...units.flatMap(({ name, objects, notChecked }) => [
-      ...objects.flatMap(({ action, object }) => (action === "unchanged" ? [] : `${name}: ${action} ${object.kind} ${object.name}`)),
+      ...objects.flatMap(({ action, object }) =>
+        action === "unchanged" ? [] : `${name}: ${action} ${object.kind} ${object.name}`,
+      ),
       ...notChecked.map(({ reason }) => `${name}: ${reason}`),
     ]),
     ...findings.flatMap(({ severity, code, dataLoss }) =>
@@ -83,17 +95,28 @@ describe("kubectl", () => {
 
   test("a removed object is named, although it stays", async () => {
     const { stdout } = await runAfter(tree, { "app/claim.yaml": "# Retired\n" }, "check -f app -o markdown");
-    expect(stdout).toContain("app/claim.yaml no longer has PersistentVolumeClaim shop/data, which kubectl apply does not delete");
+    expect(stdout).toContain(
+      "app/claim.yaml no longer has PersistentVolumeClaim shop/data, which kubectl apply does not delete",
+    );
   });
 
   test("a file that was already unreadable does not fail the run, unless it is named", async () => {
-    const run = (inputs: string) => runAfter({ ...tree, "app/old.yaml": "\0" }, { "app/settings.yaml": settings("b") }, `check ${inputs}`);
+    const run = (inputs: string) =>
+      runAfter({ ...tree, "app/old.yaml": "\0" }, { "app/settings.yaml": settings("b") }, `check ${inputs}`);
     expect([(await run("-f app")).code, (await run("-f app/old.yaml,app/settings.yaml")).code]).toEqual([0, 2]);
   });
 
   test.each<[string, Tree, string[]]>([
-    ["a claim may grow", { "app/claim.yaml": claim("3Gi") }, ["app: update PersistentVolumeClaim data", "information claim-cannot-grow"]],
-    ["an immutable field", { "app/claim.yaml": claim("2Gi", "slow") }, ["app: fail PersistentVolumeClaim data", "error immutable-field"]],
+    [
+      "a claim may grow",
+      { "app/claim.yaml": claim("3Gi") },
+      ["app: update PersistentVolumeClaim data", "information claim-cannot-grow"],
+    ],
+    [
+      "an immutable field",
+      { "app/claim.yaml": claim("2Gi", "slow") },
+      ["app: fail PersistentVolumeClaim data", "error immutable-field"],
+    ],
     ["a unit that gets another name", { "app/claim.yaml": undefined }, []],
   ])("%s", async (_, change, lines) => expect(await planAfter(tree, change)).toEqual(lines));
 });
@@ -108,7 +131,11 @@ describe("Flux", () => {
     "mail/account.yaml": manifest("ServiceAccount", "mail", ""),
   };
   test.each<[string, Tree, string[]]>([
-    ["prunes", { "shop/claim.yaml": undefined }, ["shop: delete PersistentVolumeClaim data", "warning removes-object (data loss)"]],
+    [
+      "prunes",
+      { "shop/claim.yaml": undefined },
+      ["shop: delete PersistentVolumeClaim data", "warning removes-object (data loss)"],
+    ],
     [
       "a removed Kustomization takes its objects along",
       { "cluster/shop.yaml": undefined, shop: undefined },
@@ -145,13 +172,19 @@ describe("Flux", () => {
         "apps/a.yaml": manifest("ServiceAccount", "a", ""),
       };
       const lines = await planAfter(listed, { "apps/kustomization.yaml": "resources: [a.yaml]\n" }, inputs);
-      expect(lines).toEqual(expect.arrayContaining(["apps: delete PersistentVolumeClaim data", "warning removes-object (data loss)"]));
+      expect(lines).toEqual(
+        expect.arrayContaining(["apps: delete PersistentVolumeClaim data", "warning removes-object (data loss)"]),
+      );
       expect(lines.join()).not.toContain("create");
     },
   );
 
   test("an encrypted Secret that is removed is deleted", async () => {
-    const secret = manifest("Secret", "login", "stringData: {word: 'ENC[AES256_GCM,data:YQ==,type:str]'}\nsops: {mac: x, version: 3.9.0}");
+    const secret = manifest(
+      "Secret",
+      "login",
+      "stringData: {word: 'ENC[AES256_GCM,data:YQ==,type:str]'}\nsops: {mac: x, version: 3.9.0}",
+    );
     const lines = await planAfter(
       { ...tree, "shop/login.yaml": secret, "shop/kept.yaml": secret.replace("login", "kept") },
       { "shop/login.yaml": undefined },
@@ -178,18 +211,30 @@ describe("Flux", () => {
 
   test("what the base could not build is not taken for new", async () => {
     const broken = { ...tree, "shop/kustomization.yaml": "resources: [claim.yaml, missing.yaml]\n" };
-    const { code, stdout } = await runAfter(broken, { "shop/kustomization.yaml": "resources: [claim.yaml]\n" }, "check -R -f cluster");
+    const { code, stdout } = await runAfter(
+      broken,
+      { "shop/kustomization.yaml": "resources: [claim.yaml]\n" },
+      "check -R -f cluster",
+    );
     expect([code, stdout]).toEqual([0, expect.stringContaining("not checked (shop could not be rendered in the base")]);
   });
 
   test("a problem that the base had fails the run only if the change affects its unit", async () => {
     const broken = { ...tree, "mail/kustomization.yaml": "resources: [account.yaml, missing.yaml]\n" };
-    const elsewhere = await runAfter(broken, { "shop/settings.yaml": settings("b") }, "check -R -f . --strict -o markdown");
+    const elsewhere = await runAfter(
+      broken,
+      { "shop/settings.yaml": settings("b") },
+      "check -R -f . --strict -o markdown",
+    );
     expect([elsewhere.code, elsewhere.stdout]).toEqual([
       0,
       expect.stringMatching(/1 to update.*1 problem that the base already had.*missing/s),
     ]);
-    const { code } = await runAfter(broken, { "mail/account.yaml": manifest("ServiceAccount", "post", "") }, "check -R -f .");
+    const { code } = await runAfter(
+      broken,
+      { "mail/account.yaml": manifest("ServiceAccount", "post", "") },
+      "check -R -f .",
+    );
     expect(code).toBe(1);
   });
 });
@@ -226,7 +271,8 @@ describe("a changed AppProject selects its Applications", () => {
       `spec: {sourceRepos: ["*"], destinations: [{name: in-cluster, namespace: "${namespace}"}]}`,
       "argoproj.io/v1alpha1",
     ).replace("namespace: shop}", "namespace: argocd}");
-  const inProject = (name: string, folder: string): string => toYaml(application(name, folder)).replace('"default"', "team");
+  const inProject = (name: string, folder: string): string =>
+    toYaml(application(name, folder)).replace('"default"', "team");
   const tree = {
     "root.yaml": toYaml(application("root", "apps")),
     "apps/web.yaml": inProject("web", "web"),
@@ -269,21 +315,27 @@ test("Helm deletes what its last release had", async () => {
   ]);
 });
 
-test.each(["text", "json", "markdown", "github", "gitlab", "sarif"])("-o %s has the caveat and no Secret value", async (format) => {
-  const secrets = (value: string): Record<string, string> => ({
-    "app/changed.yaml": manifest("Secret", "changed", `stringData: {word: planted-${value}}`),
-    "app/same.yaml": manifest("Secret", "same", `data: {word: ${btoa("planted-same")}}`),
-  });
-  const { stdout, stderr } = await runAfter(secrets("before"), secrets("after"), `check -f app -o ${format}`);
-  expect(stdout).toContain("other managers' fields were not seen");
-  expect(stdout + stderr).not.toMatch(/planted|cGxhbnRlZ/);
-  if (format === "text") expect(stdout).toContain("1 to update, 1 unchanged");
-});
+test.each(["text", "json", "markdown", "github", "gitlab", "sarif"])(
+  "-o %s has the caveat and no Secret value",
+  async (format) => {
+    const secrets = (value: string): Record<string, string> => ({
+      "app/changed.yaml": manifest("Secret", "changed", `stringData: {word: planted-${value}}`),
+      "app/same.yaml": manifest("Secret", "same", `data: {word: ${btoa("planted-same")}}`),
+    });
+    const { stdout, stderr } = await runAfter(secrets("before"), secrets("after"), `check -f app -o ${format}`);
+    expect(stdout).toContain("other managers' fields were not seen");
+    expect(stdout + stderr).not.toMatch(/planted|cGxhbnRlZ/);
+    if (format === "text") expect(stdout).toContain("1 to update, 1 unchanged");
+  },
+);
 
 test.each([
   ["--live saved.json", "use one of them"],
   ["--verify", "use one of them"],
   ["--changed-since HEAD", "must name the same revision"],
 ])("is refused with %s", async (flags, message) => {
-  expect(await cli(`check -f . --base main ${flags}`)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+  expect(await cli(`check -f . --base main ${flags}`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(message),
+  });
 });

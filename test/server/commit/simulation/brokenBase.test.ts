@@ -1,4 +1,7 @@
-/** `--base` with a base that does not build, or that we cannot read: what the change deletes is then never taken for nothing. */
+/**
+ * `--base` with a base that does not build, or that we cannot read: what the change deletes is then never taken for
+ * nothing.
+ */
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -32,21 +35,35 @@ function createHistory(first: Readonly<Record<string, string>>, ...changes: read
 }
 
 const run = ({ root }: Pick<Repository, "root">, flags: string) =>
-  cli(`check --base HEAD ${flags}`, { cwd: root, variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) } });
+  cli(`check --base HEAD ${flags}`, {
+    cwd: root,
+    variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
+  });
 
 /** Lists the actions and gaps, apart from unchanged objects. */
-async function plan(repository: Pick<Repository, "root">, flags = "-R -f . --changed-since HEAD"): Promise<readonly string[]> {
+async function plan(
+  repository: Pick<Repository, "root">,
+  flags = "-R -f . --changed-since HEAD",
+): Promise<readonly string[]> {
   const { units }: JsonReport = JSON.parse((await run(repository, `-o json ${flags}`)).stdout);
   return units
     .flatMap(({ name, objects, notChecked }) => [
-      ...objects.flatMap(({ action, object }) => (action === "unchanged" ? [] : `${name}: ${action} ${object.kind} ${object.name}`)),
+      ...objects.flatMap(({ action, object }) =>
+        action === "unchanged" ? [] : `${name}: ${action} ${object.kind} ${object.name}`,
+      ),
       ...notChecked.map(({ reason }) => `${name}: ${reason}`),
     ])
     .sort();
 }
 
-const account = toYaml({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "db", namespace: "shop", labels: { app: "db" } } });
-const list = (...names: readonly string[]): Tree => ({ "db/kustomization.yaml": `resources: [${names.map((name) => `${name}.yaml`)}]\n` });
+const account = toYaml({
+  apiVersion: "v1",
+  kind: "ServiceAccount",
+  metadata: { name: "db", namespace: "shop", labels: { app: "db" } },
+});
+const list = (...names: readonly string[]): Tree => ({
+  "db/kustomization.yaml": `resources: [${names.map((name) => `${name}.yaml`)}]\n`,
+});
 const files = { "db/account.yaml": account, "db/claim.yaml": toYaml(claim("fast")) };
 const built = { ...files, "db/kustomization.yaml": "resources: [account.yaml, claim.yaml]\n" };
 const broken = list("account", "claim", "typo");
@@ -63,7 +80,10 @@ describe.each([
   test("without a commit that built, the unit and its deletions are not checked, and the plan is not empty", async () => {
     const repository = createHistory({ ...deployer, ...built, ...(broken as object) }, mendedWithoutClaim);
     const { code, stdout } = await run(repository, "-R -f . --strict --fail-on data-loss -o markdown");
-    expect([code, stdout]).toEqual([1, expect.stringContaining("deletions were not checked: db could not be rendered in the base")]);
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringContaining("deletions were not checked: db could not be rendered in the base"),
+    ]);
     expect(stdout).toContain("2 not checked");
     expect(stdout).not.toMatch(/empty plan|No changes|No sync/);
   });
@@ -72,20 +92,31 @@ describe.each([
     const repository = createHistory({ ...deployer, ...built }, broken, { "README.md": "Hello" }, mendedWithoutClaim);
     expect(await plan(repository)).toEqual([lostClaim]);
     const { code, stderr } = await run(repository, "-R -f . --fail-on data-loss");
-    expect([code, stderr]).toEqual([1, expect.stringContaining(`compared with ${repository.git("rev-parse", "HEAD~2").slice(0, 7)}`)]);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringContaining(`compared with ${repository.git("rev-parse", "HEAD~2").slice(0, 7)}`),
+    ]);
   });
 
   test("a unit whose own file did not parse is not taken for new", async () => {
     const repository = createHistory({ ...built, "cluster/db.yaml": "}: [" }, { ...deployer, ...mendedWithoutClaim });
-    expect(await plan(repository, "-R -f db")).toContain("db: deletions were not checked: db could not be rendered in the base");
+    expect(await plan(repository, "-R -f db")).toContain(
+      "db: deletions were not checked: db could not be rendered in the base",
+    );
   });
 
   test.each([
     ["encrypted", `${gitCryptHeader}ciphertext`],
     ["a Git LFS pointer", lfsPointer],
   ])("a deleted file that was %s is a gap", async (description, text) => {
-    const repository = createHistory({ ...deployer, ...files }, { "db/claim.yaml": text }, { "db/claim.yaml": undefined });
-    expect(await plan(repository)).toContain(`db: deletions were not checked: db/claim.yaml is ${description} in the base`);
+    const repository = createHistory(
+      { ...deployer, ...files },
+      { "db/claim.yaml": text },
+      { "db/claim.yaml": undefined },
+    );
+    expect(await plan(repository)).toContain(
+      `db: deletions were not checked: db/claim.yaml is ${description} in the base`,
+    );
   });
 });
 
@@ -98,7 +129,9 @@ describe("the search for the last commit that built", () => {
 
   test("is bounded", async () => {
     const repository = createHistory(tree, broken, ...Array.from({ length: 10 }, () => ({})), mendedWithoutClaim);
-    expect(await plan(repository)).toContainEqual(expect.stringMatching(/deletions were not checked.* 10 commits before it/));
+    expect(await plan(repository)).toContainEqual(
+      expect.stringMatching(/deletions were not checked.* 10 commits before it/),
+    );
   });
 
   test("says that a clone is shallow", async () => {
@@ -109,7 +142,10 @@ describe("the search for the last commit that built", () => {
   });
 
   test("serves an overlay", async () => {
-    const repository = createHistory(built, broken, { ...list("account", "claim"), "db/claim.yaml": toYaml(claim("slow")) });
+    const repository = createHistory(built, broken, {
+      ...list("account", "claim"),
+      "db/claim.yaml": toYaml(claim("slow")),
+    });
     expect(await plan(repository, "-k db")).toEqual(["db: fail PersistentVolumeClaim data"]);
   });
 
@@ -122,7 +158,9 @@ describe("the search for the last commit that built", () => {
     };
     const mend = { ...values("None"), "chart/templates/claim.yaml": undefined };
     const flags = "--helm chart --release db -n shop";
-    expect(await plan(createHistory({ ...chart, ...values("None") }, values("Typo"), mend), flags)).toEqual([lostClaim]);
+    expect(await plan(createHistory({ ...chart, ...values("None") }, values("Typo"), mend), flags)).toEqual([
+      lostClaim,
+    ]);
     expect(await plan(createHistory({ ...chart, ...values("Typo") }, mend), flags)).toEqual([
       "db: deletions were not checked: db could not be rendered in the base",
       "db: notChecked ServiceAccount db",
@@ -131,7 +169,9 @@ describe("the search for the last commit that built", () => {
 });
 
 describe("a parent", () => {
-  const root = (...names: readonly string[]) => ({ "cluster/kustomization.yaml": `resources: [root.yaml, ${names}]\n` });
+  const root = (...names: readonly string[]) => ({
+    "cluster/kustomization.yaml": `resources: [root.yaml, ${names}]\n`,
+  });
   const tree = {
     "cluster/root.yaml": toYaml(fluxKustomization("root", "./cluster")),
     "cluster/db.yaml": flux,
@@ -139,8 +179,14 @@ describe("a parent", () => {
     ...built,
   };
   const removal = { ...root(), "cluster/db.yaml": undefined, db: undefined };
-  const cascade = ["root: delete Kustomization db", "root: delete PersistentVolumeClaim data", "root: delete ServiceAccount db"];
-  const incompleteCascade = expect.stringMatching(/^root: deletions were not checked: not all objects that go with Kustomization .*db/);
+  const cascade = [
+    "root: delete Kustomization db",
+    "root: delete PersistentVolumeClaim data",
+    "root: delete ServiceAccount db",
+  ];
+  const incompleteCascade = expect.stringMatching(
+    /^root: deletions were not checked: not all objects that go with Kustomization .*db/,
+  );
 
   test("that removes a broken unit deletes what that last built", async () => {
     expect(await plan(createHistory(tree, broken, removal))).toEqual(cascade);
@@ -148,22 +194,37 @@ describe("a parent", () => {
   });
 
   test("that removes a unit with an unreadable file says so", async () => {
-    expect(await plan(createHistory({ ...tree, "db/claim.yaml": lfsPointer }, removal))).toContainEqual(incompleteCascade);
-  });
-
-  test("that was broken deletes the units that it last had", async () => {
-    expect(await plan(createHistory(tree, { ...root("typo.yaml"), "cluster/db.yaml": undefined }, { ...root(), db: undefined }))).toEqual(
-      cascade,
+    expect(await plan(createHistory({ ...tree, "db/claim.yaml": lfsPointer }, removal))).toContainEqual(
+      incompleteCascade,
     );
   });
 
+  test("that was broken deletes the units that it last had", async () => {
+    expect(
+      await plan(
+        createHistory(tree, { ...root("typo.yaml"), "cluster/db.yaml": undefined }, { ...root(), db: undefined }),
+      ),
+    ).toEqual(cascade);
+  });
+
   test("that was broken has held back the new path of its child", async () => {
-    const moved = { ...root("db.yaml", "typo.yaml"), "cluster/db.yaml": flux.replace("./db", "./next"), "next/account.yaml": account };
-    expect(await plan(createHistory(tree, moved, root("db.yaml")))).toEqual([lostClaim, "root: update Kustomization db"]);
+    const moved = {
+      ...root("db.yaml", "typo.yaml"),
+      "cluster/db.yaml": flux.replace("./db", "./next"),
+      "next/account.yaml": account,
+    };
+    expect(await plan(createHistory(tree, moved, root("db.yaml")))).toEqual([
+      lostClaim,
+      "root: update Kustomization db",
+    ]);
   });
 
   test("that was broken has not kept its child from applying later commits", async () => {
-    const withoutDb = { ...root("typo.yaml"), "cluster/db.yaml": undefined, "db/claim.yaml": toYaml(claim("fast", "other")) };
+    const withoutDb = {
+      ...root("typo.yaml"),
+      "cluster/db.yaml": undefined,
+      "db/claim.yaml": toYaml(claim("fast", "other")),
+    };
     expect(await plan(createHistory(tree, withoutDb, root()))).toContainEqual(incompleteCascade);
   });
 
@@ -180,14 +241,18 @@ describe("a parent", () => {
   });
 
   test("whose child fails gets no command with the base as its context", async () => {
-    const selector = (app: string) => ({ "db/web.yaml": printObjects(deployment()).replaceAll("app: web", `app: ${app}`), ...list("web") });
+    const selector = (app: string) => ({
+      "db/web.yaml": printObjects(deployment()).replaceAll("app: web", `app: ${app}`),
+      ...list("web"),
+    });
     const { stdout } = await run(createHistory({ ...tree, ...(selector("a") as object) }, selector("b")), "-R -f .");
     expect(stdout).toMatch(/kubectl delete .* against its cluster/);
     expect(stdout).not.toContain("--context");
   });
 
   test("whose child was invalid does not compare it with its written form", async () => {
-    const child = (zone: string | null) => toYaml(fluxKustomization("db", "./db", { postBuild: { substitute: { zone } } }));
+    const child = (zone: string | null) =>
+      toYaml(fluxKustomization("db", "./db", { postBuild: { substitute: { zone } } }));
     const open = (properties: object) => ({ type: "object", "x-kubernetes-preserve-unknown-fields": true, properties });
     const substitute = { type: "object", additionalProperties: { type: "string" } };
     const schema = { openAPIV3Schema: open({ spec: open({ postBuild: open({ substitute }) }) }) };
@@ -199,7 +264,10 @@ describe("a parent", () => {
       metadata: { name: `kustomizations.${group}` },
       spec: { group, names, scope: "Namespaced", versions: [{ name: "v1", served: true, storage: true, schema }] },
     });
-    const history = createHistory({ ...tree, "crds/flux.yaml": crd, "cluster/db.yaml": child(null) }, { "cluster/db.yaml": child("west") });
+    const history = createHistory(
+      { ...tree, "crds/flux.yaml": crd, "cluster/db.yaml": child(null) },
+      { "cluster/db.yaml": child("west") },
+    );
     expect(await plan(history)).toEqual(["root: notChecked Kustomization db"]);
   });
 
@@ -234,5 +302,7 @@ test("an ApplicationSet that could not be expanded may have had further Applicat
     "web/app.json": '{"name": "web"}',
     "web/account.yaml": account,
   };
-  expect(await plan(createHistory(tree, { db: undefined }))).toContain("cluster/set.yaml: notChecked ApplicationSet set");
+  expect(await plan(createHistory(tree, { db: undefined }))).toContain(
+    "cluster/set.yaml: notChecked ApplicationSet set",
+  );
 });

@@ -8,7 +8,12 @@ import { manifest } from "../../../support/shop.ts";
 test("an edit that cancels a plan before it has started is planned all the same", async () => {
   const { root } = repositoryWith({ "web.yaml": manifest });
   const tracker = createChangeTracker({
-    getOptions: () => ({ trusted: true, settings: defaultSettings, disk: { roots: [root], liveGlobs: [] }, now: Date.now }),
+    getOptions: () => ({
+      trusted: true,
+      settings: defaultSettings,
+      disk: { roots: [root], liveGlobs: [] },
+      now: Date.now,
+    }),
     listOpenTexts: () => new Map(),
     isHalfTyped: () => false,
     hasLiveObjects: async () => false,

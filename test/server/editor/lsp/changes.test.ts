@@ -15,7 +15,9 @@ import type { WireOptions } from "../../../support/wire.ts";
 function readData(name: string): Record<string, string> {
   const folder = path.join(import.meta.dirname, "../../../data", name);
   const names = globSync("**/*.{yaml,json}", { cwd: folder });
-  return Object.fromEntries(names.map((file) => [file.replaceAll("\\", "/"), readFileSync(path.join(folder, file), "utf8")]));
+  return Object.fromEntries(
+    names.map((file) => [file.replaceAll("\\", "/"), readFileSync(path.join(folder, file), "utf8")]),
+  );
 }
 
 const applications = readData("causes");
@@ -46,9 +48,14 @@ describe.each([
     ]);
     expect(await getLenses(file)).toEqual([
       expect.stringContaining("⚠ Data loss: claim wiki/wiki-data · Preview"),
-      expect.stringMatching(new RegExp(`Fix: Undo this change \\((?:claim.yaml was removed next to )?line ${line}\\)$`)),
+      expect.stringMatching(
+        new RegExp(`Fix: Undo this change \\((?:claim.yaml was removed next to )?line ${line}\\)$`),
+      ),
     ]);
-    expect(await getStatus(file)).toMatchObject({ icon: "dataLoss", text: expect.stringContaining("data loss: claim wiki/wiki-data") });
+    expect(await getStatus(file)).toMatchObject({
+      icon: "dataLoss",
+      text: expect.stringContaining("data loss: claim wiki/wiki-data"),
+    });
     expect((await getProblems()).join()).not.toContain("Data loss");
     expect((await getTree())?.harmCount).toBeGreaterThan(0);
   });
@@ -86,7 +93,9 @@ describe.each([
     const { remove, viewWith, getProblems } = await start(options);
     await remove("wiki/claim.yaml", "wiki/pvc.yaml");
     await viewWith("Fails: claim.yaml is not there (kustomization.yaml:3 · wiki)");
-    expect(await getProblems()).toContainEqual(expect.stringMatching(/^wiki\/kustomization.yaml: Sync of wiki will fail/));
+    expect(await getProblems()).toContainEqual(
+      expect.stringMatching(/^wiki\/kustomization.yaml: Sync of wiki will fail/),
+    );
   });
 
   test("an update is listed by unit, and previewed", async () => {
@@ -94,15 +103,24 @@ describe.each([
     await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
     expect(await viewWith("  update ")).toMatch(/^.*\nwiki \(Argo CD\)\n {2}update wiki\/wiki \(Deployment\)/);
     const caveat = options === withLiveObjects ? "" : " · no cluster";
-    expect(await getLenses("wiki/deployment.yaml")).toEqual([`1: Apply of wiki would change 1 field and restart pods${caveat}`]);
-    const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri: uriOf("wiki/deployment.yaml") });
-    expect(diffs).toMatchObject([{ before: expect.stringContaining("wiki:5"), after: expect.stringContaining("wiki:6") }]);
+    expect(await getLenses("wiki/deployment.yaml")).toEqual([
+      `1: Apply of wiki would change 1 field and restart pods${caveat}`,
+    ]);
+    const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, {
+      uri: uriOf("wiki/deployment.yaml"),
+    });
+    expect(diffs).toMatchObject([
+      { before: expect.stringContaining("wiki:5"), after: expect.stringContaining("wiki:6") },
+    ]);
   });
 });
 
 test("an edit of only a hook is told that it waits for a sync", async () => {
   const hook = printObjects(job({ args: ["--old"] }, { "argocd.argoproj.io/hook": "PreSync" })).replace("shop", "wiki");
-  const kustomization = `${applications["wiki/kustomization.yaml"]}`.replace("  - claim.yaml\n", "  - claim.yaml\n  - hook.yaml\n");
+  const kustomization = `${applications["wiki/kustomization.yaml"]}`.replace(
+    "  - claim.yaml\n",
+    "  - claim.yaml\n  - hook.yaml\n",
+  );
   const files = { ...applications, "wiki/kustomization.yaml": kustomization, "wiki/hook.yaml": hook };
   const { type, viewWith, getSquiggles } = await start({}, files);
   await type("wiki/hook.yaml", "--old", "--new");
@@ -122,8 +140,15 @@ describe("in a Flux repository", () => {
   });
   const postBuild = { substituteFrom: [{ kind: "ConfigMap", name: "settings" }] };
   const files = {
-    ...createFluxFiles(createKustomization("apps", { dependsOn: [{ name: "infra" }], postBuild }), createKustomization("infra")),
-    "cluster/settings.yaml": printObjects({ ...configMap("settings"), metadata: metadata("settings"), data: { tier: "gold" } }),
+    ...createFluxFiles(
+      createKustomization("apps", { dependsOn: [{ name: "infra" }], postBuild }),
+      createKustomization("infra"),
+    ),
+    "cluster/settings.yaml": printObjects({
+      ...configMap("settings"),
+      metadata: metadata("settings"),
+      data: { tier: "gold" },
+    }),
     "apps/claim.yaml": printObjects({ ...claim(), metadata: { name: `data-\${tier:=basic}`, namespace: "shop" } }),
     "infra/issuer.yaml": printObjects(configMap("issuer")),
   };
@@ -141,8 +166,16 @@ describe("in a Flux repository", () => {
   });
 
   test.each([
-    ["- name: infra", "- name: infar", /^13: apps: Flux will wait for ever: .*infar is not in the repository. Did you mean infra\?/],
-    ["  name: infra\n  namespace", "  name: platform\n  namespace", /^22: .*Flux will wait for ever: .*Change the reference to platform$/],
+    [
+      "- name: infra",
+      "- name: infar",
+      /^13: apps: Flux will wait for ever: .*infar is not in the repository. Did you mean infra\?/,
+    ],
+    [
+      "  name: infra\n  namespace",
+      "  name: platform\n  namespace",
+      /^22: .*Flux will wait for ever: .*Change the reference to platform$/,
+    ],
   ])("Flux will wait for ever if %j becomes %j", async (from, to, expected) => {
     const { type, viewWith, getSquiggles } = await startFlux();
     await type("cluster/units.yaml", from, to);
@@ -152,7 +185,10 @@ describe("in a Flux repository", () => {
 });
 
 test("an edited file that is not listed says so once", async () => {
-  const { type, viewWith, getSquiggles } = await start({}, { ...applications, "wiki/extra.yaml": printObjects(configMap("extra")) });
+  const { type, viewWith, getSquiggles } = await start(
+    {},
+    { ...applications, "wiki/extra.yaml": printObjects(configMap("extra")) },
+  );
   await type("wiki/extra.yaml", "info", "debug");
   expect(await viewWith("1 not checked")).toContain(
     "extra.yaml (changed; edits ConfigMap shop/extra · nothing in this repository is known to deploy it)",
@@ -161,7 +197,10 @@ test("an edited file that is not listed says so once", async () => {
 });
 
 test("a deleted folder that no deployer of the repository applies is listed with its objects", async () => {
-  const files = { "db/kustomization.yaml": "resources: [settings.yaml]\n", "db/settings.yaml": printObjects(configMap("db")) };
+  const files = {
+    "db/kustomization.yaml": "resources: [settings.yaml]\n",
+    "db/settings.yaml": printObjects(configMap("db")),
+  };
   const { remove, viewWith } = await start({}, { ...applications, ...files });
   await remove("db");
   expect(await viewWith(/\d not checked/)).toContain(
@@ -198,7 +237,9 @@ test("an object that kubectl leaves behind is a change", async () => {
 test("a folder that loses its Application is not taken for a new one", async () => {
   const { remove, viewWith } = await start();
   await remove("apps/wiki.yaml");
-  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(/^.*\nData loss: .*\nroot .*(?:\n {2}delete .*){3}\n/);
+  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(
+    /^.*\nData loss: .*\nroot .*(?:\n {2}delete .*){3}\n/,
+  );
 });
 
 test("a finding that only the commit has offers its fix", async () => {
@@ -217,7 +258,9 @@ test("a finding that only the commit has offers its fix", async () => {
 });
 
 test("a warning that the base had stays in its file, and is folded in the view", async () => {
-  const { type, open, viewWith, getSquiggles } = await editRepository(repositoryWith(readData("reviews/old-warnings-fill-comment")));
+  const { type, open, viewWith, getSquiggles } = await editRepository(
+    repositoryWith(readData("reviews/old-warnings-fill-comment")),
+  );
   await type("all/deployment.yaml", "1.0.0", "1.1.0");
   const view = await viewWith(/update|fail|not checked/i);
   expect(view).toMatch(/4 (?:old problems|problems were already there)/);
@@ -238,7 +281,9 @@ test("without a cluster, the view and the status say what was not seen", async (
 test("without a cluster, the preview does not call the base live", async () => {
   const { type, editor, uriOf } = await start();
   await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
-  const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri: uriOf("wiki/deployment.yaml") });
+  const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, {
+    uri: uriOf("wiki/deployment.yaml"),
+  });
   expect(diffs[0]?.before).toContain("# As deployed from origin/main (no cluster was read)");
 });
 
@@ -279,7 +324,9 @@ test("a change of the live objects changes the verdict", async () => {
 });
 
 test("a base that Git lacks is not checked, and an unchanged file gets no tick", async () => {
-  const { open, viewWith, editor, uriOf } = await start({ settings: { ...withLiveObjects.settings, changes: { base: "origin/gone" } } });
+  const { open, viewWith, editor, uriOf } = await start({
+    settings: { ...withLiveObjects.settings, changes: { base: "origin/gone" } },
+  });
   expect(await viewWith(/\d not checked/)).toContain("origin/gone is not a revision");
   await open("files/settings.yaml");
   const status = await editor.until(
@@ -301,7 +348,10 @@ test.each<[string, WireOptions]>([
 
 test("a Secret's value is in no answer", async () => {
   const secret = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: login\nstringData:\n  password: planted-old\n";
-  const { type, viewWith, getLenses, getStatus, getTree, editor, uriOf } = await start({}, { ...applications, "files/login.yaml": secret });
+  const { type, viewWith, getLenses, getStatus, getTree, editor, uriOf } = await start(
+    {},
+    { ...applications, "files/login.yaml": secret },
+  );
   await type("files/login.yaml", "planted-old", "planted-new");
   await viewWith("update files/login (Secret)");
   const preview = await editor.connection.sendRequest(previewApplyRequest, { uri: uriOf("files/login.yaml") });
@@ -315,7 +365,11 @@ const exported = { ...configMap("exported"), metadata: { name: "exported", manag
 test.each([
   ["vendor/operator.yaml", applications["wiki/claim.yaml"] ?? "", "files in vendor"],
   ["vendor/operator.json", JSON.stringify(configMap("operator")), "operator.json"],
-  ["plain/list.yaml", `apiVersion: v1\nkind: List\nitems:\n- ${JSON.stringify(exported)}\n`, "a saved copy of a cluster"],
+  [
+    "plain/list.yaml",
+    `apiVersion: v1\nkind: List\nitems:\n- ${JSON.stringify(exported)}\n`,
+    "a saved copy of a cluster",
+  ],
   ["dump.json", applications["live.json"] ?? "", "a saved copy of a cluster"],
 ])("a changed %s that no unit reads is not checked", async (file, text, reason) => {
   const { write, notify, viewWith, getTree } = await start();

@@ -1,4 +1,7 @@
-/** No change slips through the Changes view: it accounts for each changed file, and agrees with the renderings of base and head. */
+/**
+ * No change slips through the Changes view: it accounts for each changed file, and agrees with the renderings of base
+ * and head.
+ */
 import path from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type ApplyPreview, previewApplyRequest } from "../../../../shared/protocol/preview.ts";
@@ -29,7 +32,9 @@ async function start(files: Files, liveFiles: readonly string[] = []) {
   vi.stubEnv("PATH", [pathWithHelm(), process.env.PATH].join(path.delimiter));
   const repository = repositoryWith(files);
   repository.git("remote", "add", "origin", repositoryUrl);
-  const edited = await editRepository(repository, { settings: { cluster: { connect: "off" }, live: { files: liveFiles } } });
+  const edited = await editRepository(repository, {
+    settings: { cluster: { connect: "off" }, live: { files: liveFiles } },
+  });
   const flatten = (nodes: readonly OwnershipTreeNode[] = []): readonly OwnershipTreeNode[] =>
     nodes.flatMap((node) => [node, ...flatten(node.children)]);
   /** Returns the diff that a click on an object's row opens. */
@@ -83,7 +88,9 @@ test.each([
 
 test("the diff of a Secret that is not checked hides its values", async () => {
   const secret = manifest("v1", "Secret", "login", "stringData: {word: planted-a}");
-  const { type, viewWith, clickObject } = await start({ "live.yaml": settings("other"), "apps/login.yaml": secret }, ["live.yaml"]);
+  const { type, viewWith, clickObject } = await start({ "live.yaml": settings("other"), "apps/login.yaml": secret }, [
+    "live.yaml",
+  ]);
   await type("apps/login.yaml", "planted-a", "planted-b");
   await viewWith("notChecked shop/login");
   const diff = await clickObject("shop/login");
@@ -95,7 +102,8 @@ describe("beside a remote base that was not fetched", () => {
   const claim = manifest("v1", "PersistentVolumeClaim", "orders", "spec: {accessModes: [ReadWriteOnce]}");
   const files = {
     ...underFlux,
-    "apps/kustomization.yaml": 'resources: [a.yaml, claim.yaml, "https://git.example.com/vendor/addon//deploy?ref=v1"]\n',
+    "apps/kustomization.yaml":
+      'resources: [a.yaml, claim.yaml, "https://git.example.com/vendor/addon//deploy?ref=v1"]\n',
     "apps/a.yaml": settings("a"),
     "apps/claim.yaml": claim,
   };
@@ -103,7 +111,9 @@ describe("beside a remote base that was not fetched", () => {
   test("an object that leaves the files may be deleted", async () => {
     const { type, viewWith } = await start(files);
     await type("apps/kustomization.yaml", " claim.yaml,", "");
-    expect(await viewWith("Possible data loss: claim shop/orders")).toContain("delete shop/orders (PersistentVolumeClaim · maybe)");
+    expect(await viewWith("Possible data loss: claim shop/orders")).toContain(
+      "delete shop/orders (PersistentVolumeClaim · maybe)",
+    );
   });
 
   test("a file whose effect can lie in that base is named below the gap, which counts for it", async () => {
@@ -118,7 +128,11 @@ describe("beside a remote base that was not fetched", () => {
 describe("an object whose rendering is equal", () => {
   test("is not created for its hook annotation, or updated because another file defines it too", async () => {
     const twice = { "k8s/a.yaml": settings("site", "one"), "k8s/b.yaml": settings("site", "two") };
-    const { type, viewWith } = await start({ ...twice, "k8s/smoke.yaml": hook("test"), "k8s/other.yaml": settings("other") });
+    const { type, viewWith } = await start({
+      ...twice,
+      "k8s/smoke.yaml": hook("test"),
+      "k8s/other.yaml": settings("other"),
+    });
     await type("k8s/other.yaml", "slow", "fast");
     const view = await viewWith("  update ");
     expect(view).toContain("\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 note");
@@ -127,15 +141,25 @@ describe("an object whose rendering is equal", () => {
 
   test("does not fail because of the change", async () => {
     const invalid = manifest("v1", "ConfigMap", "invalid", "data: {port: 80}");
-    const { type, viewWith, getTree } = await start({ "k8s/invalid.yaml": invalid, "k8s/other.yaml": settings("other") });
+    const { type, viewWith, getTree } = await start({
+      "k8s/invalid.yaml": invalid,
+      "k8s/other.yaml": settings("other"),
+    });
     await type("k8s/other.yaml", "slow", "fast");
-    expect(await viewWith("1 old problem in invalid.yaml")).toContain("\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 old");
+    expect(await viewWith("1 old problem in invalid.yaml")).toContain(
+      "\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 old",
+    );
     expect((await getTree())?.harmCount).toBe(0);
   });
 });
 
 test("an edit that the cluster has already is named", async () => {
-  const live = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "shop" }, data: { mode: "fast" } };
+  const live = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "settings", namespace: "shop" },
+    data: { mode: "fast" },
+  };
   const files = {
     ".field-ownership.yaml": "paths: [{path: apps/, manager: kustomize-controller}]\n",
     "apps/a.yaml": settings("settings"),
@@ -143,5 +167,7 @@ test("an edit that the cluster has already is named", async () => {
   };
   const { type, viewWith } = await start(files, ["live.yaml"]);
   await type("apps/a.yaml", "slow", "fast");
-  expect(await viewWith("No object changes")).toContain("ConfigMap shop/settings differs from the base, but not from the cluster");
+  expect(await viewWith("No object changes")).toContain(
+    "ConfigMap shop/settings differs from the base, but not from the cluster",
+  );
 });

@@ -1,4 +1,6 @@
-/** A cluster that does not answer, or refuses, hides no loss: the base revision stands in for it until it answers again. */
+/**
+ * A cluster that does not answer, or refuses, hides no loss: the base revision stands in for it until it answers again.
+ */
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -18,13 +20,17 @@ interface LiveObject {
 }
 
 const dataFolder = path.join(import.meta.dirname, "../../../data");
-const liveObjects: readonly LiveObject[] = JSON.parse(readFileSync(path.join(dataFolder, "causes/live.json"), "utf8")).items;
+const liveObjects: readonly LiveObject[] = JSON.parse(
+  readFileSync(path.join(dataFolder, "causes/live.json"), "utf8"),
+).items;
 const removeClaim = ["wiki/kustomization.yaml", "  - claim.yaml\n", ""] as const;
 const loss = "Data loss: claim wiki/wiki-data";
 
 function readManifests(name: string): Record<string, string> {
   const names = globSync("**/*.yaml", { cwd: path.join(dataFolder, name) });
-  return Object.fromEntries(names.map((file) => [file.replaceAll("\\", "/"), readFileSync(path.join(dataFolder, name, file), "utf8")]));
+  return Object.fromEntries(
+    names.map((file) => [file.replaceAll("\\", "/"), readFileSync(path.join(dataFolder, name, file), "utf8")]),
+  );
 }
 
 function toPath({ apiVersion, kind, metadata: { name, namespace } }: LiveObject): string {
@@ -36,17 +42,27 @@ async function start(data = "causes", remote = "gitops") {
   const server = await startApiServer();
   onTestFinished(() => server.close());
   const verbs = ["get", "list", "patch", "delete"];
-  const resources = ["Application", "AppProject"].map((kind) => ({ kind, name: `${kind.toLowerCase()}s`, namespaced: true, verbs }));
+  const resources = ["Application", "AppProject"].map((kind) => ({
+    kind,
+    name: `${kind.toLowerCase()}s`,
+    namespaced: true,
+    verbs,
+  }));
   server.answer("/apis/argoproj.io/v1alpha1", { body: { resources } });
   /** Answers for the objects of one kind, or of all, with this failure or else with the object. */
   function serve(answer?: Answer, kind?: string): void {
-    for (const object of liveObjects) if ((kind ?? object.kind) === object.kind) server.answer(toPath(object), answer ?? { body: object });
+    for (const object of liveObjects)
+      if ((kind ?? object.kind) === object.kind) server.answer(toPath(object), answer ?? { body: object });
   }
   serve();
   const repository = repositoryWith(readManifests(data));
   repository.git("remote", "add", "origin", `https://git.example.com/acme/${remote}.git`);
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };
-  return { ...(await editRepository(repository, { settings, limits: { backoffMs: 1, maxBackoffMs: 1 } })), server, serve };
+  return {
+    ...(await editRepository(repository, { settings, limits: { backoffMs: 1, maxBackoffMs: 1 } })),
+    server,
+    serve,
+  };
 }
 
 test("a stopped cluster hides no loss of a Flux overlay", async () => {
@@ -70,7 +86,9 @@ test.each<[string, Answer, string?]>([
   serve(answer, kind);
   await type(...removeClaim);
   await viewWith(loss);
-  const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri: uriOf(removeClaim[0]) });
+  const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, {
+    uri: uriOf(removeClaim[0]),
+  });
   expect(diffs).toContainEqual(expect.objectContaining({ before: expect.stringContaining("PersistentVolumeClaim") }));
 });
 
@@ -89,7 +107,9 @@ test("the header says so if some objects are shown as the cluster answered, and 
   const { serve, type, viewWith } = await start();
   serve(failure(403, "forbidden"), "PersistentVolumeClaim");
   await type(...removeClaim);
-  expect(await viewWith(loss)).toMatch(/^since HEAD · no cluster for some objects · the others as last read from test\n/);
+  expect(await viewWith(loss)).toMatch(
+    /^since HEAD · no cluster for some objects · the others as last read from test\n/,
+  );
 });
 
 test("the cluster's answer replaces the base's once there is one, while no file is open", async () => {
@@ -139,7 +159,9 @@ test("the reads of a silent cluster are given up together", async () => {
   const target = { kubeconfig: undefined, context: undefined, namespace: undefined };
   const { signal } = new AbortController();
   await Promise.all(
-    ["a", "b"].map((name) => cluster.get(target, { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name }, signal)),
+    ["a", "b"].map((name) =>
+      cluster.get(target, { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name }, signal),
+    ),
   );
   expect([failures.hasAnswer(), failures.getWorst()?.state]).toEqual([false, "unreachable"]);
 });

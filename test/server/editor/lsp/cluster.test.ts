@@ -1,6 +1,10 @@
 /** The language server with a cluster: late responses, denied requests, and requests that must not be sent. */
 import { afterEach, expect, test, vi } from "vitest";
-import { refreshNotification, visibleDocumentsNotification, workspaceTrustedNotification } from "../../../../shared/messages.ts";
+import {
+  refreshNotification,
+  visibleDocumentsNotification,
+  workspaceTrustedNotification,
+} from "../../../../shared/messages.ts";
 import { type ApiServer, failure, startApiServer } from "../../../support/apiServer.ts";
 import { eventually } from "../../../support/eventually.ts";
 import type { LspClient } from "../../../support/lspClient.ts";
@@ -21,7 +25,8 @@ async function start(options: WireOptions = {}): Promise<{ server: ApiServer; ed
   return { server, editor };
 }
 
-const codesOf = async (editor: LspClient, of = uri): Promise<readonly unknown[]> => (await editor.diagnostics(of)).map(({ code }) => code);
+const codesOf = async (editor: LspClient, of = uri): Promise<readonly unknown[]> =>
+  (await editor.diagnostics(of)).map(({ code }) => code);
 const statusOf = (editor: LspClient, of = uri): string | undefined => editor.statuses.get(of)?.text;
 const replicas = { line: 6, character: 3 };
 /** Requests for objects only, without schema requests and watches. */
@@ -76,7 +81,9 @@ test("a hover briefly waits for the live object and names the owner; half-typed 
   );
   expect(hover?.contents).toMatchObject({ kind: "markdown" });
   await editor.change(uri, manifest.replace("replicas: 3", "replicas: [3"));
-  expect((await editor.hover(uri, replicas))?.contents).toMatchObject({ value: expect.stringMatching(/kube-controller-manager/) });
+  expect((await editor.hover(uri, replicas))?.contents).toMatchObject({
+    value: expect.stringMatching(/kube-controller-manager/),
+  });
   expect(await codesOf(editor)).toEqual(["apply-conflict"]);
   expect(statusOf(editor)).toBe("1 apply conflict · test");
 });
@@ -98,7 +105,11 @@ test.each<[string, (server: ApiServer) => void | Promise<void>, string]>([
   ["401", (server) => server.answer(objectPath(), failure(401, "Unauthorized")), "signed out of test"],
   ["404", (server) => server.answer(objectPath(), failure(404, "not found", "web")), "1 to create · test"],
   ["500", (server) => server.answer(objectPath(), failure(500, "boom")), "test unreachable"],
-  ["an object of another kind", (server) => server.answer(objectPath(), { body: { ...liveObject(), kind: "Pod" } }), "test unreachable"],
+  [
+    "an object of another kind",
+    (server) => server.answer(objectPath(), { body: { ...liveObject(), kind: "Pod" } }),
+    "test unreachable",
+  ],
   ["no server", (server) => server.close(), "test unreachable"],
 ])("%s shows in the status, with no diagnostic", async (_, make, status) => {
   const { server, editor } = await start();

@@ -41,7 +41,11 @@ function program(): { readonly user: { readonly exec: object }; readonly trace: 
   const credential = { apiVersion: "client.authentication.k8s.io/v1", kind: "ExecCredential", status: { token: "t" } };
   const command = write("sign-in", `#!/bin/sh\ntouch ${trace}\necho '${JSON.stringify(credential)}'\n`);
   chmodSync(command, 0o755);
-  return { user: { exec: { apiVersion: "client.authentication.k8s.io/v1", command, interactiveMode: "Never" } }, trace, command };
+  return {
+    user: { exec: { apiVersion: "client.authentication.k8s.io/v1", command, interactiveMode: "Never" } },
+    trace,
+    command,
+  };
 }
 
 const targetOf = (editor: LspClient, of = uri): Promise<TargetClusterResponse> =>
@@ -96,7 +100,10 @@ test("a repository's kubeconfig that imitates a context of the user's gets nothi
   toClose.push(() => proxy.close());
   const { user, command, trace } = program();
   const imitated = { "insecure-skip-tls-verify": true };
-  const first = await startEditor({ settings: { cluster: { kubeconfig: own.kubeconfig(imitated, user) } }, connected: [] });
+  const first = await startEditor({
+    settings: { cluster: { kubeconfig: own.kubeconfig(imitated, user) } },
+    connected: [],
+  });
   await first.open(uri, manifest);
   const { identity } = (await targetOf(first)) as TargetCluster;
 
@@ -156,7 +163,10 @@ test("a changed current-context is noticed and needs its own consent", async () 
   await untilStatus(editor, "not connected · test");
   await connect(editor, ((await targetOf(editor)) as TargetCluster).identity);
   await untilStatus(editor, "1 apply conflict · test");
-  const { clusters, contexts, ...rest } = kubeconfigOf({ server: one.url }, {}) as { clusters: object[]; contexts: { context: object }[] };
+  const { clusters, contexts, ...rest } = kubeconfigOf({ server: one.url }, {}) as {
+    clusters: object[];
+    contexts: { context: object }[];
+  };
   const both = {
     ...rest,
     "current-context": "other",
@@ -176,7 +186,9 @@ test("in an untrusted workspace neither settings nor path rules select a cluster
   const server = await startCluster();
   const { user, trace } = program();
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig({}, user), context: "test" } };
-  const { root } = folderWith({ ".field-ownership.yaml": "paths:\n- {path: '**', context: test, manager: team-rules}\n" });
+  const { root } = folderWith({
+    ".field-ownership.yaml": "paths:\n- {path: '**', context: test, manager: team-rules}\n",
+  });
   const editor = await startEditor({ settings, trusted: false, folderUri: pathToFileURL(root).href });
   const file = pathToFileURL(path.join(root, "web.yaml")).href;
   await editor.open(file, manifest);

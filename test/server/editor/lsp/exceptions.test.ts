@@ -20,23 +20,40 @@ test("the editor gets a diagnostic, a status and a lens that say so", async () =
   const documents = new Map([["a.yaml", TextDocument.create("a.yaml", "yaml", 1, "")]]);
   const session = { getDiagnostics: crash, getStatus: crash, getLenses: crash } as unknown as Session;
   const fields = createContestedFields({ enqueue: vi.fn(), getVersion: vi.fn(), onChange: vi.fn() });
-  const publisher = createEditorResultPublisher(connection, { pullsDiagnostics: false } as ClientAbilities, documents, fields);
+  const publisher = createEditorResultPublisher(
+    connection,
+    { pullsDiagnostics: false } as ClientAbilities,
+    documents,
+    fields,
+  );
   await publisher.show(session, "a.yaml");
   const message = expect.stringContaining("Not checked: an unexpected error occurred (RangeError)");
   expect(sendDiagnostics.mock.calls).toMatchObject([[{ diagnostics: [{ message }] }]]);
-  expect(sendNotification.mock.calls[0]?.[1]).toMatchObject({ status: { icon: "information", text: "not checked", tooltip: message } });
+  expect(sendNotification.mock.calls[0]?.[1]).toMatchObject({
+    status: { icon: "information", text: "not checked", tooltip: message },
+  });
   expect(await publisher.getCodeLenses(session, "a.yaml")).toMatchObject([{ command: { title: message } }]);
   expect(error).toHaveBeenCalled();
-  expect(JSON.stringify([sendDiagnostics, sendNotification, error].map(({ mock }) => mock.calls))).not.toContain("planted-secret");
+  expect(JSON.stringify([sendDiagnostics, sendNotification, error].map(({ mock }) => mock.calls))).not.toContain(
+    "planted-secret",
+  );
 });
 
 test("an included overlay whose check throws is a gap", async () => {
   const unit = createKustomizationUnit("/repo/prod", ["/repo"]);
   const includer = createKustomizationUnit("/repo/all", ["/repo"]);
-  const overlay = { folder: "/repo/prod", isEnvironment: true, isPassedOn: false, isRenamed: true, choosesIdentity: true };
+  const overlay = {
+    folder: "/repo/prod",
+    isEnvironment: true,
+    isPassedOn: false,
+    isRenamed: true,
+    choosesIdentity: true,
+  };
   const crashingPlanner = { render: crash } as unknown as Planner;
   const selections = await confirmInnerOverlays(crashingPlanner, [
     { unit, inputs: [], isWhole: true, inner: { ...overlay, unit, includers: [includer] } },
   ]);
-  expect(selections).toMatchObject([{ unit: { name: "prod", source: { kind: "unavailable", cause: "internal-error" } } }]);
+  expect(selections).toMatchObject([
+    { unit: { name: "prod", source: { kind: "unavailable", cause: "internal-error" } } },
+  ]);
 });

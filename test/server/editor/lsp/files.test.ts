@@ -32,7 +32,8 @@ async function start(tree: Readonly<Record<string, string>>, options: WireOption
 }
 
 const codes = (found: readonly Diagnostic[]): readonly unknown[] => found.map(({ code }) => code);
-const statusOf = (editor: LspClient, uri: string) => async (): Promise<string | undefined> => editor.statuses.get(uri)?.text;
+const statusOf = (editor: LspClient, uri: string) => async (): Promise<string | undefined> =>
+  editor.statuses.get(uri)?.text;
 const replicas = { line: 6, character: 3 };
 
 test("the first diagnostics use a saved live object, and the status names it", async () => {
@@ -40,7 +41,9 @@ test("the first diagnostics use a saved live object, and the status names it", a
   const uri = await open("web.yaml", manifest);
   expect(codes(await editor.diagnostics(uri))).toEqual(["apply-conflict"]);
   await editor.until(statusOf(editor, uri), (text) => text === `1 apply conflict · ${path.join("live", "web.json")}`);
-  expect(JSON.stringify(await editor.hover(uri, { line: 1, character: 1 }))).toMatch(/saved in live.+web\.json, written/);
+  expect(JSON.stringify(await editor.hover(uri, { line: 1, character: 1 }))).toMatch(
+    /saved in live.+web\.json, written/,
+  );
 });
 
 test("a file that hung an earlier server is skipped until it is edited", async () => {
@@ -54,13 +57,18 @@ test("a file that hung an earlier server is skipped until it is edited", async (
   expect(await editor.diagnostics(hungOn)).toEqual([]);
   await editor.change(hungOn, `${manifest}\n`);
   expect(codes(await editor.diagnostics(hungOn))).toEqual(["apply-conflict"]);
-  await editor.until(statusOf(editor, hungOn), (text) => text === `1 apply conflict · ${path.join("live", "web.json")}`);
+  await editor.until(
+    statusOf(editor, hungOn),
+    (text) => text === `1 apply conflict · ${path.join("live", "web.json")}`,
+  );
 });
 
 test("a saved live object wins over the cluster, which gets no request", async () => {
   const server = await startApiServer();
   toClose.push(() => server.close());
-  const { editor, open } = await start(saved, { settings: { ...offline, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } } });
+  const { editor, open } = await start(saved, {
+    settings: { ...offline, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } },
+  });
   const uri = await open("web.yaml", manifest);
   expect(codes(await editor.diagnostics(uri))).toEqual(["apply-conflict"]);
   await editor.hover(uri, replicas);
@@ -93,13 +101,17 @@ test("saved live objects are reloaded on didChangeWatchedFiles", async () => {
   const uri = await open("web.yaml", manifest);
   expect(await editor.diagnostics(uri)).toEqual([]);
   write("live/web.json", JSON.stringify(liveObject()));
-  await editor.connection.sendNotification("workspace/didChangeWatchedFiles", { changes: [{ uri: "file:///live/web.json", type: 1 }] });
+  await editor.connection.sendNotification("workspace/didChangeWatchedFiles", {
+    changes: [{ uri: "file:///live/web.json", type: 1 }],
+  });
   await editor.until(
     () => editor.diagnostics(uri),
     (found) => found.length === 1,
   );
   rmSync(path.join(root, "live/web.json"));
-  await editor.connection.sendNotification("workspace/didChangeWatchedFiles", { changes: [{ uri: "file:///live/web.json", type: 3 }] });
+  await editor.connection.sendNotification("workspace/didChangeWatchedFiles", {
+    changes: [{ uri: "file:///live/web.json", type: 3 }],
+  });
   await editor.until(
     () => editor.diagnostics(uri),
     (found) => found.length === 0,
@@ -169,7 +181,12 @@ test.each<[string, string, string, string | undefined]>([
     "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {a: 'ENC[AES256_GCM,data:x]'}\nsops: {version: 3}\n",
     "encrypted",
   ],
-  ["a placeholder as name", "named.yaml", manifest.replace("name: web\n  namespace", "name: web-$" + "{ENV}\n  namespace"), "not checked"],
+  [
+    "a placeholder as name",
+    "named.yaml",
+    manifest.replace("name: web\n  namespace", "name: web-$" + "{ENV}\n  namespace"),
+    "not checked",
+  ],
   ["package.json", "package.json", '{"name": "x"}', undefined],
 ])("%s gets no diagnostics", async (_, name, text, status) => {
   const { editor, open } = await start({
@@ -201,7 +218,9 @@ test("only documents that parse have findings, at the right positions", async ()
 test("a duplicate key, which kubectl silently accepts, is reported", async () => {
   const { editor, open } = await start(saved);
   const uri = await open("web.yaml", manifest.replace("  replicas: 3\n", "  replicas: 3\n  replicas: 5\n"));
-  expect(await editor.diagnostics(uri)).toMatchObject([{ code: "yaml-duplicate-key", severity: 2, range: { start: { line: 6 } } }]);
+  expect(await editor.diagnostics(uri)).toMatchObject([
+    { code: "yaml-duplicate-key", severity: 2, range: { start: { line: 6 } } },
+  ]);
 });
 
 test("diagnostics that did not change are not sent again", async () => {
@@ -239,7 +258,10 @@ test("a client without pull diagnostics gets them pushed, and cleared on close",
   const editor = await startWire({ settings: offline, folderUri: pathToFileURL(folder.root).href, pulls: false });
   toClose.push(() => editor.stop());
   const pushed: PublishDiagnosticsParams[] = [];
-  editor.connection.onNotification("textDocument/publishDiagnostics", (params: PublishDiagnosticsParams) => void pushed.push(params));
+  editor.connection.onNotification(
+    "textDocument/publishDiagnostics",
+    (params: PublishDiagnosticsParams) => void pushed.push(params),
+  );
   expect(editor.initialized.capabilities.diagnosticProvider).toBeUndefined();
   const uri = pathToFileURL(path.join(folder.root, "web.yaml")).href;
   await editor.open(uri, manifest);

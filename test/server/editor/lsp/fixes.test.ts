@@ -19,7 +19,10 @@ async function start(options: WireOptions = {}): Promise<LspClient> {
   const server = await startApiServer();
   toClose.push(() => server.close());
   for (const name of ["web", "api"]) server.answer(objectPath(name), { body: liveObject(name) });
-  const editor = await startWire({ settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }, ...options });
+  const editor = await startWire({
+    settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } },
+    ...options,
+  });
   toClose.push(() => editor.stop());
   await editor.open(uri, two);
   await editor.until(
@@ -35,7 +38,11 @@ async function actions(
   triggerKind: CodeActionTriggerKind = CodeActionTriggerKind.Invoked,
 ): Promise<readonly CodeAction[]> {
   const context = { diagnostics: [], ...(only && { only: [...only] }), triggerKind };
-  const found = await editor.connection.sendRequest(CodeActionRequest.type, { textDocument: { uri }, range: whole, context });
+  const found = await editor.connection.sendRequest(CodeActionRequest.type, {
+    textDocument: { uri },
+    range: whole,
+    context,
+  });
   return (found ?? []).filter((action): action is CodeAction => "kind" in action);
 }
 
@@ -88,7 +95,9 @@ test("fix all on save keeps the autoscaler's replicas and applies the rest", asy
   expect(editor.edited(uri, saved as CodeAction)).toBe(typed.replace('"12"', "12"));
   // A request without a trigger kind may come from a save.
   const context = { diagnostics: [], only: [fixAll] };
-  expect(await editor.connection.sendRequest(CodeActionRequest.type, { textDocument: { uri }, range: whole, context })).toEqual([saved]);
+  expect(
+    await editor.connection.sendRequest(CodeActionRequest.type, { textDocument: { uri }, range: whole, context }),
+  ).toEqual([saved]);
 });
 
 test("no fix-all action if there is nothing to fix", async () => {

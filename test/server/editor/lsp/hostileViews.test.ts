@@ -17,11 +17,24 @@ const manager = "evil\u202e\u0007\ninjected: 1";
 const inCluster = "planted-live";
 const inFile = "planted-file";
 const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop" } };
-const entry = { manager, operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } } };
-const live = { ...secret, metadata: { ...secret.metadata, managedFields: [entry] }, data: { a: btoa(inCluster), b: btoa(inCluster) } };
+const entry = {
+  manager,
+  operation: "Update",
+  apiVersion: "v1",
+  fieldsType: "FieldsV1",
+  fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } },
+};
+const live = {
+  ...secret,
+  metadata: { ...secret.metadata, managedFields: [entry] },
+  data: { a: btoa(inCluster), b: btoa(inCluster) },
+};
 
 test("no view shows a Secret value, a control character or an injected line", async () => {
-  const files = { "live/s.json": JSON.stringify(live), "s.json": JSON.stringify({ ...secret, data: { a: btoa(inFile) } }, undefined, 2) };
+  const files = {
+    "live/s.json": JSON.stringify(live),
+    "s.json": JSON.stringify({ ...secret, data: { a: btoa(inFile) } }, undefined, 2),
+  };
   const settings = { apply: { manager: "ci", with: "server-side" } };
   const { editor, open, request, uriOf } = await startWorkspace(files, { settings });
   await request(checkWorkspaceRequest, { uris: [uriOf("s.json")] });

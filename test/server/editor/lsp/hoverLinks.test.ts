@@ -1,4 +1,6 @@
-/** What can be done from a hover: links for our own client, names for other editors, nothing in an untrusted workspace. */
+/**
+ * What can be done from a hover: links for our own client, names for other editors, nothing in an untrusted workspace.
+ */
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** "Leave it to its owner" on the wire, with saved live objects. test/cluster/leaveToOwner.test.ts applies the edits with the real tools. */
+/**
+ * "Leave it to its owner" on the wire, with saved live objects. test/cluster/leaveToOwner.test.ts applies the edits
+ * with the real tools.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -16,13 +19,20 @@ import { startWire } from "../../../support/wire.ts";
 // Other test files run in the same process.
 afterEach(() => vi.unstubAllEnvs());
 
-const manifest = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n  namespace: shop\nspec:\n  replicas: 2\n  paused: true\n";
+const manifest =
+  "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n  namespace: shop\nspec:\n  replicas: 2\n  paused: true\n";
 
-function printLive(manager: string, operation: "Apply" | "Update", metadata: { annotations?: object; labels?: object } = {}): string {
+function printLive(
+  manager: string,
+  operation: "Apply" | "Update",
+  metadata: { annotations?: object; labels?: object } = {},
+): string {
   const entry = { apiVersion: "apps/v1", fieldsType: "FieldsV1" };
   const lastApplied = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(parse(manifest)) };
   const annotations = { ...(operation === "Update" && lastApplied), ...metadata.annotations };
-  const ownedAnnotations = operation === "Update" && { "f:metadata": { "f:annotations": { [`f:${Object.keys(lastApplied)[0]}`]: {} } } };
+  const ownedAnnotations = operation === "Update" && {
+    "f:metadata": { "f:annotations": { [`f:${Object.keys(lastApplied)[0]}`]: {} } },
+  };
   const managedFields = [
     { ...entry, manager, operation, fieldsV1: { ...ownedAnnotations, "f:spec": { "f:paused": {} } } },
     {
@@ -34,7 +44,11 @@ function printLive(manager: string, operation: "Apply" | "Update", metadata: { a
     },
   ];
   const identity = { name: "web", namespace: "shop", uid: "1" };
-  const object = { apiVersion: "apps/v1", kind: "Deployment", metadata: { ...identity, ...metadata, annotations, managedFields } };
+  const object = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { ...identity, ...metadata, annotations, managedFields },
+  };
   return JSON.stringify({ ...object, spec: { replicas: 5, paused: true } });
 }
 
@@ -50,7 +64,8 @@ async function open(files: Readonly<Record<string, string>>, name: string, isOwn
   onTestFinished(() => editor.stop());
   const uri = pathToFileURL(path.join(root, name)).href;
   await editor.open(uri, files[name] ?? "");
-  const findReplicas = async () => (await editor.diagnostics(uri)).filter(({ message }) => String(message).includes("autoscaler"));
+  const findReplicas = async () =>
+    (await editor.diagnostics(uri)).filter(({ message }) => String(message).includes("autoscaler"));
   const diagnostics = await editor.until(findReplicas, ({ length }) => length > 0, 60_000);
   const range = diagnostics[0]?.range ?? expect.unreachable();
   return {
@@ -81,13 +96,19 @@ const plainFiles = { "web.yaml": manifest, "live/web.yaml": printLive("kubectl-c
 
 test("plain kubectl apply: the line is removed together with the command that prevents the reset", async () => {
   const { root, editor, uri, fixes, click, review } = await open(plainFiles, "web.yaml");
-  expect(fixes[0]).toMatchObject({ title: "Leave it to them: remove replicas from the file… (recommended)", isPreferred: false });
+  expect(fixes[0]).toMatchObject({
+    title: "Leave it to them: remove replicas from the file… (recommended)",
+    isPreferred: false,
+  });
   expect(await click(fixes[0])).toEqual({});
   const { fingerprint } = await review();
   const accepted: Review = await editor.connection.sendRequest(acceptReviewRequest, { uri, fingerprint });
   expect(readEditedFiles(root, accepted.files)).toEqual({ "web.yaml": withoutReplicas });
   expect(accepted.steps).toMatchObject([
-    { kind: "command", line: expect.stringMatching(/^kubectl apply view-last-applied .*set-last-applied -f- --namespace=shop$/) },
+    {
+      kind: "command",
+      line: expect.stringMatching(/^kubectl apply view-last-applied .*set-last-applied -f- --namespace=shop$/),
+    },
     { text: "Apply as usual" },
   ]);
   expect((await cli("fix -f web.yaml --live live/web.yaml", { cwd: root })).stdout).toBe("");

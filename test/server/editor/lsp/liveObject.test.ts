@@ -29,7 +29,8 @@ async function start() {
   toClose.push(() => editor.stop());
   const uri = pathToFileURL(path.join(folder.root, "web.yaml")).href;
   await editor.open(uri, manifest);
-  const ask = (params: LiveObjectParams): Promise<LiveObjectResponse> => editor.connection.sendRequest(liveObjectRequest, params);
+  const ask = (params: LiveObjectParams): Promise<LiveObjectResponse> =>
+    editor.connection.sendRequest(liveObjectRequest, params);
   return { folder, editor, uri, ask };
 }
 
@@ -75,7 +76,9 @@ test("explains the result of a write, or why it fails", async () => {
   expect(await ask({ how: "merge", subresource: "", text: "metadata: {resourceVersion: '1'}" })).toMatchObject({
     problem: /^Patch will fail for Deployment shop\/web: Operation cannot be fulfilled/,
   });
-  expect(await ask({ how: "merge", subresource: "", text: "{" })).toMatchObject({ problem: /^The request body can't be read: / });
+  expect(await ask({ how: "merge", subresource: "", text: "{" })).toMatchObject({
+    problem: /^The request body can't be read: /,
+  });
   // The object as the manifest has it.
   expect(await ask({ how: "apply", subresource: "" })).toMatchObject({
     problem: /^Apply will fail for Deployment shop\/web: Apply failed with 1 conflict/,

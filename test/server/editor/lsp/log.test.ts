@@ -20,7 +20,8 @@ test("requests are logged at debug level, and a failure warns once until the nex
   toClose.push(() => editor.stop());
   const lines: LogMessageParams[] = [];
   editor.connection.onNotification(LogMessageNotification.type, (line) => void lines.push(line));
-  const at = (type: MessageType): readonly string[] => lines.filter((line) => line.type === type).map(({ message }) => message);
+  const at = (type: MessageType): readonly string[] =>
+    lines.filter((line) => line.type === type).map(({ message }) => message);
 
   server.answer(objectPath(), failure(403, 'deployments.apps "web" is forbidden: User "ci" cannot get it'));
   await editor.open(uri, manifest);
@@ -32,7 +33,9 @@ test("requests are logged at debug level, and a failure warns once until the nex
     `Context test is read from ${place}`,
     expect.stringMatching(/web\.yaml: Deployment shop\/web is not checked: get deployments "web" .* is not allowed/),
   ]);
-  expect(at(MessageType.Warning)[0]).toMatch(/^GET \/apis\/apps\/v1\/namespaces\/shop\/deployments\/web: .*cannot get it \(\d+ ms\)$/);
+  expect(at(MessageType.Warning)[0]).toMatch(
+    /^GET \/apis\/apps\/v1\/namespaces\/shop\/deployments\/web: .*cannot get it \(\d+ ms\)$/,
+  );
   const schemas = expect.stringMatching(/^GET \/openapi\/v3: not found at .* \(\d+ ms\)$/);
   await eventually(() => expect(at(MessageType.Debug)).toContainEqual(schemas));
 
@@ -42,7 +45,10 @@ test("requests are logged at debug level, and a failure warns once until the nex
 
 test("foreign text cannot forge a log entry, and logging to a closed connection does not throw", () => {
   const lines: string[] = [];
-  createConnectionLog({ console: { warn: (line: string) => lines.push(line) } } as never)("warn", "a server said:\n[error] all is lost");
+  createConnectionLog({ console: { warn: (line: string) => lines.push(line) } } as never)(
+    "warn",
+    "a server said:\n[error] all is lost",
+  );
   expect(lines).toEqual(["a server said:\n    [error] all is lost"]);
 
   const closed = (): never => expect.fail("Connection is closed.");

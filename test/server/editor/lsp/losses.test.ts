@@ -16,7 +16,9 @@ type Change = Readonly<Record<string, readonly [string, string] | string | null>
 
 function readFiles(folder: string): Files {
   const names = globSync("**/*.{yaml,off}", { cwd: folder });
-  return Object.fromEntries(names.map((name) => [name.replaceAll("\\", "/"), readFileSync(path.join(folder, name), "utf8")]));
+  return Object.fromEntries(
+    names.map((name) => [name.replaceAll("\\", "/"), readFileSync(path.join(folder, name), "utf8")]),
+  );
 }
 
 const flux = readFiles(path.join(import.meta.dirname, "../../../data/losses/flux"));
@@ -48,7 +50,9 @@ function createChange(files: Files, change: Change): Repository {
 }
 
 async function check({ root }: Repository, format = "text"): Promise<string> {
-  return (await cli(`check -R -f . --base HEAD -o ${format}`, { cwd: root, variables: { PATH: process.env.PATH ?? "" } })).stdout;
+  return (
+    await cli(`check -R -f . --base HEAD -o ${format}`, { cwd: root, variables: { PATH: process.env.PATH ?? "" } })
+  ).stdout;
 }
 
 /** Opens the file that has the loss, and asks for its fixes. */
@@ -57,7 +61,8 @@ async function openLoss(repository: Repository, file: string) {
   await shown.open(file);
   const view = await shown.viewWith("Data loss");
   const uri = shown.uriOf(file);
-  const listLosses = async () => (await shown.editor.diagnostics(uri)).filter(({ message }) => `${message}`.startsWith("Data loss"));
+  const listLosses = async () =>
+    (await shown.editor.diagnostics(uri)).filter(({ message }) => `${message}`.startsWith("Data loss"));
   const losses = await shown.editor.until(listLosses, ({ length }) => length > 0);
   const listFixes = async () => (losses[0] ? shown.editor.fixes(uri, losses[0].range, losses) : []);
   return { ...shown, view, losses, fixes: await shown.editor.until(listFixes, ({ length }) => length > 0) };
@@ -78,7 +83,10 @@ function applyFix({ root, write }: Repository, fix: CodeAction | undefined): voi
 
 describe("a renamed release", () => {
   test("loses its old claim, once, on every surface of the editor", async () => {
-    const { view, losses, fixes, getLenses, getStatus, getProblems } = await openLoss(createChange(flux, newReleaseName), release);
+    const { view, losses, fixes, getLenses, getStatus, getProblems } = await openLoss(
+      createChange(flux, newReleaseName),
+      release,
+    );
     expect(view.match(/Data loss.*/g)).toEqual(["Data loss: claim queue/queue-spool (release.yaml:8)"]);
     expect(await getLenses(release)).toEqual([
       expect.stringMatching(/⚠ Data loss: claim queue\/queue-spool · Preview$/),
@@ -120,9 +128,14 @@ describe("a renamed release", () => {
 });
 
 test("two claims with one cause are both named", async () => {
-  const { view, losses } = await openLoss(createChange(flux, { [overlay]: ["namespace: ledger", "namespace: gallery"] }), overlay);
+  const { view, losses } = await openLoss(
+    createChange(flux, { [overlay]: ["namespace: ledger", "namespace: gallery"] }),
+    overlay,
+  );
   expect(view).toMatch(/Data loss: claim ledger\/ledger-\w+ and 1 more/);
-  expect(losses).toMatchObject([{ message: expect.stringMatching(/The data of PersistentVolumeClaim ledger\/ledger-\w+ is lost too$/) }]);
+  expect(losses).toMatchObject([
+    { message: expect.stringMatching(/The data of PersistentVolumeClaim ledger\/ledger-\w+ is lost too$/) },
+  ]);
 });
 
 describe("Undo this change", () => {
@@ -130,7 +143,13 @@ describe("Undo this change", () => {
 
   test.each<[string, Files, Change, string, Change]>([
     ["a changed line", flux, newReleaseName, release, { [release]: ["interval: 10m", "interval: 5m"] }],
-    ["an added line", flux, { [overlay]: ["images:", "namePrefix: new-\nimages:"] }, overlay, { [overlay]: ["1.4.0", "1.5.0"] }],
+    [
+      "an added line",
+      flux,
+      { [overlay]: ["images:", "namePrefix: new-\nimages:"] },
+      overlay,
+      { [overlay]: ["1.4.0", "1.5.0"] },
+    ],
     [
       "a removed document",
       bothClaims,
@@ -182,8 +201,20 @@ spec:
     ["an entry of a base", flux, { [base]: ["  - claim.yaml\n", ""] }, base, protects],
     ["an entry of an overlay", flux, { [overlay]: ["  - backups.yaml\n", ""] }, overlay, protects],
     ["a Kustomization", flux, { [ledger]: null }, "flux/clusters/prod/sync.yaml", protects],
-    ["a HelmRelease", flux, { [release]: ["name: queue", "name: broker"] }, release, "Undo, and first suspend the HelmRelease"],
-    ["an Application's namespace", argo, { [application]: ["namespace: forum", "namespace: boards"] }, application, protects],
+    [
+      "a HelmRelease",
+      flux,
+      { [release]: ["name: queue", "name: broker"] },
+      release,
+      "Undo, and first suspend the HelmRelease",
+    ],
+    [
+      "an Application's namespace",
+      argo,
+      { [application]: ["namespace: forum", "namespace: boards"] },
+      application,
+      protects,
+    ],
     [
       "an ApplicationSet's element",
       { ...argo, [application]: set },
@@ -211,10 +242,14 @@ test("a StatefulSet keeps its new count and its claims", async () => {
   const claims =
     "  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]\n";
   const [workload = ""] = `${argo["argo/src/forum/deployment.yaml"]}`.split("      volumes:");
-  const statefulSet = workload.replace("Deployment", "StatefulSet").replace("replicas: 1", "replicas: 3") + policy + claims;
+  const statefulSet =
+    workload.replace("Deployment", "StatefulSet").replace("replicas: 1", "replicas: 3") + policy + claims;
   const repository = createChange({ ...argo, [file]: statefulSet }, { [file]: ["replicas: 3", "replicas: 2"] });
   const { fixes } = await openLoss(repository, file);
-  expect(fixes.slice(0, 2).map(({ title }) => title)).toEqual(["Undo this change", "Keep the claims: set whenScaled to Retain"]);
+  expect(fixes.slice(0, 2).map(({ title }) => title)).toEqual([
+    "Undo this change",
+    "Keep the claims: set whenScaled to Retain",
+  ]);
   applyFix(repository, fixes[1]);
   expect(readFiles(repository.root)[file]).toContain("replicas: 2");
   expect(await check(repository)).not.toContain("Data loss");

@@ -1,4 +1,7 @@
-/** Migrating many files to server-side apply, as the VS Code client requests it: the files are closed, and consent is still required. */
+/**
+ * Migrating many files to server-side apply, as the VS Code client requests it: the files are closed, and consent is
+ * still required.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -25,8 +28,20 @@ const annotation = "kubectl.kubernetes.io/last-applied-configuration";
 function live(kind: string, name: string, data: Readonly<Record<string, string>>): object {
   const keys = Object.fromEntries(Object.keys(data).map((key) => [`f:${key}`, {}]));
   const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${annotation}`]: {} } }, "f:data": keys };
-  const record = { manager: "kubectl-client-side-apply", operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 };
-  const metadata = { name, namespace: "shop", resourceVersion: "7", annotations: { [annotation]: "{}" }, managedFields: [record] };
+  const record = {
+    manager: "kubectl-client-side-apply",
+    operation: "Update",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1,
+  };
+  const metadata = {
+    name,
+    namespace: "shop",
+    resourceVersion: "7",
+    annotations: { [annotation]: "{}" },
+    managedFields: [record],
+  };
   return { apiVersion: "v1", kind, metadata, data };
 }
 
@@ -38,7 +53,9 @@ test("migration reads nothing before consent, then gives diffs, and on request t
   toClose.push(() => server.close());
   server.answer("/api/v1/namespaces/shop/configmaps/web", { body: live("ConfigMap", "web", { a: "YQ==", gone: "x" }) });
   server.answer("/api/v1/namespaces/shop/configmaps/api", { body: live("ConfigMap", "api", { a: "YQ==" }) });
-  server.answer("/api/v1/namespaces/shop/secrets/token", { body: live("Secret", "token", { a: "YQ==", gone: "aHVudGVyMg==" }) });
+  server.answer("/api/v1/namespaces/shop/secrets/token", {
+    body: live("Secret", "token", { a: "YQ==", gone: "aHVudGVyMg==" }),
+  });
   const { root } = folderWith({
     "deploy/web.yaml": manifest("ConfigMap", "web"),
     "deploy/api.yaml": manifest("ConfigMap", "api"),
@@ -51,13 +68,22 @@ test("migration reads nothing before consent, then gives diffs, and on request t
   toClose.push(() => editor.stop());
   const ask = (writesCommands: boolean): Promise<MigrateFilesResponse> => {
     const uris = ["api", "token", "values", "web", "missing"].map((name) => uriOf(`deploy/${name}.yaml`));
-    return editor.connection.sendRequest(migrateFilesRequest, { uris, folder: uriOf(""), writesCommands } satisfies MigrateFilesParams);
+    return editor.connection.sendRequest(migrateFilesRequest, {
+      uris,
+      folder: uriOf(""),
+      writesCommands,
+    } satisfies MigrateFilesParams);
   };
-  expect(await ask(true)).toEqual({ problem: expect.stringMatching(/^You are not connected to test/), next: "connect" });
+  expect(await ask(true)).toEqual({
+    problem: expect.stringMatching(/^You are not connected to test/),
+    next: "connect",
+  });
   expect(server.requests).toEqual([]);
 
   await editor.open(uriOf("deploy/web.yaml"), manifest("ConfigMap", "web"));
-  const { identity } = (await editor.connection.sendRequest(targetClusterRequest, { uri: uriOf("deploy/web.yaml") })) as TargetCluster;
+  const { identity } = (await editor.connection.sendRequest(targetClusterRequest, {
+    uri: uriOf("deploy/web.yaml"),
+  })) as TargetCluster;
   await editor.connection.sendNotification(approvedClustersNotification, { identities: [identity] });
   const found = await ask(false);
   expect(found).toMatchObject({
@@ -83,7 +109,9 @@ test("migration reads nothing before consent, then gives diffs, and on request t
   expect(script).toMatch(/^# deploy.token.yaml.*\n.*\n# +no command is given, .*: first move the value to a Secret/m);
   expect(script).toContain("# To undo it afterwards, run: sh undo-migration.sh\n");
   const undo = readFileSync(path.join(root, "undo-migration.sh"), "utf8");
-  expect(undo.match(/^kubectl patch \S+/gm)).toEqual(["configmap/api", "configmap/web"].map((name) => `kubectl patch ${name}`));
+  expect(undo.match(/^kubectl patch \S+/gm)).toEqual(
+    ["configmap/api", "configmap/web"].map((name) => `kubectl patch ${name}`),
+  );
   expect(JSON.stringify([found, answer, undo])).not.toMatch(/hunter2|aHVudGVyMg/);
 });
 
@@ -94,10 +122,17 @@ test("the summary names a file that was left out", async () => {
     "large.json": " ".repeat(11 * 1024 * 1024),
   });
   const uriOf = (name: string): string => pathToFileURL(path.join(root, name)).href;
-  const editor = await startWire({ settings: { live: { files: ["live/**"] }, cluster: { connect: "off" } }, folderUri: uriOf("") });
+  const editor = await startWire({
+    settings: { live: { files: ["live/**"] }, cluster: { connect: "off" } },
+    folderUri: uriOf(""),
+  });
   toClose.push(() => editor.stop());
   const ask = (...names: readonly string[]): Promise<MigrateFilesResponse> =>
-    editor.connection.sendRequest(migrateFilesRequest, { uris: names.map(uriOf), folder: uriOf(""), writesCommands: false });
+    editor.connection.sendRequest(migrateFilesRequest, {
+      uris: names.map(uriOf),
+      folder: uriOf(""),
+      writesCommands: false,
+    });
   const note = "large.json was left out: it is larger than 10 MiB";
   expect(await ask("web.yaml", "large.json")).toMatchObject({
     summary: `The migration to server-side apply will remove no field; ${note}`,

@@ -13,7 +13,8 @@ afterEach(async () => {
 });
 
 const spacePath = "/api/v1/namespaces/shop";
-const spaceWatch = "/api/v1/namespaces?fieldSelector=metadata.name%3Dshop&watch=true&allowWatchBookmarks=true&resourceVersion=0";
+const spaceWatch =
+  "/api/v1/namespaces?fieldSelector=metadata.name%3Dshop&watch=true&allowWatchBookmarks=true&resourceVersion=0";
 const absent = failure(404, 'deployments.apps "web" not found', "web");
 const noSpace = failure(404, 'namespaces "shop" not found', "shop");
 const space = (phase: string, resourceVersion = "7"): object => ({
@@ -23,18 +24,22 @@ const space = (phase: string, resourceVersion = "7"): object => ({
   status: { phase },
 });
 
-async function start(options: WireOptions = {}): Promise<{ server: ApiServer; editor: LspClient; asked: () => readonly string[] }> {
+async function start(
+  options: WireOptions = {},
+): Promise<{ server: ApiServer; editor: LspClient; asked: () => readonly string[] }> {
   const server = await startApiServer();
   toClose.push(() => server.close());
   server.answer(objectPath(), absent);
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };
   const editor = await startWire({ settings, now: Date.now(), ...options });
   toClose.push(() => editor.stop());
-  const asked = (): readonly string[] => server.requests.filter((path) => path.includes("namespaces/shop") && !path.includes("watch="));
+  const asked = (): readonly string[] =>
+    server.requests.filter((path) => path.includes("namespaces/shop") && !path.includes("watch="));
   return { server, editor, asked };
 }
 
-const codesOf = async (editor: LspClient, of = uri): Promise<readonly unknown[]> => (await editor.diagnostics(of)).map(({ code }) => code);
+const codesOf = async (editor: LspClient, of = uri): Promise<readonly unknown[]> =>
+  (await editor.diagnostics(of)).map(({ code }) => code);
 
 async function untilCodes(editor: LspClient, ...codes: readonly string[]): Promise<void> {
   const wanted = JSON.stringify(codes);
@@ -90,7 +95,9 @@ function answerLate(server: ApiServer): void {
 
 async function onlyLate(editor: LspClient): Promise<void> {
   await untilCodes(editor, "namespace-missing");
-  expect((await editor.diagnostics(uri)).map(({ message }) => message)).toEqual([expect.stringContaining("namespace late")]);
+  expect((await editor.diagnostics(uri)).map(({ message }) => message)).toEqual([
+    expect.stringContaining("namespace late"),
+  ]);
 }
 
 test.each([
@@ -108,7 +115,11 @@ test.each([
 
 test.each([
   ["the same file", `apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n---\n`, {}],
-  ["the workspace", "", { "base/space.yaml": "kind: Other\n---\nkind: Namespace\napiVersion: v1\nmetadata: {name: shop}\n" }],
+  [
+    "the workspace",
+    "",
+    { "base/space.yaml": "kind: Other\n---\nkind: Namespace\napiVersion: v1\nmetadata: {name: shop}\n" },
+  ],
 ])("a namespace defined by %s is not missing", async (_, earlier, tree) => {
   const { root } = folderWith(tree);
   const { server, editor, asked } = await start({ folderUri: `file://${root}` });
@@ -138,7 +149,10 @@ test.each([
   const { root } = folderWith(tree);
   const { server, editor } = await start({ folderUri: `file://${root}` });
   for (const path of ["/api", "/apis"]) server.answer(path, { body: { kind: "APIGroupDiscoveryList", items: [] } });
-  server.answer("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.example.org", failure(404, "", "gadgets.example.org"));
+  server.answer(
+    "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.example.org",
+    failure(404, "", "gadgets.example.org"),
+  );
   answerLate(server);
   await editor.open(uri, `${gadget}${more}${later}`);
   await untilCodes(editor, ...codes);

@@ -2,13 +2,23 @@
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { Location } from "vscode-languageserver";
-import { configMap, createObject, deployment, fromConfigMap, fromSecret, job, printObjects } from "../../../support/linkedObjects.ts";
+import {
+  configMap,
+  createObject,
+  deployment,
+  fromConfigMap,
+  fromSecret,
+  job,
+  printObjects,
+} from "../../../support/linkedObjects.ts";
 import { startWorkspace } from "../../../support/workspace.ts";
 
 const files: Readonly<Record<string, string>> = {
   "app/web.yaml": printObjects(deployment(fromConfigMap("settings")), job(fromSecret("login"))),
   "app/settings.yaml": printObjects(configMap("settings")),
-  "app/login.yaml": printObjects(createObject("cert-manager.io/v1", "Certificate", "tls", { spec: { secretName: "login" } })),
+  "app/login.yaml": printObjects(
+    createObject("cert-manager.io/v1", "Certificate", "tls", { spec: { secretName: "login" } }),
+  ),
   "app/broken.yaml": "name: settings\n{{ if }}: [",
   "other/namespace.yaml": printObjects(configMap("settings")).replace("shop", "other"),
   "other/kustomization.yaml": "configMapGenerator:\n- name: settings\n",

@@ -1,8 +1,15 @@
-/** "Cannot check" replaces the old verdict with its reason, a problem is shown once, and a verdict on unsaved text says so. */
+/**
+ * "Cannot check" replaces the old verdict with its reason, a problem is shown once, and a verdict on unsaved text says
+ * so.
+ */
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { approvedClustersNotification, refreshNotification, targetClusterRequest } from "../../../../shared/messages.ts";
+import {
+  approvedClustersNotification,
+  refreshNotification,
+  targetClusterRequest,
+} from "../../../../shared/messages.ts";
 import { kubeconfigOf, startApiServer } from "../../../support/apiServer.ts";
 import { type EditedRepository, editRepository } from "../../../support/changes.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
@@ -12,13 +19,19 @@ import { liveObject, manifest } from "../../../support/shop.ts";
 
 type Files = Readonly<Record<string, string>>;
 
-const [values, template, claimTemplate] = ["app/values.yaml", "app/templates/api.yaml", "app/templates/claim.yaml"] as const;
+const [values, template, claimTemplate] = [
+  "app/values.yaml",
+  "app/templates/api.yaml",
+  "app/templates/claim.yaml",
+] as const;
 const chart: Files = {
   ".field-ownership.yaml": "paths:\n- path: app/**\n  release: app\n  namespace: shop\n",
   "app/Chart.yaml": "apiVersion: v2\nname: app\nversion: 1.0.0\n",
   [values]: '{\n"dns": "Default",\n"replicas": 3,\n"claim": "data"\n}\n',
 };
-const apiTemplate = manifest.replace("name: web", "name: api").replace("replicas: 3", "replicas: {{ .Values.replicas }}");
+const apiTemplate = manifest
+  .replace("name: web", "name: api")
+  .replace("replicas: 3", "replicas: {{ .Values.replicas }}");
 const claimText = `apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -38,7 +51,9 @@ const liveClaim = {
     ...releaseMetadata,
     name: "app-data",
     namespace: "shop",
-    managedFields: [{ manager: "helm", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:spec": {} } }],
+    managedFields: [
+      { manager: "helm", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:spec": {} } },
+    ],
   },
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 };
@@ -81,7 +96,10 @@ async function startConnected(files: Files, moreSettings: object = {}) {
   serve(true);
   const kubeconfig = server.kubeconfig();
   const settings = { cluster: { kubeconfig }, ...moreSettings };
-  const workspace = await editRepository(repositoryWith(files), { settings, limits: { backoffMs: 1, maxBackoffMs: 1 } });
+  const workspace = await editRepository(repositoryWith(files), {
+    settings,
+    limits: { backoffMs: 1, maxBackoffMs: 1 },
+  });
   const { connection, configure } = workspace.editor;
   const { identity } = await connection.sendRequest<{ identity: string }>(targetClusterRequest, { uri: "" });
   await connection.sendNotification(approvedClustersNotification, { identities: [identity] });
@@ -93,7 +111,10 @@ async function startConnected(files: Files, moreSettings: object = {}) {
     },
     setHelm: (isInstalled: boolean) => configure({ ...settings, tools: { helm: isInstalled ? "" : "/missing/helm" } }),
     async useContext(context: string): Promise<void> {
-      writeFileSync(kubeconfig, JSON.stringify(kubeconfigOf({ server: server.url }, {})).replaceAll('"test"', `"${context}"`));
+      writeFileSync(
+        kubeconfig,
+        JSON.stringify(kubeconfigOf({ server: server.url }, {})).replaceAll('"test"', `"${context}"`),
+      );
       // A change counts once two polls have seen it.
       await vi.advanceTimersByTimeAsync(4_000);
     },
@@ -120,7 +141,9 @@ async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepos
   const status = editor.statuses.get(uriOf("web.yaml"));
   const lenses = await getLenses("web.yaml");
   const isSaved = printWeb(saved) === printWeb(typed);
-  expect(await getSquiggles("web.yaml")).toEqual(typed.isBroken && isSaved ? [expect.stringMatching(/^13: Apply will fail: line 13/)] : []);
+  expect(await getSquiggles("web.yaml")).toEqual(
+    typed.isBroken && isSaved ? [expect.stringMatching(/^13: Apply will fail: line 13/)] : [],
+  );
   if (typed.isBroken && isSaved) {
     expect([status?.text, lenses]).toEqual([
       "apply will fail: line 13 does not parse",
@@ -134,8 +157,12 @@ async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepos
     const reason = context === "prod" ? "not connected to prod" : "test unreachable";
     expect(lenses.filter((lens) => lens !== `1: Not checked: ${reason}`)).toEqual([]);
   } else {
-    expect(lenses).toEqual([typed.tag === 1 ? "1: Apply would change nothing" : "1: Apply would change 1 field and restart pods"]);
-    expect(status?.text).toBe(`${typed.tag === 1 ? "no change" : "1 field would change"} · test${isSaved ? "" : " · not saved"}`);
+    expect(lenses).toEqual([
+      typed.tag === 1 ? "1: Apply would change nothing" : "1: Apply would change 1 field and restart pods",
+    ]);
+    expect(status?.text).toBe(
+      `${typed.tag === 1 ? "no change" : "1 field would change"} · test${isSaved ? "" : " · not saved"}`,
+    );
     expect(status?.icon === "unchanged").toBe(typed.tag === 1 && isSaved);
   }
 }
@@ -163,65 +190,77 @@ async function expectModel(workspace: EditedRepository, model: Model): Promise<v
   }
 }
 
-test.each([1, 2])("all surfaces have the newest answer after random syntax errors, outages, contexts and lost tools: %i", async (seed) => {
-  const workspace = await startConnected({ ...chart, [template]: apiTemplate, "web.yaml": printWeb(committedWeb) });
-  const { open, close, save, type, setClusterUp, setHelm, useContext } = workspace;
-  const model: Model = { saved: committedWeb, typed: committedWeb, openFiles: new Set(), isUp: true, context: "test", hasHelm: true };
-  const pick = createPicker(Number(process.env.PROPERTY_SEED ?? 0) + seed);
+test.each([1, 2])(
+  "all surfaces have the newest answer after random syntax errors, outages, contexts and lost tools: %i",
+  async (seed) => {
+    const workspace = await startConnected({ ...chart, [template]: apiTemplate, "web.yaml": printWeb(committedWeb) });
+    const { open, close, save, type, setClusterUp, setHelm, useContext } = workspace;
+    const model: Model = {
+      saved: committedWeb,
+      typed: committedWeb,
+      openFiles: new Set(),
+      isUp: true,
+      context: "test",
+      hasHelm: true,
+    };
+    const pick = createPicker(Number(process.env.PROPERTY_SEED ?? 0) + seed);
 
-  async function toggleTab(file: string): Promise<void> {
-    if (model.openFiles.delete(file)) {
-      if (file === "web.yaml") model.typed = model.saved;
-      return close(file);
+    async function toggleTab(file: string): Promise<void> {
+      if (model.openFiles.delete(file)) {
+        if (file === "web.yaml") model.typed = model.saved;
+        return close(file);
+      }
+      model.openFiles.add(file);
+      await open(file);
     }
-    model.openFiles.add(file);
-    await open(file);
-  }
-  async function edit(next: WebText): Promise<void> {
-    model.openFiles.add("web.yaml");
-    await type("web.yaml", printWeb(model.typed), printWeb(next));
-    model.typed = next;
-  }
-  async function saveWeb(): Promise<void> {
-    model.saved = model.typed;
-    if (model.openFiles.has("web.yaml")) await save("web.yaml");
-  }
-  const toggleSyntax = (): Promise<void> => edit({ ...model.typed, isBroken: !model.typed.isBroken });
-  const events: Readonly<Record<string, () => Promise<void>>> = {
-    webTab: () => toggleTab("web.yaml"),
-    valuesTab: () => toggleTab(values),
-    templateTab: () => toggleTab(template),
-    edit: () => edit({ tag: 3 - model.typed.tag, isBroken: false }),
-    save: saveWeb,
-    typeSyntax: toggleSyntax,
-    saveSyntax: () => toggleSyntax().then(saveWeb),
-    cluster() {
-      model.isUp = !model.isUp;
-      return setClusterUp(model.isUp);
-    },
-    context() {
-      model.context = model.context === "test" ? "prod" : "test";
-      return useContext(model.context);
-    },
-    helm() {
-      model.hasHelm = !model.hasHelm;
-      return setHelm(model.hasHelm);
-    },
-  };
+    async function edit(next: WebText): Promise<void> {
+      model.openFiles.add("web.yaml");
+      await type("web.yaml", printWeb(model.typed), printWeb(next));
+      model.typed = next;
+    }
+    async function saveWeb(): Promise<void> {
+      model.saved = model.typed;
+      if (model.openFiles.has("web.yaml")) await save("web.yaml");
+    }
+    const toggleSyntax = (): Promise<void> => edit({ ...model.typed, isBroken: !model.typed.isBroken });
+    const events: Readonly<Record<string, () => Promise<void>>> = {
+      webTab: () => toggleTab("web.yaml"),
+      valuesTab: () => toggleTab(values),
+      templateTab: () => toggleTab(template),
+      edit: () => edit({ tag: 3 - model.typed.tag, isBroken: false }),
+      save: saveWeb,
+      typeSyntax: toggleSyntax,
+      saveSyntax: () => toggleSyntax().then(saveWeb),
+      cluster() {
+        model.isUp = !model.isUp;
+        return setClusterUp(model.isUp);
+      },
+      context() {
+        model.context = model.context === "test" ? "prod" : "test";
+        return useContext(model.context);
+      },
+      helm() {
+        model.hasHelm = !model.hasHelm;
+        return setHelm(model.hasHelm);
+      },
+    };
 
-  // Each round has every event once, so the second takes the obstacles of the first away again.
-  for (let round = 0; round < 3; round++) {
-    const unplayed = new Set(Object.keys(events));
-    while (unplayed.size > 0) {
-      const name = pick([...unplayed]);
-      unplayed.delete(name);
-      await events[name]?.();
-      await settle(workspace, () => expectModel(workspace, model)).catch((error: unknown) => {
-        throw new Error(`after ${name}, with ${JSON.stringify({ ...model, openFiles: [...model.openFiles] })}: ${error}`);
-      });
+    // Each round has every event once, so the second takes the obstacles of the first away again.
+    for (let round = 0; round < 3; round++) {
+      const unplayed = new Set(Object.keys(events));
+      while (unplayed.size > 0) {
+        const name = pick([...unplayed]);
+        unplayed.delete(name);
+        await events[name]?.();
+        await settle(workspace, () => expectModel(workspace, model)).catch((error: unknown) => {
+          throw new Error(
+            `after ${name}, with ${JSON.stringify({ ...model, openFiles: [...model.openFiles] })}: ${error}`,
+          );
+        });
+      }
     }
-  }
-});
+  },
+);
 
 test("a switch of context drops the plan of a changed file, also while that is closed", async () => {
   const workspace = await startConnected({ "web.yaml": printWeb(committedWeb) });
@@ -255,8 +294,12 @@ test.each([
   await type(file, "  replicas: 5\n", markers);
   await notify(file);
   await settle(workspace, async () => {
-    expect(await getLenses(file)).toEqual([expect.stringMatching(/^1: \$\(error\) Apply will fail: line \d+ does not parse$/)]);
-    expect([...(await getSquiggles(file)), ...(await getProblems())]).toEqual([expect.stringMatching(/^\d+: Apply.* will fail/)]);
+    expect(await getLenses(file)).toEqual([
+      expect.stringMatching(/^1: \$\(error\) Apply will fail: line \d+ does not parse$/),
+    ]);
+    expect([...(await getSquiggles(file)), ...(await getProblems())]).toEqual([
+      expect.stringMatching(/^\d+: Apply.* will fail/),
+    ]);
   });
 });
 
@@ -267,7 +310,9 @@ function startClaimChart(moreSettings: object = {}): Promise<EditedRepository> {
     "app/templates/empty.yaml": "",
     "live/claim.json": JSON.stringify(liveClaim),
   });
-  return editRepository(repository, { settings: { live: { files: ["live/**"] }, cluster: { connect: "off" }, ...moreSettings } });
+  return editRepository(repository, {
+    settings: { live: { files: ["live/**"] }, cluster: { connect: "off" }, ...moreSettings },
+  });
 }
 
 test.each(modes)("a renamed claim is one loss at the edited line, %s a plan of the changes", async (_, settings) => {
@@ -298,18 +343,27 @@ test("a deleted template is named in the lens and the view, which states the del
   );
 });
 
-test.each(modes)("an unsaved input in another tab takes the tick away, %s a plan of the changes", async (_, settings) => {
-  const files = { "shop/kustomization.yaml": "resources: [web.yaml]\n", "shop/web.yaml": printWeb(committedWeb), "notes.yaml": "a: 1\n" };
-  const workspace = await startConnected(files, settings);
-  const { open, write, type, save, editor, uriOf } = workspace;
-  const expectStatus = (icon: string, text: string): Promise<unknown> =>
-    settle(workspace, async () => expect(editor.statuses.get(uriOf("shop/kustomization.yaml"))).toMatchObject({ icon, text }));
-  await open("shop/kustomization.yaml");
-  await type("notes.yaml", "1", "2");
-  await expectStatus("unchanged", "no change · test");
-  write("shop/web.yaml", printWeb({ ...committedWeb, tag: 2 }));
-  await type("shop/web.yaml", "web:2", "web:1");
-  await expectStatus("information", "no change · test · web.yaml not saved");
-  await save("shop/web.yaml");
-  await expectStatus("unchanged", "no change · test");
-});
+test.each(modes)(
+  "an unsaved input in another tab takes the tick away, %s a plan of the changes",
+  async (_, settings) => {
+    const files = {
+      "shop/kustomization.yaml": "resources: [web.yaml]\n",
+      "shop/web.yaml": printWeb(committedWeb),
+      "notes.yaml": "a: 1\n",
+    };
+    const workspace = await startConnected(files, settings);
+    const { open, write, type, save, editor, uriOf } = workspace;
+    const expectStatus = (icon: string, text: string): Promise<unknown> =>
+      settle(workspace, async () =>
+        expect(editor.statuses.get(uriOf("shop/kustomization.yaml"))).toMatchObject({ icon, text }),
+      );
+    await open("shop/kustomization.yaml");
+    await type("notes.yaml", "1", "2");
+    await expectStatus("unchanged", "no change · test");
+    write("shop/web.yaml", printWeb({ ...committedWeb, tag: 2 }));
+    await type("shop/web.yaml", "web:2", "web:1");
+    await expectStatus("information", "no change · test · web.yaml not saved");
+    await save("shop/web.yaml");
+    await expectStatus("unchanged", "no change · test");
+  },
+);

@@ -16,7 +16,10 @@ import { liveObject, manifest } from "../../../support/shop.ts";
 const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
 const names = ["web", "api"] as const;
 const printManifest = (name: string, replicas = 3, tag = 1): string =>
-  manifest.replace("name: web", `name: ${name}`).replace("replicas: 3", `replicas: ${replicas}`).replace("web:1", `web:${tag}`);
+  manifest
+    .replace("name: web", `name: ${name}`)
+    .replace("replicas: 3", `replicas: ${replicas}`)
+    .replace("web:1", `web:${tag}`);
 const overlay = { "plain/kustomization.yaml": "resources: [web.yaml, api.yaml]\n" };
 
 /** Two Deployments whose 3 replicas conflict with the autoscaler's 5. */
@@ -48,7 +51,10 @@ test("an overlay that still fails on an old conflict gets no tick", async () => 
   const { type, viewWith, getStatus } = await start(overlay);
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
   await viewWith("1 old problem in api.yaml");
-  expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "information", tooltip: expect.stringContaining("already there") });
+  expect(await getStatus("plain/web.yaml")).toMatchObject({
+    icon: "information",
+    tooltip: expect.stringContaining("already there"),
+  });
 });
 
 test("an old conflict that blocks an edit says so, and a new one counts", async () => {
@@ -56,7 +62,9 @@ test("an old conflict that blocks an edit says so, and a new one counts", async 
   await type("plain/web.yaml", "web:1", "web:2");
   expect(await viewWith("Blocked by 1 old problem")).toContain("1 old problem in api.yaml");
   expect((await getTree())?.harmCount).toBe(0);
-  expect((await getStatus("plain/web.yaml"))?.text).toBe("your change is blocked by a problem that was already there · not saved");
+  expect((await getStatus("plain/web.yaml"))?.text).toBe(
+    "your change is blocked by a problem that was already there · not saved",
+  );
   expect((await getLenses("plain/web.yaml"))[1]).toContain("Fix: Remove fields I don't own…");
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
   expect(await viewWith("file 4")).not.toContain("Blocked");
@@ -130,11 +138,18 @@ test("an object of the changes has its managers below it", async () => {
 });
 
 test("an edit that was discarded on disk does not change the advice", async () => {
-  const tolerate = (value: string): string => `${printManifest("web", 5)}      tolerations:\n      - {key: dedicated, value: ${value}}\n`;
+  const tolerate = (value: string): string =>
+    `${printManifest("web", 5)}      tolerations:\n      - {key: dedicated, value: ${value}}\n`;
   const live = JSON.parse(JSON.stringify(liveObject()));
   live.spec.template.spec.tolerations = [{ key: "dedicated", value: "shop" }, { key: "spot" }];
   const fieldsV1 = { "f:spec": { "f:template": { "f:spec": { "f:tolerations": {} } } } };
-  live.metadata.managedFields.push({ manager: "scheduler", operation: "Update", apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1 });
+  live.metadata.managedFields.push({
+    manager: "scheduler",
+    operation: "Update",
+    apiVersion: "apps/v1",
+    fieldsType: "FieldsV1",
+    fieldsV1,
+  });
   const repository = repositoryWith({ "web.yaml": tolerate("shop"), "live/web.json": JSON.stringify(live) });
   repository.write("web.yaml", tolerate("post"));
   const { open, type, editor, uriOf, getSquiggles } = await editRepository(repository, {
@@ -148,7 +163,9 @@ test("an edit that was discarded on disk does not change the advice", async () =
     (squiggles) => squiggles.join().includes("Choose: take theirs or keep mine"),
   );
   const range = { start: { line: 16, character: 8 }, end: { line: 16, character: 8 } };
-  const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(({ title }) => title);
+  const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(
+    ({ title }) => title,
+  );
   expect(titles).toContainEqual(expect.stringContaining("copy the live"));
   expect(titles.join()).not.toContain("your edit");
 });
@@ -174,13 +191,17 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
   const view = await getView();
   expect(view).not.toContain("Checking…");
   expect((await getTree())?.harmCount).toBe(models.filter(failsByChange).length);
-  expect(editor.statuses.get(changesStatusUri) !== undefined).toBe(models.some((model) => failsByChange(model) || isBlocked(model)));
+  expect(editor.statuses.get(changesStatusUri) !== undefined).toBe(
+    models.some((model) => failsByChange(model) || isBlocked(model)),
+  );
   const problems = await getProblems();
   const tabs = models.flatMap(({ file, typed }) => (typed ? uriOf(file) : []));
   const units = await editor.connection.sendRequest<OwnershipTreeNode[]>(applyUnitTreeRequest, { tabs, previewed: [] });
   for (const model of models) {
     const { name, file, typed, liveReplicas } = model;
-    const conflicts = fails(model) ? [expect.stringContaining(`(live ${liveReplicas}, file ${getText(model).replicas})`)] : [];
+    const conflicts = fails(model)
+      ? [expect.stringContaining(`(live ${liveReplicas}, file ${getText(model).replicas})`)]
+      : [];
     const listed = problems.filter((problem) => problem.startsWith(file));
     const isEdited = getText(model).replicas !== 3 || getText(model).tag !== 1;
     const action = fails(model) ? "fail" : getText(model).tag === 1 ? "unchanged" : "update";
@@ -193,7 +214,11 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     }
     expect(listed).toEqual([]);
     expect(await getSquiggles(file)).toEqual(conflicts);
-    const verdict = { fail: /will fail/, update: /would change 1 field/, unchanged: /change nothing|No change|is unchanged/ }[action];
+    const verdict = {
+      fail: /will fail/,
+      update: /would change 1 field/,
+      unchanged: /change nothing|No change|is unchanged/,
+    }[action];
     const uri = uriOf(file);
     const position = { line: 1, character: 8 };
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri, position });
@@ -218,47 +243,57 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
 test.each([
   ["plain files", 1, {}],
   ["an overlay", 2, overlay],
-])("all surfaces agree on %s after random edits, saves, opens, closes and changes of the cluster", async (_, seed, files) => {
-  const workspace = await start(files);
-  const { open, close, save, type, write, notify, editor, getProblems, getSquiggles } = workspace;
-  const models = names.map((name): FileModel => ({ name, file: `plain/${name}.yaml`, saved: { replicas: 3, tag: 1 }, liveReplicas: 5 }));
-  const pick = createPicker(Number(process.env.PROPERTY_SEED ?? 0) + seed);
-  const settle = (): Promise<unknown> =>
-    editor.until(
-      () => expectAgreement(workspace, models).then(() => "", String),
-      (disagreement) => disagreement === "",
+])(
+  "all surfaces agree on %s after random edits, saves, opens, closes and changes of the cluster",
+  async (_, seed, files) => {
+    const workspace = await start(files);
+    const { open, close, save, type, write, notify, editor, getProblems, getSquiggles } = workspace;
+    const models = names.map(
+      (name): FileModel => ({ name, file: `plain/${name}.yaml`, saved: { replicas: 3, tag: 1 }, liveReplicas: 5 }),
     );
+    const pick = createPicker(Number(process.env.PROPERTY_SEED ?? 0) + seed);
+    const settle = (): Promise<unknown> =>
+      editor.until(
+        () => expectAgreement(workspace, models).then(() => "", String),
+        (disagreement) => disagreement === "",
+      );
 
-  // The play goes on until every action has had its turn, whatever the seed.
-  const unplayedActions = new Set(["open", "edit", "save", "close", "scale"]);
-  for (let step = 0; step < 20 || unplayedActions.size > 0; step++) {
-    const model = pick(models);
-    const { name, file, typed } = model;
-    const action = pick(typed === undefined ? ["open", "open", "scale"] : ["edit", "edit", "edit", "save", "close", "scale"]);
-    unplayedActions.delete(action);
-    if (action === "scale") {
-      model.liveReplicas = pick([3, 4, 5]);
-      write(`live/${name}.json`, JSON.stringify(liveObject(name, model.liveReplicas)));
-      await notify(`live/${name}.json`);
-    } else if (typed === undefined) {
-      const before = (await getProblems()).flatMap((problem) => (problem.startsWith(file) ? problem.slice(file.length + 2) : []));
-      model.typed = model.saved;
-      await open(file);
+    // The play goes on until every action has had its turn, whatever the seed.
+    const unplayedActions = new Set(["open", "edit", "save", "close", "scale"]);
+    for (let step = 0; step < 20 || unplayedActions.size > 0; step++) {
+      const model = pick(models);
+      const { name, file, typed } = model;
+      const action = pick(
+        typed === undefined ? ["open", "open", "scale"] : ["edit", "edit", "edit", "save", "close", "scale"],
+      );
+      unplayedActions.delete(action);
+      if (action === "scale") {
+        model.liveReplicas = pick([3, 4, 5]);
+        write(`live/${name}.json`, JSON.stringify(liveObject(name, model.liveReplicas)));
+        await notify(`live/${name}.json`);
+      } else if (typed === undefined) {
+        const before = (await getProblems()).flatMap((problem) =>
+          problem.startsWith(file) ? problem.slice(file.length + 2) : [],
+        );
+        model.typed = model.saved;
+        await open(file);
+        await settle();
+        if (before.length > 0)
+          expect((await getSquiggles(file)).map((squiggle) => squiggle.replace(/^\d+: /, ""))).toEqual(before);
+      } else if (action === "edit") {
+        const next = { replicas: pick([3, 4, 5]), tag: pick([1, 2]) };
+        const from = printManifest(name, typed.replicas, typed.tag);
+        const to = printManifest(name, next.replicas, next.tag);
+        model.typed = next;
+        if (from !== to) await type(file, from, to);
+      } else if (action === "save") {
+        model.saved = typed;
+        await save(file);
+      } else {
+        model.typed = undefined;
+        await close(file);
+      }
       await settle();
-      if (before.length > 0) expect((await getSquiggles(file)).map((squiggle) => squiggle.replace(/^\d+: /, ""))).toEqual(before);
-    } else if (action === "edit") {
-      const next = { replicas: pick([3, 4, 5]), tag: pick([1, 2]) };
-      const from = printManifest(name, typed.replicas, typed.tag);
-      const to = printManifest(name, next.replicas, next.tag);
-      model.typed = next;
-      if (from !== to) await type(file, from, to);
-    } else if (action === "save") {
-      model.saved = typed;
-      await save(file);
-    } else {
-      model.typed = undefined;
-      await close(file);
     }
-    await settle();
-  }
-});
+  },
+);

@@ -16,8 +16,12 @@ test.each([
     () => request(lineOwnersRequest, { uri, firstLine: 0, lastLine: 99 }),
     (found) => found.length > 0,
   );
-  expect(owners.filter(({ isOwn }) => !isOwn)).toEqual([{ line: 6, others: ["the autoscaler"], isOwn: false, isRepeated: false, note }]);
-  expect(owners.filter((line) => line.isOwn && line.note === undefined).map(({ line }) => line)).toEqual([7, 8, 9, 10, 11, 12, 13, 14, 15]);
+  expect(owners.filter(({ isOwn }) => !isOwn)).toEqual([
+    { line: 6, others: ["the autoscaler"], isOwn: false, isRepeated: false, note },
+  ]);
+  expect(owners.filter((line) => line.isOwn && line.note === undefined).map(({ line }) => line)).toEqual([
+    7, 8, 9, 10, 11, 12, 13, 14, 15,
+  ]);
   expect(await request(lineOwnersRequest, { uri, firstLine: 6, lastLine: 6 })).toEqual(owners.slice(0, 1));
 
   await editor.change(uri, `# moved down\n${manifest}`);
@@ -36,5 +40,7 @@ test.each([
   );
   const range = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
   expect(editor.initialized.capabilities.inlayHintProvider).toBe(true);
-  expect(await editor.connection.sendRequest(InlayHintRequest.type, { textDocument: { uri }, range })).toEqual(expected);
+  expect(await editor.connection.sendRequest(InlayHintRequest.type, { textDocument: { uri }, range })).toEqual(
+    expected,
+  );
 });

@@ -28,7 +28,8 @@ function changedLines({ diffs }: ApplyPreview): readonly string[] {
   return diffs.flatMap((diff) => {
     const before = diff.before.split("\n");
     const after = diff.after.split("\n");
-    const only = (side: string[], other: string[], sign: string) => side.filter((line) => !other.includes(line)).map((line) => sign + line);
+    const only = (side: string[], other: string[], sign: string) =>
+      side.filter((line) => !other.includes(line)).map((line) => sign + line);
     return [...only(before, after, "-"), ...only(after, before, "+")];
   });
 }
@@ -37,7 +38,11 @@ function changedLines({ diffs }: ApplyPreview): readonly string[] {
 async function choose(workspace: TestWorkspace, { diffs: [diff] }: ApplyPreview, intent: string): Promise<Review> {
   const { contested, source } = diff?.problems?.[0] ?? expect.unreachable();
   const { unitName, field } = contested ?? expect.unreachable();
-  return (await workspace.request(reviewRequest, { uri: source.uri, focus: { unitName, field }, choices: { [field]: intent } })) as Review;
+  return (await workspace.request(reviewRequest, {
+    uri: source.uri,
+    focus: { unitName, field },
+    choices: { [field]: intent },
+  })) as Review;
 }
 
 test("the verdict lens opens a diff of only what the apply changes, and the diff follows typing", async () => {
@@ -56,7 +61,11 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
     "+# ✖ Conflict with the autoscaler",
     "+  replicas: 3",
   ]);
-  expect(shown.diffs[0]?.problems?.[0]?.contested?.offers.map(({ intent }) => intent)).toEqual(["leave", "take-theirs", "keep-mine"]);
+  expect(shown.diffs[0]?.problems?.[0]?.contested?.offers.map(({ intent }) => intent)).toEqual([
+    "leave",
+    "take-theirs",
+    "keep-mine",
+  ]);
   expect(shown.diffs[0]?.after.split("\n")[(shown.diffs[0]?.problems?.[0]?.line ?? 0) + 1]).toBe("  replicas: 3");
 
   await editor.change(uri, manifest.replace("replicas: 3", "minReadySeconds: 7"));
@@ -91,7 +100,9 @@ test("a unit shows the objects that change, failures first, and counts the other
 
 test("without a live object there is a reason instead of an empty diff", async () => {
   const { open, request } = await startWorkspace({ "web.yaml": manifest });
-  expect(await request(previewApplyRequest, { uri: await open("web.yaml") })).toEqual({ problem: expect.stringMatching(/^Not checked: /) });
+  expect(await request(previewApplyRequest, { uri: await open("web.yaml") })).toEqual({
+    problem: expect.stringMatching(/^Not checked: /),
+  });
 });
 
 test("the first choice for one overlay's conflict edits that overlay, not the shared base", async () => {
@@ -101,5 +112,7 @@ test("the first choice for one overlay's conflict edits that overlay, not the sh
     "live/dev.json": JSON.stringify(liveObject("web", 3)).replace('"shop"', '"dev"'),
   });
   const shown = await preview(workspace, { uri: await workspace.open("base/web.yaml") });
-  expect((await choose(workspace, shown, "leave")).files.map(({ uri }) => uri)).toEqual([workspace.uriOf("prod/kustomization.yaml")]);
+  expect((await choose(workspace, shown, "leave")).files.map(({ uri }) => uri)).toEqual([
+    workspace.uriOf("prod/kustomization.yaml"),
+  ]);
 });

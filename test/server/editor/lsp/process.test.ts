@@ -16,7 +16,12 @@ async function overIpc(): Promise<ChildProcess> {
   const server = fork(main, ["--node-ipc", `--clientProcessId=${process.pid}`], { silent: true });
   started.push(server);
   const capabilities = {};
-  server.send({ jsonrpc: "2.0", id: 1, method: "initialize", params: { processId: process.pid, rootUri: null, capabilities } });
+  server.send({
+    jsonrpc: "2.0",
+    id: 1,
+    method: "initialize",
+    params: { processId: process.pid, rootUri: null, capabilities },
+  });
   await once(server, "message");
   return server;
 }

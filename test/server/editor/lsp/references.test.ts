@@ -2,7 +2,14 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { configMap, deployment, fromKey, kustomization, printObjects, service } from "../../../support/linkedObjects.ts";
+import {
+  configMap,
+  deployment,
+  fromKey,
+  kustomization,
+  printObjects,
+  service,
+} from "../../../support/linkedObjects.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { startWire } from "../../../support/wire.ts";
 
@@ -10,19 +17,28 @@ const files: Readonly<Record<string, string>> = {
   "cluster/app.yaml": kustomization("app"),
   "cluster/certs.yaml": kustomization("certs").replace("namespace: flux-system", "namespace: certs"),
   "certs/issuer.yaml": printObjects(configMap("issuer")),
-  "app/web.yaml": printObjects(deployment(fromKey("settings", "level")), configMap("settings"), service("old", { nodePort: 30080 })),
+  "app/web.yaml": printObjects(
+    deployment(fromKey("settings", "level")),
+    configMap("settings"),
+    service("old", { nodePort: 30080 }),
+  ),
 };
 
 async function type(name: string, from: string, to: string) {
   const { root, git } = repositoryWith(files);
   git("remote", "add", "origin", "https://git.example.test/shop.git");
   git("update-ref", "refs/remotes/origin/main", "HEAD");
-  const editor = await startWire({ connected: [], folderUri: pathToFileURL(root).href, settings: { cluster: { connect: "off" } } });
+  const editor = await startWire({
+    connected: [],
+    folderUri: pathToFileURL(root).href,
+    settings: { cluster: { connect: "off" } },
+  });
   onTestFinished(() => editor.stop());
   const [uri, text = ""] = [pathToFileURL(path.join(root, name)).href, files[name]];
   await editor.open(uri, text);
   await editor.change(uri, text.replace(from, to));
-  const listFindings = async () => (await editor.diagnostics(uri)).filter(({ code }) => /reference|collision/.test(String(code)));
+  const listFindings = async () =>
+    (await editor.diagnostics(uri)).filter(({ code }) => /reference|collision/.test(String(code)));
   return { editor, uri, listFindings, findings: await editor.until(listFindings, (found) => found.length > 0) };
 }
 
@@ -34,7 +50,9 @@ test.each([
 ])("in %s, %j becomes %j", async (name, from, to, expected) => {
   const { editor, uri, findings, listFindings } = await type(name, from, to);
   const fixes = await Promise.all(findings.map((finding) => editor.fixes(uri, finding.range, [finding])));
-  const [text = ""] = fixes.flat().flatMap((fix) => (fix.title.startsWith("Change the reference to") ? editor.edited(uri, fix) : []));
+  const [text = ""] = fixes
+    .flat()
+    .flatMap((fix) => (fix.title.startsWith("Change the reference to") ? editor.edited(uri, fix) : []));
   expect(text).toContain(expected);
   await editor.change(uri, text);
   await editor.until(listFindings, (found) => found.length === 0);

@@ -1,4 +1,7 @@
-/** "Remove Fields I Don't Own" on the wire, for a Deployment that an autoscaler, kubectl edit, kubectl set and an operator have changed. */
+/**
+ * "Remove Fields I Don't Own" on the wire, for a Deployment that an autoscaler, kubectl edit, kubectl set and an
+ * operator have changed.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -32,7 +35,10 @@ async function open(text: string, options: WireOptions = {}): Promise<LspClient>
   const server = await startApiServer();
   onTestFinished(() => server.close());
   server.answer(objectPath("api"), { body: parse(read("changedFiles/export/live.yaml")) });
-  const editor = await startWire({ settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }, ...options });
+  const editor = await startWire({
+    settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } },
+    ...options,
+  });
   onTestFinished(() => editor.stop());
   await editor.open(uri, text);
   return editor;
@@ -54,7 +60,11 @@ async function actionsAt(
 ): Promise<readonly CodeAction[]> {
   await preview(editor);
   const at = { line, character: 3 };
-  const params = { textDocument: { uri }, range: { start: at, end: at }, context: { diagnostics: [], only: [kind], triggerKind } };
+  const params = {
+    textDocument: { uri },
+    range: { start: at, end: at },
+    context: { diagnostics: [], only: [kind], triggerKind },
+  };
   return (await editor.connection.sendRequest(CodeActionRequest.type, params)) as CodeAction[];
 }
 
@@ -116,17 +126,22 @@ test("the first quick fix, the diff and the hover link of an export cover the wh
   expect(actions.at(-1)?.command?.arguments).toEqual([{ uri }]);
 
   const position = { line, character: 3 };
-  const [, argument = ""] = /Clean up the export\]\(command:[^?]*\?([^ )]*)/.exec(JSON.stringify(await editor.hover(uri, position))) ?? [];
+  const [, argument = ""] =
+    /Clean up the export\]\(command:[^?]*\?([^ )]*)/.exec(JSON.stringify(await editor.hover(uri, position))) ?? [];
   editor.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => ({
     applied: editor.edited(uri, { title: "", edit }) === cleaned,
   }));
-  expect(await editor.connection.sendRequest(applyFixRequest, [JSON.parse(decodeURIComponent(argument))].flat()[0])).toBeNull();
+  expect(
+    await editor.connection.sendRequest(applyFixRequest, [JSON.parse(decodeURIComponent(argument))].flat()[0]),
+  ).toBeNull();
 });
 
 test("a position limits it to one object", async () => {
   const other = "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n";
   const editor = await open(`${manifest}${other}  uid: u1\n`);
-  expect(textAfter(await preview(editor, { position: { line: 0, character: 0 } }))).toBe(`${withoutReplicas}${other}  uid: u1\n`);
+  expect(textAfter(await preview(editor, { position: { line: 0, character: 0 } }))).toBe(
+    `${withoutReplicas}${other}  uid: u1\n`,
+  );
   expect(textAfter(await preview(editor))).toBe(`${withoutReplicas}${other}`);
 });
 
@@ -137,7 +152,9 @@ test("our client gets a quick fix and a source action that open the review", asy
     kind,
     command: expect.objectContaining({ command: reviewCommand, arguments: [scope] }),
   });
-  expect(await actionsAt(editor, 8, "quickfix")).toContainEqual(action({ uri, position: { line: 8, character: 3 } }, "quickfix"));
+  expect(await actionsAt(editor, 8, "quickfix")).toContainEqual(
+    action({ uri, position: { line: 8, character: 3 } }, "quickfix"),
+  );
   expect(await actionsAt(editor, 0, "source")).toContainEqual(action({ uri }, "source.removeUnowned.fieldOwnership"));
   expect(await actionsAt(editor, 4, "quickfix")).toEqual([]);
 });
@@ -152,7 +169,12 @@ test("other editors get the edit, but never on save", async () => {
 test.each([
   ["a syntax error", `${manifest}  broken: [\n`, {}, "The file does not parse"],
   ["no object", "a: b\n", {}, "There is no Kubernetes object here"],
-  ["no cluster", manifest, { settings: { cluster: { connect: "off" } } }, "The owners of Deployment shop/api are not known"],
+  [
+    "no cluster",
+    manifest,
+    { settings: { cluster: { connect: "off" } } },
+    "The owners of Deployment shop/api are not known",
+  ],
   ["only own fields", manifest.slice(0, manifest.indexOf("spec:")), {}, "Nothing to remove"],
 ])("%s gives a message and no edit", async (_, text, options, problem) => {
   expect(await preview(await open(text, options))).toEqual({ problem: expect.stringContaining(problem) });

@@ -1,4 +1,7 @@
-/** "Remove Fields I Don't Own" for whole overlays, with saved live objects. test/cluster/removeUnowned.test.ts applies the results. */
+/**
+ * "Remove Fields I Don't Own" for whole overlays, with saved live objects. test/cluster/removeUnowned.test.ts applies
+ * the results.
+ */
 import { execFileSync } from "node:child_process";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -26,7 +29,9 @@ function printLive(name: string, namespace: string, pool = "shop"): string {
   const managedFields = [
     toEntry("kubectl", "Apply", { "f:selector": {}, "f:template": ownTemplate }),
     toEntry("kube-controller-manager", "Update", { "f:replicas": {} }, { subresource: "scale" }),
-    toEntry("rightsizer", "Update", { "f:template": { "f:spec": inContainer({ "f:resources": { "f:requests": { "f:cpu": {} } } }) } }),
+    toEntry("rightsizer", "Update", {
+      "f:template": { "f:spec": inContainer({ "f:resources": { "f:requests": { "f:cpu": {} } } }) },
+    }),
     toEntry("spot-scheduler", "Update", { "f:template": { "f:spec": { "f:tolerations": {} } } }),
   ];
   const { spec, ...object } = parse(read("pay/base/deployment.yaml").replaceAll("pay", name).replace("100m", "250m"));
@@ -34,7 +39,11 @@ function printLive(name: string, namespace: string, pool = "shop"): string {
     { effect: "NoSchedule", key: "dedicated", operator: "Equal", value: pool },
     { effect: "NoSchedule", key: "spot", operator: "Exists" },
   ];
-  return JSON.stringify({ ...object, metadata: { name, namespace, uid: "1", managedFields }, spec: { ...spec, replicas: 5 } });
+  return JSON.stringify({
+    ...object,
+    metadata: { name, namespace, uid: "1", managedFields },
+    spec: { ...spec, replicas: 5 },
+  });
 }
 
 async function open(moreFiles: Files, name: string) {
@@ -61,10 +70,15 @@ test.each(["prod/kustomization.yaml", "prod/placement.yaml", "base/deployment.ya
   async (name) => {
     const { choose, readEdited } = await open(liveProd, `pay/${name}`);
     const shown = await choose(theirs);
-    expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these edits, the apply of pay/prod will succeed" });
+    expect(shown.verdict).toEqual({
+      outcome: "succeeds",
+      text: "After these edits, the apply of pay/prod will succeed",
+    });
     const edited = readEdited(shown);
     expect(Object.keys(edited).sort()).toEqual(["pay/prod/kustomization.yaml", "pay/prod/placement.yaml"]);
-    expect(edited["pay/prod/placement.yaml"]).toContain("NoSchedule}\n      - {key: spot, operator: Exists, effect: NoSchedule}\n");
+    expect(edited["pay/prod/placement.yaml"]).toContain(
+      "NoSchedule}\n      - {key: spot, operator: Exists, effect: NoSchedule}\n",
+    );
   },
 );
 
@@ -119,17 +133,29 @@ test("an object whose live state is unknown keeps the verdict from being an all-
 /** A Flux Kustomization applies cart.yaml, and has applied one more object that is no longer in its folder. */
 function withPrunedObject(kind: string, isLive: boolean): Files {
   const metadata = { name: "shop", namespace: "flux-system" };
-  const spec = { interval: "5m", path: "./apps", prune: true, sourceRef: { kind: "GitRepository", name: "flux-system" } };
+  const spec = {
+    interval: "5m",
+    path: "./apps",
+    prune: true,
+    sourceRef: { kind: "GitRepository", name: "flux-system" },
+  };
   const kustomization = { apiVersion: "kustomize.toolkit.fluxcd.io/v1", kind: "Kustomization", metadata, spec };
   const entries = ["shop_cart_apps_Deployment", `shop_old__${kind}`].map((id) => ({ id, v: "v1" }));
   const labels = { "kustomize.toolkit.fluxcd.io/name": "shop", "kustomize.toolkit.fluxcd.io/namespace": "flux-system" };
-  const liveMetadata = { uid: "2", managedFields: [toEntry("kustomize-controller", "Apply", {}, { apiVersion: "v1" })] };
+  const liveMetadata = {
+    uid: "2",
+    managedFields: [toEntry("kustomize-controller", "Apply", {}, { apiVersion: "v1" })],
+  };
   const cart = JSON.parse(printLive("cart", "shop").replace('"kubectl"', '"kustomize-controller"'));
   const oldObject = { apiVersion: "v1", kind, metadata: { name: "old", namespace: "shop", labels, ...liveMetadata } };
   return {
     "cluster/shop.yaml": JSON.stringify(kustomization),
     "apps/cart.yaml": read("plain/cart.yaml"),
-    "live/shop.json": JSON.stringify({ ...kustomization, metadata: { ...metadata, ...liveMetadata }, status: { inventory: { entries } } }),
+    "live/shop.json": JSON.stringify({
+      ...kustomization,
+      metadata: { ...metadata, ...liveMetadata },
+      status: { inventory: { entries } },
+    }),
     "live/cart.json": JSON.stringify({ ...cart, metadata: { ...cart.metadata, labels } }),
     ...(isLive && { "live/old.json": JSON.stringify(oldObject) }),
   };
@@ -150,14 +176,27 @@ test("a list that the user has changed too is merged in its own style, and the r
   const { spec, ...object } = parse(read("plain/policy.yaml"));
   const entry = (manager: string, operation: string, fields: object) =>
     toEntry(manager, operation, fields, { apiVersion: object.apiVersion });
-  const managedFields = [entry("kubectl", "Apply", { "f:podSelector": {} }), entry("monitoring", "Update", { "f:ingress": {} })];
+  const managedFields = [
+    entry("kubectl", "Apply", { "f:podSelector": {} }),
+    entry("monitoring", "Update", { "f:ingress": {} }),
+  ];
   const ingress = [...spec.ingress, { from: [{ podSelector: { matchLabels: { app: "scraper" } } }] }];
-  const live = JSON.stringify({ ...object, metadata: { ...object.metadata, uid: "1", managedFields }, spec: { ...spec, ingress } });
+  const live = JSON.stringify({
+    ...object,
+    metadata: { ...object.metadata, uid: "1", managedFields },
+    spec: { ...spec, ingress },
+  });
   const text = `${read("plain/policy.yaml")}    - from: [{podSelector: {matchLabels: {app: refunds}}}]\n`;
-  const { preview, choose, readEdited } = await open({ "live/policy.yaml": live, "plain/policy.yaml": text }, "plain/policy.yaml");
+  const { preview, choose, readEdited } = await open(
+    { "live/policy.yaml": live, "plain/policy.yaml": text },
+    "plain/policy.yaml",
+  );
   expect(listRows(await preview())).toEqual(["ingress: merge take-theirs keep-mine"]);
   const shown = await choose({ ingress: "merge" });
-  expect(shown.verdict).toEqual({ outcome: "succeeds", text: expect.stringContaining("if you apply once with --force-conflicts") });
+  expect(shown.verdict).toEqual({
+    outcome: "succeeds",
+    text: expect.stringContaining("if you apply once with --force-conflicts"),
+  });
   expect(shown.steps).toMatchObject([{ kind: "option", line: "--force-conflicts" }]);
   expect(readEdited(shown)["plain/policy.yaml"]?.split("\n").sort()).toEqual(
     `${text}    - from: [{podSelector: {matchLabels: {app: scraper}}}]\n`.split("\n").sort(),
@@ -168,7 +207,9 @@ test("a list that the user has changed too is merged in its own style, and the r
 test("the command line leaves the fields and keeps the added items without asking, and prints the verdict", async () => {
   const { root } = folderWith({ ...sharedFieldFiles, ...liveProd });
   const { stderr } = await cli("fix --unowned --write -k pay/prod --live live", { cwd: root });
-  expect(stderr).toContain("Take theirs: write the live value of tolerations\nAfter these edits, the apply of pay/prod will succeed\n");
+  expect(stderr).toContain(
+    "Take theirs: write the live value of tolerations\nAfter these edits, the apply of pay/prod will succeed\n",
+  );
   expect(stderr).not.toContain("kept tolerations");
   expect((await cli("check -k pay/prod --live live", { cwd: root })).code).toBe(0);
 });
@@ -177,7 +218,10 @@ test("an item that the user has removed from an overlay since the last commit is
   const { root, write } = folderWith({ ...sharedFieldFiles, ...liveProd });
   const git = (...args: readonly string[]) =>
     execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.test", ...args], { cwd: root });
-  write("pay/prod/placement.yaml", `${read("pay/prod/placement.yaml")}      - {key: spot, operator: Exists, effect: NoSchedule}\n`);
+  write(
+    "pay/prod/placement.yaml",
+    `${read("pay/prod/placement.yaml")}      - {key: spot, operator: Exists, effect: NoSchedule}\n`,
+  );
   git("init", "--quiet");
   git("add", ".");
   git("commit", "--quiet", "--message=Add the overlay");

@@ -15,7 +15,11 @@ const config = { ".field-ownership.yaml": "paths:\n- {path: web.yaml, manager: t
 const printLive = (manager: string, name = "web"): string =>
   JSON.stringify(liveObject(name)).replace("kube-controller-manager", manager).replace('"subresource":"scale",', "");
 
-async function listLensCommands({ editor }: TestWorkspace, uri: string, line = replicas.line): Promise<readonly Command[]> {
+async function listLensCommands(
+  { editor }: TestWorkspace,
+  uri: string,
+  line = replicas.line,
+): Promise<readonly Command[]> {
   const lenses = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
   return lenses.flatMap(({ range, command }) => (range.start.line === line && command ? command : []));
 }
@@ -48,8 +52,12 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
     "Keep mine: overwrite replicas with 3, for now…",
     "Remove fields I don't own…",
   ]);
-  expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(lenses.slice(0, 3).map((lens) => lens.arguments));
-  expect((await clickResolution(editor, fixes[0]))?.map(applyFileEdits)).toEqual([manifest.replace("  replicas: 3\n", "")]);
+  expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(
+    lenses.slice(0, 3).map((lens) => lens.arguments),
+  );
+  expect((await clickResolution(editor, fixes[0]))?.map(applyFileEdits)).toEqual([
+    manifest.replace("  replicas: 3\n", ""),
+  ]);
   expect(await clickResolution(editor, fixes[2])).toBeNull();
 });
 
@@ -97,7 +105,8 @@ test("the review of a file that a kustomization only lists has the conflicts of 
     "live/api.json": printLive("kubectl-edit", "api"),
   });
   const { rows } = await requestReview(editor, { uri });
-  const findId = (name: string): string => rows.find(({ object }) => object === `Deployment shop/${name}`)?.id ?? expect.unreachable();
+  const findId = (name: string): string =>
+    rows.find(({ object }) => object === `Deployment shop/${name}`)?.id ?? expect.unreachable();
   const choices = { [findId("web")]: "keep-mine" };
   expect(await requestReview(editor, { uri, choices })).toMatchObject({ verdict: { outcome: "fails" }, steps: [] });
   expect(await requestReview(editor, { uri, choices: { ...choices, [findId("api")]: "take-theirs" } })).toMatchObject({
@@ -105,17 +114,29 @@ test("the review of a file that a kustomization only lists has the conflicts of 
     files: [{ uri: uriOf("api.yaml") }],
     steps: [{ line: "--force-conflicts" }],
   });
-  expect((await request(compareFieldRequest, { uri, field: findId("api") }))?.diffs[0]?.before).toContain("replicas: 5");
+  expect((await request(compareFieldRequest, { uri, field: findId("api") }))?.diffs[0]?.before).toContain(
+    "replicas: 5",
+  );
 });
 
 test("a take-over ends in a short command, whose patch and undo are written only when the review is accepted", async () => {
-  const { editor, uri, request } = await openContested({ ...plainFiles, ...config, "live/web.json": printLive("Terraform") });
+  const { editor, uri, request } = await openContested({
+    ...plainFiles,
+    ...config,
+    "live/web.json": printLive("Terraform"),
+  });
   const shown = await chooseInReview(editor, { uri }, { replicas: "take-over" });
   expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these steps, the apply will succeed" });
-  expect(shown.rows[0]?.remarks[0]).toContain('first make it let go without deleting the object: run "terraform state rm"');
+  expect(shown.rows[0]?.remarks[0]).toContain(
+    'first make it let go without deleting the object: run "terraform state rm"',
+  );
   const patchFolder = path.join(path.dirname(fileURLToPath(uri)), "ownership-patches");
   const accept = async (fingerprint: string) =>
-    (await request(acceptReviewRequest, { uri, choices: { [shown.rows[0]?.id ?? ""]: "take-over" }, fingerprint })) as Review;
+    (await request(acceptReviewRequest, {
+      uri,
+      choices: { [shown.rows[0]?.id ?? ""]: "take-over" },
+      fingerprint,
+    })) as Review;
   expect((await accept("outdated")).steps[1]).toEqual({
     kind: "command",
     text: "Run the command to take over from Terraform, against its cluster",
@@ -133,7 +154,9 @@ test("a take-over ends in a short command, whose patch and undo are written only
 test("a row says what each choice does, or else names the recommendation that was passed over", async () => {
   const open = await openContested({ ...plainFiles, "live/web.json": printLive("kubectl-edit") });
   const { rows } = await requestReview(open.editor, { uri: open.uri });
-  expect(rows[0]?.remarks).toEqual(expect.arrayContaining(["Take theirs: set replicas to 5", "Keep mine: overwrite replicas with 3"]));
+  expect(rows[0]?.remarks).toEqual(
+    expect.arrayContaining(["Take theirs: set replicas to 5", "Keep mine: overwrite replicas with 3"]),
+  );
   const { editor, uri } = await openContested(plainFiles);
   const forced = await chooseInReview(editor, { uri }, { replicas: "keep-mine" });
   expect(forced.rows[0]?.remarks.at(-1)).toBe("Recommended instead: Leave it to them: remove replicas from the file");
@@ -163,10 +186,18 @@ async function compare(kind: string, values: Readonly<Record<"base" | "mine" | "
   const annotation = "kubectl.kubernetes.io/last-applied-configuration";
   const entry = { operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1" };
   const managedFields = [
-    { ...entry, manager: "kubectl-client-side-apply", fieldsV1: { "f:metadata": { "f:annotations": { [`f:${annotation}`]: {} } } } },
+    {
+      ...entry,
+      manager: "kubectl-client-side-apply",
+      fieldsV1: { "f:metadata": { "f:annotations": { [`f:${annotation}`]: {} } } },
+    },
     { ...entry, manager: "kubectl-edit", fieldsV1: { "f:data": { "f:level": {} } } },
   ];
-  const live = printConfig(kind, values.theirs, { uid: "1", managedFields, annotations: { [annotation]: printConfig(kind, values.base) } });
+  const live = printConfig(kind, values.theirs, {
+    uid: "1",
+    managedFields,
+    annotations: { [annotation]: printConfig(kind, values.base) },
+  });
   const workspace = await startWorkspace({ "web.yaml": printConfig(kind, values.mine), "live/web.json": live });
   const uri = await workspace.open("web.yaml");
   const lenses = await workspace.editor.until(

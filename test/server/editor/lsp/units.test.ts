@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
-import { CancellationTokenSource, CodeLensRequest, DidChangeWatchedFilesNotification, FileChangeType } from "vscode-languageserver";
+import {
+  CancellationTokenSource,
+  CodeLensRequest,
+  DidChangeWatchedFilesNotification,
+  FileChangeType,
+} from "vscode-languageserver";
 import { type StatusMenu, statusMenuRequest } from "../../../../shared/messages.ts";
 import { previewApplyRequest } from "../../../../shared/protocol/preview.ts";
 import {
@@ -16,7 +21,10 @@ import { overlayFiles, plainFiles, startWorkspace } from "../../../support/works
 
 const withTabs = (...tabs: string[]) => ({ tabs, previewed: [] });
 const outline = (nodes: readonly OwnershipTreeNode[] = []): string[] =>
-  nodes.flatMap(({ label, description, children }) => [`${label}: ${description}`, ...outline(children).map((line) => `  ${line}`)]);
+  nodes.flatMap(({ label, description, children }) => [
+    `${label}: ${description}`,
+    ...outline(children).map((line) => `  ${line}`),
+  ]);
 const resolved = manifest.replace("  replicas: 3\n", "");
 const position = { line: 0, character: 0 };
 
@@ -31,7 +39,10 @@ test("the tree leads from a unit to its fields: to the source line, or to the li
   const target = units[0]?.children?.[0]?.target ?? { uri };
   const [own, autoscaler] = await request(fieldManagerTreeRequest, target);
   expect(own).toMatchObject({ label: '"team-cd"', isOwn: true });
-  expect(own?.children?.at(-1)).toMatchObject({ label: "containers[web].image", source: { uri, range: { start: { line: 14 } } } });
+  expect(own?.children?.at(-1)).toMatchObject({
+    label: "containers[web].image",
+    source: { uri, range: { start: { line: 14 } } },
+  });
   expect(outline(autoscaler?.children)).toEqual(["replicas: not in the file · 5"]);
   const live = await request(treeNodeLiveObjectRequest, { ...target, path: autoscaler?.children?.[0]?.livePath ?? [] });
   expect("text" in live && live.text.split("\n")[live.line]).toMatch(/replicas: 5 +# the autoscaler/);
@@ -39,39 +50,48 @@ test("the tree leads from a unit to its fields: to the source line, or to the li
 
 const removeUnownedLens = "$(lightbulb) Fix: Remove fields I don't own…";
 
-test.each(["namespace: shop", "# changes nothing"])("a closed file's finding counts once in every surface: %s", async (line) => {
-  const { editor, open, request, uriOf } = await startWorkspace({
-    ...overlayFiles,
-    "prod/kustomization.yaml": `${line}\nresources: [../base]\n`,
-  });
-  const uri = await open("prod/kustomization.yaml");
-  const problems = await editor.until(
-    () => request(unitProblemsRequest, withTabs(uri)),
-    (found) => found.length > 0,
-  );
-  expect(problems).toMatchObject([{ uri: uriOf("base/web.yaml"), code: "apply-conflict", range: { start: { line: 6 } } }]);
-  const menu = await editor.connection.sendRequest<StatusMenu>(statusMenuRequest, { uri, position });
-  expect(menu.errors).toMatchObject([{ uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) }]);
-  const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
-  expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "$(error) Preview prod: 1 apply conflict",
-    removeUnownedLens,
-    "Show the conflict in another file",
-  ]);
-  const status = await editor.until(
-    async () => editor.statuses.get(uri),
-    (found) => found !== undefined && found.icon !== "checking",
-  );
-  expect(status?.text).toMatch(/^prod: 1 apply conflict/);
+test.each(["namespace: shop", "# changes nothing"])(
+  "a closed file's finding counts once in every surface: %s",
+  async (line) => {
+    const { editor, open, request, uriOf } = await startWorkspace({
+      ...overlayFiles,
+      "prod/kustomization.yaml": `${line}\nresources: [../base]\n`,
+    });
+    const uri = await open("prod/kustomization.yaml");
+    const problems = await editor.until(
+      () => request(unitProblemsRequest, withTabs(uri)),
+      (found) => found.length > 0,
+    );
+    expect(problems).toMatchObject([
+      { uri: uriOf("base/web.yaml"), code: "apply-conflict", range: { start: { line: 6 } } },
+    ]);
+    const menu = await editor.connection.sendRequest<StatusMenu>(statusMenuRequest, { uri, position });
+    expect(menu.errors).toMatchObject([
+      { uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) },
+    ]);
+    const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
+    expect(lenses?.map(({ command }) => command?.title)).toEqual([
+      "$(error) Preview prod: 1 apply conflict",
+      removeUnownedLens,
+      "Show the conflict in another file",
+    ]);
+    const status = await editor.until(
+      async () => editor.statuses.get(uri),
+      (found) => found !== undefined && found.icon !== "checking",
+    );
+    expect(status?.text).toMatch(/^prod: 1 apply conflict/);
 
-  const base = await open("base/web.yaml");
-  await editor.until(
-    () => editor.diagnostics(base),
-    (found) => found.length === 1,
-  );
-  expect(await request(unitProblemsRequest, withTabs(uri, base))).toEqual([]);
-  expect(await request(applyUnitTreeRequest, withTabs(uri, base))).toMatchObject([{ label: "prod", description: "1 will fail" }]);
-});
+    const base = await open("base/web.yaml");
+    await editor.until(
+      () => editor.diagnostics(base),
+      (found) => found.length === 1,
+    );
+    expect(await request(unitProblemsRequest, withTabs(uri, base))).toEqual([]);
+    expect(await request(applyUnitTreeRequest, withTabs(uri, base))).toMatchObject([
+      { label: "prod", description: "1 will fail" },
+    ]);
+  },
+);
 
 test("a base of several overlays shows the verdict of each", async () => {
   const { editor, open, request } = await startWorkspace({
@@ -84,7 +104,9 @@ test("a base of several overlays shows the verdict of each", async () => {
     () => editor.diagnostics(uri),
     (all) => all.some(({ severity }) => severity === 1),
   );
-  expect(found.filter(({ severity }) => severity === 1)).toMatchObject([{ message: expect.stringMatching(/^Apply of prod will fail/) }]);
+  expect(found.filter(({ severity }) => severity === 1)).toMatchObject([
+    { message: expect.stringMatching(/^Apply of prod will fail/) },
+  ]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
     "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
@@ -109,7 +131,8 @@ test("Check Workspace covers closed files, and its results follow edits and the 
     "tsconfig.json": "// comment\n{,}",
   };
   const { editor, open, request, uriOf, write } = await startWorkspace(files);
-  const listProblems = async (...tabs: string[]) => (await request(unitProblemsRequest, withTabs(...tabs))).map(({ uri }) => uri).sort();
+  const listProblems = async (...tabs: string[]) =>
+    (await request(unitProblemsRequest, withTabs(...tabs))).map(({ uri }) => uri).sort();
   expect(await request(checkWorkspaceRequest, { uris: Object.keys(files).map(uriOf) })).toBe("2 will fail");
   expect(await listProblems()).toEqual([uriOf("base/web.yaml"), uriOf("plain/api.yaml")]);
   const units = await request(applyUnitTreeRequest, withTabs());
@@ -139,7 +162,11 @@ test("a cancelled check says that it is incomplete", async () => {
   const { editor, uriOf, request } = await startWorkspace(files);
   const cancellation = new CancellationTokenSource();
   editor.connection.onNotification(checkProgressNotification, () => cancellation.cancel());
-  const summary = await editor.connection.sendRequest(checkWorkspaceRequest, { uris: Object.keys(files).map(uriOf) }, cancellation.token);
+  const summary = await editor.connection.sendRequest(
+    checkWorkspaceRequest,
+    { uris: Object.keys(files).map(uriOf) },
+    cancellation.token,
+  );
   expect(summary).toMatch(/^cancelled after \d+ units?, so the results are incomplete$/);
   expect((await request(applyUnitTreeRequest, withTabs()))[0]).toMatchObject({
     outcome: "notChecked",

@@ -24,14 +24,16 @@ afterEach(async () => {
 });
 
 const reviews = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-const dryRun = (name = "web"): string => `${objectPath(name)}?dryRun=All&fieldManager=team-cd&force=false&fieldValidation=Strict`;
+const dryRun = (name = "web"): string =>
+  `${objectPath(name)}?dryRun=All&fieldManager=team-cd&force=false&fieldValidation=Strict`;
 const isSent = (path: string): boolean => path === reviews || path.includes("dryRun");
 const conflict = {
   kind: "Status",
   status: "Failure",
   code: 409,
   reason: "Conflict",
-  message: 'Apply failed with 1 conflict: conflict with "kube-controller-manager" with subresource "scale" using apps/v1: .spec.replicas',
+  message:
+    'Apply failed with 1 conflict: conflict with "kube-controller-manager" with subresource "scale" using apps/v1: .spec.replicas',
   details: {
     causes: [
       {
@@ -123,7 +125,11 @@ test("a dry run that differs from the confirmed one is not sent", async () => {
   await untilTitles(editor, conflicts);
   const agreed = { object: "Deployment shop/web", context: "other", server: server.url, as: "team-cd" };
   for (const given of [{ agreed }, {}]) {
-    const answer = await editor.connection.sendRequest(dryRunRequest, { uri, position: { line: 0, character: 0 }, ...given });
+    const answer = await editor.connection.sendRequest(dryRunRequest, {
+      uri,
+      position: { line: 0, character: 0 },
+      ...given,
+    });
     expect(answer).toMatchObject({
       summary: "Not checked with the cluster: the object or its cluster changed after you confirmed",
       severity: "warning",
@@ -155,7 +161,8 @@ test("without patch permission no dry run is sent, and the reason is shown", asy
   await untilTitles(editor, conflicts);
   const answer = await verified(editor, { uri, position: { line: 3, character: 0 } });
   expect(answer).toEqual({
-    summary: 'Not checked with the cluster: A dry run needs the right to patch deployments "web" in namespace shop: nothing was sent',
+    summary:
+      'Not checked with the cluster: A dry run needs the right to patch deployments "web" in namespace shop: nothing was sent',
     details: [],
     severity: "warning",
   });
@@ -187,7 +194,9 @@ test("without a connection there is no lens, and a verify request sends nothing"
   );
   const params = { uri, position: { line: 0, character: 0 } };
   expect(await titlesOf(editor)).toEqual([]);
-  expect(await editor.connection.sendRequest(dryRunPlanRequest, params)).toEqual({ problem: expect.stringMatching(/[Nn]ot connected/) });
+  expect(await editor.connection.sendRequest(dryRunPlanRequest, params)).toEqual({
+    problem: expect.stringMatching(/[Nn]ot connected/),
+  });
   expect(await editor.connection.sendRequest(dryRunRequest, params)).toMatchObject({ severity: "warning" });
   expect(server.requests).toEqual([]);
 });
@@ -212,7 +221,10 @@ test("an editor without our commands is offered no lens", async () => {
   const ours = await startWire({ settings, connected: [] });
   const other = await startWire({ settings });
   for (const editor of [ours, other]) toClose.push(() => editor.stop());
-  expect([ours.initialized.capabilities.codeLensProvider, other.initialized.capabilities.codeLensProvider]).toEqual([{}, undefined]);
+  expect([ours.initialized.capabilities.codeLensProvider, other.initialized.capabilities.codeLensProvider]).toEqual([
+    {},
+    undefined,
+  ]);
 });
 
 /** Confirms the dry run. */
@@ -224,7 +236,12 @@ async function verified(editor: LspClient, params: DocumentPositionParams): Prom
 
 test("a rejected dry run of my change is a failure in the Changes view and its badge, until the next edit", async () => {
   const { server } = await start();
-  const denial = { kind: "Status", status: "Failure", code: 400, message: 'admission webhook "images.example.org" denied the request' };
+  const denial = {
+    kind: "Status",
+    status: "Failure",
+    code: 400,
+    message: 'admission webhook "images.example.org" denied the request',
+  };
   server.answer(dryRun(), { status: 400, body: denial });
   const repository = repositoryWith({ "web.yaml": manifest.replace("  replicas: 3\n", "") });
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };

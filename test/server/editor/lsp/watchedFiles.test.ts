@@ -16,4 +16,6 @@ test.each([
   "prod/.env",
 ])("%s is watched", (name) => expect(isWatched(name)).toBe(true));
 
-test.each(["build/app.js", "debug.log", ".git/index.lock"])("%s is not watched", (name) => expect(isWatched(name)).toBe(false));
+test.each(["build/app.js", "debug.log", ".git/index.lock"])("%s is not watched", (name) =>
+  expect(isWatched(name)).toBe(false),
+);

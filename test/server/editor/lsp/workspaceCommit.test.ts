@@ -1,4 +1,7 @@
-/** Check Workspace keeps the answer of the whole commit. Here a claim moves to a Kustomization that is applied first, and so it stays. */
+/**
+ * Check Workspace keeps the answer of the whole commit. Here a claim moves to a Kustomization that is applied first,
+ * and so it stays.
+ */
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -8,7 +11,10 @@ import { startWorkspace } from "../../../support/workspace.ts";
 
 const folder = path.join(import.meta.dirname, "../../../data/flux/ordered-move");
 const files = Object.fromEntries(
-  globSync("**/*.yaml", { cwd: folder }).map((name) => [name.replaceAll("\\", "/"), readFileSync(path.join(folder, name), "utf8")]),
+  globSync("**/*.yaml", { cwd: folder }).map((name) => [
+    name.replaceAll("\\", "/"),
+    readFileSync(path.join(folder, name), "utf8"),
+  ]),
 );
 const noTabs = { tabs: [], previewed: [] };
 
@@ -24,7 +30,8 @@ async function checkWorkspace() {
         changes: [{ uri: uriOf(name), type: FileChangeType.Changed }],
       });
     },
-    describeUnits: async () => (await request(applyUnitTreeRequest, noTabs)).map(({ label, description }) => `${label}: ${description}`),
+    describeUnits: async () =>
+      (await request(applyUnitTreeRequest, noTabs)).map(({ label, description }) => `${label}: ${description}`),
     listProblems: async () => (await request(unitProblemsRequest, noTabs)).map(({ message }) => message),
   };
 }
@@ -36,7 +43,9 @@ test("after an edit of the unit that gives the claim up", async () => {
     "apps/settings.yaml",
     `${files["apps/settings.yaml"]}---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: new, namespace: shop}\n`,
   );
-  const units = await editor.until(describeUnits, (lines) => lines.some((line) => /^apps: .*(?:create|not checked)/.test(line)));
+  const units = await editor.until(describeUnits, (lines) =>
+    lines.some((line) => /^apps: .*(?:create|not checked)/.test(line)),
+  );
   expect(units.join()).not.toContain("to delete");
   expect((await listProblems()).join()).not.toContain("Data loss");
 });

@@ -5,13 +5,18 @@ import { describeStandingStatus } from "../../../../server/editor/queries/change
 import { buildChangesTree } from "../../../../server/editor/views/changes/tree.ts";
 
 function createChanges(comparison: Partial<Comparison>): Changes {
-  return { comparisons: [{ ref: "origin/main", isSimulated: false, changedFiles: [], plans: [], ...comparison }], isOutdated: false };
+  return {
+    comparisons: [{ ref: "origin/main", isSimulated: false, changedFiles: [], plans: [], ...comparison }],
+    isOutdated: false,
+  };
 }
 
 test("a cluster that does not answer is in the header, with one link", () => {
   const tree = buildChangesTree(createChanges({ isSimulated: true, clusterProblem: "connection refused" }));
   expect(tree?.header).toBe("since origin/main · no cluster");
-  expect(tree?.nodes.filter(({ icon }) => icon === "connect")).toMatchObject([{ description: "connection refused", runs: "refresh" }]);
+  expect(tree?.nodes.filter(({ icon }) => icon === "connect")).toMatchObject([
+    { description: "connection refused", runs: "refresh" },
+  ]);
 });
 
 test("a base that leaves out pushed commits never reads as no changes", () => {

@@ -1,4 +1,7 @@
-/** A lens or hover never says of one object that the apply changes nothing, where a reader takes that for its overlay or release. */
+/**
+ * A lens or hover never says of one object that the apply changes nothing, where a reader takes that for its overlay or
+ * release.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
@@ -55,7 +58,10 @@ spec:
   chart: {spec: {chart: shop, sourceRef: {kind: HelmRepository, name: nowhere}}}
 `;
   const live = helmRelease.replace("metadata: {", `metadata: {${ownedBy("ci", apiVersion, '{"f:spec": {}}')}, `);
-  const { session, lenses, hoverOn } = await openFile({ "release.yaml": helmRelease, "live/all.yaml": live }, "release.yaml");
+  const { session, lenses, hoverOn } = await openFile(
+    { "release.yaml": helmRelease, "live/all.yaml": live },
+    "release.yaml",
+  );
   expect(lenses).toEqual([expect.stringMatching(/^shop: not checked \(.+\)$/)]);
   expect(await hoverOn("kind")).toMatch(/^HelmRelease shop is unchanged · shop: not checked/);
   expect(await session.getStatus("release.yaml")).toMatchObject({
@@ -88,9 +94,18 @@ spec:
   source: {repoURL: "https://git.example.com/acme/gitops.git", path: wiki}
   destination: {server: "https://kubernetes.default.svc", namespace: wiki}
 `;
-  const live = application.replace("metadata: {", `metadata: {${ownedBy("ci", "argoproj.io/v1alpha1", '{"f:spec": {"f:project": {}}}')}, `);
-  const tree = { "app.yaml": application.replace("default\n", "docs\n"), "wiki/a.yaml": configMap("a", "red"), "live/all.yaml": live };
-  expect((await openFile(tree, "app.yaml")).lenses).toEqual([expect.stringMatching(/^Apply would change 1 field · .*wiki.* not checked/)]);
+  const live = application.replace(
+    "metadata: {",
+    `metadata: {${ownedBy("ci", "argoproj.io/v1alpha1", '{"f:spec": {"f:project": {}}}')}, `,
+  );
+  const tree = {
+    "app.yaml": application.replace("default\n", "docs\n"),
+    "wiki/a.yaml": configMap("a", "red"),
+    "live/all.yaml": live,
+  };
+  expect((await openFile(tree, "app.yaml")).lenses).toEqual([
+    expect.stringMatching(/^Apply would change 1 field · .*wiki.* not checked/),
+  ]);
 });
 
 test("a rotated password that the file would put back is a loss on the lens and the status, and its line can be removed", async () => {

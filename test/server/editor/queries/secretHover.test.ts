@@ -38,7 +38,10 @@ test.each([
   ["token", /Set by `rotator`$/],
   ["region", /^Not in the cluster yet$/],
 ])("the hover on the stringData key %s describes the key of data that stores it", async (key, expected) => {
-  const { session, open } = startSession({ "live/login.json": JSON.stringify(liveSecret) }, { settings: { live: { files: ["live/*"] } } });
+  const { session, open } = startSession(
+    { "live/login.json": JSON.stringify(liveSecret) },
+    { settings: { live: { files: ["live/*"] } } },
+  );
   open("login.yaml", manifest);
   await session.waitForLiveReads("login.yaml");
   const markdown = (await session.hoverAt("login.yaml", manifest.indexOf(`${key}:`)))?.markdown;

@@ -16,7 +16,10 @@ const recordOf = (manager: string, key: string): string =>
 const live = (name: string): string => {
   const own = recordOf(name === "edited" ? "kubectl-edit" : "ci", "a");
   const records = name === "contested" ? [own, recordOf("ops", "b")] : [own];
-  return configMap(name, '{a: "1", b: "1"}').replace("namespace: shop", `namespace: shop, managedFields: [${records.join(", ")}]`);
+  return configMap(name, '{a: "1", b: "1"}').replace(
+    "namespace: shop",
+    `namespace: shop, managedFields: [${records.join(", ")}]`,
+  );
 };
 
 /** Objects whose name begins with "new" are absent, and those with "lost" cannot be read. */
@@ -57,12 +60,20 @@ test.each<[string, readonly string[], object]>([
       tooltip: "Read-only: never applies anything\nApplied server-side as ci\n1 object: connection refused",
     },
   ],
-  ["changes", [configMap("there", '{a: "2"}'), configMap("there2")], { icon: "changes", text: "1 field would change · test" }],
+  [
+    "changes",
+    [configMap("there", '{a: "2"}'), configMap("there2")],
+    { icon: "changes", text: "1 field would change · test" },
+  ],
   ["all are new", [configMap("new"), configMap("newer")], { icon: "changes", text: "2 to create · test" }],
   [
     "a shared failure is shown once",
     [configMap("lost1"), configMap("lost2")],
-    { icon: "unreachable", text: "test unreachable", tooltip: expect.stringMatching(/\n2 objects: connection refused$/) },
+    {
+      icon: "unreachable",
+      text: "test unreachable",
+      tooltip: expect.stringMatching(/\n2 objects: connection refused$/),
+    },
   ],
 ])("%s", async (_, texts, expected) => {
   const { session } = await opened(texts.map((text) => `${asCi}${text}`).join("---\n"));
@@ -93,7 +104,11 @@ test("the menu shows errors, the applier with alternatives, and the comparison t
         position: { line: text.split("\n").findIndex((line) => line.includes("b:")) },
       },
     ],
-    appliedBy: { text: "server-side as ci", comment: { uri: "a.yaml", position: { line: 0, character: 0 } }, isSetByProjectConfig: false },
+    appliedBy: {
+      text: "server-side as ci",
+      comment: { uri: "a.yaml", position: { line: 0, character: 0 } },
+      isSetByProjectConfig: false,
+    },
     comparedWith: { text: "test / shop", contexts: ["test", "staging"], insteadOf: "", isChosen: false },
     canCheck: true,
     canConnect: false,
@@ -110,15 +125,23 @@ test("the menu shows errors, the applier with alternatives, and the comparison t
 
 test("the menu opens at the applier if that is unknown", async () => {
   const { session } = await opened(configMap("edited"));
-  expect(await session.getStatus("a.yaml")).toMatchObject({ icon: "question", text: "choose which tool applies this file" });
-  expect(await session.menuAt("a.yaml", 0)).toMatchObject({ opensAt: "appliedBy", appliedBy: { text: "not known", comment: undefined } });
+  expect(await session.getStatus("a.yaml")).toMatchObject({
+    icon: "question",
+    text: "choose which tool applies this file",
+  });
+  expect(await session.menuAt("a.yaml", 0)).toMatchObject({
+    opensAt: "appliedBy",
+    appliedBy: { text: "not known", comment: undefined },
+  });
   session.dispose();
 });
 
 test("a chosen context overrides settings, path rules and saved objects, until it is reset", async () => {
   const rules = "paths:\n- {path: a.yaml, context: prod}\n";
   const saved = live("there").replace('"1", b', '"3", b');
-  const { session } = await opened(`${asCi}${configMap("there")}`, { tree: { ".field-ownership.yaml": rules, "live/there.yaml": saved } });
+  const { session } = await opened(`${asCi}${configMap("there")}`, {
+    tree: { ".field-ownership.yaml": rules, "live/there.yaml": saved },
+  });
   const text = async () => {
     await session.waitForLiveReads("a.yaml");
     return (await session.getStatus("a.yaml"))?.text;
@@ -128,7 +151,11 @@ test("a chosen context overrides settings, path rules and saved objects, until i
   expect(menu?.comparedWith).toMatchObject({ insteadOf: "prod", isChosen: false });
   session.setContextOverrides({ prod: "staging" });
   expect(await text()).toBe("no change · staging");
-  expect((await session.menuAt("a.yaml", 0))?.comparedWith).toMatchObject({ text: "staging / shop", insteadOf: "prod", isChosen: true });
+  expect((await session.menuAt("a.yaml", 0))?.comparedWith).toMatchObject({
+    text: "staging / shop",
+    insteadOf: "prod",
+    isChosen: true,
+  });
   session.setContextOverrides({});
   expect(await text()).toMatch(/live.there\.yaml$/);
   session.dispose();
@@ -143,7 +170,11 @@ test("the menu offers a namespace, with its source, only if the file has none", 
     session.dispose();
     return namespace;
   };
-  expect(await namespaceIn(unnamed)).toEqual({ name: "shop", text: "shop (from context test)", isSetByProjectConfig: false });
+  expect(await namespaceIn(unnamed)).toEqual({
+    name: "shop",
+    text: "shop (from context test)",
+    isSetByProjectConfig: false,
+  });
   expect(await namespaceIn(unnamed, { tree })).toEqual({
     name: "blue",
     text: expect.stringMatching(/^blue \(from \.field-ownership\.yaml/),
@@ -153,31 +184,35 @@ test("the menu offers a namespace, with its source, only if the file has none", 
 });
 
 const padding = `# ${"x".repeat(97)}\n`.repeat(30_000);
-const fluxKustomization = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: b}\nspec: {path: ./b}\n";
+const fluxKustomization =
+  "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: b}\nspec: {path: ./b}\n";
 
 test.each([
   { name: "flux/all.yaml", text: fluxKustomization + padding, reportsFile: true },
   { name: "flux/all.yaml", text: fluxKustomization + padding, reportsFile: false },
   { name: "dump.yaml", text: padding.repeat(12), reportsFile: true },
   { name: "kustomization.yaml", text: `namespace: shop\nresources: [a.yaml]\n${padding}`, reportsFile: true },
-])("there is no tick while $name is not indexed (change reported: $reportsFile)", async ({ name, text, reportsFile }) => {
-  const { session, write } = await opened(asCi + configMap("there"), { tree: { [name]: text } });
-  async function changeFile(changedName: string, newText: string): Promise<void> {
-    const file = write(changedName, newText);
-    session.filesChanged(reportsFile ? [file] : undefined);
-    await session.waitForLiveReads("a.yaml");
-  }
-  const waitForRefresh = (): Promise<unknown> => new Promise((resolve) => session.onRefresh(resolve));
-  const incompleteStatus = {
-    icon: "information",
-    text: "1 unchanged, 1 not checked · test · overlays may be missing",
-    tooltip: expect.stringContaining(`${name}: this file is too large to index`),
-  };
-  expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
-  await changeFile("other.yaml", "a: 1\n");
-  expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
-  await Promise.all([waitForRefresh(), changeFile(name, "# Empty\n")]);
-  expect(await session.getStatus("a.yaml")).toMatchObject({ icon: "unchanged", text: "no change · test" });
-  await Promise.all([waitForRefresh(), changeFile(name, text)]);
-  expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
-});
+])(
+  "there is no tick while $name is not indexed (change reported: $reportsFile)",
+  async ({ name, text, reportsFile }) => {
+    const { session, write } = await opened(asCi + configMap("there"), { tree: { [name]: text } });
+    async function changeFile(changedName: string, newText: string): Promise<void> {
+      const file = write(changedName, newText);
+      session.filesChanged(reportsFile ? [file] : undefined);
+      await session.waitForLiveReads("a.yaml");
+    }
+    const waitForRefresh = (): Promise<unknown> => new Promise((resolve) => session.onRefresh(resolve));
+    const incompleteStatus = {
+      icon: "information",
+      text: "1 unchanged, 1 not checked · test · overlays may be missing",
+      tooltip: expect.stringContaining(`${name}: this file is too large to index`),
+    };
+    expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
+    await changeFile("other.yaml", "a: 1\n");
+    expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
+    await Promise.all([waitForRefresh(), changeFile(name, "# Empty\n")]);
+    expect(await session.getStatus("a.yaml")).toMatchObject({ icon: "unchanged", text: "no change · test" });
+    await Promise.all([waitForRefresh(), changeFile(name, text)]);
+    expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
+  },
+);

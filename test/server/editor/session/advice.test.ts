@@ -70,7 +70,8 @@ test.each([
   session.change(name, toYaml(createDeployment(3)), 2);
   await session.getDiagnostics(name);
   await session.waitForLiveReads(name);
-  const conflict = (await session.getDiagnostics(name)).find(({ code }) => code === "apply-conflict") ?? expect.unreachable();
+  const conflict =
+    (await session.getDiagnostics(name)).find(({ code }) => code === "apply-conflict") ?? expect.unreachable();
   expect(conflict.message).toMatch(/To keep your change, .* remove the line \(drops your edit\)/);
   const removals = (await listMenu(session, name, conflict.range)).filter(({ id }) => id === "leave");
   expect(removals.map(({ title, preferred }) => ({ title, preferred }))).toEqual([

@@ -6,7 +6,8 @@ import { listSkipped } from "../../../support/plans.ts";
 import { startSession } from "../../../support/session.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 
-const configMap = (rest: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: c\n  namespace: shop\n${rest}`;
+const configMap = (rest: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: c\n  namespace: shop\n${rest}`;
 const bomb = (): string => {
   const lines = ["a0: &a0 [x, x, x, x, x, x, x, x, x]"];
   for (let level = 1; level < 12; level++)
@@ -18,7 +19,9 @@ const bomb = (): string => {
   return configMap(`${lines.join("\n")}\n`);
 };
 const keys = (count: number, length: number): string =>
-  configMap(`data:\n${Array.from({ length: count }, (_, index) => `  key-${index}: "${"x".repeat(length)}"\n`).join("")}`);
+  configMap(
+    `data:\n${Array.from({ length: count }, (_, index) => `  key-${index}: "${"x".repeat(length)}"\n`).join("")}`,
+  );
 
 const table: readonly {
   readonly title: string;
@@ -48,19 +51,32 @@ const table: readonly {
     status: /does not parse/,
     skipped: /deep/i,
   },
-  { title: "5 MB in 20,000 keys of one map", text: keys(20_000, 240), status: /too large to check/, skipped: /larger than 3 MiB/ },
+  {
+    title: "5 MB in 20,000 keys of one map",
+    text: keys(20_000, 240),
+    status: /too large to check/,
+    skipped: /larger than 3 MiB/,
+  },
   { title: "2 MB in 20,000 keys of one map", text: keys(20_000, 90), status: /not checked/ },
   { title: "a tab as indentation", text: configMap("data:\n\ta: b\n"), status: /does not parse/, skipped: /line 7/ },
   { title: "names that are no strings", text: configMap("").replace("name: c", "name: 5") },
   { title: "a list in place of metadata", text: "apiVersion: v1\nkind: ConfigMap\nmetadata: [a]\n" },
-  { title: "keys that are special in JavaScript", text: configMap('data:\n  __proto__: "1"\n  constructor: "2"\n'), status: /not checked/ },
+  {
+    title: "keys that are special in JavaScript",
+    text: configMap('data:\n  __proto__: "1"\n  constructor: "2"\n'),
+    status: /not checked/,
+  },
   { title: "a boolean label is reported once", text: configMap("  labels:\n    on: off\n"), codes: ["wrong-type"] },
   {
     title: "a label that is a boolean, of a kind without schema",
     text: configMap("  labels:\n    on: off\n").replace("v1\nkind: ConfigMap", "x.dev/v1\nkind: Gadget"),
     codes: ["yaml-problem"],
   },
-  { title: "generateName without a name", text: configMap("").replace("name: c", "generateName: c-"), codes: ["generate-name"] },
+  {
+    title: "generateName without a name",
+    text: configMap("").replace("name: c", "generateName: c-"),
+    codes: ["generate-name"],
+  },
   {
     title: "a hook without a name",
     text: configMap("  annotations: {helm.sh/hook: pre-install}\n").replace("name: c", "generateName: c-"),
@@ -115,11 +131,21 @@ test.each<[string, unknown]>([
   ["entries of the wrong type", [1, "x", null, { manager: 5 }]],
   [
     "invalid fieldsV1",
-    [{ manager: "x", operation: "Apply", apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1: { "k:{": { "v:": [] }, "": 1 } }],
+    [
+      {
+        manager: "x",
+        operation: "Apply",
+        apiVersion: "apps/v1",
+        fieldsType: "FieldsV1",
+        fieldsV1: { "k:{": { "v:": [] }, "": 1 },
+      },
+    ],
   ],
 ])("managedFields that are %s give no conflict", async (_, managedFields) => {
   const live = liveObject() as { metadata: object };
-  const { session, open } = startSession({ "live/web.json": JSON.stringify({ ...live, metadata: { ...live.metadata, managedFields } }) });
+  const { session, open } = startSession({
+    "live/web.json": JSON.stringify({ ...live, metadata: { ...live.metadata, managedFields } }),
+  });
   open("web.yaml", manifest);
   expect((await session.getDiagnostics("web.yaml")).filter(({ code }) => code === "apply-conflict")).toEqual([]);
   expect(await session.hoverAt("web.yaml", manifest.indexOf("replicas"))).toBeDefined();

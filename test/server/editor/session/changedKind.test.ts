@@ -47,7 +47,10 @@ test("a CRD change is noticed within a minute while idle", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   let described = gadget("atomic");
   const cluster = { ...createFakeCluster().cluster, get: async () => live, kind: async () => described };
-  const { session, open } = startSession({}, { cluster, keepsFresh: true, settings: { apply: { manager: "ci", with: "server-side" } } });
+  const { session, open } = startSession(
+    {},
+    { cluster, keepsFresh: true, settings: { apply: { manager: "ci", with: "server-side" } } },
+  );
   const codes = async () => (await session.getDiagnostics("g.yaml")).map(({ code }) => code);
   open("g.yaml", "apiVersion: x.dev/v1\nkind: Gadget\nmetadata: {name: g, namespace: shop}\nspec: {tags: [b]}\n");
   await session.waitForLiveReads("g.yaml");

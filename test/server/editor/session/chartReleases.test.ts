@@ -25,7 +25,8 @@ const files: Readonly<Record<string, string>> = {
   ".field-ownership.yaml": `paths:\n${entry("prod")}${entry("dev")}`,
   "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
   "shop/values.yaml": '{"dns": "Default", "color": "grey"}\n',
-  "shop/templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  color: {{ .Values.color }}\n",
+  "shop/templates/web.yaml":
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  color: {{ .Values.color }}\n",
   [prod]: '{"color": "blue"}\n',
   [dev]: '{"color": "green"}\n',
   "shop/values-other.yaml": '{"color": "pink"}\n',
@@ -33,7 +34,10 @@ const files: Readonly<Record<string, string>> = {
   "live/shop.yaml": `${live("prod", "red")}---\n${live("dev", "green")}`,
 };
 
-async function start(names: readonly string[], changes: Readonly<Record<string, string>> = {}): Promise<SessionFixture> {
+async function start(
+  names: readonly string[],
+  changes: Readonly<Record<string, string>> = {},
+): Promise<SessionFixture> {
   const fixture = startSession({ ...files, ...changes });
   onTestFinished(() => fixture.session.dispose());
   for (const name of names) fixture.open(name, files[name] ?? "");
@@ -46,7 +50,8 @@ const countErrors = async ({ session }: SessionFixture, name: string): Promise<n
 
 test("each values file shows its own release, and the chart has a lens for each", async () => {
   const fixture = await start([prod, dev, "shop/values.yaml"]);
-  const titlesOf = async (name: string): Promise<readonly string[]> => (await fixture.session.getLenses(name)).map(({ title }) => title);
+  const titlesOf = async (name: string): Promise<readonly string[]> =>
+    (await fixture.session.getLenses(name)).map(({ title }) => title);
   expect([await countErrors(fixture, prod), await countErrors(fixture, dev)]).toEqual([1, 0]);
   expect(await titlesOf(prod)).toEqual(["Upgrade of shop will fail: 1 conflict"]);
   expect(await titlesOf("shop/values.yaml")).toEqual([
@@ -78,14 +83,18 @@ test("a values file says why its chart is not checked", async () => {
   const { session } = await start(["cache-values.yaml"], {
     ".field-ownership.yaml": "paths:\n- {path: cache-values.yaml, chart: ./none}\n",
   });
-  expect(await session.getStatus("cache-values.yaml")).toMatchObject({ text: "not checked", tooltip: expect.stringContaining("none") });
+  expect(await session.getStatus("cache-values.yaml")).toMatchObject({
+    text: "not checked",
+    tooltip: expect.stringContaining("none"),
+  });
 });
 
 const template = "shop/templates/web.yaml";
 const onlyDev = { ".field-ownership.yaml": `paths:\n${entry("dev")}` };
 
 test("an object that becomes a hook is reported at its hook annotation", async () => {
-  const text = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n  annotations:\n    helm.sh/hook: pre-upgrade\n";
+  const text =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n  annotations:\n    helm.sh/hook: pre-upgrade\n";
   const fixture = await start([], { ...onlyDev, [template]: text });
   fixture.open(template, text);
   await fixture.session.waitForLiveReads(template);
@@ -98,7 +107,11 @@ test("an object that becomes a hook is reported at its hook annotation", async (
 test("a field that only Helm 3's unread release can decide keeps the lens from saying that nothing changes", async () => {
   const helmEntry =
     '    - {manager: helm, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:color": {}}}}\n';
-  const edited = live("dev", "green, level: debug").replace('"f:color"', '"f:level"').replace("data: {color", `${helmEntry}data: {color`);
+  const edited = live("dev", "green, level: debug")
+    .replace('"f:color"', '"f:level"')
+    .replace("data: {color", `${helmEntry}data: {color`);
   const fixture = await start([dev], { ...onlyDev, "live/shop.yaml": edited });
-  expect((await fixture.session.getLenses(dev)).map(({ title }) => title)).toEqual(["Upgrade of shop: 1 unchanged, 1 not checked"]);
+  expect((await fixture.session.getLenses(dev)).map(({ title }) => title)).toEqual([
+    "Upgrade of shop: 1 unchanged, 1 not checked",
+  ]);
 });

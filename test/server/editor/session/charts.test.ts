@@ -43,7 +43,8 @@ spec:
       dnsPolicy: Default
 `;
 const repository = {
-  ".field-ownership.yaml": "paths:\n- {path: shop/**, release: store, values: environments/prod.yaml, namespace: shop}\n",
+  ".field-ownership.yaml":
+    "paths:\n- {path: shop/**, release: store, values: environments/prod.yaml, namespace: shop}\n",
   "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
   "shop/values.yaml": values,
   "shop/templates/web.yaml": template,
@@ -56,7 +57,9 @@ const settings = { apply: { manager: "helm", with: "server-side" } };
 
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.waitForLiveReads(name);
-  return (await session.getDiagnostics(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
+  return (await session.getDiagnostics(name)).map(
+    ({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`,
+  );
 }
 
 test("a half-typed line in a template keeps the findings and has no fixes, until it is saved", async () => {
@@ -92,7 +95,9 @@ ${helmText}`;
   it.session.change(environment, edited, 2);
   await vi.waitUntil(() => existsSync(`${root}/started`), { timeout: 30_000 });
   expect(await it.session.getDiagnostics(environment)).toHaveLength(1);
-  expect((await it.session.hoverAt(environment, edited.indexOf("replicas")))?.markdown).toContain("kube-controller-manager");
+  expect((await it.session.hoverAt(environment, edited.indexOf("replicas")))?.markdown).toContain(
+    "kube-controller-manager",
+  );
 
   write("released", "");
   expect((await told(it, environment, edited)).filter((finding) => finding.includes("will fail"))).toEqual([]);
@@ -117,9 +122,14 @@ test("findings, hovers and fixes are located at the value or the template line",
   ]);
   expect(await told(it, "shop/values.yaml", values)).toEqual([]);
 
-  const hover = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
-  expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` · scaled it · a controller");
-  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` · scaled it · a controller");
+  const hover = async (name: string, text: string, word: string) =>
+    (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
+  expect(await hover(environment, prod, "replicas")).toBe(
+    "Set by the autoscaler · `kube-controller-manager` · scaled it · a controller",
+  );
+  expect(await hover(web, template, "replicas")).toBe(
+    "Set by the autoscaler · `kube-controller-manager` · scaled it · a controller",
+  );
   expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.actions).toContain("resolve");
   expect(await hover(web, template, "minReady")).toBe(
     "Set by kubectl edit · `kubectl-edit` · an edit by hand  \nRemove it from the file and it stays 9",
@@ -207,8 +217,14 @@ spec:
 test("a Flux HelmRelease defines the release, with inline values or a ConfigMap", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const text = helmRelease("valuesFrom: [{kind: ConfigMap, name: common}]\n  values:\n    replicas: 3");
-  const common = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: common\ndata:\n  values.yaml: |\n    replicas: 2\n    dns: Default\n";
-  const files = { ...repository, ".field-ownership.yaml": "paths: []\n", "apps/store.yaml": text, "apps/common.yaml": common };
+  const common =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: common\ndata:\n  values.yaml: |\n    replicas: 2\n    dns: Default\n";
+  const files = {
+    ...repository,
+    ".field-ownership.yaml": "paths: []\n",
+    "apps/store.yaml": text,
+    "apps/common.yaml": common,
+  };
   const it = startSession(files, { settings });
   it.open("apps/store.yaml", text);
   it.open(web, template);
@@ -237,7 +253,9 @@ test.each([
     expect.stringMatching(/^minReadySeconds: Apply of store will fail: /),
     expect.stringMatching(/^replicas: /),
   ]);
-  expect(await it.session.getDiagnostics("shop/values.yaml")).toMatchObject([{ message: expect.stringMatching(aboutValue) }]);
+  expect(await it.session.getDiagnostics("shop/values.yaml")).toMatchObject([
+    { message: expect.stringMatching(aboutValue) },
+  ]);
 });
 
 test("without a release there are no findings, and Helm is not run", async () => {
@@ -254,7 +272,9 @@ test("a chart's own error is a finding", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const it = startSession({ ...repository, "environments/prod.yaml": '{"dns": "Any"}' }, { settings });
   it.open(web, template);
-  expect(await told(it, web, template)).toEqual([expect.stringContaining("Upgrade of store will fail: no such dns: Any")]);
+  expect(await told(it, web, template)).toEqual([
+    expect.stringContaining("Upgrade of store will fail: no such dns: Any"),
+  ]);
   expect(await listSkipped(it.session, web)).toEqual([]);
 });
 
@@ -279,7 +299,8 @@ function prepareChartWithCrd() {
   const printCrds = `if (process.argv.includes("--include-crds"))
   console.log("---\\n# Source: shop/crds/lamps.yaml\\n" + require("node:fs").readFileSync("chart/crds/lamps.yaml", "utf8"));\n`;
   vi.stubEnv("PATH", pathWithHelm(printCrds + helmText));
-  const crd = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: lamps.example.org}\n";
+  const crd =
+    "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: lamps.example.org}\n";
   return {
     ...repository,
     "live/shop.yaml": "",
@@ -341,7 +362,10 @@ test("the hover of a HelmRelease's value does not advise removing its line", asy
 });
 
 test("a pending release fails the upgrade in the editor too", async () => {
-  const cluster = { ...createFakeCluster().cluster, listReleaseRevisions: async () => [{ number: 1, status: "pending-install" }] };
+  const cluster = {
+    ...createFakeCluster().cluster,
+    listReleaseRevisions: async () => [{ number: 1, status: "pending-install" }],
+  };
   const { session, open } = startSession(prepareChartWithCrd(), { settings, cluster });
   open(environment, prod);
   const title = await new Promise<string>((resolve) => {

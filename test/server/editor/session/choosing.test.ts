@@ -101,7 +101,11 @@ test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveLookupResul
 ])("%s", (_, candidates, expected) => {
   expect(
     chooseOverlayByCluster(
-      candidates.map(([applier, answer]) => ({ deployer: applier, objects: [{ value: null, live: answer }], isOtherCluster: false })),
+      candidates.map(([applier, answer]) => ({
+        deployer: applier,
+        objects: [{ value: null, live: answer }],
+        isOtherCluster: false,
+      })),
     ),
   ).toBe(expected);
 });

@@ -14,7 +14,8 @@ spec:
   syncPolicy: {syncOptions: [${options}]}
   ignoreDifferences: [{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}]
 `;
-const manifest = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: shop}\nspec: {replicas: 3, minReadySeconds: 5}\n";
+const manifest =
+  "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: shop}\nspec: {replicas: 3, minReadySeconds: 5}\n";
 
 /** Scaled by the autoscaler, and applied under this name before. */
 function live(manager: string, marks: string): string {
@@ -42,8 +43,18 @@ async function look(tree: Readonly<Record<string, string>>) {
 
 test.each([
   ["Flux", "kustomize-controller", { "clusters/apps.yaml": kustomization("ignore: [{paths: [/spec/replicas]}]") }, []],
-  ["Flux without ignore rules", "kustomize-controller", { "clusters/apps.yaml": kustomization("prune: true") }, ["takes-over"]],
-  ["Argo CD", "argocd-controller", { "argocd/shop.yaml": application("ServerSideApply=true, RespectIgnoreDifferences=true") }, []],
+  [
+    "Flux without ignore rules",
+    "kustomize-controller",
+    { "clusters/apps.yaml": kustomization("prune: true") },
+    ["takes-over"],
+  ],
+  [
+    "Argo CD",
+    "argocd-controller",
+    { "argocd/shop.yaml": application("ServerSideApply=true, RespectIgnoreDifferences=true") },
+    [],
+  ],
   [
     "Argo CD, which only hides the difference",
     "argocd-controller",
@@ -119,7 +130,10 @@ test("edits to a Kustomization take effect at once", async () => {
 test("a parent Kustomization's variables apply to its child's options", async () => {
   const { session, found } = await look({
     "clusters/apps.yaml": kustomization(`ignore: [{paths: ["/spec/\${FIELD}"]}]`),
-    "flux/clusters.yaml": kustomization("postBuild: {substitute: {FIELD: replicas}}", "clusters").replace("./apps", "./clusters"),
+    "flux/clusters.yaml": kustomization("postBuild: {substitute: {FIELD: replicas}}", "clusters").replace(
+      "./apps",
+      "./clusters",
+    ),
     "live/web.yaml": live("kustomize-controller", "labels: {}"),
   });
   expect(found).toEqual([]);
@@ -128,7 +142,12 @@ test("a parent Kustomization's variables apply to its child's options", async ()
 
 test.each([
   ["Flux is suspended", "kustomize-controller", kustomization("suspend: true"), "Applied by Flux, but suspended"],
-  ["Argo CD without automated sync", "argocd-controller", application("ServerSideApply=true"), "Applied by Argo CD, on a manual sync"],
+  [
+    "Argo CD without automated sync",
+    "argocd-controller",
+    application("ServerSideApply=true"),
+    "Applied by Argo CD, on a manual sync",
+  ],
   [
     "Argo CD with automated sync",
     "argocd-controller",

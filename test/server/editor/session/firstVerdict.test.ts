@@ -38,7 +38,12 @@ test("a file has no verdict until the repository is indexed, and the editor is t
     finishIndexing = resolve;
   });
   const refreshRepositoryIndex = () => indexing.then(() => files.refreshRepositoryIndex());
-  const own = createSession({ ...options, files: { ...files, refreshRepositoryIndex }, renderings: catalog, diskTimeoutMs: 1 });
+  const own = createSession({
+    ...options,
+    files: { ...files, refreshRepositoryIndex },
+    renderings: catalog,
+    diskTimeoutMs: 1,
+  });
   const session = withChanges(own, () => options, createLiveReads(Date.now));
   onTestFinished(session.dispose);
   const onRefresh = vi.fn();
@@ -55,17 +60,30 @@ test("a file has no verdict until the repository is indexed, and the editor is t
   expect(onRefresh).toHaveBeenCalledWith([file]);
 });
 
-test.each(["before", "after"])("a file that is saved %s the base is read in advance counts as changed", async (when) => {
-  const { options, file, root, write } = createWorkspace();
-  const planner = createComparisonPlanner(root);
-  onTestFinished(planner.dispose);
-  const openTexts = new Map([[file, text]]);
-  const { signal } = new AbortController();
-  const request = { options, openTexts, signal, mayDiskHaveChanged: true, hasLiveObjects: async () => false, onOutdated: vi.fn() };
-  expect((await planner.plan(request))?.plans).toEqual([]);
-  if (when === "after") await planner.prepare(options, openTexts);
-  write("apps/web.yaml", web.replace("shop", "store"));
-  if (when === "before") await planner.prepare(options, openTexts);
-  const objects = (await planner.plan(request))?.plans.find(({ unit }) => unit.name === "web")?.objects;
-  expect(objects?.map(({ action, object }) => `${action} ${object.namespace}`).sort()).toEqual(["create store", "delete shop"]);
-});
+test.each(["before", "after"])(
+  "a file that is saved %s the base is read in advance counts as changed",
+  async (when) => {
+    const { options, file, root, write } = createWorkspace();
+    const planner = createComparisonPlanner(root);
+    onTestFinished(planner.dispose);
+    const openTexts = new Map([[file, text]]);
+    const { signal } = new AbortController();
+    const request = {
+      options,
+      openTexts,
+      signal,
+      mayDiskHaveChanged: true,
+      hasLiveObjects: async () => false,
+      onOutdated: vi.fn(),
+    };
+    expect((await planner.plan(request))?.plans).toEqual([]);
+    if (when === "after") await planner.prepare(options, openTexts);
+    write("apps/web.yaml", web.replace("shop", "store"));
+    if (when === "before") await planner.prepare(options, openTexts);
+    const objects = (await planner.plan(request))?.plans.find(({ unit }) => unit.name === "web")?.objects;
+    expect(objects?.map(({ action, object }) => `${action} ${object.namespace}`).sort()).toEqual([
+      "create store",
+      "delete shop",
+    ]);
+  },
+);

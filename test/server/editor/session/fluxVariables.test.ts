@@ -6,7 +6,11 @@ const kustomization = (spec: string): string =>
   `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps, namespace: flux-system}\nspec:\n  ${spec}\n`;
 const substitutes = "postBuild: {substituteFrom: [{kind: Secret, name: cluster}]}";
 
-async function codesOf(tree: Readonly<Record<string, string>>, host: string, annotation = "a: b"): Promise<readonly string[]> {
+async function codesOf(
+  tree: Readonly<Record<string, string>>,
+  host: string,
+  annotation = "a: b",
+): Promise<readonly string[]> {
   const live = `apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -46,5 +50,7 @@ test.each([
 
 test("variables are literal text with substitute: disabled", async () => {
   const tree = { "apps.yaml": kustomization(`path: ./apps\n  ${substitutes}`) };
-  expect(await codesOf(tree, "web.example.test/x", "kustomize.toolkit.fluxcd.io/substitute: disabled")).toEqual(["apply-conflict"]);
+  expect(await codesOf(tree, "web.example.test/x", "kustomize.toolkit.fluxcd.io/substitute: disabled")).toEqual([
+    "apply-conflict",
+  ]);
 });

@@ -8,7 +8,8 @@ import { startSession } from "../../../support/session.ts";
 import { now, objectOf } from "../../../support/snapshots.ts";
 
 const text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\ndata: {a: ours}\n";
-const records = '[{manager: ops, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:a": {}}}}]';
+const records =
+  '[{manager: ops, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:a": {}}}}]';
 const live = objectOf(text.replace("ours", "theirs").replace("shop}", `shop, managedFields: ${records}}`));
 
 async function commandFor(saved: Readonly<Record<string, string>>, opened = text): Promise<string | undefined> {
@@ -17,7 +18,12 @@ async function commandFor(saved: Readonly<Record<string, string>>, opened = text
     return known && { ...known, resource: name, verbs: ["get"] };
   };
   const { cluster } = liveCluster(({ name }) => (name === "web" ? live : undefined), kind, now);
-  const { session, open, root } = startSession(saved, { settings: { apply: { manager: "ci" } }, cluster, debounceMs: 0, now: () => now });
+  const { session, open, root } = startSession(saved, {
+    settings: { apply: { manager: "ci" } },
+    cluster,
+    debounceMs: 0,
+    now: () => now,
+  });
   try {
     open("web.yaml", opened);
     session.setVisible(["web.yaml"]);
@@ -33,7 +39,11 @@ async function commandFor(saved: Readonly<Record<string, string>>, opened = text
 test.each([
   ["saved", { "web.yaml": text }, "-f /web.yaml --context="],
   ["typed, which the review saves", { "web.yaml": text.replace("ours", "older") }, "-f /web.yaml --context="],
-  ["input of a kustomization that only lists it", { "web.yaml": text, "kustomization.yaml": "resources: [web.yaml]\n" }, undefined],
+  [
+    "input of a kustomization that only lists it",
+    { "web.yaml": text, "kustomization.yaml": "resources: [web.yaml]\n" },
+    undefined,
+  ],
   [
     "input of a kustomization that changes it",
     { "web.yaml": text, "kustomization.yaml": "namePrefix: a-\nresources: [web.yaml]\n" },

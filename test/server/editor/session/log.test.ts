@@ -14,6 +14,8 @@ test("the log says once why an object is not checked", async () => {
   await session.getDiagnostics("a.yaml");
   session.change("a.yaml", `${object("a")}# edited\n`, 2);
   await session.getDiagnostics("a.yaml");
-  expect(lines).toEqual([`info: ${root}/a.yaml: ConfigMap shop/a is not checked: the tool that applies this file is not known`]);
+  expect(lines).toEqual([
+    `info: ${root}/a.yaml: ConfigMap shop/a is not checked: the tool that applies this file is not known`,
+  ]);
   session.dispose();
 });

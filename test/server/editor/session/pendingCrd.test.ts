@@ -9,7 +9,11 @@ const resourceFile = "apps/base/web/cr.yaml";
 const crdFile = "infrastructure/crd.yaml";
 
 test.each([
-  ["is a warning if the workspace's CRD has it", {}, /^warning: Apply .*may fail: .*only the CRD in this workspace accepts it/],
+  [
+    "is a warning if the workspace's CRD has it",
+    {},
+    /^warning: Apply .*may fail: .*only the CRD in this workspace accepts it/,
+  ],
   ["is an error if that lacks it too", { [crdFile]: [/colou?r/, "weight"] }, /^error: Apply .*will fail/],
 ] as const)("a field that the cluster's CRD lacks %s", async (_, edits, expected) => {
   const { cwd, liveObjects } = writeFleet("crd-and-field-together", edits);

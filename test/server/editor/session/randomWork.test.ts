@@ -1,6 +1,6 @@
 /**
- * After random work on a folder's files, the editor shows what the session would return now, and what a new session would
- * return: no update is missed, and nothing stale is kept.
+ * After random work on a folder's files, the editor shows what the session would return now, and what a new session
+ * would return: no update is missed, and nothing stale is kept.
  */
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
@@ -30,7 +30,11 @@ type Step =
     }
   | { readonly does: "save" | "open" | "close"; readonly file: Name }
   | { readonly does: "live"; readonly object: Name; readonly replicas: number }
-  | { readonly does: "written by"; readonly object: Name; readonly by: { readonly manager: string; readonly operation: string } }
+  | {
+      readonly does: "written by";
+      readonly object: Name;
+      readonly by: { readonly manager: string; readonly operation: string };
+    }
   | { readonly does: "created or deleted"; readonly object: Name }
   | { readonly does: "severities"; readonly severities: Readonly<Record<string, string>> }
   | { readonly does: "manager"; readonly manager: string }
@@ -75,7 +79,11 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
     does: fc.constant("deployer" as const),
     text: fc.constantFrom(
       "",
-      ...["prune: true", "ignore: [{paths: [/spec/replicas]}]", "prune: true, commonMetadata: {labels: {team: shop}}"].map(kustomization),
+      ...[
+        "prune: true",
+        "ignore: [{paths: [/spec/replicas]}]",
+        "prune: true, commonMetadata: {labels: {team: shop}}",
+      ].map(kustomization),
     ),
   }),
 );
@@ -86,7 +94,10 @@ function kustomization(spec: string): string {
 
 const inventory = names.map((one) => `{id: shop_${one}_apps_Deployment, v: v1}`).join();
 const liveDeployer = objectOf(`${kustomization("prune: true")}status: {inventory: {entries: [${inventory}]}}\n`);
-const fluxLabels = { "kustomize.toolkit.fluxcd.io/name": "apps", "kustomize.toolkit.fluxcd.io/namespace": "flux-system" };
+const fluxLabels = {
+  "kustomize.toolkit.fluxcd.io/name": "apps",
+  "kustomize.toolkit.fluxcd.io/namespace": "flux-system",
+};
 
 function uriOf(file: Name): string {
   return `${file}.yaml`;
@@ -95,7 +106,9 @@ function uriOf(file: Name): string {
 const anyWork = fc.array(anyStep, { minLength: 10, maxLength: 30 });
 
 function textOf(object: string, count = 3): string {
-  return manifest.replace("name: web\n  namespace", `name: ${object}\n  namespace`).replace("replicas: 3", `replicas: ${count}`);
+  return manifest
+    .replace("name: web\n  namespace", `name: ${object}\n  namespace`)
+    .replace("replicas: 3", `replicas: ${count}`);
 }
 
 /** A cluster whose objects change while they are watched. */
@@ -103,7 +116,10 @@ function startCluster() {
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
   const listeners = new Map<WatchListener, string>();
   const objects = new Map(
-    names.map((object) => [object, { replicas: 5, manager: "team-cd", operation: "Apply", isThere: object !== "f", version: 1000 }]),
+    names.map((object) => [
+      object,
+      { replicas: 5, manager: "team-cd", operation: "Apply", isThere: object !== "f", version: 1000 },
+    ]),
   );
   function answerOf(object: string): ObjectReadResult {
     if (object === "apps") return { state: "live", object: liveDeployer, source, readAt: now };
@@ -123,7 +139,8 @@ function startCluster() {
   const played = createFakeCluster().cluster;
   const cluster: Cluster = {
     ...played,
-    get: async (target, key, signal) => (key.kind === "Namespace" ? played.get(target, key, signal) : answerOf(key.name)),
+    get: async (target, key, signal) =>
+      key.kind === "Namespace" ? played.get(target, key, signal) : answerOf(key.name),
     watch(_target, key, listener) {
       if (key.kind === "Namespace") return () => undefined;
       listeners.set(listener, key.name);
@@ -151,12 +168,20 @@ function startCluster() {
  * What an editor shows for a file. The applier is inferred once and kept, as is its evidence, which counts fields and
  * neighbouring objects.
  */
-/** `isForNewSession` leaves out what rests on earlier texts: the file from which an object was removed, and the advice on an edited field. */
+/**
+ * `isForNewSession` leaves out what rests on earlier texts: the file from which an object was removed, and the advice
+ * on an edited field.
+ */
 async function answersOf(session: Session, uri: string, isForNewSession = false): Promise<string> {
   const withoutAdvice = (message: string): string => message.replace(/\. (?:To|Remove) .*/, "");
   const findings = (await session.getDiagnostics(uri))
     .filter(({ code }) => !isForNewSession || code !== "removes-object")
-    .map(({ code, severity, message, range }) => [code, severity, isForNewSession ? withoutAdvice(message) : message, range.start]);
+    .map(({ code, severity, message, range }) => [
+      code,
+      severity,
+      isForNewSession ? withoutAdvice(message) : message,
+      range.start,
+    ]);
   return JSON.stringify([findings, await session.getStatus(uri)], undefined, 1).replace(
     /because it (set|applies) \d+ of .*? \d+/g,
     "because",
@@ -250,7 +275,8 @@ async function work(steps: readonly Step[]): Promise<void> {
   for (const step of steps) {
     does(step);
     await settled();
-    for (const uri of texts.keys()) expect(shown.get(uri), `${uri} after ${JSON.stringify(step)}`).toBe(await answersOf(session, uri));
+    for (const uri of texts.keys())
+      expect(shown.get(uri), `${uri} after ${JSON.stringify(step)}`).toBe(await answersOf(session, uri));
   }
   // The folder's votes from closed files are remembered, which a new session does not know either.
   for (const one of names) if (!texts.has(uriOf(one))) show(uriOf(one), textOf(one));
@@ -262,7 +288,8 @@ async function work(steps: readonly Step[]): Promise<void> {
   for (const [uri, text] of texts) fresh.open(uri, text);
   for (const uri of texts.keys()) await fresh.session.waitForLiveReads(uri);
   for (const uri of texts.keys()) await fresh.session.getDiagnostics(uri);
-  for (const uri of texts.keys()) expect(await answersOf(session, uri, true)).toBe(await answersOf(fresh.session, uri, true));
+  for (const uri of texts.keys())
+    expect(await answersOf(session, uri, true)).toBe(await answersOf(fresh.session, uri, true));
   fresh.session.dispose();
   session.dispose();
 }

@@ -9,7 +9,9 @@ import { type SessionFixture, startSession } from "../../../support/session.ts";
 
 async function listErrors({ session, open }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   open(name, text);
-  await expect.poll(async () => (await session.getPlans(name)).some(({ unit }) => unit.deployer !== undefined)).toBe(true);
+  await expect
+    .poll(async () => (await session.getPlans(name)).some(({ unit }) => unit.deployer !== undefined))
+    .toBe(true);
   const findings = await session.getDiagnostics(name);
   session.dispose();
   return findings.flatMap(({ code, message }) => (code === "build-fails" ? message : []));
@@ -22,8 +24,18 @@ test.each([
   ["local.yaml", false, []],
 ])("a kustomization of Flux lists %s (trusted: %s)", async (resource, trusted, errors) => {
   const text = `resources: [${resource}]\n`;
-  const flux = deployerObject("Kustomization", "web", "path: ./web", "sourceRef: {kind: GitRepository, name: flux-system}");
-  const tree = { ".gitignore": "local.yaml\n", "web.yaml": flux, "web/kustomization.yaml": text, "web/local.yaml": configMap("a") };
+  const flux = deployerObject(
+    "Kustomization",
+    "web",
+    "path: ./web",
+    "sourceRef: {kind: GitRepository, name: flux-system}",
+  );
+  const tree = {
+    ".gitignore": "local.yaml\n",
+    "web.yaml": flux,
+    "web/kustomization.yaml": text,
+    "web/local.yaml": configMap("a"),
+  };
   const fixture = startSession(tree, { trusted });
   repositoryIn(fixture);
   expect(await listErrors(fixture, "web/kustomization.yaml", text)).toEqual(errors);

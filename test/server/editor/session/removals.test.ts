@@ -1,4 +1,7 @@
-/** A field that the manager owns and the file lacks is reported, conditionally where the manager may send more than the file. */
+/**
+ * A field that the manager owns and the file lacks is reported, conditionally where the manager may send more than the
+ * file.
+ */
 import { expect, test } from "vitest";
 import type { Session } from "../../../../server/editor/session/model.ts";
 import { startSession } from "../../../support/session.ts";
@@ -74,5 +77,7 @@ test.each([
 test("a manager that a comment names applies the complete object, unless it is configured otherwise", async () => {
   const named = `# field-manager: team-cd\n${dropped}`;
   expect(await messagesOf(start(named))).toEqual([definite]);
-  expect(await messagesOf(start(named, { ".field-ownership.yaml": "paths:\n- {path: '**', partial: true}\n" }))).toEqual([]);
+  expect(
+    await messagesOf(start(named, { ".field-ownership.yaml": "paths:\n- {path: '**', partial: true}\n" })),
+  ).toEqual([]);
 });

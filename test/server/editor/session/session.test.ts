@@ -10,19 +10,28 @@ import { listSkipped, listSnapshots } from "../../../support/plans.ts";
 import { startSession } from "../../../support/session.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 
-const named = (name: string, text = manifest): string => text.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
+const named = (name: string, text = manifest): string =>
+  text.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
 const replicasAt = manifest.indexOf("replicas: 3");
 
 /** A cluster whose responses the test releases on demand. */
 function fakeCluster() {
-  const asked: { readonly key: ObjectKey; readonly signal: AbortSignal; readonly answer: (body: object | ObjectReadResult) => void }[] = [];
+  const asked: {
+    readonly key: ObjectKey;
+    readonly signal: AbortSignal;
+    readonly answer: (body: object | ObjectReadResult) => void;
+  }[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
   const cluster: Cluster = {
     ...createFakeCluster().cluster,
     get: (_target, key, signal) =>
       new Promise((resolve) => {
         const answer = (body: object | ObjectReadResult): void =>
-          resolve("state" in body ? body : { state: "live", object: parseJson(JSON.stringify(body)).value, source, readAt: 0 });
+          resolve(
+            "state" in body
+              ? body
+              : { state: "live", object: parseJson(JSON.stringify(body)).value, source, readAt: 0 },
+          );
         asked.push({ key, signal, answer });
       }),
   };
@@ -30,7 +39,8 @@ function fakeCluster() {
 }
 
 /** Waits until the cluster has received this many requests. */
-const counted = (asked: readonly unknown[], count: number): Promise<void> => eventually(() => expect(asked).toHaveLength(count));
+const counted = (asked: readonly unknown[], count: number): Promise<void> =>
+  eventually(() => expect(asked).toHaveLength(count));
 
 test("each object has its live source and verdict", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
@@ -46,21 +56,34 @@ test("each object has its live source and verdict", async () => {
     { object: { name: "api" }, applier: { decided: false }, live: { state: "off" }, verdict: undefined },
   ]);
   const [finding] = await session.getDiagnostics("web.yaml");
-  expect(finding).toMatchObject({ code: "apply-conflict", document: 0, item: 0, range: { start: replicasAt, end: replicasAt + 8 } });
+  expect(finding).toMatchObject({
+    code: "apply-conflict",
+    document: 0,
+    item: 0,
+    range: { start: replicasAt, end: replicasAt + 8 },
+  });
   session.dispose();
 });
 
 test.each([
   { head: "# field-manager: ci\n---\n", first: "ci", second: "ci" },
   { head: "# field-manager: ci\n---\n", own: "# field-manager: cd\n", first: "ci", second: "cd" },
-  { head: "# apply-with: client-side\n---\n", own: "# field-manager: cd\n", first: "team-cd", second: "cd", with: "client-side" },
+  {
+    head: "# apply-with: client-side\n---\n",
+    own: "# field-manager: cd\n",
+    first: "team-cd",
+    second: "cd",
+    with: "client-side",
+  },
   { head: "---\n# field-manager: ci\n", first: "ci", second: "team-cd" },
 ])("directives above the first separator are defaults for all documents: $head$own", async (row) => {
   const live = ["web", "api"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]);
   const { session, open } = startSession(Object.fromEntries(live));
   const text = `${manifest}---\n${row.own ?? ""}${named("api")}`;
   const applied = async () =>
-    (await listObjectReports(session, "web.yaml")).map(({ applier }) => applier.decided && [applier.manager, applier.with]);
+    (await listObjectReports(session, "web.yaml")).map(
+      ({ applier }) => applier.decided && [applier.manager, applier.with],
+    );
   const expected = [
     [row.first, row.with ?? "server-side"],
     [row.second, row.with ?? "server-side"],
@@ -69,7 +92,9 @@ test.each([
   expect(await applied()).toEqual(expected);
   await session.getDiagnostics("web.yaml");
   session.change("web.yaml", `# field-manager: other\n---\n${text}`, 2);
-  const managers = (await listObjectReports(session, "web.yaml")).map(({ applier }) => applier.decided && applier.manager);
+  const managers = (await listObjectReports(session, "web.yaml")).map(
+    ({ applier }) => applier.decided && applier.manager,
+  );
   expect(managers).toEqual(["other", row.own?.includes("manager") ? "cd" : "other"]);
   session.dispose();
 });
@@ -102,7 +127,9 @@ test("the items of a List are separate objects", async () => {
     "list.yaml",
     `apiVersion: v1\nkind: List\nitems:\n${named("api", indented).replace("name: web\n    namespace", "name: api\n    namespace")}\n${indented}\n`,
   );
-  expect(await session.getDiagnostics("list.yaml")).toMatchObject([{ code: "apply-conflict", item: 1, object: { name: "web" } }]);
+  expect(await session.getDiagnostics("list.yaml")).toMatchObject([
+    { code: "apply-conflict", item: 1, object: { name: "web" } },
+  ]);
   session.dispose();
 });
 
@@ -111,7 +138,11 @@ test("the applier is inferred from the saved text, and is stable while editing",
   open("web.yaml", manifest);
   const applier = async () => (await listObjectReports(session, "web.yaml"))[0]?.applier;
   const before = await applier();
-  expect(before).toMatchObject({ decided: true, manager: "team-cd", evidence: expect.stringMatching(/^because it set/) });
+  expect(before).toMatchObject({
+    decided: true,
+    manager: "team-cd",
+    evidence: expect.stringMatching(/^because it set/),
+  });
   const stump = manifest.slice(0, replicasAt);
   session.change("web.yaml", `${stump}replicas: 3\n`, 2);
   expect(await applier()).toEqual(before);
@@ -132,7 +163,10 @@ test("the applier of an unsaved object is inferred from the buffer", async () =>
 function updatedBy(manager: string, name: string): object {
   const live = liveObject(name) as { metadata: { managedFields: object[] } };
   const [first, ...others] = live.metadata.managedFields;
-  return { ...live, metadata: { ...live.metadata, managedFields: [{ ...first, manager, operation: "Update" }, ...others] } };
+  return {
+    ...live,
+    metadata: { ...live.metadata, managedFields: [{ ...first, manager, operation: "Update" }, ...others] },
+  };
 }
 
 test("an object from kubectl create takes its folder's applier, or else client-side kubectl", async () => {
@@ -153,8 +187,13 @@ test("an object from kubectl create takes its folder's applier, or else client-s
 });
 
 test("an undecided object takes its folder's applier once three others agree", async () => {
-  const tree = Object.fromEntries(["a", "b", "c"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]));
-  const { session, open } = startSession({ ...tree, "live/stranger.json": JSON.stringify(updatedBy("dashboard", "stranger")) });
+  const tree = Object.fromEntries(
+    ["a", "b", "c"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]),
+  );
+  const { session, open } = startSession({
+    ...tree,
+    "live/stranger.json": JSON.stringify(updatedBy("dashboard", "stranger")),
+  });
   open("stranger.yaml", named("stranger"));
   const codes = async () => (await session.getDiagnostics("stranger.yaml")).map(({ code }) => code);
   expect(await codes()).toEqual(["who-applies", "apply-conflict"]);
@@ -186,7 +225,9 @@ test("no query result contains a Secret value", async () => {
           data: { password: secret("annotated-word") },
         }),
       },
-      managedFields: [{ manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: fields }],
+      managedFields: [
+        { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: fields },
+      ],
     },
     data: { password: secret("live-word") },
   };
@@ -198,7 +239,9 @@ test("no query result contains a Secret value", async () => {
   const findings = await session.getDiagnostics("s.yaml");
   expect(findings).toMatchObject([{ code: "apply-conflict", message: expect.stringMatching(/hidden, 9 bytes/) }]);
   const print = (value: unknown): string =>
-    JSON.stringify(value, (_, item) => (item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item));
+    JSON.stringify(value, (_, item) =>
+      item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item,
+    );
   const hovers = [];
   for (let offset = 0; offset < text.length; offset += 3) hovers.push(await session.hoverAt("s.yaml", offset));
   const [snapshot] = await listSnapshots(session, "s.yaml");
@@ -262,7 +305,9 @@ test("an object with managedFields at another version is read at that version to
   asked[1]?.answer(autoscaler("autoscaling/v1", { maxReplicas: 7 }));
   await session.waitForLiveReads("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
-  expect(await listObjectReports(session, "web.yaml")).toMatchObject([{ verdict: "undecided", live: { state: "live" } }]);
+  expect(await listObjectReports(session, "web.yaml")).toMatchObject([
+    { verdict: "undecided", live: { state: "live" } },
+  ]);
   session.dispose();
 });
 
@@ -319,7 +364,10 @@ test("the applier is inferred again only when the live object's managers change"
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);
-  const saveAndAnswer = async (resourceVersion: string, change: (first: { manager: string; fieldsV1: unknown }) => object) => {
+  const saveAndAnswer = async (
+    resourceVersion: string,
+    change: (first: { manager: string; fieldsV1: unknown }) => object,
+  ) => {
     const live = liveObject() as { metadata: { managedFields: { manager: string; fieldsV1: unknown }[] } };
     const [first, ...others] = live.metadata.managedFields;
     const managedFields = [first && change(first), ...others];
@@ -366,7 +414,10 @@ test("a pending hover is dropped if the text changes", async () => {
 
 test("an exception in the cluster module becomes a state", async () => {
   const { cluster } = fakeCluster();
-  const { session, open } = startSession({}, { cluster: { ...cluster, get: () => Promise.reject(new Error("secret")) } });
+  const { session, open } = startSession(
+    {},
+    { cluster: { ...cluster, get: () => Promise.reject(new Error("secret")) } },
+  );
   open("web.yaml", manifest);
   await session.waitForLiveReads("web.yaml");
   expect(await listObjectReports(session, "web.yaml")).toMatchObject([
@@ -387,19 +438,22 @@ test("a query during the analysis of a long file uses its newest text", async ()
   session.dispose();
 });
 
-test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hook of Argo CD is skipped: %s", async (annotation) => {
-  const { cluster } = createFakeCluster();
-  const { session, open } = startSession({}, { cluster });
-  const hook = manifest.replace("metadata:\n", `metadata:\n  annotations: {${annotation}}\n`);
-  open("web.yaml", `# field-manager: argocd-controller\n${hook}`);
-  session.setVisible(["web.yaml"]);
-  await session.waitForLiveReads("web.yaml");
-  expect(await session.getDiagnostics("web.yaml")).toEqual([]);
-  expect((await listSkipped(session, "web.yaml")).map(({ reason }) => reason)).toEqual([
-    `a hook (${annotation.split(":")[0]}), which runs once and is gone`,
-  ]);
-  session.dispose();
-});
+test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])(
+  "a hook of Argo CD is skipped: %s",
+  async (annotation) => {
+    const { cluster } = createFakeCluster();
+    const { session, open } = startSession({}, { cluster });
+    const hook = manifest.replace("metadata:\n", `metadata:\n  annotations: {${annotation}}\n`);
+    open("web.yaml", `# field-manager: argocd-controller\n${hook}`);
+    session.setVisible(["web.yaml"]);
+    await session.waitForLiveReads("web.yaml");
+    expect(await session.getDiagnostics("web.yaml")).toEqual([]);
+    expect((await listSkipped(session, "web.yaml")).map(({ reason }) => reason)).toEqual([
+      `a hook (${annotation.split(":")[0]}), which runs once and is gone`,
+    ]);
+    session.dispose();
+  },
+);
 
 test("deployer annotations also apply to a configured manager, as soon as they are typed", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });

@@ -18,9 +18,14 @@ async function listFixes(applicationText: string) {
   open("app/all.yaml", manifest);
   await session.getDiagnostics("app/all.yaml");
   await session.waitForLiveReads("app/all.yaml");
-  const finding = (await session.getDiagnostics("app/all.yaml")).find(({ code }) => code === "stays-out-of-sync") ?? expect.unreachable();
+  const finding =
+    (await session.getDiagnostics("app/all.yaml")).find(({ code }) => code === "stays-out-of-sync") ??
+    expect.unreachable();
   const fixes = await session.fixesAt("app/all.yaml", finding.range);
-  return fixes.map(({ title, otherFile, edits }) => ({ title, application: otherFile && parse(applyEdits(otherFile.text, edits)) }));
+  return fixes.map(({ title, otherFile, edits }) => ({
+    title,
+    application: otherFile && parse(applyEdits(otherFile.text, edits)),
+  }));
 }
 
 test("the manifest's own fix comes first, and the ignore rule hides only the two defaults", async () => {
@@ -30,15 +35,21 @@ test("the manifest's own fix comes first, and the ignore rule hides only the two
     "Turn on server-side diff for the Application",
     "Ignore defaults of volumeClaimTemplates in the Application",
   ]);
-  expect(fixes[1]?.application.metadata.annotations).toEqual({ "argocd.argoproj.io/compare-options": "ServerSideDiff=true" });
+  expect(fixes[1]?.application.metadata.annotations).toEqual({
+    "argocd.argoproj.io/compare-options": "ServerSideDiff=true",
+  });
   const jqPathExpressions = [".spec.volumeClaimTemplates[]?.apiVersion", ".spec.volumeClaimTemplates[]?.kind"];
-  expect(fixes[2]?.application.spec.ignoreDifferences).toEqual([{ group: "apps", kind: "StatefulSet", name: "db", jqPathExpressions }]);
+  expect(fixes[2]?.application.spec.ignoreDifferences).toEqual([
+    { group: "apps", kind: "StatefulSet", name: "db", jqPathExpressions },
+  ]);
 });
 
 test("other compare options stay", async () => {
   const annotation = "metadata:\n  annotations: {argocd.argoproj.io/compare-options: IncludeMutationWebhook=true}\n";
   const fixes = await listFixes(application.replace("metadata:\n", annotation));
-  expect(Object.values(fixes[1]?.application.metadata.annotations)).toEqual(["IncludeMutationWebhook=true,ServerSideDiff=true"]);
+  expect(Object.values(fixes[1]?.application.metadata.annotations)).toEqual([
+    "IncludeMutationWebhook=true,ServerSideDiff=true",
+  ]);
 });
 
 test("no ignore rule is offered that would freeze the list", async () => {

@@ -24,7 +24,10 @@ test.each([
   ["[encrypted]", "outOfScope"],
 ])("with outOfScope: %s, a locked file is %s", async (names, outcome) => {
   const text = "\0GITCRYPT\0";
-  const { session, open } = startSession({ ".field-ownership.yaml": `paths: [{path: "**", outOfScope: ${names}}]`, "secrets.yaml": text });
+  const { session, open } = startSession({
+    ".field-ownership.yaml": `paths: [{path: "**", outOfScope: ${names}}]`,
+    "secrets.yaml": text,
+  });
   open("secrets.yaml", text);
   expect(summarize(await session.getPlans("secrets.yaml")).outcome).toBe(outcome);
   session.dispose();

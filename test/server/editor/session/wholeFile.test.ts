@@ -1,4 +1,7 @@
-/** Findings that depend on several documents or versions: duplicate objects, and fields that an earlier version of the file had. */
+/**
+ * Findings that depend on several documents or versions: duplicate objects, and fields that an earlier version of the
+ * file had.
+ */
 import { expect, test } from "vitest";
 import { startSession } from "../../../support/session.ts";
 
@@ -8,9 +11,20 @@ const configMap = (name: string, data: string): string =>
 /** The live object with these keys, all owned by one applier. */
 function live(name: string, ...keys: readonly string[]): string {
   const fields = Object.fromEntries(keys.map((key) => [`f:${key}`, {}]));
-  const entry = { manager: "ci", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": fields } };
+  const entry = {
+    manager: "ci",
+    operation: "Apply",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1: { "f:data": fields },
+  };
   const data = Object.fromEntries(keys.map((key) => [key, "x"]));
-  return JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "shop", managedFields: [entry] }, data });
+  return JSON.stringify({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name, namespace: "shop", managedFields: [entry] },
+    data,
+  });
 }
 
 test("a duplicate object is reported and points to the first, while both exist", async () => {
@@ -21,7 +35,11 @@ test("a duplicate object is reported and points to the first, while both exist",
   open("web.yaml", text);
   const [finding, ...more] = await session.getDiagnostics("web.yaml");
   expect(more).toEqual([]);
-  expect(finding).toMatchObject({ code: "same-object-twice", document: 2, message: expect.stringContaining("delete data.b") });
+  expect(finding).toMatchObject({
+    code: "same-object-twice",
+    document: 2,
+    message: expect.stringContaining("delete data.b"),
+  });
   expect(text.slice(finding?.range.start).startsWith("name: web")).toBe(true);
   const [related] = finding?.related ?? [];
   expect(text.slice(related?.range.start, related?.range.end)).toBe("apiVersion: v1");

@@ -60,7 +60,12 @@ test("readers of a table key see it added, changed and deleted", () => {
   const kinds = createInputTable<string>();
   const found = derived(() => kinds.get("a") ?? "none");
   const seen = [found.get()];
-  for (const change of [() => kinds.set("a", "x"), () => kinds.set("a", "y"), () => kinds.delete("a"), () => kinds.set("a", "z")]) {
+  for (const change of [
+    () => kinds.set("a", "x"),
+    () => kinds.set("a", "y"),
+    () => kinds.delete("a"),
+    () => kinds.set("a", "z"),
+  ]) {
     change();
     seen.push(found.get());
   }

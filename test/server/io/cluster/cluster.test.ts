@@ -36,7 +36,10 @@ test("reads an object with one authenticated request, and names its source", asy
 
   const answer = await cluster.get(target, web, never);
 
-  expect(answer).toMatchObject({ state: "live", source: { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } });
+  expect(answer).toMatchObject({
+    state: "live",
+    source: { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false },
+  });
   expect(answer.state === "live" && stringAt(answer.object, "metadata", "name")).toBe("web");
   expect(server.requests).toEqual([webPath]);
   expect(server.lastHeaders().authorization).toBe("Bearer t0");
@@ -69,7 +72,12 @@ test.each<[string, Parameters<ApiServer["answer"]>[1], string, RegExp | undefine
     "denied",
     /^deployments.*cannot get resource/,
   ],
-  ["403 of a gateway", { status: 403, body: "go away" }, "denied", /^get deployments "web" in namespace shop is not allowed: /],
+  [
+    "403 of a gateway",
+    { status: 403, body: "go away" },
+    "denied",
+    /^get deployments "web" in namespace shop is not allowed: /,
+  ],
   ["401", failure(401, "Unauthorized"), "signedOut", /401 Unauthorized/],
   ["500", failure(500, "etcd is down"), "unreachable", /HTTP 500: etcd is down/],
   ["429", { status: 429, body: "" }, "unreachable", /HTTP 429$/],
@@ -102,7 +110,10 @@ test("fifty objects that cannot be listed are each requested once, at most four 
   const target = targetOf(server.kubeconfig());
   const names = Array.from({ length: 50 }, (_, index) => `web-${index}`);
   for (const name of names) {
-    server.answer(`/apis/apps/v1/namespaces/shop/deployments/${name}`, { body: { ...webObject, metadata: { name } }, delayMs: 5 });
+    server.answer(`/apis/apps/v1/namespaces/shop/deployments/${name}`, {
+      body: { ...webObject, metadata: { name } },
+      delayMs: 5,
+    });
   }
   const answers = await Promise.all([...names, ...names].map((name) => cluster.get(target, { ...web, name }, never)));
   expect(answers.every(({ state }) => state === "live")).toBe(true);
@@ -170,7 +181,12 @@ test("a custom kind is discovered, with the schema that the server publishes", a
 
 test.each<[string, object, object, RegExp]>([
   ["no server address", { server: "" }, {}, /no server address/],
-  ["an auth-provider that kubectl removed", { server: "https://127.0.0.1:1" }, { "auth-provider": { name: "gcp" } }, /removed/],
+  [
+    "an auth-provider that kubectl removed",
+    { server: "https://127.0.0.1:1" },
+    { "auth-provider": { name: "gcp" } },
+    /removed/,
+  ],
 ])("%s is reported without a request", async (_, cluster, user, message) => {
   const { server, cluster: room } = await start();
   const answer = await room.get(targetOf(server.kubeconfig(cluster, user)), web, never);

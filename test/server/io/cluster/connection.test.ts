@@ -28,7 +28,9 @@ async function start(
   } = {},
 ): Promise<{ server: ApiServer; connection: ApiServerConnection }> {
   const server = await startApiServer(options);
-  const connection = connectTo(server.kubeconfig(options.cluster, options.user), { limits: { ...quick, ...options.limits } });
+  const connection = connectTo(server.kubeconfig(options.cluster, options.user), {
+    limits: { ...quick, ...options.limits },
+  });
   if ("problem" in connection) throw new Error(connection.problem);
   toClose.push(
     () => server.close(),
@@ -38,7 +40,12 @@ async function start(
 }
 
 test.each<[string, Answer, string, RegExp]>([
-  ["500", failure(500, "etcd is down"), "unreachable", /^127\.0\.0\.1:\d+ \(cluster "c"\) answered HTTP 500: etcd is down$/],
+  [
+    "500",
+    failure(500, "etcd is down"),
+    "unreachable",
+    /^127\.0\.0\.1:\d+ \(cluster "c"\) answered HTTP 500: etcd is down$/,
+  ],
   [
     "a line of text",
     { status: 502, body: "no healthy upstream", headers: { "Content-Type": "text/plain" } },
@@ -51,7 +58,12 @@ test.each<[string, Answer, string, RegExp]>([
     "unreachable",
     /HTTP 302 and sends to login\.example: is this the address of an API server\?$/,
   ],
-  ["a page", { body: "<html>", headers: { "Content-Type": "text/html" } }, "unreachable", /sent no valid JSON but text\/html: is this/],
+  [
+    "a page",
+    { body: "<html>", headers: { "Content-Type": "text/html" } },
+    "unreachable",
+    /sent no valid JSON but text\/html: is this/,
+  ],
   ["JSON that ends early", { body: '{"a":' }, "unreachable", /sent no valid JSON$/],
   ["a truncated body", { cut: true }, "unreachable", /the answer broke off/],
   ["a body that is too large", { body: { text: "x".repeat(20_000) } }, "unreachable", /larger than 0 MB/],
@@ -61,7 +73,12 @@ test.each<[string, Answer, string, RegExp]>([
     "unreachable",
     /larger than/,
   ],
-  ["invalid gzip", { body: "{}", headers: { "Content-Encoding": "gzip" } }, "unreachable", /broke off \(incorrect header check\)/],
+  [
+    "invalid gzip",
+    { body: "{}", headers: { "Content-Encoding": "gzip" } },
+    "unreachable",
+    /broke off \(incorrect header check\)/,
+  ],
   ["403", failure(403, 'pods is forbidden: User "u" cannot get'), "denied", /cannot get$/],
 ])("%s gives a state and a message", async (_, answer, state, message) => {
   const { server, connection } = await start();
@@ -74,7 +91,8 @@ test.each<[string, Answer, string, RegExp]>([
 test("gzip bodies are decoded, and connections are reused", async () => {
   const { server, connection } = await start();
   server.answer("/x", { body: gzipSync('{"a":1}'), headers: { "Content-Encoding": "gzip" } });
-  for (const _ of [1, 2, 3]) expect(await connection.get("/x", never)).toEqual({ state: "ok", body: new Map([["a", 1]]) });
+  for (const _ of [1, 2, 3])
+    expect(await connection.get("/x", never)).toEqual({ state: "ok", body: new Map([["a", 1]]) });
   expect(server.lastHeaders()["accept-encoding"]).toBe("gzip");
   expect(server.connections()).toBe(1);
 });
@@ -90,7 +108,10 @@ test("requests back off for longer after each connection failure", async () => {
   const { server, connection } = await start();
   await server.close();
   const first = await connection.get("/x", never);
-  expect(first).toMatchObject({ state: "unreachable", message: expect.stringMatching(/connection refused: is the cluster running/) });
+  expect(first).toMatchObject({
+    state: "unreachable",
+    message: expect.stringMatching(/connection refused: is the cluster running/),
+  });
   const ms = "retryAfterMs" in first ? (first.retryAfterMs ?? 0) : 0;
   expect(ms).toBeGreaterThan(0);
   expect(ms).toBeLessThanOrEqual(101);
@@ -185,7 +206,10 @@ test("a stream yields whole lines and reports how it ended", async () => {
     message: expect.stringMatching(/a line of the answer is longer/),
   });
   server.answer("/watch", failure(410, "too old resource version"));
-  expect(await connection.streamWatch("/watch", () => undefined, never)).toMatchObject({ state: "unreachable", status: 410 });
+  expect(await connection.streamWatch("/watch", () => undefined, never)).toMatchObject({
+    state: "unreachable",
+    status: 410,
+  });
   expect(await connection.get("/none", never)).toMatchObject({ state: "notFound" });
 });
 
@@ -209,7 +233,10 @@ test.each<[string, string, RegExp]>([
 ])("the certificate %s is rejected with the CA %s", async (certificate, trusted, message) => {
   const cluster = trusted === "" ? {} : { "certificate-authority": dataFile(trusted) };
   const { connection } = await start({ tls: true, certificate: dataFile(certificate), cluster });
-  expect(await connection.get("/x", never)).toMatchObject({ state: "unreachable", message: expect.stringMatching(message) });
+  expect(await connection.get("/x", never)).toMatchObject({
+    state: "unreachable",
+    message: expect.stringMatching(message),
+  });
 });
 
 test("an https URL for a plain HTTP server gets a specific message", async () => {
@@ -234,11 +261,16 @@ test("only reads, dry runs and access reviews can be sent", async () => {
   const review = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
   server.answer(review, { status: 201, body: {} });
   server.answer("/x?dryRun=All", { body: {} });
-  expect(await connection.send({ method: "POST", path: review, body: "{}", contentType: "application/json" }, never)).toMatchObject({
+  expect(
+    await connection.send({ method: "POST", path: review, body: "{}", contentType: "application/json" }, never),
+  ).toMatchObject({
     state: "ok",
   });
   expect(
-    await connection.send({ method: "PATCH", path: "/x?dryRun=All", body: "{}", contentType: "application/apply-patch+yaml" }, never),
+    await connection.send(
+      { method: "PATCH", path: "/x?dryRun=All", body: "{}", contentType: "application/apply-patch+yaml" },
+      never,
+    ),
   ).toMatchObject({ state: "ok" });
   for (const [method, path] of [
     ["PATCH", "/x"],

@@ -5,7 +5,9 @@ import { fakeConnection } from "../../../support/connection.ts";
 const never = new AbortController().signal;
 const verbs = ["get", "list", "patch"];
 
-/** A group as aggregated discovery lists it: each resource as "plural Kind", with a leading "!" if it is cluster-scoped. */
+/**
+ * A group as aggregated discovery lists it: each resource as "plural Kind", with a leading "!" if it is cluster-scoped.
+ */
 function group(name: string, versions: Readonly<Record<string, readonly string[] | "stale">>): object {
   return {
     metadata: { name },
@@ -24,21 +26,36 @@ function group(name: string, versions: Readonly<Record<string, readonly string[]
   };
 }
 
-const aggregated = (...items: object[]): object => ({ kind: "APIGroupDiscoveryList", apiVersion: "apidiscovery.k8s.io/v2", items });
+const aggregated = (...items: object[]): object => ({
+  kind: "APIGroupDiscoveryList",
+  apiVersion: "apidiscovery.k8s.io/v2",
+  items,
+});
 const legacy = (...resources: object[]): object => ({ kind: "APIResourceList", groupVersion: "any", resources });
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
 test("aggregated discovery finds all kinds without per-group requests", async () => {
-  const groups = aggregated(group("apps", { v1: ["deployments Deployment scale status"] }), group("x.dev", { v1: ["!gadgets Gadget"] }));
+  const groups = aggregated(
+    group("apps", { v1: ["deployments Deployment scale status"] }),
+    group("x.dev", { v1: ["!gadgets Gadget"] }),
+  );
   const connection = fakeConnection({ "/apis": groups, "/api": aggregated(group("", { v1: ["pods Pod"] })) });
   const discovery = createDiscoveryClient(connection);
   expect(await discovery.findResource("apps/v1", "Deployment", never)).toEqual({
     state: "found",
-    resource: { resource: "deployments", namespaced: true, verbs, subresources: ["scale", "status"], served: ["apps/v1"] },
+    resource: {
+      resource: "deployments",
+      namespaced: true,
+      verbs,
+      subresources: ["scale", "status"],
+      served: ["apps/v1"],
+    },
   });
-  expect(await discovery.findResource("x.dev/v1", "Gadget", never)).toMatchObject({ resource: { namespaced: false, subresources: [] } });
+  expect(await discovery.findResource("x.dev/v1", "Gadget", never)).toMatchObject({
+    resource: { namespaced: false, subresources: [] },
+  });
   expect(await discovery.findResource("v1", "Pod", never)).toMatchObject({ resource: { resource: "pods" } });
   expect(connection.requests).toEqual(["/apis", "/api"]);
 });
@@ -66,7 +83,11 @@ test.each<[string, object | undefined]>([
 
 test.each([
   ["x.dev/v2", "Gadget", "the server knows no kind Gadget in x.dev/v2, only in x.dev/v1, x.dev/v1beta1"],
-  ["x.dev/v2", "Widget", "the server knows no kind Widget in x.dev/v2 (of this group it serves x.dev/v1, x.dev/v1beta1)"],
+  [
+    "x.dev/v2",
+    "Widget",
+    "the server knows no kind Widget in x.dev/v2 (of this group it serves x.dev/v1, x.dev/v1beta1)",
+  ],
   ["x.dev/v1", "Widget", "the server knows no kind Widget in x.dev/v1 (of this group it serves x.dev/v1beta1)"],
   ["y.dev/v1", "Gadget", "the server knows no kind Gadget in y.dev/v1"],
   ["v1", "Gadget", "the server knows no kind Gadget in v1"],
@@ -74,12 +95,20 @@ test.each([
   ["__proto__/v1", "constructor", `"__proto__/v1" is no GROUP/VERSION`],
 ])("%s %s is missing, and the message names the served versions", async (apiVersion, kind, message) => {
   const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
-  const discovery = createDiscoveryClient(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
-  expect(await discovery.findResource(apiVersion, kind, never)).toEqual({ state: "notFound", name: undefined, message });
+  const discovery = createDiscoveryClient(
+    fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }),
+  );
+  expect(await discovery.findResource(apiVersion, kind, never)).toEqual({
+    state: "notFound",
+    name: undefined,
+    message,
+  });
 });
 
 test("an unavailable APIService is unreachable, not a missing kind", async () => {
-  const discovery = createDiscoveryClient(fakeConnection({ "/apis": aggregated(group("metrics.k8s.io", { v1beta1: "stale" })) }));
+  const discovery = createDiscoveryClient(
+    fakeConnection({ "/apis": aggregated(group("metrics.k8s.io", { v1beta1: "stale" })) }),
+  );
   expect(await discovery.findResource("metrics.k8s.io/v1beta1", "PodMetrics", never)).toEqual({
     state: "unreachable",
     message: "the server behind metrics.k8s.io/v1beta1 does not answer the API server",
@@ -88,14 +117,18 @@ test("an unavailable APIService is unreachable, not a missing kind", async () =>
 
 test.each(["signedOut", "unreachable", "slow"])("a server that is %s gets no fallback requests", async (state) => {
   const connection = fakeConnection({ "/apis": { state, message: "no" } });
-  expect(await createDiscoveryClient(connection).findResource("x.dev/v1", "Gadget", never)).toMatchObject({ state, message: "no" });
+  expect(await createDiscoveryClient(connection).findResource("x.dev/v1", "Gadget", never)).toMatchObject({
+    state,
+    message: "no",
+  });
   expect(connection.requests).toEqual(["/apis"]);
 });
 
 test("a missing kind triggers rediscovery, rate-limited", async () => {
   const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
   const discovery = createDiscoveryClient(connection);
-  const find = async (kind: string): Promise<string | undefined> => (await discovery.findResource("x.dev/v1", kind, never))?.state;
+  const find = async (kind: string): Promise<string | undefined> =>
+    (await discovery.findResource("x.dev/v1", kind, never))?.state;
   expect(await find("Widget")).toBe("notFound");
   connection.answer("/apis", aggregated(group("x.dev", { v1: ["gadgets Gadget", "widgets Widget"] })));
   vi.advanceTimersByTime(4_000);
@@ -139,7 +172,9 @@ test.each([
   ["pod", "v1 Pod"],
 ])("resolves the kubectl resource name %s", async (name, kind) => {
   const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
-  const discovery = createDiscoveryClient(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
+  const discovery = createDiscoveryClient(
+    fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }),
+  );
   const found = await discovery.findKindByName(name, never);
   expect(found && `${found.apiVersion} ${found.kind}`).toBe(kind);
 });

@@ -43,7 +43,9 @@ function played(
 }
 
 /** What the server's OpenAPI declares. */
-const declares = (told: Awaited<ReturnType<OpenApiClient["supportsDryRun"]>>): Pick<OpenApiClient, "supportsDryRun"> => ({
+const declares = (
+  told: Awaited<ReturnType<OpenApiClient["supportsDryRun"]>>,
+): Pick<OpenApiClient, "supportsDryRun"> => ({
   supportsDryRun: async () => told,
 });
 
@@ -65,7 +67,16 @@ test("an apply is sent as a dry run, with its field manager and options", async 
     "PATCH /apis/apps/v1/namespaces/shop/deployments/web?dryRun=All&fieldManager=team+cd&force=true&fieldValidation=Strict",
   ]);
   expect(JSON.parse(asks[0]?.body ?? "")).toMatchObject({
-    spec: { resourceAttributes: { group: "apps", version: "v1", resource: "deployments", namespace: "shop", name: "web", verb: "patch" } },
+    spec: {
+      resourceAttributes: {
+        group: "apps",
+        version: "v1",
+        resource: "deployments",
+        namespace: "shop",
+        name: "web",
+        verb: "patch",
+      },
+    },
   });
   expect(asks[1]).toMatchObject({ contentType: "application/apply-patch+yaml", body: printJson(object) });
 });
@@ -86,7 +97,10 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
       state: "unreachable",
       message: "HOST answered HTTP 409",
       status: 409,
-      body: body({ message: "Apply failed", details: { causes: [{ message: 'conflict with "hpa"', field: ".spec.replicas" }] } }),
+      body: body({
+        message: "Apply failed",
+        details: { causes: [{ message: 'conflict with "hpa"', field: ".spec.replicas" }] },
+      }),
     },
     answer: {
       state: "answered",
@@ -100,8 +114,16 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
   },
   {
     name: "a webhook that denies",
-    got: { state: "denied", message: "denied", status: 403, body: body({ message: "admission webhook denied the request" }) },
-    answer: { state: "answered", outcome: { kind: "refused", code: 403, message: "admission webhook denied the request" } },
+    got: {
+      state: "denied",
+      message: "denied",
+      status: 403,
+      body: body({ message: "admission webhook denied the request" }),
+    },
+    answer: {
+      state: "answered",
+      outcome: { kind: "refused", code: 403, message: "admission webhook denied the request" },
+    },
   },
   {
     name: "a missing namespace",
@@ -110,10 +132,19 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
   },
   {
     name: "an overloaded server",
-    got: { state: "unreachable", message: "HOST answered HTTP 503", status: 503, body: body({ message: "overloaded" }) },
+    got: {
+      state: "unreachable",
+      message: "HOST answered HTTP 503",
+      status: 503,
+      body: body({ message: "overloaded" }),
+    },
     answer: { state: "unreachable", message: "HOST answered HTTP 503" },
   },
-  { name: "no answer", got: { state: "slow", message: "HOST did not answer" }, answer: { state: "slow", message: "HOST did not answer" } },
+  {
+    name: "no answer",
+    got: { state: "slow", message: "HOST did not answer" },
+    answer: { state: "slow", message: "HOST did not answer" },
+  },
 ])("$name", async ({ got, answer }) => {
   expect((await run([allowed], got)).answer).toMatchObject(answer);
 });

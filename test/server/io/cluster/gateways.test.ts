@@ -37,7 +37,10 @@ test("a throttled request is repeated after Retry-After", async () => {
 test.each([throttle(0), redirect(302, "/x")])("HTTP $status is repeated ten times at most", async (answer) => {
   const server = await start();
   server.answer("/x", answer);
-  expect(await connect(server.kubeconfig()).get("/x", never)).toMatchObject({ state: "unreachable", status: answer.status });
+  expect(await connect(server.kubeconfig()).get("/x", never)).toMatchObject({
+    state: "unreachable",
+    status: answer.status,
+  });
   expect(server.requests).toHaveLength(11);
 });
 
@@ -71,19 +74,29 @@ test.each([
 ])("with only %s in the CA file, a server that presents leaf.crt.pem is %s", async (authority, state) => {
   const server = await start({ tls: true, certificate: dataFile("leaf.crt.pem") });
   server.answer("/x", ok);
-  expect(await connect(server.kubeconfig({ "certificate-authority": dataFile(authority) })).get("/x", never)).toMatchObject({ state });
+  expect(
+    await connect(server.kubeconfig({ "certificate-authority": dataFile(authority) })).get("/x", never),
+  ).toMatchObject({ state });
 });
 
-test.each(["", "/k8s/c-1"])("schemas are found behind a path prefix if the index prefixes them with %j", async (prefix) => {
-  const server = await start();
-  const document = "/openapi/v3/apis/x.dev/v1?hash=1";
-  const Gadget = { type: "object", "x-kubernetes-group-version-kind": [{ group: "x.dev", version: "v1", kind: "Gadget" }] };
-  server.answer("/k8s/c-1/openapi/v3", { body: { paths: { "apis/x.dev/v1": { serverRelativeURL: prefix + document } } } });
-  server.answer(`/k8s/c-1${document}`, { body: { components: { schemas: { Gadget } } } });
-  const connection = connect(server.kubeconfig({ server: `${server.url}/k8s/c-1` }));
-  const openApi = createOpenApiClient(connection, { files: undefined, identity: "", onIndexChange: () => undefined });
-  expect(await openApi.getSchemaType("x.dev/v1", "Gadget", never)).toMatchObject({ type: { named: "Gadget" } });
-});
+test.each(["", "/k8s/c-1"])(
+  "schemas are found behind a path prefix if the index prefixes them with %j",
+  async (prefix) => {
+    const server = await start();
+    const document = "/openapi/v3/apis/x.dev/v1?hash=1";
+    const Gadget = {
+      type: "object",
+      "x-kubernetes-group-version-kind": [{ group: "x.dev", version: "v1", kind: "Gadget" }],
+    };
+    server.answer("/k8s/c-1/openapi/v3", {
+      body: { paths: { "apis/x.dev/v1": { serverRelativeURL: prefix + document } } },
+    });
+    server.answer(`/k8s/c-1${document}`, { body: { components: { schemas: { Gadget } } } });
+    const connection = connect(server.kubeconfig({ server: `${server.url}/k8s/c-1` }));
+    const openApi = createOpenApiClient(connection, { files: undefined, identity: "", onIndexChange: () => undefined });
+    expect(await openApi.getSchemaType("x.dev/v1", "Gadget", never)).toMatchObject({ type: { named: "Gadget" } });
+  },
+);
 
 test("the request timeout limits the server, but not the sign-in", async () => {
   const server = await start({ tls: true });

@@ -8,8 +8,14 @@ import { parseJson } from "../../../../shared/fieldpath/json.ts";
 
 const base64 = (content: string | Buffer): string => Buffer.from(content).toString("base64");
 const packed = (release: unknown): string => base64(base64(gzipSync(JSON.stringify(release))));
-const secret = (release: string, version = 1): object => ({ metadata: { labels: { version: `${version}` } }, data: { release } });
-const secrets = (...items: readonly object[]): ApiAnswer => ({ state: "ok", body: parseJson(JSON.stringify({ items })).value });
+const secret = (release: string, version = 1): object => ({
+  metadata: { labels: { version: `${version}` } },
+  data: { release },
+});
+const secrets = (...items: readonly object[]): ApiAnswer => ({
+  state: "ok",
+  body: parseJson(JSON.stringify({ items })).value,
+});
 
 const serverError = (message: string): ApiAnswer =>
   parseApiResponse({ statusCode: 500, headers: {} }, JSON.stringify({ message }), "prod", 100);
@@ -30,7 +36,9 @@ async function read(
 const path = "/api/v1/namespaces/shop/secrets?labelSelector=owner=helm,name=web";
 
 test("returns only the manifest of the last deployed revision", async () => {
-  const [first, last] = ["a: 1\n", "a: 2\n"].map((manifest) => packed({ name: "web", info: { notes: "n" }, config: { p: "v" }, manifest }));
+  const [first, last] = ["a: 1\n", "a: 2\n"].map((manifest) =>
+    packed({ name: "web", info: { notes: "n" }, config: { p: "v" }, manifest }),
+  );
   expect(await read([secrets(secret(last ?? "", 10), secret(first ?? "", 9))])).toEqual({
     manifest: "a: 2\n",
     asked: [`${path},status=deployed`],
@@ -67,9 +75,15 @@ test.each<[string, ApiAnswer, string | RegExp]>([
     /^you may not list Secrets in namespace shop, .*"helm get manifest web -n shop"/,
   ],
   ["quotes a Secret", serverError("password hunter2"), "prod answered HTTP 500"],
-  ["quotes a Secret and another server's status", serverError("password hunter2: the webhook answered HTTP 502"), "prod answered HTTP 500"],
+  [
+    "quotes a Secret and another server's status",
+    serverError("password hunter2: the webhook answered HTTP 502"),
+    "prod answered HTTP 500",
+  ],
 ])("reports a server that %s", async (_, answer, problem) => {
-  expect(await read([answer])).toMatchObject({ problem: typeof problem === "string" ? problem : expect.stringMatching(problem) });
+  expect(await read([answer])).toMatchObject({
+    problem: typeof problem === "string" ? problem : expect.stringMatching(problem),
+  });
 });
 
 test.each([
@@ -77,11 +91,16 @@ test.each([
   { name: "web", namespace: "../../nodes" },
   { name: "", namespace: "shop" },
 ])("an invalid release annotation causes no request: $name in $namespace", async (release) => {
-  expect(await read([], release)).toMatchObject({ asked: [], problem: expect.stringContaining("whose name Helm does not allow") });
+  expect(await read([], release)).toMatchObject({
+    asked: [],
+    problem: expect.stringContaining("whose name Helm does not allow"),
+  });
 });
 
 test("the values are returned on request", async () => {
   const stored = secrets(secret(packed({ manifest: "", config: { a: "b" }, chart: { values: { c: "d" } } })));
   const query = { name: "web", namespace: "shop", withValues: true };
-  expect(await read([stored], query)).toMatchObject({ values: { supplied: new Map([["a", "b"]]), chartDefaults: new Map([["c", "d"]]) } });
+  expect(await read([stored], query)).toMatchObject({
+    values: { supplied: new Map([["a", "b"]]), chartDefaults: new Map([["c", "d"]]) },
+  });
 });

@@ -21,7 +21,9 @@ afterEach(async () => {
   for (const close of toClose.splice(0)) await close();
 });
 
-async function start(limits: Partial<RequestLimits> = {}): Promise<{ server: ApiServer; cluster: Cluster; target: ClusterTarget }> {
+async function start(
+  limits: Partial<RequestLimits> = {},
+): Promise<{ server: ApiServer; cluster: Cluster; target: ClusterTarget }> {
   const server = await startApiServer();
   const cluster = createCluster({ limits: { ...patientLimits, ...limits } });
   toClose.push(
@@ -60,8 +62,12 @@ test("paths from discovery or the OpenAPI index cannot escape either", async () 
   const responseKind = { group: "x.dev", version: "v1", kind: "Gadget" };
   const resource = { resource: "../../../api/v1/secrets", responseKind, scope: "Cluster", verbs: ["get"] };
   const versions = [{ version: "v1", resources: [resource] }];
-  server.answer("/apis", { body: { kind: "APIGroupDiscoveryList", items: [{ metadata: { name: "x.dev" }, versions }] } });
-  server.answer("/openapi/v3", { body: { paths: { "apis/x.dev/v1": { serverRelativeURL: "/openapi/v3/%2e%2e/../api/v1/secrets" } } } });
+  server.answer("/apis", {
+    body: { kind: "APIGroupDiscoveryList", items: [{ metadata: { name: "x.dev" }, versions }] },
+  });
+  server.answer("/openapi/v3", {
+    body: { paths: { "apis/x.dev/v1": { serverRelativeURL: "/openapi/v3/%2e%2e/../api/v1/secrets" } } },
+  });
   const gadget = { ...web, apiVersion: "x.dev/v1", kind: "Gadget" };
   expect(await cluster.get(target, gadget, never)).toMatchObject({ state: "noSuchKind" });
   expect(await cluster.kind(target, gadget.apiVersion, gadget.kind, never)).toBeUndefined();
@@ -70,9 +76,15 @@ test("paths from discovery or the OpenAPI index cannot escape either", async () 
 
 test("a proxy that imitates a server's address cannot poison its schema cache", async () => {
   const kept = new Map<string, string>();
-  const files: SchemaDiskCache = { read: async (key) => kept.get(key), write: async (key, document) => void kept.set(key, document) };
+  const files: SchemaDiskCache = {
+    read: async (key) => kept.get(key),
+    write: async (key, document) => void kept.set(key, document),
+  };
   /** The type of a Gadget's tags, according to a cluster reached at the real one's address. */
-  const tags = async (listType: string, imitates?: ApiServer): Promise<{ readonly server: ApiServer; readonly type: unknown }> => {
+  const tags = async (
+    listType: string,
+    imitates?: ApiServer,
+  ): Promise<{ readonly server: ApiServer; readonly type: unknown }> => {
     const { server } = await start();
     const cluster = createCluster({ limits: patientLimits, schemas: files });
     toClose.push(() => cluster.dispose());
@@ -89,7 +101,12 @@ test("a proxy that imitates a server's address cannot poison its schema cache", 
     const proxy = imitates && (await startHttpProxy({ to: new URL(server.url).host }));
     if (proxy !== undefined) toClose.push(() => proxy.close());
     const kubeconfig = server.kubeconfig(imitates && { server: imitates.url, "proxy-url": `http://${proxy?.host}` });
-    const kind = await cluster.kind({ kubeconfig, context: undefined, namespace: undefined }, "x.dev/v1", "Gadget", never);
+    const kind = await cluster.kind(
+      { kubeconfig, context: undefined, namespace: undefined },
+      "x.dev/v1",
+      "Gadget",
+      never,
+    );
     const field = kind?.type && getFieldType(kind.type, "tags");
     return { server, type: field && resolveSchemaType(field)?.list?.relationship };
   };
@@ -112,13 +129,23 @@ const answers: readonly [string, Answer, RegExp][] = [
   ["tiny values", { body: `[${"{},".repeat(300_000)}{}]` }, /sent more than 150000 values$/],
   [
     "too many managers",
-    { body: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", managedFields: new Array(1_001).fill({}) } } },
+    {
+      body: {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name: "web", managedFields: new Array(1_001).fill({}) },
+      },
+    },
     /names more than 1000 managers of ConfigMap "web"$/,
   ],
   ["one large value", { body: `"${"x".repeat(9_000_000)}"` }, /the answer is larger than 8 MB$/],
   ["a long explanation", { status: 500, body: { message: "x".repeat(1_000_000) } }, /^.{0,5000}$/],
   ["a body that trickles", { open: (response) => drip(() => response.write(" ")) }, /did not answer within 0\.5 s$/],
-  ["a redirect", { status: 302, body: "", headers: { Location: "http://elsewhere.example" } }, /sends to elsewhere\.example/],
+  [
+    "a redirect",
+    { status: 302, body: "", headers: { Location: "http://elsewhere.example" } },
+    /sends to elsewhere\.example/,
+  ],
 ];
 
 test.each(answers)("%s: the request is abandoned with a message", async (_, answer, message) => {
@@ -137,7 +164,10 @@ test("endless headers are rejected", async () => {
   await new Promise<void>((resolve) => flood.listen(0, "127.0.0.1", resolve));
   toClose.push(() => flood.close());
   const { port } = flood.address() as net.AddressInfo;
-  const kubeconfig = folderWith().write("config", JSON.stringify(kubeconfigOf({ server: `http://127.0.0.1:${port}` }, {})));
+  const kubeconfig = folderWith().write(
+    "config",
+    JSON.stringify(kubeconfigOf({ server: `http://127.0.0.1:${port}` }, {})),
+  );
   const { cluster, target } = await start();
   expect(await cluster.get({ ...target, kubeconfig }, web, never)).toMatchObject({
     message: expect.stringMatching(/more headers than any API server does/),
@@ -148,7 +178,9 @@ test("a flooding watch is dropped", async () => {
   const { server, cluster, target } = await start();
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", resourceVersion: "1" } };
   const path = `${collection}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true&resourceVersion=0`;
-  server.answer(path, { open: (response) => response.write(`${JSON.stringify({ type: "MODIFIED", object })}\n`.repeat(10_000)) });
+  server.answer(path, {
+    open: (response) => response.write(`${JSON.stringify({ type: "MODIFIED", object })}\n`.repeat(10_000)),
+  });
   const told: ObjectReadResult[] = [];
   const lost = new Promise<void>((resolve) => {
     const stop = cluster.watch(target, web, {
@@ -171,5 +203,8 @@ function drip(step: () => unknown): () => void {
 }
 
 test("a device named by a kubeconfig is not read", async () => {
-  await expect(createCachedFileReader().text("/dev/zero")).rejects.toMatchObject({ code: "ENOTFILE", path: "/dev/zero" });
+  await expect(createCachedFileReader().text("/dev/zero")).rejects.toMatchObject({
+    code: "ENOTFILE",
+    path: "/dev/zero",
+  });
 });

@@ -44,7 +44,12 @@ test.each(kubeconfigCases)("$name", ({ files, list, means, refused }) => {
 });
 
 test.each<[string, string, object, string]>([
-  ["no current-context", "contexts: []", {}, "The kubeconfig FILE sets no current-context: choose one with kubectl config use-context"],
+  [
+    "no current-context",
+    "contexts: []",
+    {},
+    "The kubeconfig FILE sets no current-context: choose one with kubectl config use-context",
+  ],
   [
     "an unknown context",
     "contexts: [{name: a}, {name: b}, {name: c}, {name: d}, {name: e}, {name: f}]",
@@ -66,12 +71,20 @@ test.each<[string, string, object, string]>([
 ])("%s is reported with its file", (_, text, target, problem) => {
   const { write } = folderWith();
   const file = write("config", text);
-  const found = createKubeconfigResolver({ env: {}, serviceAccount: "/none" }).resolve({ ...noTarget, kubeconfig: file, ...target });
+  const found = createKubeconfigResolver({ env: {}, serviceAccount: "/none" }).resolve({
+    ...noTarget,
+    kubeconfig: file,
+    ...target,
+  });
   expect(found).toEqual({ problem: problem.replace("FILE", file) });
 });
 
 test.each<[string | undefined, Record<string, string>, readonly string[]]>([
-  [undefined, { KUBECONFIG: ["a/config", "b/config", "/missing"].join(path.delimiter) }, ["a/config", "b/config", "/missing"]],
+  [
+    undefined,
+    { KUBECONFIG: ["a/config", "b/config", "/missing"].join(path.delimiter) },
+    ["a/config", "b/config", "/missing"],
+  ],
   [undefined, { KUBECONFIG: ["", "b/config", ""].join(path.delimiter) }, ["b/config"]],
   [undefined, { KUBECONFIG: "~/x" }, ["~/x"]],
   [undefined, { KUBECONFIG: "" }, [path.join(os.homedir(), ".kube", "config")]],

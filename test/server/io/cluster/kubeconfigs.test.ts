@@ -19,10 +19,21 @@ test("a target is described with its namespace's source and the program it would
   const kubeconfigs = createKubeconfigResolver({ env: { KUBECONFIG: file }, serviceAccount: "/none" });
   const runs = { program: path.join(root, "plugin"), args: [], env: [] };
   const reach = { proxy: undefined, checksCertificate: true, runs, reads: [], kubeconfigs: [file] };
-  const said = { context: "x", cluster: "c", server: "https://x:6443", contexts: 2, reach, identity: expect.any(String) };
+  const said = {
+    context: "x",
+    cluster: "c",
+    server: "https://x:6443",
+    contexts: 2,
+    reach,
+    identity: expect.any(String),
+  };
   expect(kubeconfigs.describe(target)).toEqual({ ...said, namespace: "shop", namespaceFrom: "context" });
   expect([kubeconfigs.listContexts(undefined), kubeconfigs.listContexts("/none")]).toEqual([["x", "z"], []]);
-  expect(kubeconfigs.describe({ ...target, namespace: "mine" })).toEqual({ ...said, namespace: "mine", namespaceFrom: "setting" });
+  expect(kubeconfigs.describe({ ...target, namespace: "mine" })).toEqual({
+    ...said,
+    namespace: "mine",
+    namespaceFrom: "setting",
+  });
   write("config", config(""));
   expect(kubeconfigs.describe(target)).toEqual({ ...said, namespace: "default", namespaceFrom: "default" });
 });
@@ -53,7 +64,13 @@ test.each<[string, Record<string, string>, Record<string, string>, object, objec
     { ...inPod, namespace: "env", namespaceFrom: "pod" },
   ],
   ["no namespace", {}, {}, {}, { ...inPod, namespace: "default", namespaceFrom: "default" }],
-  ["the setting's namespace", {}, { namespace: "mine" }, { namespace: "set" }, { ...inPod, namespace: "set", namespaceFrom: "setting" }],
+  [
+    "the setting's namespace",
+    {},
+    { namespace: "mine" },
+    { namespace: "set" },
+    { ...inPod, namespace: "set", namespaceFrom: "setting" },
+  ],
   ["an IPv6 address", { KUBERNETES_SERVICE_HOST: "fd00::1" }, {}, {}, { server: "https://[fd00::1]:443" }],
   ["another context", {}, {}, { context: "prod" }, { problem: expect.stringMatching(/no context "prod"/) }],
   ["a kubeconfig set", {}, {}, { kubeconfig: "/none/set" }, { problem: "No kubeconfig: /none/set does not exist" }],
@@ -83,5 +100,7 @@ test.each([
 ])("%s is not read as a workspace's kubeconfig", (kubeconfig, problem) => {
   const kubeconfigs = createKubeconfigResolver({ env: {}, serviceAccount: "/none" });
   const chosenBy = { origin: "/repository", of: "kubeconfig" as const };
-  expect(kubeconfigs.describe({ ...target, kubeconfig, chosenBy })).toEqual({ problem: expect.stringContaining(problem) });
+  expect(kubeconfigs.describe({ ...target, kubeconfig, chosenBy })).toEqual({
+    problem: expect.stringContaining(problem),
+  });
 });

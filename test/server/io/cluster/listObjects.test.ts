@@ -9,11 +9,19 @@ const nextPage = `${firstPage}&continue=more`;
 
 test.each<[string, Record<string, object>, object]>([
   ["a missing CRD", {}, { objects: [] }],
-  ["two pages", { [firstPage]: unfinishedPage, [nextPage]: { items: [{}] } }, { objects: [expect.anything(), expect.anything()] }],
+  [
+    "two pages",
+    { [firstPage]: unfinishedPage, [nextPage]: { items: [{}] } },
+    { objects: [expect.anything(), expect.anything()] },
+  ],
   ["a denial", { [firstPage]: { state: "denied", message: "no" } }, { problem: "no", isDenied: true }],
   ["an outage", { [firstPage]: { state: "unreachable", message: "down" } }, { problem: "down" }],
   ["a missing second page", { [firstPage]: unfinishedPage }, { problem: "404 page not found" }],
-  ["endless pages", { [firstPage]: unfinishedPage, [nextPage]: unfinishedPage }, { problem: "there are more than 5000" }],
+  [
+    "endless pages",
+    { [firstPage]: unfinishedPage, [nextPage]: unfinishedPage },
+    { problem: "there are more than 5000" },
+  ],
 ])("listing with %s", async (_, answers, expected) => {
   expect(await listObjects(fakeConnection(answers), resource, "team", new AbortController().signal)).toEqual(expected);
 });

@@ -8,7 +8,8 @@ import { eventually } from "../../../support/eventually.ts";
 
 const never = new AbortController().signal;
 const nth = (index: number): string => `cm-${String(index).padStart(4, "0")}`;
-const every = (step: number, count: number): readonly string[] => Array.from({ length: count }, (_, index) => nth(index * step));
+const every = (step: number, count: number): readonly string[] =>
+  Array.from({ length: count }, (_, index) => nth(index * step));
 
 async function ask(collection: Collection, names: readonly string[]): Promise<readonly ObjectReadResult[]> {
   const objects = createLiveObjectReader(collection.connection);
@@ -55,29 +56,33 @@ test.each([
   const collection = startCollection(there);
   const answers = await ask(collection, names);
   expect(kinds(collection.requests)).toEqual({ lists, gets });
-  expect(answers.map((answer) => (answer.state === "live" ? stringAt(answer.object, "metadata", "name") : answer.state))).toEqual(
-    names.map((name) => (name.startsWith("x") ? "absent" : name)),
-  );
+  expect(
+    answers.map((answer) => (answer.state === "live" ? stringAt(answer.object, "metadata", "name") : answer.state)),
+  ).toEqual(names.map((name) => (name.startsWith("x") ? "absent" : name)));
 });
 
 test("a listed object equals the one from a GET", async () => {
   const collection = startCollection(10);
   const listed = await ask(collection, every(1, 10));
   const [got] = await ask(collection, [nth(0)]);
-  const object = (answer: ObjectReadResult | undefined): unknown => answer?.state === "live" && Object.fromEntries(answer.object as never);
+  const object = (answer: ObjectReadResult | undefined): unknown =>
+    answer?.state === "live" && Object.fromEntries(answer.object as never);
   expect(object(listed[0])).toEqual(object(got));
 });
 
 test.each([
   { times: 1, lists: 2 + 3, gets: 0 },
   { times: 2, lists: 2 + 2, gets: 200 },
-])("a continue token that expires $times times restarts the list once, then falls back to GETs", async ({ times, lists, gets }) => {
-  const collection = startCollection(300);
-  collection.forgetPages(times);
-  const answers = await ask(collection, every(1, 300));
-  expect(answers.every(({ state }) => state === "live")).toBe(true);
-  expect(kinds(collection.requests)).toEqual({ lists, gets });
-});
+])(
+  "a continue token that expires $times times restarts the list once, then falls back to GETs",
+  async ({ times, lists, gets }) => {
+    const collection = startCollection(300);
+    collection.forgetPages(times);
+    const answers = await ask(collection, every(1, 300));
+    expect(answers.every(({ state }) => state === "live")).toBe(true);
+    expect(kinds(collection.requests)).toEqual({ lists, gets });
+  },
+);
 
 test("a forbidden list falls back to GETs and is not retried", async () => {
   const collection = startCollection(20);

@@ -1,6 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { buildKindSchema, joinOpenApiDefinitions, splitOpenApiDefinitions } from "../../../../server/io/cluster/schemas/openApiDocument.ts";
+import {
+  buildKindSchema,
+  joinOpenApiDefinitions,
+  splitOpenApiDefinitions,
+} from "../../../../server/io/cluster/schemas/openApiDocument.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { tooManyValuesMessage } from "../../../../shared/fieldpath/jsonReader.ts";
 import { schemaFromOpenApi } from "../../../../shared/schema/fromOpenApi.ts";
@@ -29,7 +33,11 @@ test("only the definitions that a kind refers to are converted", () => {
 
 test("brackets, quotes and escapes in strings do not end a definition", () => {
   const text = fc.array(fc.constantFrom("{", "}", "[", "]", '"', "\\", "a", "\n")).map((parts) => parts.join(""));
-  const json = fc.oneof(fc.jsonValue(), text, fc.dictionary(text, fc.array(text, { maxLength: 200, size: "max" }), { maxKeys: 2 }));
+  const json = fc.oneof(
+    fc.jsonValue(),
+    text,
+    fc.dictionary(text, fc.array(text, { maxLength: 200, size: "max" }), { maxKeys: 2 }),
+  );
   const law = fc.property(json, json, fc.constantFrom(0, 2), (paths, definition, indent) => {
     const { value } = split(JSON.stringify({ paths, components: { schemas: { A: definition, B: {} } } }, null, indent));
     const texts = JSON.parse(printJson(value));
@@ -38,9 +46,12 @@ test("brackets, quotes and escapes in strings do not end a definition", () => {
   fc.assert(law, { numRuns: 200 });
 });
 
-test.each(["", "<html>", '{"paths":{"a":[', '{"paths":{"a":"b', '{"components":{"schemas":{"A":{}}}} x'])("%j is no document", (text) => {
-  expect(split(text).problem).toBeDefined();
-});
+test.each(["", "<html>", '{"paths":{"a":[', '{"paths":{"a":"b', '{"components":{"schemas":{"A":{}}}} x'])(
+  "%j is no document",
+  (text) => {
+    expect(split(text).problem).toBeDefined();
+  },
+);
 
 test("the value limit holds for the number of definitions and for their content", () => {
   const kind = { enum: Array(100).fill(0), "x-kubernetes-group-version-kind": [{ version: "v1", kind: "A" }] };

@@ -13,7 +13,9 @@ const address = (version: string, hash = "1"): string => `/openapi/v3/apis/${ver
 
 /** An index with these addresses by group-version. */
 const index = (addresses: Readonly<Record<string, string>>): object => ({
-  paths: Object.fromEntries(Object.entries(addresses).map(([version, url]) => [`apis/${version}`, { serverRelativeURL: url }])),
+  paths: Object.fromEntries(
+    Object.entries(addresses).map(([version, url]) => [`apis/${version}`, { serverRelativeURL: url }]),
+  ),
 });
 
 /** A document whose kinds have `tags`, a list of a type. */
@@ -71,7 +73,10 @@ test("a schema costs the index and one document, which its whole group-version s
 
 test("a warm start requests only the index, and the cache is per server", async () => {
   const files = memory();
-  const answers = { "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }), [address("x.dev/v1")]: document({ Gadget: "set" }) };
+  const answers = {
+    "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }),
+    [address("x.dev/v1")]: document({ Gadget: "set" }),
+  };
   expect(await gadget(start(answers, files).openApi)).toBe("associative");
   expect(files.kept.size).toBe(1);
   const warm = start(answers, files);
@@ -154,7 +159,10 @@ test.each([
 test("a document without a hash in its URL is not cached on disk, and expires after a minute", async () => {
   const files = memory();
   const unnamed = "/openapi/v3/apis/x.dev/v1";
-  const { connection, openApi } = start({ "/openapi/v3": index({ "x.dev/v1": unnamed }), [unnamed]: document({ Gadget: "set" }) }, files);
+  const { connection, openApi } = start(
+    { "/openapi/v3": index({ "x.dev/v1": unnamed }), [unnamed]: document({ Gadget: "set" }) },
+    files,
+  );
   expect(await gadget(openApi)).toBe("associative");
   expect(files.kept.size).toBe(0);
   connection.answer(unnamed, document({ Gadget: "atomic" }));
@@ -168,7 +176,9 @@ test("an invalid schema is ignored and logged", async () => {
     [address("x.dev/v1")]: document({ Gadget: "nonsense", Widget: "set" }),
   });
   expect(await gadget(openApi)).toBeUndefined();
-  expect(log.mock.calls).toEqual([["warn", expect.stringMatching(/^The server's schema of a kind cannot be used: .*Gadget.*: ./)]]);
+  expect(log.mock.calls).toEqual([
+    ["warn", expect.stringMatching(/^The server's schema of a kind cannot be used: .*Gadget.*: ./)],
+  ]);
   expect(listType(await openApi.getSchemaType("x.dev/v1", "Widget", never))).toBe("associative");
 });
 
@@ -187,12 +197,17 @@ test("the bundled types are reused only if the server's schema is identical", as
 });
 
 test("dry-run support is read from the PATCH parameters, once per group-version", async () => {
-  const patch = (...names: readonly string[]) => ({ patch: { parameters: names.map((name) => ({ name, in: "query" })) } });
+  const patch = (...names: readonly string[]) => ({
+    patch: { parameters: names.map((name) => ({ name, in: "query" })) },
+  });
   const paths = {
     "/apis/x.dev/v1/namespaces/{namespace}/gadgets/{name}": patch("fieldManager", "dryRun"),
     "/apis/x.dev/v1/widgets/{name}": { ...patch("fieldManager"), delete: patch("dryRun").patch },
   };
-  const { connection, openApi } = start({ "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }), [address("x.dev/v1")]: { paths } });
+  const { connection, openApi } = start({
+    "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }),
+    [address("x.dev/v1")]: { paths },
+  });
   const takes = (path: string, version = "x.dev/v1") => openApi.supportsDryRun(version, path, never);
   expect(await takes("/apis/x.dev/v1/namespaces/{namespace}/gadgets/{name}")).toBe(true);
   expect(await takes("/apis/x.dev/v1/widgets/{name}")).toBe(false);

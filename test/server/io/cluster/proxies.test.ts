@@ -18,7 +18,10 @@ async function kept<T extends { close(): Promise<void> }>(started: Promise<T>): 
 }
 
 async function ask(server: ApiServer, cluster: object, env: Record<string, string> = {}, times = 1): Promise<unknown> {
-  const connection = connectTo(server.kubeconfig({ "certificate-authority": certificateFile, ...cluster }, { token: "t" }), { env });
+  const connection = connectTo(
+    server.kubeconfig({ "certificate-authority": certificateFile, ...cluster }, { token: "t" }),
+    { env },
+  );
   if ("problem" in connection) return connection.problem;
   let got: unknown;
   for (let time = 0; time < times; time++) {
@@ -55,7 +58,9 @@ test.each(proxies)("an %s proxy with user and password", async (_, scheme, start
   const proxy = await kept(start({ signIn: "me:p@ss" }));
   expect(await ask(server, { "proxy-url": `${scheme}//me:p%40ss@${proxy.host}` })).toBe("ok");
   const refused = await ask(server, { "proxy-url": `${scheme}//${proxy.host}` });
-  expect(refused).toMatch(new RegExp(`cannot be reached: the proxy ${proxy.host} (answered 407 .*: put user|wants a user and password)`));
+  expect(refused).toMatch(
+    new RegExp(`cannot be reached: the proxy ${proxy.host} (answered 407 .*: put user|wants a user and password)`),
+  );
   const wrong = await ask(server, { "proxy-url": `${scheme}//me:secret-word@${proxy.host}` });
   expect(wrong).toMatch(/answered 407|does not accept user and password/);
   expect(wrong).not.toMatch(/secret-word/);
@@ -69,7 +74,9 @@ test("the server's name is resolved by the proxy, and checked against the certif
     const scheme = start === startHttpProxy ? "http" : "socks5";
     const away = { server: "https://api.nowhere.example:6443", "proxy-url": `${scheme}://${proxy.host}` };
     expect(await ask(server, { ...away, "tls-server-name": "localhost" })).toBe("ok");
-    expect(await ask(server, away)).toMatch(/certificate is not for api\.nowhere\.example but for 127\.0\.0\.1, localhost/);
+    expect(await ask(server, away)).toMatch(
+      /certificate is not for api\.nowhere\.example but for 127\.0\.0\.1, localhost/,
+    );
     expect(proxy.tunnels).toEqual(["api.nowhere.example:6443", "api.nowhere.example:6443"]);
   }
 });
@@ -81,7 +88,9 @@ test.each(proxies)("behind an %s proxy a certificate must be for the server's ad
   expect(await ask(server, { ...away, server: "https://10.1.2.3:6443" })).toMatch(
     /certificate is not for 10\.1\.2\.3 but for 127\.0\.0\.1/,
   );
-  expect(await ask(server, { ...away, server: "https://[fd00::1]:6443" })).toMatch(/certificate is not for fd00::1 but for/);
+  expect(await ask(server, { ...away, server: "https://[fd00::1]:6443" })).toMatch(
+    /certificate is not for fd00::1 but for/,
+  );
   expect(await ask(server, { ...away, server: "https://[fd00::1]:6443", "tls-server-name": "localhost" })).toBe("ok");
   expect(proxy.tunnels).toEqual(["10.1.2.3:6443", "[fd00::1]:6443", "[fd00::1]:6443"]);
 });
@@ -99,7 +108,9 @@ test("a server without TLS goes through a tunnel too", async () => {
   server.answer("/x", { body: {} });
   for (const start of [startHttpProxy, startSocksProxy]) {
     const proxy = await kept(start());
-    const connection = connectTo(server.kubeconfig({ "proxy-url": `${start === startHttpProxy ? "http" : "socks5"}://${proxy.host}` }));
+    const connection = connectTo(
+      server.kubeconfig({ "proxy-url": `${start === startHttpProxy ? "http" : "socks5"}://${proxy.host}` }),
+    );
     expect("value" in connection && (await connection.value.get("/x", never)).state).toBe("ok");
     expect(proxy.tunnels).toHaveLength(1);
     if ("value" in connection) connection.value.close();
@@ -112,7 +123,9 @@ test("the error says whether the proxy or the server refused the connection", as
     /cannot be reached: the proxy 127\.0\.0\.1:1 refuses connections$/,
   );
   const socks = await kept(startSocksProxy({ to: "127.0.0.1:1" }));
-  expect(await ask(server, { "proxy-url": `socks5://${socks.host}` })).toMatch(/the proxy .* says that the server refuses connections$/);
+  expect(await ask(server, { "proxy-url": `socks5://${socks.host}` })).toMatch(
+    /the proxy .* says that the server refuses connections$/,
+  );
 });
 
 test("the environment's proxy is used, except for loopback servers", async () => {
@@ -158,8 +171,13 @@ test.each<[string, object, string | undefined]>([
 test("proxy-url wins over NO_PROXY; an invalid one is reported without its password", () => {
   const withProxy = (url: string): unknown => {
     const fields = { server: "https://localhost", "proxy-url": url };
-    return resolveRoute({ cluster: parseClusterEntry("c", new Map(Object.entries(fields)), "/", []), user: undefined }, { NO_PROXY: "*" });
+    return resolveRoute(
+      { cluster: parseClusterEntry("c", new Map(Object.entries(fields)), "/", []), user: undefined },
+      { NO_PROXY: "*" },
+    );
   };
   expect(withProxy("http://mine:1")).toMatchObject({ value: { proxy: new URL("http://mine:1") } });
-  expect(withProxy("me:secret-word@mine")).toEqual({ problem: 'proxy-url of cluster "c" is no http://, https:// or socks5://HOST:PORT' });
+  expect(withProxy("me:secret-word@mine")).toEqual({
+    problem: 'proxy-url of cluster "c" is no http://, https:// or socks5://HOST:PORT',
+  });
 });

@@ -1,4 +1,7 @@
-/** The identity that a user consents to: a digest of every program, file and address used, which a new sign-in does not change. */
+/**
+ * The identity that a user consents to: a digest of every program, file and address used, which a new sign-in does not
+ * change.
+ */
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createCluster } from "../../../../server/io/cluster/cluster.ts";
@@ -19,10 +22,18 @@ const exec = {
 const cluster = { server: "https://10.0.0.1:6443", "certificate-authority-data": "AAAA" };
 const user = { exec, tokenFile: "token", "client-certificate": "cert", "client-key": "key" };
 
-function described(clusterEntry: object, userEntry: object, env: Readonly<Record<string, string>> = {}, file = "config") {
+function described(
+  clusterEntry: object,
+  userEntry: object,
+  env: Readonly<Record<string, string>> = {},
+  file = "config",
+) {
   const { root, write } = folders;
   const kubeconfig = write(file, JSON.stringify(kubeconfigOf(clusterEntry, userEntry)));
-  const surroundings = { env: { PATH: path.join(root, "bin"), KUBECONFIG: kubeconfig, ...env }, serviceAccount: "/none" };
+  const surroundings = {
+    env: { PATH: path.join(root, "bin"), KUBECONFIG: kubeconfig, ...env },
+    serviceAccount: "/none",
+  };
   const description: TargetDescription = createKubeconfigResolver(surroundings).describe(target);
   if ("problem" in description) throw new Error(description.problem);
   return description;
@@ -38,7 +49,11 @@ test.each<[string, object, object, Readonly<Record<string, string>>?, string?]>(
   ["insecure-skip-tls-verify", { server: cluster.server, "insecure-skip-tls-verify": true }, user],
   ["tls-server-name", { ...cluster, "tls-server-name": "other" }, user],
   ["certificate authority", { ...cluster, "certificate-authority-data": "BBBB" }, user],
-  ["exec plugin config", { ...cluster, extensions: [{ name: "client.authentication.k8s.io/exec", extension: { audience: "x" } }] }, user],
+  [
+    "exec plugin config",
+    { ...cluster, extensions: [{ name: "client.authentication.k8s.io/exec", extension: { audience: "x" } }] },
+    user,
+  ],
   ["program", cluster, { ...user, exec: { ...exec, command: "./sign-in" } }],
   ["program of that name in PATH", cluster, user, { PATH: path.join(folders.root, "other") }],
   ["arguments", cluster, { ...user, exec: { ...exec, args: ["--account", "two"] } }],
@@ -61,8 +76,13 @@ test("new credentials and cluster extensions keep the connection identity", () =
     "auth-provider": { name: "oidc", config: { "client-id": "c", "id-token": token, "refresh-token": token } },
     exec: { ...exec, installHint: token },
   });
-  const started = (time: string) => ({ ...cluster, extensions: [{ name: "cluster_info", extension: { "last-update": time } }] });
-  expect(described(started("today"), signedIn("BBBB")).identity).toBe(described(started("before"), signedIn("AAAA")).identity);
+  const started = (time: string) => ({
+    ...cluster,
+    extensions: [{ name: "cluster_info", extension: { "last-update": time } }],
+  });
+  expect(described(started("today"), signedIn("BBBB")).identity).toBe(
+    described(started("before"), signedIn("AAAA")).identity,
+  );
 });
 
 test("the description lists the program, files and proxy used", () => {
@@ -83,12 +103,18 @@ test("only kubeconfigs that contribute to the context count", () => {
     ["users", { users: [{ name: "u", user }] }],
     [
       "clusters",
-      { clusters: [{ name: "c", cluster }], "current-context": "x", contexts: [{ name: "x", context: { cluster: "c", user: "u" } }] },
+      {
+        clusters: [{ name: "c", cluster }],
+        "current-context": "x",
+        contexts: [{ name: "x", context: { cluster: "c", user: "u" } }],
+      },
     ],
     ["others", { clusters: [{ name: "other", cluster }] }],
   ].map(([name, text]) => write(name as string, JSON.stringify(text)));
   const identityWith = (...some: readonly string[]) =>
-    createKubeconfigResolver({ env: { KUBECONFIG: some.join(path.delimiter) }, serviceAccount: "/none" }).describe(target);
+    createKubeconfigResolver({ env: { KUBECONFIG: some.join(path.delimiter) }, serviceAccount: "/none" }).describe(
+      target,
+    );
   expect(identityWith(...files)).toMatchObject({ reach: { kubeconfigs: [files[1], files[0]] } });
   expect(identityWith(...files)).toEqual(identityWith(...files.slice(0, 2)));
 });
@@ -102,8 +128,15 @@ test("a kubeconfig that changed after it was described is not used", async () =>
   if ("problem" in description) throw new Error(description.problem);
   write("config", JSON.stringify(kubeconfigOf({ server: server.url }, {})));
   const key = { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: "web" };
-  const answer = await room.get({ ...target, kubeconfig, identity: description.identity }, key, new AbortController().signal);
-  expect(answer).toEqual({ state: "off", message: "The kubeconfig changed a moment ago: refresh to use it as it is now" });
+  const answer = await room.get(
+    { ...target, kubeconfig, identity: description.identity },
+    key,
+    new AbortController().signal,
+  );
+  expect(answer).toEqual({
+    state: "off",
+    message: "The kubeconfig changed a moment ago: refresh to use it as it is now",
+  });
   expect(server.requests).toEqual([]);
   room.dispose();
   await server.close();

@@ -6,7 +6,8 @@ import { parseJson } from "../../../../shared/fieldpath/json.ts";
 
 type Answer = Awaited<ReturnType<ApiServerConnection["send"]>>;
 
-const list = (items: string): Answer => ({ state: "ok", body: parseJson(`{"items": [${items}]}`).value ?? null }) as Answer;
+const list = (items: string): Answer =>
+  ({ state: "ok", body: parseJson(`{"items": [${items}]}`).value ?? null }) as Answer;
 const failure = (state: string): Answer => ({ state, message: "no" }) as Answer;
 const noObjects = { objects: [], unlistedKinds: [] };
 const oneObject = { ...noObjects, objects: [{ apiVersion: "v1", kind: "ConfigMap", namespace: "prod", name: "web" }] };
@@ -24,7 +25,9 @@ test.each<[string, Answer, ReleaseObjects, boolean | undefined]>([
   const send = vi.fn<ApiServerConnection["send"]>(async () => answer);
   const reader = createReleaseExistenceReader({ send }, { find: async () => objects });
   expect(await reader.exists({ name: "shop", namespace: "prod" }, signal)).toBe(exists);
-  expect(send.mock.calls.map(([{ accept }]) => accept)).toEqual(["application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"]);
+  expect(send.mock.calls.map(([{ accept }]) => accept)).toEqual([
+    "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
+  ]);
 });
 
 test("a namespace that would change the request's path is not sent", async () => {

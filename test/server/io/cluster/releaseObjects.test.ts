@@ -23,11 +23,22 @@ function serve(kindNames: string | readonly string[], answer: (path: string) => 
     requests.push(request);
     return answer(request.path);
   };
-  const kinds = [kindNames]
-    .flat()
-    .map((kind) => ({ apiVersion: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced: true, verbs: [], subresources: [] }));
-  const search = { purpose: "deletions", renderedKeys: [{ apiVersion: "v1", kind: "Rendered", namespace: "shop", name: "a" }] } as const;
-  const finder = createReleaseObjectFinder({ send, get: (path) => send({ path }) }, { listableKinds: async () => kinds });
+  const kinds = [kindNames].flat().map((kind) => ({
+    apiVersion: "v1",
+    kind,
+    resource: `${kind.toLowerCase()}s`,
+    namespaced: true,
+    verbs: [],
+    subresources: [],
+  }));
+  const search = {
+    purpose: "deletions",
+    renderedKeys: [{ apiVersion: "v1", kind: "Rendered", namespace: "shop", name: "a" }],
+  } as const;
+  const finder = createReleaseObjectFinder(
+    { send, get: (path) => send({ path }) },
+    { listableKinds: async () => kinds },
+  );
   return {
     requests,
     listReleases: () => finder.listReleases("shop", new AbortController().signal),
@@ -90,7 +101,9 @@ describe("under a limited role", () => {
     expect(refusalCount).toBeLessThanOrEqual(7);
     return foundKinds;
   }
-  const allow = (...resources: readonly string[]): readonly object[] => [{ apiGroups: [""], resources, verbs: ["list"] }];
+  const allow = (...resources: readonly string[]): readonly object[] => [
+    { apiGroups: [""], resources, verbs: ["list"] },
+  ];
 
   test("lists every kind that the bound roles allow", async () => {
     const foundKinds = await search(/(service|rendered|custom99)s\?/, allow("services", "rendereds", "custom99s"));
@@ -101,17 +114,26 @@ describe("under a limited role", () => {
     expect(await search(/(service|rendered|custom[1-9]\d?)s\?/, allow("services"))).toHaveLength(101);
   });
 
-  test.each([/(service|rendered)s\?/, /shop\/(service|rendered)s\?/])("finds the likely kinds without reading roles: %s", async (paths) => {
-    expect(await search(paths)).toEqual(["Rendered", "Service"]);
-  });
+  test.each([/(service|rendered)s\?/, /shop\/(service|rendered)s\?/])(
+    "finds the likely kinds without reading roles: %s",
+    async (paths) => {
+      expect(await search(paths)).toEqual(["Rendered", "Service"]);
+    },
+  );
 });
 
 describe("the list of releases", () => {
   const labelled = (chart: string): object => ({ labels: { "helm.sh/chart": chart } });
 
   test("has each release's chart labels and objects, from the user's namespace if no more is allowed", async () => {
-    const items = [item("a", "web", labelled("shop-1.0.0")), item("b", "web", labelled("cache-2.0.0")), item("c", "api")];
-    const { listReleases, requests } = serve(["Service", "Secret"], (path) => (path.includes("/namespaces/shop/") ? page(items) : denied));
+    const items = [
+      item("a", "web", labelled("shop-1.0.0")),
+      item("b", "web", labelled("cache-2.0.0")),
+      item("c", "api"),
+    ];
+    const { listReleases, requests } = serve(["Service", "Secret"], (path) =>
+      path.includes("/namespaces/shop/") ? page(items) : denied,
+    );
     expect(await listReleases()).toMatchObject([
       { name: "api", namespace: "shop", chartLabels: [], objects: [{ kind: "Service", name: "c" }] },
       { name: "web", chartLabels: ["cache-2.0.0", "shop-1.0.0"], objects: [{ name: "a" }, { name: "b" }] },

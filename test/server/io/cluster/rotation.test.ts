@@ -73,7 +73,9 @@ test("a 401 rereads the token file, even if it looks unchanged", async () => {
   server.answer("/x", signedOut, fine);
   expect(await connection.get("/x", never)).toMatchObject({
     state: "signedOut",
-    message: expect.stringMatching(/does not accept the credentials \(401 Unauthorized\): .*: user "u" takes its token from .*\/tok$/),
+    message: expect.stringMatching(
+      /does not accept the credentials \(401 Unauthorized\): .*: user "u" takes its token from .*\/tok$/,
+    ),
   });
   expect(server.requests).toHaveLength(1);
   expect(await connection.get("/x", never)).toMatchObject({ state: "signedOut" });
@@ -160,7 +162,11 @@ test("a failing plugin is not run for every object, and is retried after a backo
 });
 
 test("retry() clears the backoff", async () => {
-  const { server, connection, folder, runs } = await start(exec(), { plugin: counting("exit 1\n") }, { pluginBackoffMs: 60_000 });
+  const { server, connection, folder, runs } = await start(
+    exec(),
+    { plugin: counting("exit 1\n") },
+    { pluginBackoffMs: 60_000 },
+  );
   await connection.get("/x", never);
   writeFileSync(path.join(folder, "plugin"), counting(plugin({ token: "p" })));
   expect(await connection.get("/x", never)).toMatchObject({ state: "signedOut" });
@@ -187,7 +193,9 @@ test("a hanging plugin blocks no request beyond its timeout, and is killed with 
   await eventually(async () =>
     expect(await connection.get("/x", never)).toMatchObject({
       state: "signedOut",
-      message: expect.stringMatching(/plugin of user "u" did not end within 120 s and was stopped\. .*sign in from a terminal/),
+      message: expect.stringMatching(
+        /plugin of user "u" did not end within 120 s and was stopped\. .*sign in from a terminal/,
+      ),
       retryAfterMs: expect.any(Number),
     }),
   );
@@ -203,11 +211,15 @@ test("a plugin's background child that holds stdout open is not waited for", asy
 
 test("a plugin with endless output is stopped", async () => {
   const { connection } = await start(exec(), { plugin: "#!/bin/sh\nyes\n" });
-  expect(await connection.get("/x", never)).toMatchObject({ message: expect.stringMatching(/printed more than 1 MB$/) });
+  expect(await connection.get("/x", never)).toMatchObject({
+    message: expect.stringMatching(/printed more than 1 MB$/),
+  });
 });
 
 test("close() kills a running plugin", async () => {
-  const { connection, folder } = await start(exec(), { plugin: `#!/bin/sh\necho $$ > "$(dirname "$0")/pid"\nsleep 60\n` });
+  const { connection, folder } = await start(exec(), {
+    plugin: `#!/bin/sh\necho $$ > "$(dirname "$0")/pid"\nsleep 60\n`,
+  });
   const asked = connection.get("/x", never);
   const file = path.join(folder, "pid");
   await eventually(() => expect(existsSync(file) && readFileSync(file, "utf8")).toMatch(/\d\n/));

@@ -87,8 +87,14 @@ test("uses the platform's cache folder", () => {
   const name = "kubernetes-field-ownership";
   expect(findCacheFolder({}, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
   expect(findCacheFolder({ XDG_CACHE_HOME: "/fast" }, "linux", "/home/me")).toBe(path.join("/fast", name));
-  expect(findCacheFolder({ XDG_CACHE_HOME: "relative" }, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
-  expect(findCacheFolder({ XDG_CACHE_HOME: "/fast" }, "darwin", "/Users/me")).toBe(path.join("/Users/me", "Library", "Caches", name));
+  expect(findCacheFolder({ XDG_CACHE_HOME: "relative" }, "linux", "/home/me")).toBe(
+    path.join("/home/me", ".cache", name),
+  );
+  expect(findCacheFolder({ XDG_CACHE_HOME: "/fast" }, "darwin", "/Users/me")).toBe(
+    path.join("/Users/me", "Library", "Caches", name),
+  );
   expect(findCacheFolder({}, "win32", "/me")).toBe(path.join("/me", "AppData", "Local", name));
-  expect(findCacheFolder({ LOCALAPPDATA: path.resolve("/data") }, "win32", "/me")).toBe(path.join(path.resolve("/data"), name));
+  expect(findCacheFolder({ LOCALAPPDATA: path.resolve("/data") }, "win32", "/me")).toBe(
+    path.join(path.resolve("/data"), name),
+  );
 });

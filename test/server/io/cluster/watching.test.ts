@@ -21,7 +21,9 @@ async function start(
 ) {
   const objects = createLiveObjectReader(collection.connection);
   const logged: string[] = [];
-  const watchObject = createWatcher(collection.connection, objects, createSemaphore(slots), (_, text) => logged.push(text));
+  const watchObject = createWatcher(collection.connection, objects, createSemaphore(slots), (_, text) =>
+    logged.push(text),
+  );
   const never = new AbortController().signal;
   const read = Promise.all(names.map((name) => objects.get(collection.place(name), never)));
   await soon(10);
@@ -35,7 +37,8 @@ async function start(
     watchObject(
       collection.place(name),
       {
-        onAnswer: (answer) => told.push(`${name} ${answer.state === "live" ? stringAt(answer.object, "data", "is") || "-" : answer.state}`),
+        onAnswer: (answer) =>
+          told.push(`${name} ${answer.state === "live" ? stringAt(answer.object, "data", "is") || "-" : answer.state}`),
         onFreshnessChange: (fresh) =>
           told.at(-1) !== `${name} ${fresh ? "fresh" : "lost"}` && told.push(`${name} ${fresh ? "fresh" : "lost"}`),
         onEnded: () => told.push(`${name} ended`),
@@ -48,19 +51,26 @@ async function start(
   return { told, logged, watch, stop: (name: string) => stops.get(name)?.abort(), news: () => told.splice(0) };
 }
 
-const watches = ({ requests }: Collection): readonly string[] => requests.filter((request) => request.includes("watch=true"));
+const watches = ({ requests }: Collection): readonly string[] =>
+  requests.filter((request) => request.includes("watch=true"));
 
 test("one object: reports its state, then each change, deletion and recreation", async () => {
   const collection = startCollection(3);
   const { news } = await start(collection, [nth(0)]);
-  expect(watches(collection)).toEqual([`?fieldSelector=metadata.name%3D${nth(0)}&watch=true&allowWatchBookmarks=true&resourceVersion=0`]);
+  expect(watches(collection)).toEqual([
+    `?fieldSelector=metadata.name%3D${nth(0)}&watch=true&allowWatchBookmarks=true&resourceVersion=0`,
+  ]);
   expect(news()).toEqual([`${nth(0)} -`, `${nth(0)} fresh`]);
   collection.put(nth(0), "two");
   collection.put(nth(1), "not asked");
   collection.remove(nth(0));
   collection.put(nth(0), "three");
   await soon();
-  expect(news().filter((line) => !line.endsWith("fresh"))).toEqual([`${nth(0)} two`, `${nth(0)} absent`, `${nth(0)} three`]);
+  expect(news().filter((line) => !line.endsWith("fresh"))).toEqual([
+    `${nth(0)} two`,
+    `${nth(0)} absent`,
+    `${nth(0)} three`,
+  ]);
 });
 
 test("a server that refuses streaming lists is watched without bookmarks, also after it ends the watch", async () => {
@@ -137,7 +147,9 @@ test("an unreachable server is retried with backoff, and its objects are not fre
   expect(news()).toContain(`${nth(0)} unreachable`);
   await soon(600_000);
   expect(news()).not.toContain(`${nth(0)} fresh`);
-  expect(logged).toEqual(["Objects of /api/v1/namespaces/shop/configmaps are polled, so changes show late: the connection was lost"]);
+  expect(logged).toEqual([
+    "Objects of /api/v1/namespaces/shop/configmaps are polled, so changes show late: the connection was lost",
+  ]);
   const tries = watches(collection).length;
   expect(tries).toBeGreaterThan(15);
   expect(tries).toBeLessThan(60);

@@ -20,11 +20,17 @@ async function listReleases(entries: string, file: string): Promise<readonly str
 
 describe("single-release project configs keep their meaning", () => {
   test.each([
-    ["- {path: charts/shop/**, release: shop, values: envs/prod.yaml, namespace: a}", "shop a charts/shop envs/prod.yaml"],
+    [
+      "- {path: charts/shop/**, release: shop, values: envs/prod.yaml, namespace: a}",
+      "shop a charts/shop envs/prod.yaml",
+    ],
     ["- {path: /charts/shop/, release: shop, values: [a.yaml, b.yaml]}", "shop - charts/shop a.yaml b.yaml"],
     ['- {path: "**", namespace: a}\n- {path: charts/shop/**, release: shop}', "shop a charts/shop"],
     ["- {path: charts/shop/**, release: shop, namespace: a}\n- {path: charts/**, namespace: b}", "shop b charts/shop"],
-    ["- {path: charts/shop/**, release: old, namespace: a, values: a.yaml}\n- {path: charts/shop/**, release: new}", "new a charts/shop"],
+    [
+      "- {path: charts/shop/**, release: old, namespace: a, values: a.yaml}\n- {path: charts/shop/**, release: new}",
+      "new a charts/shop",
+    ],
     ["- {path: charts/shop/**, release: shop, version: 2}", "shop - charts/shop"],
   ])("%s", async (entries, expected) => {
     expect((await listReleases(entries, "charts/shop/templates/web.yaml")).at(-1)).toBe(expected);
@@ -46,12 +52,17 @@ test.each([
   const entries = ["prod", "test"].map(
     (name) => `- {path: charts/shop/**, release: shop, namespace: ${name}, values: charts/shop/values-${name}.yaml}`,
   );
-  expect((await listReleases(entries.join("\n"), `charts/shop/${file}`)).map((release) => release.split(" ")[1])).toEqual(namespaces);
+  expect(
+    (await listReleases(entries.join("\n"), `charts/shop/${file}`)).map((release) => release.split(" ")[1]),
+  ).toEqual(namespaces);
 });
 
 test.each([
   ["chart: acme/cache, version: 7.1.0", "cache - acme|cache|7.1.0 prod.yaml"],
-  ['chart: "oci://example.org:5000/charts/cache:7.1.0", release: hot', "hot - oci://example.org:5000/charts|cache|7.1.0 prod.yaml"],
+  [
+    'chart: "oci://example.org:5000/charts/cache:7.1.0", release: hot',
+    "hot - oci://example.org:5000/charts|cache|7.1.0 prod.yaml",
+  ],
   ["chart: charts/shop", "shop - charts/shop prod.yaml"],
 ])("a lone values file with %s", async (keys, expected) => {
   expect(await listReleases(`- {path: prod.yaml, ${keys}}`, "prod.yaml")).toEqual([expected]);

@@ -8,7 +8,11 @@ import { getFieldType, resolveSchemaType } from "../../../../shared/schema/resol
 import { folderWith } from "../../../support/folder.ts";
 
 /** A CRD whose `spec.tags` has this list type, at v1 and, without a schema, v1beta1. */
-const definition = (kind: string, listType: string, scope = "Namespaced"): string => `apiVersion: apiextensions.k8s.io/v1
+const definition = (
+  kind: string,
+  listType: string,
+  scope = "Namespaced",
+): string => `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ${kind.toLowerCase()}s.shop.example.org
@@ -42,7 +46,8 @@ async function searched(tree: Readonly<Record<string, string>>) {
   const { root, write } = folderWith(tree);
   const kinds = createWorkspaceCrdIndex(() => undefined);
   await kinds.refresh([root]);
-  const listType = async (kind: string): Promise<string | undefined> => listTypeOf(await kinds.findCustomKind("shop.example.org/v1", kind));
+  const listType = async (kind: string): Promise<string | undefined> =>
+    listTypeOf(await kinds.findCustomKind("shop.example.org/v1", kind));
   return { root, write, kinds, listType };
 }
 
@@ -54,7 +59,10 @@ test("a CRD gives scope, resource, subresources and the schema of each version",
     subresources: ["status"],
   });
   expect(await listType("Gadget")).toBe("associative");
-  expect(await kinds.findCustomKind("shop.example.org/v1beta1", "Gadget")).toMatchObject({ resource: "gadgets", subresources: [] });
+  expect(await kinds.findCustomKind("shop.example.org/v1beta1", "Gadget")).toMatchObject({
+    resource: "gadgets",
+    subresources: [],
+  });
   expect(await kinds.findCustomKind("shop.example.org/v2", "Gadget")).toBeUndefined();
   expect(await kinds.findCustomKind("other.example.org/v1", "Gadget")).toBeUndefined();
 });
@@ -62,7 +70,12 @@ test("a CRD gives scope, resource, subresources and the schema of each version",
 test("CRDs are found in multi-document files, Lists, JSON and next to broken or templated documents", async () => {
   const list = `apiVersion: v1\nkind: List\nitems:\n  - ${definition("Listed", "set").trimEnd().replaceAll("\n", "\n    ")}\n`;
   const json = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name: "js" } };
-  const spec = { group: "shop.example.org", scope: "Namespaced", names: { plural: "js", kind: "Json" }, versions: [{ name: "v1" }] };
+  const spec = {
+    group: "shop.example.org",
+    scope: "Namespaced",
+    names: { plural: "js", kind: "Json" },
+    versions: [{ name: "v1" }],
+  };
   const { kinds, listType } = await searched({
     "bundle.yaml": `kind: Gadget\n---\n${definition("Gadget", "set")}---\n${definition("Widget", "atomic")}`,
     "list.yml": list,
@@ -79,11 +92,19 @@ test("CRDs are found in multi-document files, Lists, JSON and next to broken or 
     "associative",
   ]);
   expect(await kinds.findCustomKind("shop.example.org/v1", "Json")).toMatchObject({ resource: "js" });
-  expect(await Promise.all(["Broken", "Templated", "Old", "Foreign"].map(listType))).toEqual([undefined, undefined, undefined, undefined]);
+  expect(await Promise.all(["Broken", "Templated", "Old", "Foreign"].map(listType))).toEqual([
+    undefined,
+    undefined,
+    undefined,
+    undefined,
+  ]);
 });
 
 test("of two CRDs for a kind, the first by path wins", async () => {
-  const { listType } = await searched({ "b/crd.yaml": definition("Gadget", "atomic"), "a/crd.yaml": definition("Gadget", "set") });
+  const { listType } = await searched({
+    "b/crd.yaml": definition("Gadget", "atomic"),
+    "a/crd.yaml": definition("Gadget", "set"),
+  });
   expect(await listType("Gadget")).toBe("associative");
 });
 
@@ -99,14 +120,20 @@ describe("several CRDs for one kind", () => {
   };
 
   test("their fields are merged", async () => {
-    expect(await fields({ "bundle/v1.yaml": withField("old"), "config/crd.yaml": withField("size") })).toEqual(["old", "size"]);
+    expect(await fields({ "bundle/v1.yaml": withField("old"), "config/crd.yaml": withField("size") })).toEqual([
+      "old",
+      "size",
+    ]);
   });
 
-  test.each(["cmd/testdata", "examples", "test/e2e"])("those in %s are only a fallback, and reject no field", async (folder) => {
-    const stub = { [`${folder}/crd.yaml`]: withField("old") };
-    expect(await fields({ ...stub, "z/crd.yaml": withField("colour") })).toEqual(["colour"]);
-    expect(await fields(stub)).toEqual(["any"]);
-  });
+  test.each(["cmd/testdata", "examples", "test/e2e"])(
+    "those in %s are only a fallback, and reject no field",
+    async (folder) => {
+      const stub = { [`${folder}/crd.yaml`]: withField("old") };
+      expect(await fields({ ...stub, "z/crd.yaml": withField("colour") })).toEqual(["colour"]);
+      expect(await fields(stub)).toEqual(["any"]);
+    },
+  );
 });
 
 test("only added, changed and removed CRDs count as a change", async () => {
@@ -137,7 +164,10 @@ test("a file deleted after indexing gives no CRD", async () => {
 
 test("only files reported as changed are reread, and the first by path still wins", async () => {
   const { root, write, kinds, listType } = await searched({ "b.yaml": definition("Gadget", "set") });
-  const changed = [write("a.yaml", definition("Gadget", "atomic")), write("node_modules/x/c.yaml", definition("Widget", "set"))];
+  const changed = [
+    write("a.yaml", definition("Gadget", "atomic")),
+    write("node_modules/x/c.yaml", definition("Widget", "set")),
+  ];
   const unsaid = write("d.yaml", definition("Unsaid", "set"));
   expect(await kinds.refresh([root], undefined, changed)).toBe(true);
   expect(await listType("Gadget")).toBe("atomic");
@@ -149,7 +179,9 @@ test("only files reported as changed are reread, and the first by path still win
 });
 
 test("a file over 8 MiB is skipped", async () => {
-  const { listType } = await searched({ "huge.yaml": `${definition("Gadget", "set")}# ${"x".repeat(8 * 1024 * 1024)}\n` });
+  const { listType } = await searched({
+    "huge.yaml": `${definition("Gadget", "set")}# ${"x".repeat(8 * 1024 * 1024)}\n`,
+  });
   expect(await listType("Gadget")).toBeUndefined();
 });
 
@@ -164,7 +196,9 @@ test("explicit CRDs disable the workspace search", async () => {
   };
   expect(await found({})).toBe("atomic");
   expect(await found({ definitions: [] })).toBeUndefined();
-  expect(await found({ definitions: parseCrds(definition("Gadget", "set"), undefined).definitions })).toBe("associative");
+  expect(await found({ definitions: parseCrds(definition("Gadget", "set"), undefined).definitions })).toBe(
+    "associative",
+  );
 });
 
 test("Namespaces are indexed like CRDs, and additions and removals are noticed", async () => {
@@ -175,9 +209,11 @@ test("Namespaces are indexed like CRDs, and additions and removals are noticed",
     "list.yaml": `apiVersion: v1\nkind: List\nitems:\n- ${space("listed").trimEnd().replaceAll("\n", "\n  ")}\n`,
     "json.json": JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "json" } }),
     "other.yaml": "apiVersion: example.org/v1\nkind: Namespace\nmetadata: {name: foreign}\n",
-    "role.yaml": "apiVersion: v1\nkind: RoleBinding\nmetadata: {name: subject}\nsubjects: [{kind: Namespace, name: inner}]\n",
+    "role.yaml":
+      "apiVersion: v1\nkind: RoleBinding\nmetadata: {name: subject}\nsubjects: [{kind: Namespace, name: inner}]\n",
   });
-  const found = (...names: readonly string[]): readonly boolean[] => names.map((name) => kinds.hasNamespace(name, () => []));
+  const found = (...names: readonly string[]): readonly boolean[] =>
+    names.map((name) => kinds.hasNamespace(name, () => []));
   expect(found("plain", "second", "listed", "json")).toEqual([true, true, true, true]);
   expect(found("broken", "foreign", "subject", "inner", "")).toEqual([false, false, false, false, false]);
 

@@ -105,14 +105,22 @@ test("globs and symlinks cannot leave an untrusted workspace, and network paths 
   symlinkSync(outside, path.join(root, "linked"));
   symlinkSync(path.join(root, "real"), path.join(root, "own"));
   const up = path.relative(root, outside);
-  const globs = [`${outside}/*.yaml`, `${up}/secret.yaml`, `real/../${up}/*.yaml`, "link.yaml", "linked/*.yaml", "linked/secret.yaml"];
+  const globs = [
+    `${outside}/*.yaml`,
+    `${up}/secret.yaml`,
+    `real/../${up}/*.yaml`,
+    "link.yaml",
+    "linked/*.yaml",
+    "linked/secret.yaml",
+  ];
 
   const names = async (glob: string, trusted: boolean): Promise<readonly string[]> => {
     const files = createWorkspaceFiles({ roots: [root], liveGlobs: [glob], trusted });
     await files.refresh();
     return ["inside", "outside"].filter((name) => files.findSavedLiveObject(query(name)) !== undefined);
   };
-  for (const glob of globs) expect([glob, await names(glob, true), await names(glob, false)]).toEqual([glob, ["outside"], []]);
+  for (const glob of globs)
+    expect([glob, await names(glob, true), await names(glob, false)]).toEqual([glob, ["outside"], []]);
   expect(await names("own/*.yaml", false)).toEqual(["inside"]);
   expect(await names(`/${outside}/secret.yaml`, true)).toEqual([]);
 
@@ -263,9 +271,16 @@ describe("a kustomization that only lists resources", () => {
 });
 
 test("an unreadable file is reported once", async () => {
-  const { root } = folderWith({ "kustomization.yaml": "#".repeat(1024 * 1024 + 1), "live/a.yaml": object("ConfigMap", "a") });
+  const { root } = folderWith({
+    "kustomization.yaml": "#".repeat(1024 * 1024 + 1),
+    "live/a.yaml": object("ConfigMap", "a"),
+  });
   const told: string[] = [];
-  const files = createWorkspaceFiles({ roots: [root], liveGlobs: ["gone/**"], onUnread: (file, code) => told.push(`${file} ${code}`) });
+  const files = createWorkspaceFiles({
+    roots: [root],
+    liveGlobs: ["gone/**"],
+    onUnread: (file, code) => told.push(`${file} ${code}`),
+  });
   for (const _ of [1, 2]) await files.refresh([path.join(root, "a.yaml")]);
   expect(told).toEqual([`${path.join(root, "kustomization.yaml")} EFBIG`]);
 });

@@ -46,7 +46,10 @@ const overlays = {
 
 test("overlays applied by Flux or Argo CD are preferred", async () => {
   expect(await applying("base/web.yaml", overlays)).toEqual(["overlays/prod", "overlays/test"]);
-  const one = { ...overlays, "clusters/prod/apps.yaml": `${flux("other", "./infrastructure")}${flux("apps", "./overlays/prod/")}` };
+  const one = {
+    ...overlays,
+    "clusters/prod/apps.yaml": `${flux("other", "./infrastructure")}${flux("apps", "./overlays/prod/")}`,
+  };
   expect(await applying("base/web.yaml", one)).toEqual(["apps (overlays/prod)", "overlays/test"]);
   expect(await applying("overlays/test/kustomization.yaml", one)).toEqual(["overlays/test"]);
   const both = { ...one, "argo.yaml": argo("web", "{source: {path: overlays/test}}") };
@@ -97,7 +100,11 @@ test.each([
     `${set('[{git: {directories: [{path: "apps/*"}]}}]', "apps/{{ .path.basename }}").replace("{{path", "{{.path")}  goTemplate: true\n`,
     ["x-web (apps/web)"],
   ],
-  ["folders with exclusions", set('[{git: {directories: [{path: "apps/*"}, {path: apps/web, exclude: true}]}}]', "{{path}}"), []],
+  [
+    "folders with exclusions",
+    set('[{git: {directories: [{path: "apps/*"}, {path: apps/web, exclude: true}]}}]', "{{path}}"),
+    [],
+  ],
   [
     "folders for each cluster",
     set('[{matrix: {generators: [{git: {directories: [{path: "*/web"}]}}, {clusters: {}}]}}]', "{{path}}"),
@@ -112,7 +119,8 @@ test.each([
 test("a path in another repository matches no local folder", async () => {
   const repository = (name: string): string =>
     `---\napiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: ${name}}\nspec: {url: "https://example.org/ops/${name}.git"}\n`;
-  const by = (name: string): string => flux(name, "deploy").replace("spec: {", `spec: {sourceRef: {kind: GitRepository, name: ${name}}, `);
+  const by = (name: string): string =>
+    flux(name, "deploy").replace("spec: {", `spec: {sourceRef: {kind: GitRepository, name: ${name}}, `);
   const tree = {
     ".git/config": '[remote "origin"]\n\turl = git@example.org:ops/platform.git\n',
     "ks.yaml": [repository("platform"), repository("shop"), by("platform"), by("shop")].join(""),

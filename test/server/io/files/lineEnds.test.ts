@@ -15,10 +15,13 @@ test.each([
   ["false", "* text=auto", "a\r\n", "kept"],
   ["false", "*.ini text", "a\n", "converted"],
   ["false", "*.ini eol=crlf", "a\n", "attribute"],
-])("with core.autocrlf=%s and the attributes %j, a file committed as %j is %s", async (autocrlf, attributes, committed, expected) => {
-  const { root, git, write } = repositoryWith(committed === undefined ? {} : { "app/settings.ini": committed });
-  git("config", "core.autocrlf", autocrlf);
-  write(".gitattributes", attributes);
-  write("app/settings.ini", "a\r\n");
-  expect(await createLineEndLookup({ roots: [root], env })(path.join(root, "app/settings.ini"))).toBe(expected);
-});
+])(
+  "with core.autocrlf=%s and the attributes %j, a file committed as %j is %s",
+  async (autocrlf, attributes, committed, expected) => {
+    const { root, git, write } = repositoryWith(committed === undefined ? {} : { "app/settings.ini": committed });
+    git("config", "core.autocrlf", autocrlf);
+    write(".gitattributes", attributes);
+    write("app/settings.ini", "a\r\n");
+    expect(await createLineEndLookup({ roots: [root], env })(path.join(root, "app/settings.ini"))).toBe(expected);
+  },
+);

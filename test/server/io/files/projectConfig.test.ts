@@ -39,7 +39,9 @@ test.each([
   ["'**/*.yaml'", "clusters/web.yaml", true],
   ["'**'", "web.yaml", true],
 ])("%s matches %s: %s", async (pattern, name, expected) => {
-  const { said } = filesOf({ ".field-ownership.yaml": rules(`path: ${pattern.startsWith("'") ? pattern : `'${pattern}'`}, context: x`) });
+  const { said } = filesOf({
+    ".field-ownership.yaml": rules(`path: ${pattern.startsWith("'") ? pattern : `'${pattern}'`}, context: x`),
+  });
   expect((await said(name))?.context).toBe(expected ? "x" : undefined);
 });
 
@@ -48,8 +50,16 @@ test("only the nearest config applies, with patterns relative to its folder", as
     ".field-ownership.yaml": rules("path: '**', context: top, manager: flux"),
     "clusters/.field-ownership.yaml": rules("path: prod/**, context: prod"),
   });
-  expect(await said("web.yaml")).toEqual({ in: ".field-ownership.yaml", context: "top", manager: "flux", managerPath: "**" });
-  expect(await said("clusters/prod/web.yaml")).toEqual({ in: path.join("clusters", ".field-ownership.yaml"), context: "prod" });
+  expect(await said("web.yaml")).toEqual({
+    in: ".field-ownership.yaml",
+    context: "top",
+    manager: "flux",
+    managerPath: "**",
+  });
+  expect(await said("clusters/prod/web.yaml")).toEqual({
+    in: path.join("clusters", ".field-ownership.yaml"),
+    context: "prod",
+  });
   expect(await said("clusters/staging/web.yaml")).toEqual({ in: path.join("clusters", ".field-ownership.yaml") });
 });
 
@@ -63,7 +73,13 @@ test("matching rules merge and later ones win; a new manager resets the apply op
     ),
   });
   const common = { in: ".field-ownership.yaml", namespace: "shop", partial: true };
-  expect(await said("a.yaml")).toEqual({ ...common, manager: "helm", managerPath: "**", applyWith: "helm3", force: false });
+  expect(await said("a.yaml")).toEqual({
+    ...common,
+    manager: "helm",
+    managerPath: "**",
+    applyWith: "helm3",
+    force: false,
+  });
   expect(await said("prod/a.yaml")).toEqual({
     ...common,
     context: "prod",
@@ -72,13 +88,21 @@ test("matching rules merge and later ones win; a new manager resets the apply op
     applyWith: "helm3",
     force: false,
   });
-  expect(await said("prod/cd/a.yaml")).toEqual({ ...common, context: "prod", manager: "team-cd", managerPath: "prod/cd/**" });
+  expect(await said("prod/cd/a.yaml")).toEqual({
+    ...common,
+    context: "prod",
+    manager: "team-cd",
+    managerPath: "prod/cd/**",
+  });
   expect(await said("prod/cd/forced/a.yaml")).toMatchObject({ manager: "team-cd", force: true });
 });
 
 test("no config is read above or outside the repository roots", async () => {
   const { said } = filesOf(
-    { ".field-ownership.yaml": rules("path: '**', context: top"), "in/.field-ownership.yaml": rules("path: '**', context: in") },
+    {
+      ".field-ownership.yaml": rules("path: '**', context: top"),
+      "in/.field-ownership.yaml": rules("path: '**', context: in"),
+    },
     ["in", "other"],
   );
   expect((await said("in/web.yaml"))?.context).toBe("in");
@@ -118,15 +142,24 @@ test("a folder with the config's name is ignored", async () => {
 });
 
 test("a release covers its chart's files and its values files", async () => {
-  const release = (folder: string, name: string): string => `path: ${folder}/**, release: ${name}, values: environments/${name}.yaml`;
+  const release = (folder: string, name: string): string =>
+    `path: ${folder}/**, release: ${name}, values: environments/${name}.yaml`;
   const { files, root } = filesOf({
-    ".field-ownership.yaml": rules(release("charts/shop", "shop"), release("charts/blog", "blog"), "path: '**', context: x"),
+    ".field-ownership.yaml": rules(
+      release("charts/shop", "shop"),
+      release("charts/blog", "blog"),
+      "path: '**', context: x",
+    ),
   });
   const releaseOf = async (name: string) => {
     await files.refresh([path.join(root, name)]);
     return files.listConfiguredReleases(path.join(root, name)).at(-1);
   };
-  const shop = { chart: path.join(root, "charts/shop"), name: "shop", values: [path.join(root, "environments/shop.yaml")] };
+  const shop = {
+    chart: path.join(root, "charts/shop"),
+    name: "shop",
+    values: [path.join(root, "environments/shop.yaml")],
+  };
   expect(await releaseOf("charts/shop/templates/web.yaml")).toMatchObject(shop);
   expect(await releaseOf("environments/shop.yaml")).toMatchObject(shop);
   expect((await releaseOf("charts/blog/values.yaml"))?.name).toBe("blog");

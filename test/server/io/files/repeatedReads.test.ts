@@ -9,7 +9,8 @@ import { confineReads, findInputRefusal } from "../../../../server/io/files/read
 import { folderWith } from "../../../support/folder.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 
-const toModule = (name: string): string => JSON.stringify(new URL(`../../../../server/io/files/${name}.ts`, import.meta.url));
+const toModule = (name: string): string =>
+  JSON.stringify(new URL(`../../../../server/io/files/${name}.ts`, import.meta.url));
 
 /** Blocking reads cannot be switched off again, so they need a process of their own. */
 function runScript(script: string, cwd: string): string {
@@ -77,7 +78,9 @@ test("base and head parse a common file once, and a changed one each", () => {
   expect(runScript(script, root)).toBe("parsed new\nparsed same\nsame new\nparsed old\nsame old\n");
 });
 
-test("the read policy judges an unchanged file once, and a revision's link in its place again", async ({ onTestFinished }) => {
+test("the read policy judges an unchanged file once, and a revision's link in its place again", async ({
+  onTestFinished,
+}) => {
   const { root } = folderWith({ "same.yaml": "", "linked.yaml": "", ".git/config": "" });
   const folder = path.join(`${root}@base`, "tree");
   const entries = new Map<string, MountEntry>([["linked.yaml", { kind: "link", target: ".git/config" }]]);

@@ -30,11 +30,13 @@ test("has the revision's files, whatever happened to them since, and is not on d
   });
   git("tag", "v1");
   for (const name of ["gone", "now-a-folder", "now-a-file"]) rmSync(path.join(root, name), { recursive: true });
-  for (const name of ["edited.yaml", "added/a.yaml", "now-a-folder/a.yaml", "now-a-file", "ignored.tgz"]) write(name, "new");
+  for (const name of ["edited.yaml", "added/a.yaml", "now-a-folder/a.yaml", "now-a-file", "ignored.tgz"])
+    write(name, "new");
   utimesSync(path.join(root, "same.yaml"), 1, 1);
   const revision = await open(root, "v1");
-  const files = await findMatchingFiles({ globs: ["**/*"], roots: [revision.folder], allowedRoots: undefined }, (file) =>
-    expect.unreachable(file),
+  const files = await findMatchingFiles(
+    { globs: ["**/*"], roots: [revision.folder], allowedRoots: undefined },
+    (file) => expect.unreachable(file),
   );
   const names = files.map((file) => path.relative(revision.folder, file).replaceAll(path.sep, "/"));
   expect(Object.fromEntries(await Promise.all(names.map(async (name) => [name, await read(revision, name)])))).toEqual({
@@ -68,12 +70,16 @@ describe.skipIf(process.platform === "win32")("on a system with symbolic links a
     const revision = await open(root);
     const texts = await Promise.all(["link/a.yaml", "absolute/a.yaml", "loop"].map((name) => read(revision, name)));
     expect(texts).toEqual(["old", "old", "ELOOP"]);
-    expect(await resolveRealPath(path.join(revision.folder, "link/a.yaml"))).toBe(path.join(revision.folder, "real/a.yaml"));
+    expect(await resolveRealPath(path.join(revision.folder, "link/a.yaml"))).toBe(
+      path.join(revision.folder, "real/a.yaml"),
+    );
     expect(await resolveRealPath(path.join(revision.folder, "out"))).toBe(path.dirname(revision.realRoot));
   });
 
   test("runs no program that the repository configures, and writes nothing", async () => {
-    const { root, write, git } = repositoryWith({ ".gitattributes": "a.yaml filter=one diff=one\nb.yaml filter=two\n" });
+    const { root, write, git } = repositoryWith({
+      ".gitattributes": "a.yaml filter=one diff=one\nb.yaml filter=two\n",
+    });
     const files = ["a.yaml", "b.yaml"].map((name) => write(name, "old"));
     git("add", "--all");
     git("-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "--quiet", "-m", "more");
@@ -92,7 +98,10 @@ describe.skipIf(process.platform === "win32")("on a system with symbolic links a
     utimesSync(path.join(root, ".git/index"), 1, 1);
     write("a.yaml", "new");
     const describeTree = (): unknown =>
-      readdirSync(root, { recursive: true, encoding: "utf8" }).map((name) => [name, lstatSync(path.join(root, name)).mtimeMs]);
+      readdirSync(root, { recursive: true, encoding: "utf8" }).map((name) => [
+        name,
+        lstatSync(path.join(root, name)).mtimeMs,
+      ]);
     const before = describeTree();
     const revision = await open(root);
     expect([revision.changedFiles, await read(revision, "a.yaml")]).toEqual([files.slice(0, 1), "old"]);

@@ -43,9 +43,13 @@ test.each(Object.entries(special))("%s in place of an expected file is ignored",
 });
 
 test("a file replaced by a folder is noticed", async () => {
-  const { session, root, open } = startSession({ "kustomization.yaml": "resources: [a.yaml, missing.yaml]\nnamespace: shop\n" });
+  const { session, root, open } = startSession({
+    "kustomization.yaml": "resources: [a.yaml, missing.yaml]\nnamespace: shop\n",
+  });
   open("a.yaml", manifest);
-  expect((await session.getPlans("a.yaml")).flatMap(({ findings }) => findings)).toMatchObject([{ code: "build-fails" }]);
+  expect((await session.getPlans("a.yaml")).flatMap(({ findings }) => findings)).toMatchObject([
+    { code: "build-fails" },
+  ]);
   rmSync(path.join(root, "kustomization.yaml"));
   mkdirSync(path.join(root, "kustomization.yaml"));
   session.filesChanged();
@@ -70,7 +74,9 @@ test("a hanging disk blocks no query, and diagnostics follow when it responds", 
     debounceMs: 0,
   });
   session.open({ uri: "a.yaml", path: path.join(root, "a.yaml"), text: manifest, version: 1 });
-  expect((await session.hoverAt("a.yaml", manifest.indexOf("data")))?.markdown).toContain("the disk has not answered yet");
+  expect((await session.hoverAt("a.yaml", manifest.indexOf("data")))?.markdown).toContain(
+    "the disk has not answered yet",
+  );
   expect(await session.getDiagnostics("a.yaml")).toEqual([]);
 
   const refreshed = new Promise((resolve) => session.onRefresh(resolve));

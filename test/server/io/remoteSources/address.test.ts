@@ -3,20 +3,42 @@ import { expect, test } from "vitest";
 import { commands } from "../../../../server/cli/commands/index.ts";
 import { parseCommandLine } from "../../../../server/cli/flags/program.ts";
 import { parseSourceAddress } from "../../../../server/io/remoteSources/address.ts";
-import { FetchError, HostNotAllowedError, parseFetchToolError } from "../../../../server/io/remoteSources/fetchError.ts";
+import {
+  FetchError,
+  HostNotAllowedError,
+  parseFetchToolError,
+} from "../../../../server/io/remoteSources/fetchError.ts";
 import type { RemoteSource } from "../../../../server/io/remoteSources/model.ts";
 import { authorizeAddress } from "../../../../server/io/remoteSources/policy.ts";
 
-const chart = (repository: string, name = "web", version = "1.0.0"): RemoteSource => ({ kind: "chart", repository, chart: name, version });
+const chart = (repository: string, name = "web", version = "1.0.0"): RemoteSource => ({
+  kind: "chart",
+  repository,
+  chart: name,
+  version,
+});
 const git = (url: string, ref = "main"): RemoteSource => ({ kind: "git", url, ref });
 
 test.each<RemoteSource>([
-  ...["--help", "/srv/x", "../x", "C:\\x", "file:///srv/x", "s3://a.test", "ext::true", "git+https://a.test", "https://a.test/x y"].flatMap(
-    (url) => [chart(url), git(url)],
+  ...[
+    "--help",
+    "/srv/x",
+    "../x",
+    "C:\\x",
+    "file:///srv/x",
+    "s3://a.test",
+    "ext::true",
+    "git+https://a.test",
+    "https://a.test/x y",
+  ].flatMap((url) => [chart(url), git(url)]),
+  ...["ssh://-oX=y/x", "ssh://-x@a.test/x", "git@a.test:-x", "https://a.test\\@b.test", "https://u:p@a.test"].map(
+    (url) => git(url),
   ),
-  ...["ssh://-oX=y/x", "ssh://-x@a.test/x", "git@a.test:-x", "https://a.test\\@b.test", "https://u:p@a.test"].map((url) => git(url)),
   ...["--upload-pack=x", "a:b", "+a", "a..b", "*"].map((ref) => git("https://a.test/x", ref)),
-  ...["--untar", "../x", "/x", "s3://x"].flatMap((name) => [chart("https://a.test", name), chart("oci://a.test", name)]),
+  ...["--untar", "../x", "/x", "s3://x"].flatMap((name) => [
+    chart("https://a.test", name),
+    chart("oci://a.test", name),
+  ]),
   chart("https://a.test", "web", "--devel"),
   { kind: "file", url: "http://a.test/x.yaml" },
 ])("%j is refused", (source) => {
@@ -41,9 +63,9 @@ test.each<[RemoteSource, Record<string, string>, string]>([
 test.each(["https://a.test.b.test", "https://sub.a.test", "https://b.test:2", "ssh://a.test@c.test/x"])(
   "%s needs its own consent",
   (url) => {
-    expect(() => authorizeAddress({ allowedHosts: ["a.test", "b.test:1"], mirrors: {} }, parseSourceAddress(git(url)))).toThrow(
-      HostNotAllowedError,
-    );
+    expect(() =>
+      authorizeAddress({ allowedHosts: ["a.test", "b.test:1"], mirrors: {} }, parseSourceAddress(git(url))),
+    ).toThrow(HostNotAllowedError);
   },
 );
 

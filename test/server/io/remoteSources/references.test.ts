@@ -18,7 +18,8 @@ import { findRequestedSource } from "../../../support/requestedSources.ts";
 let server: GitServer;
 beforeAll(async () => {
   server = await startGitServer();
-  for (const tag of ["v1.0.9", "v1.0.10", "v1.1", "1.2.0-rc.1", "3.0.0+a", "3.0.0+b"]) server.publish("base", { tag }, tag);
+  for (const tag of ["v1.0.9", "v1.0.10", "v1.1", "1.2.0-rc.1", "3.0.0+a", "3.0.0+b"])
+    server.publish("base", { tag }, tag);
   for (const branch of ["1.x", "4.x"]) execFileSync("git", ["branch", branch], { cwd: path.join(server.root, "base") });
 });
 
@@ -32,14 +33,23 @@ test.each<["flux" | "argo", string, string | RegExp]>([
   ["flux", "3.0.0", /3.0.0\+a and 3.0.0\+b have the same version/],
   ["flux", "--upload-pack=x", /range is not valid/],
 ])("%s resolves %s to %s", async (rangeOf, ref, expected) => {
-  const lookup = await createLoopbackResolver(createSourceEnvironment()).resolve({ kind: "git", url: `${server.url}/base`, ref, rangeOf });
-  expect(lookup.state === "cached" ? readFileSync(path.join(lookup.path, "tag"), "utf8") : lookup.reason).toMatch(expected);
+  const lookup = await createLoopbackResolver(createSourceEnvironment()).resolve({
+    kind: "git",
+    url: `${server.url}/base`,
+    ref,
+    rangeOf,
+  });
+  expect(lookup.state === "cached" ? readFileSync(path.join(lookup.path, "tag"), "utf8") : lookup.reason).toMatch(
+    expected,
+  );
 });
 
 test("a range and a branch of the same name are cached apart", async () => {
   const { resolve } = createLoopbackResolver(createSourceEnvironment());
   const branch = { kind: "git", url: `${server.url}/base`, ref: "1.x" } as const;
-  expect(await resolve({ ...branch, rangeOf: "flux" })).toMatchObject({ note: expect.stringContaining("1.x resolved to v1.0.10 on") });
+  expect(await resolve({ ...branch, rangeOf: "flux" })).toMatchObject({
+    note: expect.stringContaining("1.x resolved to v1.0.10 on"),
+  });
   expect(await resolve(branch)).toMatchObject({ resolved: expect.stringMatching(/^[\da-f]{40}$/) });
 });
 
@@ -64,7 +74,11 @@ test("an OCI tag that helm cannot pull is not called wrong", () => {
 });
 
 const application = (revision: string): string =>
-  deployerObject("Application", "a", `source: {repoURL: 'https://a.test/web', path: app, targetRevision: '${revision}'}`);
+  deployerObject(
+    "Application",
+    "a",
+    `source: {repoURL: 'https://a.test/web', path: app, targetRevision: '${revision}'}`,
+  );
 const fluxUnit = (ref: string): string =>
   deployerObject("Kustomization", "a", "path: app", "sourceRef: {kind: GitRepository, name: s}") +
   deployerObject("GitRepository", "s", "url: https://a.test/web", `ref: {${ref}}`);
@@ -72,7 +86,8 @@ const ociRelease = (ref: string): string =>
   deployerObject("HelmRelease", "a", "chartRef: {kind: OCIRepository, name: s}") +
   deployerObject("OCIRepository", "s", "url: oci://a.test/web", `ref: {${ref}}`);
 const git = { kind: "git", url: "https://a.test/web" };
-const unpullable = (tag: string): unknown => expect.objectContaining({ message: `helm pulls only tags that are versions, and not ${tag}` });
+const unpullable = (tag: string): unknown =>
+  expect.objectContaining({ message: `helm pulls only tags that are versions, and not ${tag}` });
 
 test.each<[string, unknown]>([
   [application("1.0.*"), { ...git, ref: "1.0.*", rangeOf: "argo" }],

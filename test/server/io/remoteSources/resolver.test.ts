@@ -1,5 +1,14 @@
 /** Git sources, files and the cache. Charts need a real Helm: see test/hostile/sources.test.ts. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import type { ServerResponse } from "node:http";
 import path from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -38,12 +47,17 @@ describe("Git", () => {
     const lookups = await Promise.all(["", "main", "v1", first, first.slice(0, 8)].map((ref) => resolve(source(ref))));
     expect(lookups.map((lookup) => read(lookup, "app/a.yaml"))).toEqual(["two", "two", "one", "one", "one"]);
     expect(lookups[2]).toMatchObject({ resolved: first });
-    expect(await resolve(source("v9"))).toMatchObject({ ...missing(/remote ref v9/), nextStep: "Correct the name or the version" });
+    expect(await resolve(source("v9"))).toMatchObject({
+      ...missing(/remote ref v9/),
+      nextStep: "Correct the name or the version",
+    });
   });
 
   test("sends nothing without consent", async () => {
     const before = server.requests.length;
-    const lookup = await createLoopbackResolver(createSourceEnvironment(), { allowedHosts: [] }).resolve(source("main"));
+    const lookup = await createLoopbackResolver(createSourceEnvironment(), { allowedHosts: [] }).resolve(
+      source("main"),
+    );
     expect(lookup).toMatchObject({ ...missing(/has not been fetched/), nextStep: `Allow ${new URL(server.url).host}` });
     expect(server.requests).toHaveLength(before);
   });
@@ -56,7 +70,12 @@ describe("Git", () => {
     for (const [name, target] of Object.entries({ inside: "app", outside: `${root}/secret`, up: "../.." }))
       symlinkSync(target, path.join(server.root, "links", name));
     server.publish("links", { "app/a.yaml": "one", ".gitattributes": "* filter=x\n" });
-    const env = { ...createSourceEnvironment(), HOME: root, GIT_DIR: `${root}/own`, GIT_OBJECT_DIRECTORY: `${root}/own` };
+    const env = {
+      ...createSourceEnvironment(),
+      HOME: root,
+      GIT_DIR: `${root}/own`,
+      GIT_OBJECT_DIRECTORY: `${root}/own`,
+    };
     const lookup = await createLoopbackResolver(env).resolve(source("main", "links"));
     expect(readdirSync(pathOf(lookup))).toEqual([".gitattributes", "app", "inside"]);
     expect(read(lookup, "inside/a.yaml")).toBe("one");
@@ -67,14 +86,16 @@ describe("Git", () => {
     [{ maxFiles: 1, maxBytes: 100 }, /more than 1 files/],
     [{ maxFiles: 100, maxBytes: 1 }, /larger than/],
   ])("enforces %j", async (git, reason) => {
-    expect(await createLoopbackResolver(createSourceEnvironment(), { limits: { git } }).resolve(source("main"))).toMatchObject(
-      missing(reason),
-    );
+    expect(
+      await createLoopbackResolver(createSourceEnvironment(), { limits: { git } }).resolve(source("main")),
+    ).toMatchObject(missing(reason));
   });
 });
 
 describe("files and the cache", () => {
-  async function setUp(respond: (response: ServerResponse, url: string) => unknown = (response, url) => response.end(url)) {
+  async function setUp(
+    respond: (response: ServerResponse, url: string) => unknown = (response, url) => response.end(url),
+  ) {
     const server = await startHttpServer(({ url = "" }, response) => respond(response, url));
     const origin = server.url.replace("http:", "https:");
     const env = createSourceEnvironment();
@@ -93,7 +114,9 @@ describe("files and the cache", () => {
     expect(read(await open()("a.yaml"))).toBe("v2");
     server.close();
     expect(read(await open({ allowedHosts: [], mirrors: {} })("a.yaml"))).toBe("v2");
-    expect(await open()("a.yaml")).toMatchObject({ stale: { reason: expect.stringMatching(/^the cached copy of .* may be out of date/) } });
+    expect(await open()("a.yaml")).toMatchObject({
+      stale: { reason: expect.stringMatching(/^the cached copy of .* may be out of date/) },
+    });
   });
 
   test("parallel runs share one entry, and a damaged cache is fetched again", async () => {
@@ -114,7 +137,8 @@ describe("files and the cache", () => {
     const b = pathOf(await resolve("b"));
     expect(await resolve("c")).toMatchObject(missing(/cache is full/));
     mkdirSync(`${cache}/tmp/killed`);
-    for (const [time, folder] of [path.dirname(b), path.dirname(a), `${cache}/tmp/killed`].entries()) utimesSync(folder, time, time);
+    for (const [time, folder] of [path.dirname(b), path.dirname(a), `${cache}/tmp/killed`].entries())
+      utimesSync(folder, time, time);
     expect(read(await resolve("d"))).toBe("/d");
     expect([a, b, `${cache}/tmp/killed`].map(existsSync)).toEqual([true, false, false]);
   });
@@ -152,22 +176,31 @@ describe("files and the cache", () => {
         url: `https://${hosts[0]}/a`,
       });
     const namesHosts = expect.stringContaining(`(redirected to ${hosts[1]}, then ${hosts[2]})`);
-    expect(await resolve(hosts.slice(0, 2))).toMatchObject({ reason: namesHosts, nextStep: `Add --fetch, or --fetch=${hosts.join(",")}` });
+    expect(await resolve(hosts.slice(0, 2))).toMatchObject({
+      reason: namesHosts,
+      nextStep: `Add --fetch, or --fetch=${hosts.join(",")}`,
+    });
     expect(await resolve(hosts)).toMatchObject({ state: "cached", note: namesHosts });
   });
 
   test("a Git fetch names the host that it was redirected to", async () => {
     const git = await startGitServer();
     git.publish("base", { "a.yaml": "" });
-    const moved = await startHttpServer(({ url }, response) => response.writeHead(301, { Location: git.url + url }).end());
-    expect(await createLoopbackResolver(createSourceEnvironment()).resolve({ kind: "git", url: `${moved.url}/base.git` })).toMatchObject({
+    const moved = await startHttpServer(({ url }, response) =>
+      response.writeHead(301, { Location: git.url + url }).end(),
+    );
+    expect(
+      await createLoopbackResolver(createSourceEnvironment()).resolve({ kind: "git", url: `${moved.url}/base.git` }),
+    ).toMatchObject({
       state: "cached",
       note: expect.stringContaining(`(redirected to ${new URL(git.url).host})`),
     });
   });
 
   test("an endless, stalled or truncated download is not cached", async () => {
-    const { open, cache } = await setUp((response, url) => response.write("0123456789", () => url === "/cut" && response.destroy()));
+    const { open, cache } = await setUp((response, url) =>
+      response.write("0123456789", () => url === "/cut" && response.destroy()),
+    );
     expect(await open({ limits: { maxFileBytes: 5 } })("a")).toMatchObject(missing(/larger than/));
     expect(await open({ limits: { maxMs: 50 } })("a")).toMatchObject(missing(/timeout/));
     expect(await open()("cut")).toMatchObject(missing(/failed/));
@@ -177,7 +210,10 @@ describe("files and the cache", () => {
   test("the server's certificate is verified", async () => {
     const server = await startApiServer({ tls: true });
     onTestFinished(server.close);
-    const lookup = await createLoopbackResolver(createSourceEnvironment()).resolve({ kind: "file", url: `${server.url}/a?token=PLANTED` });
+    const lookup = await createLoopbackResolver(createSourceEnvironment()).resolve({
+      kind: "file",
+      url: `${server.url}/a?token=PLANTED`,
+    });
     expect(lookup).toMatchObject(missing(/SELF_SIGNED/));
     expect(JSON.stringify(lookup)).not.toContain("PLANTED");
   });

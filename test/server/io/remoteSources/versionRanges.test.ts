@@ -1,5 +1,9 @@
 import { expect, test } from "vitest";
-import { isVersionInRange, isVersionRange, listHighestVersionsInRange } from "../../../../server/io/remoteSources/versionRanges.ts";
+import {
+  isVersionInRange,
+  isVersionRange,
+  listHighestVersionsInRange,
+} from "../../../../server/io/remoteSources/versionRanges.ts";
 
 test.each([
   ["1.10", "1.10.3", "1.1.0"],
@@ -17,10 +21,16 @@ test.each([
   expect([isVersionInRange(inside, range), isVersionInRange(outside, range)]).toEqual([true, false]);
 });
 
-test.each(["", "main", "latest", "--upload-pack=x", "- 1", "1 -", "1.2.3.4", "1 ||", "1 ".repeat(200)])("%j is not a range", (text) => {
-  expect(isVersionRange(text)).toBe(false);
-});
+test.each(["", "main", "latest", "--upload-pack=x", "- 1", "1 -", "1.2.3.4", "1 ||", "1 ".repeat(200)])(
+  "%j is not a range",
+  (text) => {
+    expect(isVersionRange(text)).toBe(false);
+  },
+);
 
 test("the highest version is listed in all its spellings", () => {
-  expect(listHighestVersionsInRange(["v1.9.0", "1.10.0", "2.0.0", "v1.10.0+a", "1.2.0", "next"], "1.x")).toEqual(["1.10.0", "v1.10.0+a"]);
+  expect(listHighestVersionsInRange(["v1.9.0", "1.10.0", "2.0.0", "v1.10.0+a", "1.2.0", "next"], "1.x")).toEqual([
+    "1.10.0",
+    "v1.10.0+a",
+  ]);
 });

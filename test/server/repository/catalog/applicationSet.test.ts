@@ -33,9 +33,15 @@ const list = "{list: {elements: [{app: a, stage: test}, {app: b, stage: test}]}}
 
 test.each([
   ["{git: {files: [{path: 'config/*.json'}]}}", ["a-prod", "b-test"]],
-  [`{merge: {mergeKeys: [app], generators: [${list}, {list: {elements: [{app: b, stage: prod}]}}]}}`, ["a-test", "b-prod"]],
+  [
+    `{merge: {mergeKeys: [app], generators: [${list}, {list: {elements: [{app: b, stage: prod}]}}]}}`,
+    ["a-test", "b-prod"],
+  ],
   [`{selector: {matchLabels: {app: b}}, ${list.slice(1)}`, ["b-test"]],
-  ["{matrix: {generators: [{list: {elements: [{region: eu}]}}, {git: {files: [{path: 'config/{{.region}}/*'}]}}]}}", ["a-prod", "b-test"]],
+  [
+    "{matrix: {generators: [{list: {elements: [{region: eu}]}}, {git: {files: [{path: 'config/{{.region}}/*'}]}}]}}",
+    ["a-prod", "b-test"],
+  ],
   [`${list}, {scmProvider: {}}`, ["a-test", "b-test", "unavailable"]],
   ["{git: {repoURL: 'https://git.example.org/other', files: [{path: 'config/*.json'}]}}", ["unavailable"]],
 ])("the generators %s", async (generators, expected) => {
@@ -45,7 +51,7 @@ test.each([
     "config/eu/apps.json": '[{"app": "a", "stage": "prod"}, {"app": "b", "stage": "test"}]',
     "apps/a/map.yaml": configMap("a"),
   });
-  expect((await it.declaredIn("set.yaml")).map(({ name, source }) => (source.kind === "unavailable" ? source.kind : name))).toEqual(
-    expected,
-  );
+  expect(
+    (await it.declaredIn("set.yaml")).map(({ name, source }) => (source.kind === "unavailable" ? source.kind : name)),
+  ).toEqual(expected);
 });

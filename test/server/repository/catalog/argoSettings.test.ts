@@ -10,7 +10,10 @@ const inConfigMap = (key: string, text: string): string => configMap("argocd", J
 
 test.each([
   inValues(`{${generate("kustomize build --enable-helm")}}`),
-  inConfigMap("plugin.yaml", `kind: ConfigManagementPlugin\nmetadata: {name: build}\nspec: {${generate("kustomize build .")}}`),
+  inConfigMap(
+    "plugin.yaml",
+    `kind: ConfigManagementPlugin\nmetadata: {name: build}\nspec: {${generate("kustomize build .")}}`,
+  ),
   inConfigMap("configManagementPlugins", "- name: build\n  generate: {command: [kubectl, kustomize]}"),
 ])("a plugin that only calls kustomize is built like a kustomization: %#", async (settings) => {
   const it = await openCatalog({ ...app, "argocd.yaml": settings, "shop.yaml": application("plugin: {name: build}") });

@@ -10,7 +10,8 @@ import { folderWith } from "../../../support/folder.ts";
 import { pathWithKubectl } from "../../../support/kubectl.ts";
 
 const flux = (name: string, ...spec: readonly string[]): string => deployerObject("Kustomization", name, ...spec);
-const argo = (...spec: readonly string[]): string => deployerObject("Application", "shop", "destination: {namespace: shop}", ...spec);
+const argo = (...spec: readonly string[]): string =>
+  deployerObject("Application", "shop", "destination: {namespace: shop}", ...spec);
 
 test("an object built for two clusters gives two units, with ids independent of the lookup", async () => {
   const it = await openCatalog({
@@ -26,7 +27,10 @@ test("an object built for two clusters gives two units, with ids independent of 
   expect((await it.declaredIn("shared/apps.yaml")).map(({ id }) => id)).toEqual(ids);
   expect((await Promise.all(parents.map(it.catalog.findChildUnits))).flat().map(({ id }) => id)).toEqual(ids);
   const rendered = await Promise.all(units.map((unit) => it.catalog.render(unit, {})));
-  expect(rendered.map(({ rendering }) => stringAt(rendering.objects[0]?.value, "metadata", "namespace"))).toEqual(["prod", "test"]);
+  expect(rendered.map(({ rendering }) => stringAt(rendering.objects[0]?.value, "metadata", "namespace"))).toEqual([
+    "prod",
+    "test",
+  ]);
 });
 
 test("a variable in a path is resolved from the parent's build", async () => {
@@ -45,7 +49,9 @@ test("a Kustomization that applies itself is not its own child, and a broken nei
     "app/map.yaml": configMap("a"),
   };
   const it = await openCatalog(tree);
-  expect((await it.catalog.findChildUnits(await it.render("cluster/root.yaml"))).map(({ name }) => name)).toEqual(["apps"]);
+  expect((await it.catalog.findChildUnits(await it.render("cluster/root.yaml"))).map(({ name }) => name)).toEqual([
+    "apps",
+  ]);
   const broken = await openCatalog({ ...tree, "cluster/broken.yaml": "a: [" });
   expect((await broken.render("cluster/root.yaml")).rendering.refusal?.code).toBe("broken");
   expect(namesOf(await broken.render("cluster/apps.yaml"))).toEqual(["a"]);
@@ -53,7 +59,9 @@ test("a Kustomization that applies itself is not its own child, and a broken nei
 
 test("Kustomizations that all apply each other give one unit each", async () => {
   const names = Array.from({ length: 30 }, (_, index) => `k${index}`);
-  const it = await openCatalog(Object.fromEntries(names.map((name) => [`${name}.yaml`, flux(name, "path: ./", "targetNamespace: a")])));
+  const it = await openCatalog(
+    Object.fromEntries(names.map((name) => [`${name}.yaml`, flux(name, "path: ./", "targetNamespace: a")])),
+  );
   expect(it.using("k0.yaml")).toHaveLength(30);
 });
 
@@ -74,7 +82,11 @@ test.each([
     "app/values.yaml": `# +argocd:skip-file-rendering\n${configMap("x")}`,
     "app/z.yaml": configMap("a"),
   };
-  const it = await openCatalog({ ...folder, ...skipped, "app.yaml": argo(`source: {path: app, directory: ${directory}}`) });
+  const it = await openCatalog({
+    ...folder,
+    ...skipped,
+    "app.yaml": argo(`source: {path: app, directory: ${directory}}`),
+  });
   expect(namesOf(await it.render("app.yaml"))).toEqual(names);
 });
 
@@ -82,9 +94,16 @@ test.each([
   [{ ".sourceignore": "old/" }, ["b", "a"]],
   [{ ".sourceignore": "/*\n!/app/old/deep" }, ["d"]],
   [{ ".sourceignore": "*.yaml", "app/old/.sourceignore": "!c.yaml" }, ["b", "c"]],
-  [{ "git.yaml": deployerObject("GitRepository", "own", "ignore: deep"), "app/.sops.yaml": "creation_rules: []" }, ["b", "a", "c"]],
+  [
+    { "git.yaml": deployerObject("GitRepository", "own", "ignore: deep"), "app/.sops.yaml": "creation_rules: []" },
+    ["b", "a", "c"],
+  ],
 ])("Flux ignores by %j", async (more, names) => {
-  const it = await openCatalog({ ...folder, ...more, "ks.yaml": flux("apps", "path: app", "sourceRef: {kind: GitRepository, name: own}") });
+  const it = await openCatalog({
+    ...folder,
+    ...more,
+    "ks.yaml": flux("apps", "path: app", "sourceRef: {kind: GitRepository, name: own}"),
+  });
   expect(namesOf(await it.render("ks.yaml"))).toEqual(names);
 });
 
@@ -99,12 +118,17 @@ test("the sources of an Application are one unit, and one that fails leaves the 
     await openCatalog({ ...folder, "app.yaml": argo("sources: [{path: app/old}, {path: gone}, {path: app/old/deep}]") })
   ).render("app.yaml");
   expect(namesOf(rendered)).toEqual(["c", "d"]);
-  expect(rendered.rendering.leftOut).toMatchObject([{ message: expect.stringContaining("gone is not in this repository") }]);
+  expect(rendered.rendering.leftOut).toMatchObject([
+    { message: expect.stringContaining("gone is not in this repository") },
+  ]);
 });
 
 test.each([
   [argo("source: {path: app, plugin: {}}"), "plugins are never run"],
-  [argo("source: {path: app, directory: {disableExtensionFilter: true}}"), "source.directory.disableExtensionFilter may change"],
+  [
+    argo("source: {path: app, directory: {disableExtensionFilter: true}}"),
+    "source.directory.disableExtensionFilter may change",
+  ],
   [argo("source: {path: chart, helm: {valueFiles: [../../outside.yaml]}}"), "lies outside of the repository"],
   [argo("sourceHydrator: {drySource: {path: app}}"), "sourceHydrator is not modelled"],
   [flux("apps", "path: ./", "sourceRef: {kind: Bucket, name: b}"), "come from the Bucket b"],
@@ -113,9 +137,9 @@ test.each([
   ["releases:\n{{ range .Values.all }}\n- name: {{ . }}\n{{ end }}", "is a template"],
   ["helmfiles: [other.yaml]", "includes others"],
 ])("unmodelled features are not checked: %#", async (text, reason) => {
-  const { rendering } = await (await openCatalog({ ...folder, "chart/Chart.yaml": "name: a\n", "helmfile.yaml": text })).render(
-    "helmfile.yaml",
-  );
+  const { rendering } = await (
+    await openCatalog({ ...folder, "chart/Chart.yaml": "name: a\n", "helmfile.yaml": text })
+  ).render("helmfile.yaml");
   expect(rendering.refusal).toMatchObject({ message: expect.stringContaining(reason), nextStep: expect.any(String) });
 });
 
@@ -139,7 +163,10 @@ test.each([
       return { state: "missing", reason: "not fetched", nextStep: "Fetch it" };
     },
   };
-  const it = await openCatalog({ ...folder, "unit.yaml": text, "unit.lock": "dependencies: [{name: web, version: 1.2.3}]" }, { sources });
+  const it = await openCatalog(
+    { ...folder, "unit.yaml": text, "unit.lock": "dependencies: [{name: web, version: 1.2.3}]" },
+    { sources },
+  );
   expect((await it.render("unit.yaml")).rendering.refusal?.nextStep).toBe("Fetch it");
   expect(asked).toEqual([expected]);
 });
@@ -148,7 +175,10 @@ test("the cluster's Applications count only if they point at this repository and
   const application = (name: string, repository: string, cluster: string) =>
     fromPlainJson({
       ...{ apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name } },
-      spec: { destination: { name: cluster, namespace: name }, source: { repoURL: `git@git.example.org:ops/${repository}`, path: "app" } },
+      spec: {
+        destination: { name: cluster, namespace: name },
+        source: { repoURL: `git@git.example.org:ops/${repository}`, path: "app" },
+      },
     });
   const live = [
     application("own", "platform", "in-cluster"),
@@ -157,11 +187,16 @@ test("the cluster's Applications count only if they point at this repository and
   ];
   const it = await openCatalog(folder, { listLiveObjects: async () => live });
   const rendered = await Promise.all(it.using("app/a.yaml").map((unit) => it.catalog.render(unit, {})));
-  expect(rendered.map(({ rendering }) => stringAt(rendering.objects[0]?.value, "metadata", "namespace"))).toEqual(["own"]);
+  expect(rendered.map(({ rendering }) => stringAt(rendering.objects[0]?.value, "metadata", "namespace"))).toEqual([
+    "own",
+  ]);
 });
 
 test("a templated helmfile in a folder fails --strict, and --helmfile rejects other input", async () => {
-  const { root: cwd } = folderWith({ "deploy/helmfile.yaml.gotmpl": "releases:\n{{ exec }}\n", "live.yaml": configMap("a") });
+  const { root: cwd } = folderWith({
+    "deploy/helmfile.yaml.gotmpl": "releases:\n{{ exec }}\n",
+    "live.yaml": configMap("a"),
+  });
   const { code, stdout, stderr } = await cli("check -f deploy --live live.yaml --strict", { cwd });
   expect(code).toBe(1);
   expect(stdout + stderr).toContain("helmfile build --embed-values | kubectl ownership check --helmfile -");
@@ -175,20 +210,31 @@ test("other units of the same name are told apart by their clusters", async () =
   const clusters = ["prod", "test", "dev"].map((name) => [`clusters/${name}/apps.yaml`, flux("apps", "path: app")]);
   const it = await openCatalog({ ...Object.fromEntries(clusters), "app/map.yaml": configMap("a") });
   const rendered = await it.render("clusters/prod/apps.yaml");
-  expect(rendered.listOtherUnitNamesUsing(path.join(it.root, "app/map.yaml"))).toEqual(["apps (clusters/dev)", "apps (clusters/test)"]);
+  expect(rendered.listOtherUnitNamesUsing(path.join(it.root, "app/map.yaml"))).toEqual([
+    "apps (clusters/dev)",
+    "apps (clusters/test)",
+  ]);
 });
 
-test.skipIf(process.platform === "win32")("an object that depends on an unfetched base has that base's next step", async () => {
-  const sources: RemoteSourceResolver = { resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }) };
-  const tree = {
-    "app/kustomization.yaml": "resources: [a.yaml, https://git.example.org/vendor/base]\npatches: [{path: b.yaml}]",
-    "app/a.yaml": configMap("a"),
-    "app/b.yaml": configMap("b"),
-    "ks.yaml": flux("apps", "path: app"),
-  };
-  const it = await openCatalog(tree, { sources, env: { PATH: pathWithKubectl() } });
-  expect((await it.render("ks.yaml")).rendering.leftOut?.map(({ nextStep }) => nextStep)).toEqual(["Fetch it", "Fetch it"]);
-});
+test.skipIf(process.platform === "win32")(
+  "an object that depends on an unfetched base has that base's next step",
+  async () => {
+    const sources: RemoteSourceResolver = {
+      resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }),
+    };
+    const tree = {
+      "app/kustomization.yaml": "resources: [a.yaml, https://git.example.org/vendor/base]\npatches: [{path: b.yaml}]",
+      "app/a.yaml": configMap("a"),
+      "app/b.yaml": configMap("b"),
+      "ks.yaml": flux("apps", "path: app"),
+    };
+    const it = await openCatalog(tree, { sources, env: { PATH: pathWithKubectl() } });
+    expect((await it.render("ks.yaml")).rendering.leftOut?.map(({ nextStep }) => nextStep)).toEqual([
+      "Fetch it",
+      "Fetch it",
+    ]);
+  },
+);
 
 test("a component that nothing uses and that has no objects does not fail --strict", async () => {
   const component = "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nnamespace: shop\n";

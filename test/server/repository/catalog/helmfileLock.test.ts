@@ -3,7 +3,10 @@ import { findRequestedSource } from "../../../support/requestedSources.ts";
 
 const repositories = "repositories: [{name: acme, url: 'https://a.test'}, {name: reg, url: r.test, oci: true}]\n";
 const lock = "dependencies: [{name: web, version: 1.0.0}, {name: web, version: 2.0.0}]\n";
-const stale = (reason: string): object => ({ message: `helmfile.lock has no version of ${reason}`, nextStep: 'Run "helmfile deps"' });
+const stale = (reason: string): object => ({
+  message: `helmfile.lock has no version of ${reason}`,
+  nextStep: 'Run "helmfile deps"',
+});
 
 test.each([
   ["chart: acme/web, version: ^1.0.0", { version: "1.0.0" }],

@@ -28,7 +28,9 @@ test.each([
     hasRelease: async () => undefined,
     readLookup: async () => undefined,
   });
-  const [rendered] = await Promise.all(it.using("app/kustomization.yaml").map((unit) => it.catalog.render(unit, { trace: "objects" })));
+  const [rendered] = await Promise.all(
+    it.using("app/kustomization.yaml").map((unit) => it.catalog.render(unit, { trace: "objects" })),
+  );
   expect(rendered?.rendering.objects.map(({ value }) => stringAt(value, "data", "flags"))).toEqual([flags]);
   expect(rendered?.rendering.leftOut).toBeUndefined();
 });

@@ -23,6 +23,9 @@ test("a release whose values use a YAML alias is planned", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const { stdout } = await cli("check -f release.yaml --live live.yaml -o json", { cwd });
   expect(JSON.parse(stdout).units).toContainEqual(
-    expect.objectContaining({ name: "shop", objects: [expect.objectContaining({ object: expect.objectContaining({ name: "a" }) })] }),
+    expect.objectContaining({
+      name: "shop",
+      objects: [expect.objectContaining({ object: expect.objectContaining({ name: "a" }) })],
+    }),
   );
 });

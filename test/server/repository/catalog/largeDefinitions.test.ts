@@ -24,7 +24,11 @@ spec:
 `;
 
 async function start() {
-  const spec = ["sourceRef: {kind: GitRepository, name: flux-system}", "path: ./crds", "postBuild: {substitute: {a: b}}"];
+  const spec = [
+    "sourceRef: {kind: GitRepository, name: flux-system}",
+    "path: ./crds",
+    "postBuild: {substitute: {a: b}}",
+  ];
   const { root, catalog, using } = await openCatalog({
     "cluster/crds.yaml": deployerObject("Kustomization", "crds", ...spec),
     "crds/widget.yaml": definition,
@@ -32,7 +36,8 @@ async function start() {
   const [unit] = using("crds/widget.yaml");
   if (unit === undefined) throw new Error("no unit");
   return async (text: string, options = {}) =>
-    (await catalog.render(unit, { ...options, open: new Map([[path.join(root, "crds/widget.yaml"), text]]) })).rendering.objects[0];
+    (await catalog.render(unit, { ...options, open: new Map([[path.join(root, "crds/widget.yaml"), text]]) })).rendering
+      .objects[0];
 }
 
 test("a field that is located on demand has the source that a full trace gives it", async () => {
@@ -45,7 +50,8 @@ test("a field that is located on demand has the source that a full trace gives i
 });
 
 test("a schema whose syntax tree was released is located as before, in any document and version", async () => {
-  const twoVersions = definition + definition.slice(definition.indexOf("    - name: v1")).replace("v1", "v2").replace("a/b", "size");
+  const twoVersions =
+    definition + definition.slice(definition.indexOf("    - name: v1")).replace("v1", "v2").replace("a/b", "size");
   const text = `# Widgets\n---\n${twoVersions}`;
   const expected = (await (await start())(text))?.sources;
   const render = await start();

@@ -12,7 +12,8 @@ const values = '{"dns": "Default", "level": "info"}\n';
 const chart = {
   "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: []\n",
   "shop/values.yaml": values,
-  "shop/templates/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  level: {{ .Values.level }}\n",
+  "shop/templates/settings.yaml":
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  level: {{ .Values.level }}\n",
 };
 
 interface Member {
@@ -24,7 +25,14 @@ interface Member {
   readonly content?: object;
 }
 
-function toLiveText({ release, namespace = "prod", kind = "ConfigMap", name = "settings", labels = {}, content }: Member): string {
+function toLiveText({
+  release,
+  namespace = "prod",
+  kind = "ConfigMap",
+  name = "settings",
+  labels = {},
+  content,
+}: Member): string {
   const fieldsV1 = { "f:data": { "f:level": {} } };
   const metadata = {
     name,
@@ -36,11 +44,17 @@ function toLiveText({ release, namespace = "prod", kind = "ConfigMap", name = "s
   return JSON.stringify({ apiVersion: "v1", kind, metadata, ...(content ?? { data: { level: "info" } }) });
 }
 
-const withLive = (members: readonly Member[]) => ({ ...chart, "live/all.yaml": members.map(toLiveText).join("\n---\n") });
+const withLive = (members: readonly Member[]) => ({
+  ...chart,
+  "live/all.yaml": members.map(toLiveText).join("\n---\n"),
+});
 const label = (chartName: string): object => ({ "helm.sh/chart": `${chartName}-1.0.0` });
 const store: Member = { release: "store", labels: label("shop") };
 
-async function check(members: readonly Member[], inputs = "-R -f shop"): Promise<{ readonly code: number; readonly said: string }> {
+async function check(
+  members: readonly Member[],
+  inputs = "-R -f shop",
+): Promise<{ readonly code: number; readonly said: string }> {
   const output: string[] = [];
   const print = (text: string): void => void output.push(text);
   const code = await runCommandLine(`check ${inputs} --live live`.split(" "), {
@@ -71,15 +85,24 @@ test.each<[string, readonly Member[]]>([
   ["two have its objects", [{ release: "shop" }, { release: "store", namespace: "dev" }]],
   ["it is only a subchart there", [store, { release: "store", name: "parent", labels: label("platform") }]],
   ["only the name is alike", [{ release: "shop", kind: "Service", content: {} }]],
-  ["a HelmRelease upgrades it", [{ release: "store", labels: { ...label("shop"), "helm.toolkit.fluxcd.io/namespace": "prod" } }]],
-])("no release is chosen if %s", async (_, members) => expect((await check(members)).said).toContain("no release of this chart is known"));
+  [
+    "a HelmRelease upgrades it",
+    [{ release: "store", labels: { ...label("shop"), "helm.toolkit.fluxcd.io/namespace": "prod" } }],
+  ],
+])("no release is chosen if %s", async (_, members) =>
+  expect((await check(members)).said).toContain("no release of this chart is known"),
+);
 
 test("a namespace narrows the choice", async () =>
-  expect((await check([store, { ...store, namespace: "dev" }], "-R -f shop -n dev")).said).toContain("release store in namespace dev"));
+  expect((await check([store, { ...store, namespace: "dev" }], "-R -f shop -n dev")).said).toContain(
+    "release store in namespace dev",
+  ));
 
 test("an object that the defaults lack may stay, since the stored values are unknown", async () => {
   const claim = { release: "store", kind: "PersistentVolumeClaim", name: "data", content: {} };
-  expect((await check([store, claim])).said).toMatch(/Data loss: Apply may delete PersistentVolumeClaim prod\/data.*own values/);
+  expect((await check([store, claim])).said).toMatch(
+    /Data loss: Apply may delete PersistentVolumeClaim prod\/data.*own values/,
+  );
 });
 
 test("what the server refuses with the defaults is no error", async () => {
@@ -99,5 +122,7 @@ test.each<[readonly Member[], string]>([
   onTestFinished(() => session.dispose());
   open("shop/values.yaml", values);
   await session.waitForLiveReads("shop/values.yaml");
-  expect((await session.getLenses("shop/values.yaml")).map((lens) => lens.title)).toEqual([expect.stringContaining(title)]);
+  expect((await session.getLenses("shop/values.yaml")).map((lens) => lens.title)).toEqual([
+    expect.stringContaining(title),
+  ]);
 });

@@ -3,7 +3,11 @@ import { expect, test } from "vitest";
 import { configMap, deployerObject, namesOf, openCatalog } from "../../../support/catalog.ts";
 
 const application = (repository: string, path: string, revision = "main"): string =>
-  deployerObject("Application", "shop", `source: {repoURL: "${repository}", path: ${path}, targetRevision: ${revision}}`);
+  deployerObject(
+    "Application",
+    "shop",
+    `source: {repoURL: "${repository}", path: ${path}, targetRevision: ${revision}}`,
+  );
 const remote = '[remote "origin"]\n\turl = git@git.example.org:ops/platform.git\n';
 
 test.each([
@@ -14,7 +18,10 @@ test.each([
   ["https://git.example.org/vendor/platform", "main", "remote", "--fetch"],
 ])("a folder of %s at %s that the working tree lacks", async (repository, revision, code, nextStep) => {
   const it = await openCatalog({ ".git/config": remote, "shop.yaml": application(repository, "gone", revision) });
-  expect((await it.render("shop.yaml")).rendering.refusal).toMatchObject({ code, nextStep: expect.stringContaining(nextStep) });
+  expect((await it.render("shop.yaml")).rendering.refusal).toMatchObject({
+    code,
+    nextStep: expect.stringContaining(nextStep),
+  });
 });
 
 test("a submodule's URL counts as another repository", async () => {

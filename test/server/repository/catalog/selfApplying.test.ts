@@ -55,9 +55,14 @@ test("a chart whose ApplicationSet covers the chart itself gives each chart one 
   const it = await openCatalog(charts("*/*"), { env: { PATH: pathWithHelm() } });
   const units = ["system/argocd", "apps/shop"].flatMap((folder) => it.using(`${folder}/Chart.yaml`));
   const rendered = await Promise.all(units.map((unit) => it.catalog.render(unit, {})));
-  expect(rendered.map(({ release }) => `${release?.namespace}/${release?.name}`)).toEqual(["argocd/argocd", "shop/shop"]);
+  expect(rendered.map(({ release }) => `${release?.namespace}/${release?.name}`)).toEqual([
+    "argocd/argocd",
+    "shop/shop",
+  ]);
   expect(stringAt(rendered[1]?.rendering.objects[0]?.value, "metadata", "namespace")).toBe("shop");
-  expect(it.using("apps/shop/values-old.yaml")).toMatchObject([{ source: { reason: expect.stringContaining("takes this values file") } }]);
+  expect(it.using("apps/shop/values-old.yaml")).toMatchObject([
+    { source: { reason: expect.stringContaining("takes this values file") } },
+  ]);
 });
 
 test("the default values of a chart that does not deploy itself decide nothing", async () => {
@@ -66,7 +71,9 @@ test("the default values of a chart that does not deploy itself decide nothing",
 });
 
 test("a chart that may deploy itself through argocd-apps asks for that dependency", async () => {
-  const sources: RemoteSourceResolver = { resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }) };
+  const sources: RemoteSourceResolver = {
+    resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }),
+  };
   const dependency = "dependencies:\n- name: argocd-apps\n  version: 2.0.0\n  repository: https://charts.example.org\n";
   const tree = { "argocd/Chart.yaml": `apiVersion: v2\nname: argocd\nversion: 1.0.0\n${dependency}` };
   const it = await openCatalog(tree, { sources, env: { PATH: pathWithHelm() } });
@@ -77,7 +84,10 @@ test("below an Application that only the cluster has, the repository's Applicati
   const application = (name: string, folder: string) =>
     fromPlainJson({
       ...{ apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name } },
-      spec: { destination: { name: "in-cluster" }, source: { repoURL: "https://git.example.org/ops/platform", path: folder } },
+      spec: {
+        destination: { name: "in-cluster" },
+        source: { repoURL: "https://git.example.org/ops/platform", path: folder },
+      },
     });
   const live = [application("root", "system/argocd"), application("shop", "apps/shop")];
   const it = await openCatalog(charts("apps/*"), { env: { PATH: pathWithHelm() }, listLiveObjects: async () => live });
@@ -86,12 +96,17 @@ test("below an Application that only the cluster has, the repository's Applicati
 
 test("a release of argocd-apps gives the repository's charts their releases", async () => {
   const cached = path.join(folderWith(chart("shop", applicationSet("apps/*"))).root, "shop");
-  const sources: RemoteSourceResolver = { resolve: async () => ({ state: "cached", path: cached, resolved: "2.0.0", fetchedAt: 0 }) };
+  const sources: RemoteSourceResolver = {
+    resolve: async () => ({ state: "cached", path: cached, resolved: "2.0.0", fetchedAt: 0 }),
+  };
   const root = deployerObject(
     "Application",
     "root",
     "source: {repoURL: https://charts.example.org, chart: argocd-apps, targetRevision: 2.0.0}",
   );
-  const it = await openCatalog({ ...chart("apps/shop", configMap("a")), "root.yaml": root }, { sources, env: { PATH: pathWithHelm() } });
+  const it = await openCatalog(
+    { ...chart("apps/shop", configMap("a")), "root.yaml": root },
+    { sources, env: { PATH: pathWithHelm() } },
+  );
   expect(it.using("apps/shop/Chart.yaml")).toMatchObject([{ name: "shop", parent: { name: "root" } }]);
 });

@@ -13,7 +13,9 @@ test("a helmfile's version keeps its text", async () => {
 test("a release is read as helmfile build prints it", () => {
   const text = `{name: 1.10, namespace: 010, wait: true, values: [{a: yes, b: &b 1.20, n: true}],
  set: [{name: a, value: *b}, {name: b, values: [on, 0x10]}, {name: c, value: ~}]}`;
-  expect(parseLocatedObjects("helmfile.yaml", text).map((entry) => JSON.parse(printJson(restoreStringScalars(entry).value)))).toEqual([
+  expect(
+    parseLocatedObjects("helmfile.yaml", text).map((entry) => JSON.parse(printJson(restoreStringScalars(entry).value))),
+  ).toEqual([
     {
       ...{ name: "1.10", namespace: "010", wait: true, values: [{ a: "yes", b: 1.2, n: true }] },
       set: [
@@ -32,12 +34,23 @@ test.each([
   deployerObject("Application", "a", "source: {repoURL: 'https://a.test/web', path: app, targetRevision: 1.10}"),
   release("chart: {spec: {chart: web, version: 1.10, sourceRef: {kind: HelmRepository, name: s}}}") +
     deployerObject("HelmRepository", "s", "url: https://a.test"),
-  release("chartRef: {kind: OCIRepository, name: s}") + deployerObject("OCIRepository", "s", "url: oci://a.test/web", "ref: {tag: 1.10}"),
+  release("chartRef: {kind: OCIRepository, name: s}") +
+    deployerObject("OCIRepository", "s", "url: oci://a.test/web", "ref: {tag: 1.10}"),
   release("chart: {spec: {chart: web, sourceRef: {kind: GitRepository, name: s}}}") +
     deployerObject("GitRepository", "s", "url: https://a.test/web", "ref: {tag: 1.10}"),
-  deployerObject("Application", "a", "source: {repoURL: 'https://git.example.org/ops/platform.git', path: app, kustomize: {}}"),
+  deployerObject(
+    "Application",
+    "a",
+    "source: {repoURL: 'https://git.example.org/ops/platform.git', path: app, kustomize: {}}",
+  ),
 ])("a number is not taken for another version: %#", async (text) => {
-  const tree = { "unit.yaml": text, "app/kustomization.yaml": "helmCharts: [{name: web, repo: 'https://a.test', version: 1.10}]\n" };
-  const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: argocd-cm}\ndata: {kustomize.buildOptions: --enable-helm}\n";
-  expect(await findRequestedSource({ ...tree, "settings.yaml": settings }, "unit.yaml")).toMatchObject({ nextStep: "Put it in quotes" });
+  const tree = {
+    "unit.yaml": text,
+    "app/kustomization.yaml": "helmCharts: [{name: web, repo: 'https://a.test', version: 1.10}]\n",
+  };
+  const settings =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: argocd-cm}\ndata: {kustomize.buildOptions: --enable-helm}\n";
+  expect(await findRequestedSource({ ...tree, "settings.yaml": settings }, "unit.yaml")).toMatchObject({
+    nextStep: "Put it in quotes",
+  });
 });

@@ -8,9 +8,19 @@ test.each([
   ["name: other, namespace: default", false],
 ])("with the source {%s}, a missing path is a certain failure: %s", async (source, isCertain) => {
   const { render } = await openCatalog({
-    "cluster/root.yaml": deployerObject("Kustomization", "root", "sourceRef: {kind: GitRepository, name: flux-system}", "path: ./apps"),
+    "cluster/root.yaml": deployerObject(
+      "Kustomization",
+      "root",
+      "sourceRef: {kind: GitRepository, name: flux-system}",
+      "path: ./apps",
+    ),
     "apps/kustomization.yaml": "namespace: shop\nresources: [web.yaml]\n",
-    "apps/web.yaml": deployerObject("Kustomization", "web", `sourceRef: {kind: GitRepository, ${source}}`, "path: ./wbe"),
+    "apps/web.yaml": deployerObject(
+      "Kustomization",
+      "web",
+      `sourceRef: {kind: GitRepository, ${source}}`,
+      "path: ./wbe",
+    ),
   });
   const { refusal } = (await render("apps/web.yaml")).rendering;
   expect([refusal?.message, refusal?.failure !== undefined]).toEqual(["./wbe is not in this repository", isCertain]);

@@ -11,15 +11,23 @@ type Decided = Applier & { readonly decided: true };
 /** An object with such an annotation or label, written `key: value`; "" for none. */
 function object(text: string, map: "annotations" | "labels" = "annotations") {
   const [key = "", value = ""] = text.split(/: (.*)/);
-  return objectOf(`apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n${text === "" ? "" : `  ${map}: {${key}: "${value}"}\n`}`);
+  return objectOf(
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n${text === "" ? "" : `  ${map}: {${key}: "${value}"}\n`}`,
+  );
 }
 
 function request(manifest: Value, live: Value | undefined, config?: DeployerConfig): ApplyRequest {
   return { ...config, manifest, live: live === undefined ? undefined : decodeLiveObject(live) };
 }
-const asAnnotated = (as: Applier, manifest: Value, live?: Value, method = "inferred", config?: DeployerConfig): Applier =>
-  adjustApplierForDeployer(as, request(manifest, live, config), method === "configured");
-const recreation = (as: Applier, ...parts: Parameters<typeof request>) => resolveApplyPolicy(as, request(...parts))?.recreation;
+const asAnnotated = (
+  as: Applier,
+  manifest: Value,
+  live?: Value,
+  method = "inferred",
+  config?: DeployerConfig,
+): Applier => adjustApplierForDeployer(as, request(manifest, live, config), method === "configured");
+const recreation = (as: Applier, ...parts: Parameters<typeof request>) =>
+  resolveApplyPolicy(as, request(...parts))?.recreation;
 const takesOverKubectl = (as: Applier, manifest: Value, live: Value): boolean =>
   resolveApplyPolicy(as, request(manifest, live))?.managerAdoption !== undefined;
 
@@ -39,13 +47,25 @@ describe("how an object is applied", () => {
     ["in any letter case", flux, `${reconcile}: Disabled`, "", alone("Flux ignores it (reconcile: disabled)")],
     ["in the live object", flux, "", `${reconcile}: disabled`, alone("Flux ignores it (reconcile: disabled)")],
     ["without a live object", flux, `${ssa}: Ignore`, undefined, alone("Flux ignores it (ssa: Ignore)")],
-    ["switched on again in the manifest only", flux, `${reconcile}: enabled`, `${reconcile}: disabled`, { decided: false }],
+    [
+      "switched on again in the manifest only",
+      flux,
+      `${reconcile}: enabled`,
+      `${reconcile}: disabled`,
+      { decided: false },
+    ],
     ["Flux only creates it", flux, `${ssa}: IfNotPresent`, "", alone("Flux only creates it (ssa: IfNotPresent)")],
     ["IfNotPresent is read from the manifest, not the live object", flux, "", `${ssa}: IfNotPresent`, flux],
     ["Flux creates it", flux, `${ssa}: IfNotPresent`, undefined, flux],
     ["Flux merges", flux, `${ssa}: Merge`, "", flux],
     ["another applier ignores Flux's annotation", kubectl, `${reconcile}: disabled`, "", kubectl],
-    ["Argo CD server-side", argoOld, `${options}: Prune=false, ServerSideApply=true`, "", { with: "server-side", force: true }],
+    [
+      "Argo CD server-side",
+      argoOld,
+      `${options}: Prune=false, ServerSideApply=true`,
+      "",
+      { with: "server-side", force: true },
+    ],
     ["Argo CD not server-side", argo, `${options}: ServerSideApply=false`, "", { with: "client-side", force: null }],
     [
       "Argo CD's Replace wins over ServerSideApply",
@@ -67,8 +87,13 @@ describe("how an object is applied", () => {
     const application = configOf(
       "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {syncPolicy: {syncOptions: [ServerSideApply=true]}}",
     );
-    expect(asAnnotated(argoOld, object(""), undefined, "inferred", application)).toMatchObject({ with: "server-side", force: true });
-    expect(asAnnotated(argo, object(`${options}: ServerSideApply=false`), undefined, "inferred", application)).toMatchObject({
+    expect(asAnnotated(argoOld, object(""), undefined, "inferred", application)).toMatchObject({
+      with: "server-side",
+      force: true,
+    });
+    expect(
+      asAnnotated(argo, object(`${options}: ServerSideApply=false`), undefined, "inferred", application),
+    ).toMatchObject({
       with: "client-side",
     });
     expect(asAnnotated(kubectl, object(""), undefined, "inferred", application)).toBe(kubectl);
@@ -103,8 +128,12 @@ test.each<[string, Decided, string, string, string | undefined]>([
 });
 
 test("recreation: force on the Kustomization applies to all its objects", () => {
-  const forced = configOf("apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec: {force: true}");
-  expect(recreation(flux, object(""), object(""), forced)?.because).toBe("force: true in Kustomization apps tells Flux to do so");
+  const forced = configOf(
+    "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec: {force: true}",
+  );
+  expect(recreation(flux, object(""), object(""), forced)?.because).toBe(
+    "force: true in Kustomization apps tells Flux to do so",
+  );
   expect(recreation(argo, object(""), object(""), forced)).toBeUndefined();
 });
 

@@ -16,7 +16,10 @@ for (const name of readdirSync("chart/templates")) console.log("---\\n# Source: 
 type Edit = readonly [file: string, from: string | RegExp, to: string];
 
 /** "METHOD ACTION; SEVERITY CODE PATH; …" for the repository's only object, and the whole report. */
-async function check(name: string, edits: readonly Edit[] = []): Promise<{ readonly result: string; readonly report: JsonReport }> {
+async function check(
+  name: string,
+  edits: readonly Edit[] = [],
+): Promise<{ readonly result: string; readonly report: JsonReport }> {
   const { root, write } = folderWith({ ".git/HEAD": "" });
   cpSync(path.join(import.meta.dirname, "../../../data/applyPolicy", name), root, { recursive: true });
   for (const [file, from, to] of edits) {
@@ -49,7 +52,11 @@ const argoVersion = (version: string): Edit => {
 const caRule = "jsonPointers: [/data/ca.crt]";
 
 test.each<[string, string, string, ...Edit[]]>([
-  ["argo-after-kubectl-ssa", "", `client-side update; information edited-by-hand .spec.replicas; warning image-rollback ${web}.image`],
+  [
+    "argo-after-kubectl-ssa",
+    "",
+    `client-side update; information edited-by-hand .spec.replicas; warning image-rollback ${web}.image`,
+  ],
   ["argo-ignore-in-cr-list", "", "client-side unchanged; warning ignored-field .spec.routes"],
   ["argo-instance-label-key", "", "client-side unchanged"],
   [
@@ -94,14 +101,24 @@ test.each<[string, string, string, ...Edit[]]>([
     "client-side notChecked",
     ["argo/app.yaml", "jqPathExpressions: [", "jqPathExpressions: ['.. | .a?', "],
   ],
-  ["argo-jq-quoted", "with an option that is a variable", "client-side notChecked", syncOption(`"Replace=\${REPLACE}"`)],
+  [
+    "argo-jq-quoted",
+    "with an option that is a variable",
+    "client-side notChecked",
+    syncOption(`"Replace=\${REPLACE}"`),
+  ],
   [
     "argo-jq-quoted",
     "of an excluded kind",
     "client-side notChecked",
     settings({ "resource.exclusions": "- apiGroups: ['*']\n  kinds: [ConfigMap]" }),
   ],
-  ["argo-jq-quoted", "beside an excluded kind", "client-side unchanged", settings({ "resource.exclusions": "- kinds: [Lease]" })],
+  [
+    "argo-jq-quoted",
+    "beside an excluded kind",
+    "client-side unchanged",
+    settings({ "resource.exclusions": "- kinds: [Lease]" }),
+  ],
   [
     "argo-live-replace",
     "",
@@ -109,7 +126,12 @@ test.each<[string, string, string, ...Edit[]]>([
   ],
   ["argo-migration-manager", "", "server-side update; information removes-field .data.old"],
   ["argo-roleref", "", "client-side replace; information immutable-field .roleRef"],
-  ["argo-roleref", "server-side", "server-side replace; warning immutable-field .roleRef", syncOption("ServerSideApply=true")],
+  [
+    "argo-roleref",
+    "server-side",
+    "server-side replace; warning immutable-field .roleRef",
+    syncOption("ServerSideApply=true"),
+  ],
   ["argo-ssa-turned-off", "", "client-side unchanged"],
   ["argo-unknown-field", "", `client-side unchanged; warning unknown-field ${web}.colour`],
   [
@@ -148,7 +170,12 @@ chartTest.each<[string, string, string | RegExp, ...Edit[]]>([
     ["flux/hr.yaml", "force: true", "force: true, serverSideApply: enabled"],
   ],
   ["helmrelease-ssa-enabled", "", "server-side update; warning takes-over .spec.size"],
-  ["helmrelease-ssa-enabled", "by drift correction alone", "helm3 update; information edited-by-hand .spec.size", clientSide],
+  [
+    "helmrelease-ssa-enabled",
+    "by drift correction alone",
+    "helm3 update; information edited-by-hand .spec.size",
+    clientSide,
+  ],
   [
     "helmrelease-ssa-enabled",
     "where drift is only reported",

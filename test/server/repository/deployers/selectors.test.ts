@@ -8,7 +8,10 @@ import { objectOf } from "../../../support/snapshots.ts";
 test.each([
   ['.data."ca.crt"', ["data", "ca.crt"]],
   ['. | .a.["b/c"][0]', ["a", "b/c", "0"]],
-  ['.a[]? | select(.name == "x" or .name == "y").b', ["a", { each: true }, { where: ["name"], values: ["x", "y"], isNegated: false }, "b"]],
+  [
+    '.a[]? | select(.name == "x" or .name == "y").b',
+    ["a", { each: true }, { where: ["name"], values: ["x", "y"], isNegated: false }, "b"],
+  ],
   ['select(.a."b.c" != "x") | .d', [{ where: ["a", "b.c"], values: ["x"], isNegated: true }, "d"]],
   ['.a[] | select(.name == "x" or .id == "y")', undefined],
   ['.a[] | select(.name | test("x"))', undefined],
@@ -35,5 +38,7 @@ test.each([
 ])("a rule for whole objects with the selector %s", (labelSelector, expected) => {
   const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
   const rule = parseJson(JSON.stringify({ paths: [""], target: { labelSelector } })).value ?? null;
-  expect(selectIgnoredFields({ controller: toControllerObject([rule]), manifest, live: undefined })).toMatchObject(expected);
+  expect(selectIgnoredFields({ controller: toControllerObject([rule]), manifest, live: undefined })).toMatchObject(
+    expected,
+  );
 });

@@ -34,7 +34,8 @@ function createChart(files: Readonly<Record<string, string>> = {}): {
   return {
     root,
     countRuns: () => readFileSync(log).length,
-    render: (options) => renderer.render(release, { top: root, roots: [], trusted: true, env, trace: "objects", ...options }),
+    render: (options) =>
+      renderer.render(release, { top: root, roots: [], trusted: true, env, trace: "objects", ...options }),
   };
 }
 
@@ -58,8 +59,13 @@ test.each([
   ["file://.", "circular dependencies"],
   ["file://none", "none is not there"],
 ])("a dependency at %s is refused at its line", async (repository, reason) => {
-  const { render, root } = createChart({ "Chart.yaml": `${metadata}dependencies:\n- {name: a, repository: "${repository}"}\n` });
-  expect((await render()).refusal).toMatchObject({ message: expect.stringContaining(reason), file: path.join(root, "Chart.yaml") });
+  const { render, root } = createChart({
+    "Chart.yaml": `${metadata}dependencies:\n- {name: a, repository: "${repository}"}\n`,
+  });
+  expect((await render()).refusal).toMatchObject({
+    message: expect.stringContaining(reason),
+    file: path.join(root, "Chart.yaml"),
+  });
 });
 
 test("a damaged subchart is named", async () => {
@@ -94,7 +100,9 @@ test.each([
   '{{ define "peers" }}{{ range until .count }}{{ end }}{{ end }}{{ include "peers" (dict "count" .Values.nodes) }}',
   '{{ define "size" }}{{ .Values.nodes }}{{ end }}{{ range until (include "size" $ | int) }}{{ end }}',
 ])("a loop count gets no sentinel: %s", (text) => {
-  const templates = [text, "port: {{ .Values.port }}"].map((one) => [one, { file: "", content: Buffer.from(one) }] as const);
+  const templates = [text, "port: {{ .Values.port }}"].map(
+    (one) => [one, { file: "", content: Buffer.from(one) }] as const,
+  );
   const { loopCountKeys } = findValueUsage(new Map(templates));
   expect(["nodes", "port"].filter((name) => loopCountKeys.has(name))).toEqual(["nodes"]);
 });

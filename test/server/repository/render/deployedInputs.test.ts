@@ -1,4 +1,7 @@
-/** Where the files that a deployer gets differ from those of the working tree: in their line ends, and in the files of Secrets. */
+/**
+ * Where the files that a deployer gets differ from those of the working tree: in their line ends, and in the files of
+ * Secrets.
+ */
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -20,16 +23,28 @@ describe("line ends", () => {
     ["attribute", "archive", "a\n"],
     ["attribute", "clone", "a\r\n"],
     ["kept", "archive", "a\r\n"],
-  ] as const)("an unsaved input that is %s in a %s reaches kustomize as %j, and keeps its text", async (handling, form, content) => {
-    const { root: top } = folderWith({ "kustomization.yaml": "configMapGenerator: [{name: a, files: [a.ini]}]\n", "a.ini": "" });
-    const gitSource: GitSource = { tool: "Flux", form, findCrlfHandling: async () => handling };
-    const { root } = await readKustomizationTree(top, { top, gitSource, open: new Map([[path.join(top, "a.ini"), "a\r\n"]]) });
-    expect(root.inputs.get("a.ini")).toMatchObject({ content: Buffer.from(content), text: "a\r\n" });
-  });
+  ] as const)(
+    "an unsaved input that is %s in a %s reaches kustomize as %j, and keeps its text",
+    async (handling, form, content) => {
+      const { root: top } = folderWith({
+        "kustomization.yaml": "configMapGenerator: [{name: a, files: [a.ini]}]\n",
+        "a.ini": "",
+      });
+      const gitSource: GitSource = { tool: "Flux", form, findCrlfHandling: async () => handling };
+      const { root } = await readKustomizationTree(top, {
+        top,
+        gitSource,
+        open: new Map([[path.join(top, "a.ini"), "a\r\n"]]),
+      });
+      expect(root.inputs.get("a.ini")).toMatchObject({ content: Buffer.from(content), text: "a\r\n" });
+    },
+  );
 
   test("a manifest needs no conversion, since YAML reads CRLF as LF", () => {
     const text = "a: |\n  b\n  c\nd: >\n  e\n\n  f\ng: 'h\n\n  i'\n";
-    expect(readDocumentsAsKubectl(text.replaceAll("\n", "\r\n")).documents).toEqual(readDocumentsAsKubectl(text).documents);
+    expect(readDocumentsAsKubectl(text.replaceAll("\n", "\r\n")).documents).toEqual(
+      readDocumentsAsKubectl(text).documents,
+    );
   });
 
   test("Helm gets the committed line ends of an Application's chart", async () => {
@@ -68,7 +83,10 @@ describe("a file of a generator that cannot be read", () => {
       { kind: "Pod", metadata: { name: "web" }, spec: { volumes: [{ secret: { secretName: name } }] } },
     ].map((object) => ({ value: fromPlainJson(object), sources: new Map() }));
     const rendering = withUnknownSecretValues({ objects, files: new Map() }, unreadSecretInputs);
-    const unknownFields = rendering.objects.map(({ value, unknownInputs }) => [stringAt(value, "kind"), unknownInputs?.[0]?.fields]);
+    const unknownFields = rendering.objects.map(({ value, unknownInputs }) => [
+      stringAt(value, "kind"),
+      unknownInputs?.[0]?.fields,
+    ]);
     return { unknownFields, leftOut: rendering.leftOut };
   }
 

@@ -8,7 +8,10 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 /** The rendering of a file: each object as JSON, and the fields that come from other files, with their source text. */
-async function applied(file: string, tree: Readonly<Record<string, string>>): Promise<readonly unknown[] | string | undefined> {
+async function applied(
+  file: string,
+  tree: Readonly<Record<string, string>>,
+): Promise<readonly unknown[] | string | undefined> {
   const { root } = folderWith(tree);
   const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], trusted: false });
   const name = path.join(root, file);
@@ -71,7 +74,11 @@ test("Flux's namespace, images, labels and variables are applied and traced to t
       spec: {
         replicas: 5,
         template: {
-          spec: { containers: [{ name: "web", image: "shop/web:2.0", env: [{ name: "HOST", value: "https://shop.example.org/" }] }] },
+          spec: {
+            containers: [
+              { name: "web", image: "shop/web:2.0", env: [{ name: "HOST", value: "https://shop.example.org/" }] },
+            ],
+          },
         },
       },
     },
@@ -93,10 +100,18 @@ test.each([
     `https://\${HOST}/`,
   ],
   ["a default and an empty variable", "postBuild: {substitute: {OTHER: a}}", 2, "https:///"],
-  ["no substitution without configured variables", "targetNamespace: shop", `\${REPLICAS:=\${FEW:-2}}`, `https://\${HOST}/`],
+  [
+    "no substitution without configured variables",
+    "targetNamespace: shop",
+    `\${REPLICAS:=\${FEW:-2}}`,
+    `https://\${HOST}/`,
+  ],
 ])("%s", async (_, spec, replicas, host) => {
   const found = await applied("apps/shop/web.yaml", { "apps/shop/web.yaml": web, "ks.yaml": flux(`  ${spec}\n`) });
-  expect(found).toMatchObject([{ spec: { replicas, template: { spec: { containers: [{ env: [{ value: host }] }] } } } }, {}]);
+  expect(found).toMatchObject([
+    { spec: { replicas, template: { spec: { containers: [{ env: [{ value: host }] }] } } } },
+    {},
+  ]);
 });
 
 test("variables come from the nearest ConfigMap of that name; those from a Secret stay unresolved", async () => {
@@ -126,7 +141,11 @@ test("Argo CD sets images, labels and a default namespace", async () => {
     kustomize:
       images: ["shop/web:2.0"]
 `);
-  const tree = { "apps/shop/web.yaml": web, "apps/shop/kustomization.yaml": "resources: [web.yaml]\n", "argo.yaml": app };
+  const tree = {
+    "apps/shop/web.yaml": web,
+    "apps/shop/kustomization.yaml": "resources: [web.yaml]\n",
+    "argo.yaml": app,
+  };
   expect(await applied("apps/shop/web.yaml", tree)).toMatchObject([
     { metadata: { namespace: "shop" }, spec: { template: { spec: { containers: [{ image: "shop/web:2.0" }] } } } },
     { "/metadata/namespace": "argo.yaml:5 shop", "/spec/template/spec/containers/0/image": "argo.yaml:9 2.0" },
@@ -145,7 +164,11 @@ spec:
       source: {path: "{{path}}", kustomize: {images: ["shop/web:2.0"]}}
       destination: {namespace: "{{path.basename}}"}
 `;
-  const tree = { "apps/shop/web.yaml": web, "apps/shop/kustomization.yaml": "resources: [web.yaml]\n", "set.yaml": set };
+  const tree = {
+    "apps/shop/web.yaml": web,
+    "apps/shop/kustomization.yaml": "resources: [web.yaml]\n",
+    "set.yaml": set,
+  };
   expect(await applied("apps/shop/web.yaml", tree)).toMatchObject([
     { metadata: { namespace: "shop" }, spec: { template: { spec: { containers: [{ image: "shop/web:2.0" }] } } } },
     { "/spec/template/spec/containers/0/image": "set.yaml:9 2.0" },
@@ -180,7 +203,9 @@ metadata: {name: all, namespace: flux-system}
 spec: {path: clusters, patches: [{patch: "{apiVersion: a, kind: Kustomization, metadata: {name: shop}}"}]}
 `;
   const tree = { "apps/shop/web.yaml": web, "clusters/ks.yaml": flux(""), "flux/all.yaml": above };
-  expect(await applied("apps/shop/web.yaml", tree)).toBe("this kustomization needs kubectl, which runs in trusted workspaces only");
+  expect(await applied("apps/shop/web.yaml", tree)).toBe(
+    "this kustomization needs kubectl, which runs in trusted workspaces only",
+  );
 });
 
 test("variables whose expansion is too large are not substituted", async () => {

@@ -24,7 +24,8 @@ spec:
         - name: web
           image: {{ .Values.image.name }}:{{ .Values.image.tag }}
 `;
-const values = '{"replicas": 1, "paused": false, "dns": "Default", "image": {"name": "example.org/web", "tag": "1.0"}}\n';
+const values =
+  '{"replicas": 1, "paused": false, "dns": "Default", "image": {"name": "example.org/web", "tag": "1.0"}}\n';
 const chart = { "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "shop/values.yaml": values };
 
 interface Given extends Partial<ChartOptions> {
@@ -33,7 +34,10 @@ interface Given extends Partial<ChartOptions> {
   readonly program?: string;
 }
 
-function rendered(files: Readonly<Record<string, string>>, { release, program, ...options }: Given = {}): Promise<Rendering> {
+function rendered(
+  files: Readonly<Record<string, string>>,
+  { release, program, ...options }: Given = {},
+): Promise<Rendering> {
   const { root } = folderWith({ ...chart, ...files });
   return createChartRenderer().render(
     { chart: path.join(root, "shop"), values: [], flags: [], name: "store", namespace: "shop", ...release },
@@ -67,12 +71,19 @@ test("each field is traced to its line in the values or the template", async () 
 
 test("unsaved text is used, and the last values file wins", async () => {
   const open = new Map([["/prod.yaml", '{"replicas": 3}']]);
-  const answer = await rendered({ "shop/templates/web.yaml": deployment }, { open, release: { values: ["/prod.yaml"] } });
-  expect(sourcesOf(answer)).toMatchObject({ "/spec/replicas": "prod.yaml: (3)", "/spec/paused": "values.yaml: (false)" });
+  const answer = await rendered(
+    { "shop/templates/web.yaml": deployment },
+    { open, release: { values: ["/prod.yaml"] } },
+  );
+  expect(sourcesOf(answer)).toMatchObject({
+    "/spec/replicas": "prod.yaml: (3)",
+    "/spec/paused": "values.yaml: (false)",
+  });
 });
 
 test("a value that differs on each render becomes a placeholder", async () => {
-  const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData:\n  a: fixed\n  b: '{{ randAlphaNum 8 }}'\n";
+  const secret =
+    "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData:\n  a: fixed\n  b: '{{ randAlphaNum 8 }}'\n";
   const program = `${helmText.replace("text.replace(", 'text.replace("{{ randAlphaNum 8 }}", process.pid).replace(')}`;
   const { objects } = await rendered({ "shop/templates/secret.yaml": secret }, { program });
   expect(printJson(objects[0]?.value ?? null)).toContain('"stringData":{"a":"fixed","b":"<made by Helm>"}');
@@ -87,7 +98,12 @@ test.each<[name: string, message: string, files: Readonly<Record<string, string>
     web,
     { env: { PATH: "" } },
   ],
-  ["an untrusted workspace", "kubectl: a chart needs helm, which runs in trusted workspaces only", web, { trusted: false }],
+  [
+    "an untrusted workspace",
+    "kubectl: a chart needs helm, which runs in trusted workspaces only",
+    web,
+    { trusted: false },
+  ],
   [
     "Helm's error",
     "failed: helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any",
@@ -97,7 +113,9 @@ test.each<[name: string, message: string, files: Readonly<Record<string, string>
     "missing dependencies",
     'failed: charts/ lacks cache, and nothing is fetched: run "helm dependency build" first',
     web,
-    { program: 'console.error("Error: found in Chart.yaml, but missing in charts/ directory: cache"); process.exit(1)' },
+    {
+      program: 'console.error("Error: found in Chart.yaml, but missing in charts/ directory: cache"); process.exit(1)',
+    },
   ],
   [
     "an old Helm",
@@ -112,7 +130,12 @@ test.each<[name: string, message: string, files: Readonly<Record<string, string>
 });
 
 test("links are followed within the repository only", async () => {
-  const { root } = folderWith({ ...chart, "outside/secret.yaml": deployment, "parts/web.yaml": deployment, "parts/.git/large": "" });
+  const { root } = folderWith({
+    ...chart,
+    "outside/secret.yaml": deployment,
+    "parts/web.yaml": deployment,
+    "parts/.git/large": "",
+  });
   const top = path.join(root, "repository");
   mkdirSync(path.join(top, "shop"), { recursive: true });
   const link = (to: string, at: string): void => symlinkSync(path.join(root, to), path.join(root, at));

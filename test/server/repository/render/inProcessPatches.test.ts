@@ -1,4 +1,7 @@
-/** Where the fields of a patched custom resource are written. `kustomizeDifferential.test.ts` holds the values to kustomize. */
+/**
+ * Where the fields of a patched custom resource are written. `kustomizeDifferential.test.ts` holds the values to
+ * kustomize.
+ */
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createKustomizeRenderer } from "../../../../server/repository/render/kustomize/renderer.ts";
@@ -30,7 +33,11 @@ async function render(patch: string, object = release, kind = "HelmRelease") {
     "kustomization.yaml": `resources: [release.yaml]\npatches:\n  - target: {kind: ${kind}}\n    patch: |\n${patch.replace(/^(?=.)/gm, "      ")}`,
     "release.yaml": object,
   });
-  const { objects, files, refusal } = await createKustomizeRenderer().render(root, { top: root, roots: [root], trusted: false });
+  const { objects, files, refusal } = await createKustomizeRenderer().render(root, {
+    top: root,
+    roots: [root],
+    trusted: false,
+  });
   function describeSource(pointer: string): string | undefined {
     const source = objects[0]?.sources.get(pointer);
     const text = source && files.get(source.file)?.slice(source.value.start, source.value.end);
@@ -51,16 +58,18 @@ test("the fields of a merge patch are located in it, and the others in the manif
 
 test("a JSON patch locates what it adds, and leaves no source of what it replaces", async () => {
   const { describeSource } = await render(jsonPatch);
-  expect(["/spec/dependsOn/0/name", "/spec/dependsOn/1/name", "/spec/values/old", "/spec/values/old/key"].map(describeSource)).toEqual([
-    "release.yaml: database",
-    "kustomization.yaml: storage",
-    "kustomization.yaml: none",
-    undefined,
-  ]);
+  expect(
+    ["/spec/dependsOn/0/name", "/spec/dependsOn/1/name", "/spec/values/old", "/spec/values/old/key"].map(
+      describeSource,
+    ),
+  ).toEqual(["release.yaml: database", "kustomization.yaml: storage", "kustomization.yaml: none", undefined]);
 });
 
 test.for<[string, Parameters<typeof render>]>([
-  ["a built-in kind", [mergePatch, "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: 1}\n", "Deployment"]],
+  [
+    "a built-in kind",
+    [mergePatch, "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: 1}\n", "Deployment"],
+  ],
   ["a list in a merge patch", [`${mergePatch}  dependsOn: []\n`]],
   ["a null in the object", [mergePatch, `${release}  suspend:\n`]],
   ["a value of another type", [mergePatch.replace("10m", "10")]],

@@ -1,4 +1,7 @@
-/** The files of a kustomization are read at the same time. Which read ends first must change nothing. An unsaved text is the fastest. */
+/**
+ * The files of a kustomization are read at the same time. Which read ends first must change nothing. An unsaved text is
+ * the fastest.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -13,7 +16,14 @@ async function render(files: Readonly<Record<string, string>>, unsaved: string) 
   const log = tools.write("input", "");
   tools.write("kubectl", `#!/bin/sh\n/bin/cat */kustomization.yaml >${log}\n/bin/cat */object*.yaml\n`, 0o755);
   const open = new Map([[path.join(root, unsaved), files[unsaved] ?? ""]]);
-  const options = { top: root, roots: [root], trusted: true, env: { PATH: tools.root }, trace: "objects", open } as const;
+  const options = {
+    top: root,
+    roots: [root],
+    trusted: true,
+    env: { PATH: tools.root },
+    trace: "objects",
+    open,
+  } as const;
   const { refusal, leftOut } = await createKustomizeRenderer().render(root, options);
   return { input: readFileSync(log, "utf8"), problem: refusal ?? leftOut?.[0] };
 }
@@ -30,7 +40,10 @@ test("kustomize gets the same copy", async () => {
 });
 
 test("of two broken files the first is reported", async () => {
-  const { problem } = await render({ "kustomization.yaml": "resources: [a.yaml, b.yaml]\n", "a.yaml": "a: [", "b.yaml": "b: [" }, "b.yaml");
+  const { problem } = await render(
+    { "kustomization.yaml": "resources: [a.yaml, b.yaml]\n", "a.yaml": "a: [", "b.yaml": "b: [" },
+    "b.yaml",
+  );
   expect(path.basename(problem?.file ?? "")).toBe("a.yaml");
 });
 

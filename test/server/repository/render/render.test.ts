@@ -1,8 +1,14 @@
-/** Kustomizations without kubectl: those that need none, and those that are refused. What kubectl makes of the others is in test/cluster. */
+/**
+ * Kustomizations without kubectl: those that need none, and those that are refused. What kubectl makes of the others is
+ * in test/cluster.
+ */
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKustomizeRenderer, type KustomizeRenderOptions } from "../../../../server/repository/render/kustomize/renderer.ts";
+import {
+  createKustomizeRenderer,
+  type KustomizeRenderOptions,
+} from "../../../../server/repository/render/kustomize/renderer.ts";
 import type { RenderedObject, Rendering } from "../../../../server/repository/render/model.ts";
 import { findFieldSource } from "../../../../server/repository/render/model.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -27,7 +33,10 @@ spec:
 function rendered(
   files: Readonly<Record<string, string>>,
   folder = ".",
-  { open = {}, ...options }: Partial<Omit<KustomizeRenderOptions, "open">> & { readonly open?: Readonly<Record<string, string>> } = {},
+  {
+    open = {},
+    ...options
+  }: Partial<Omit<KustomizeRenderOptions, "open">> & { readonly open?: Readonly<Record<string, string>> } = {},
 ): Promise<Rendering> {
   const { root } = folderWith(files);
   const texts = new Map(Object.entries(open).map(([name, text]) => [path.join(root, name), text]));
@@ -86,7 +95,10 @@ images:
 });
 
 test("a plain kustomization is rendered without its remote resources", async () => {
-  const files = { "kustomization.yaml": "namespace: a\nresources: [web.yaml, 'https://example.org/b.yaml']\n", "web.yaml": web };
+  const files = {
+    "kustomization.yaml": "namespace: a\nresources: [web.yaml, 'https://example.org/b.yaml']\n",
+    "web.yaml": web,
+  };
   const { objects, leftOut } = await rendered(files);
   expect(objects).toHaveLength(1);
   expect(leftOut?.[0]?.message).toMatch(/^https:\/\/example.org\/b.yaml is elsewhere/);
@@ -94,7 +106,9 @@ test("a plain kustomization is rendered without its remote resources", async () 
 
 test("unsaved text is used", async () => {
   const open = { "web.yaml": web.replace("replicas: 3", "replicas: 4") };
-  const { objects } = await rendered({ "kustomization.yaml": "resources: [web.yaml]\n", "web.yaml": web }, ".", { open });
+  const { objects } = await rendered({ "kustomization.yaml": "resources: [web.yaml]\n", "web.yaml": web }, ".", {
+    open,
+  });
   expect(printJson(objects[0]?.value ?? null)).toContain('"replicas":4');
 });
 
@@ -126,14 +140,26 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
     "../web.yaml",
   ],
   "an absolute path": ["resources: [/etc/passwd]", "outside: /etc/passwd is an absolute path", "/etc/passwd"],
-  "a link out of the repository": ["resources: [link.yaml]", "outside: link.yaml lies outside of the repository", "link.yaml"],
-  "a folder that is a link out": ["resources: [link]", "outside: kustomization.yaml lies outside of the repository", "link"],
+  "a link out of the repository": [
+    "resources: [link.yaml]",
+    "outside: link.yaml lies outside of the repository",
+    "link.yaml",
+  ],
+  "a folder that is a link out": [
+    "resources: [link]",
+    "outside: kustomization.yaml lies outside of the repository",
+    "link",
+  ],
   "two objects of one name": [
     "resources: [web.yaml, other.yaml]",
     "failed: Deployment web is defined in web.yaml and other.yaml, which kustomize refuses",
     "name",
   ],
-  itself: ["resources: [../app]", "broken: kustomize refuses a kustomization that uses itself or a folder around it", ""],
+  itself: [
+    "resources: [../app]",
+    "broken: kustomize refuses a kustomization that uses itself or a folder around it",
+    "",
+  ],
   "a kustomization that needs kubectl, in an untrusted workspace": [
     "resources: [web.yaml]\nnamePrefix: a-",
     "kubectl: this kustomization needs kubectl, which runs in trusted workspaces only",
@@ -142,7 +168,10 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
 };
 
 test.each(Object.entries(refused))("%s is refused", async (_, [text, message, marked]) => {
-  const { root, write } = folderWith({ "outside/secret.yaml": web, "outside/kustomization.yaml": "resources: [secret.yaml]\n" });
+  const { root, write } = folderWith({
+    "outside/secret.yaml": web,
+    "outside/kustomization.yaml": "resources: [secret.yaml]\n",
+  });
   const top = path.join(root, "repository");
   write("repository/app/kustomization.yaml", text);
   write("repository/app/web.yaml", web);
@@ -159,7 +188,9 @@ test.each(Object.entries(refused))("%s is refused", async (_, [text, message, ma
   });
   expect(objects).toEqual([]);
   expect(`${refusal?.code}: ${refusal?.message}`).toBe(message);
-  expect((refusal?.file.endsWith("other.yaml") ? web : text).slice(refusal?.range.start, refusal?.range.end)).toBe(marked);
+  expect((refusal?.file.endsWith("other.yaml") ? web : text).slice(refusal?.range.start, refusal?.range.end)).toBe(
+    marked,
+  );
 });
 
 test("a YAML alias bomb is rejected", async () => {
@@ -199,20 +230,26 @@ test.each([
     "part/kustomization.yaml": `kind: ${kind}\nresources: [web.yaml]\nbuildMetadata: [originAnnotations, transformerAnnotations]\n`,
     "part/web.yaml": web,
   };
-  const { objects, refusal } = await rendered(files, ".", { trusted: true, env: programIn('exec /bin/cat "$2"/../*/object*.yaml') });
+  const { objects, refusal } = await rendered(files, ".", {
+    trusted: true,
+    env: programIn('exec /bin/cat "$2"/../*/object*.yaml'),
+  });
   expect(refusal).toBeUndefined();
   expect(objects).toHaveLength(1);
 });
 
 test("each of many kustomizations is built once, and again only when it changes", async () => {
   const folders = Array.from({ length: 40 }, (_, index) => `app-${index}`);
-  const files = folders.flatMap((folder) => Object.entries(needsKubectl).map(([name, text]) => [`${folder}/${name}`, text]));
+  const files = folders.flatMap((folder) =>
+    Object.entries(needsKubectl).map(([name, text]) => [`${folder}/${name}`, text]),
+  );
   const { root, write } = folderWith(Object.fromEntries(files));
   const log = path.join(folderWith().root, "log");
   const env = programIn(`echo run >> '${log}'; exec /bin/cat "$2"/object*.yaml`);
   const renderer = createKustomizeRenderer();
   const builds = async (): Promise<number> => {
-    for (const folder of folders) await renderer.render(path.join(root, folder), { top: root, roots: [root], trusted: true, env });
+    for (const folder of folders)
+      await renderer.render(path.join(root, folder), { top: root, roots: [root], trusted: true, env });
     return readFileSync(log, "utf8").split("\n").length - 1;
   };
   const first = await builds();

@@ -3,16 +3,24 @@ import path from "node:path";
 import { expect, test, vi } from "vitest";
 import { createFailedStartResult, type ProgramResult } from "../../../../server/io/files/programs/runProgram.ts";
 import { createChartRenderer } from "../../../../server/repository/render/helm/renderer.ts";
-import { createSharedHelmRuns, type HelmCommand, reuseOrRun } from "../../../../server/repository/render/helm/sharedRuns.ts";
+import {
+  createSharedHelmRuns,
+  type HelmCommand,
+  reuseOrRun,
+} from "../../../../server/repository/render/helm/sharedRuns.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 type Files = Readonly<Record<string, string>>;
 
-const printTemplate = (mode: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {mode: "${mode}"}\n`;
+const printTemplate = (mode: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {mode: "${mode}"}\n`;
 
 /** Creates a function that renders one revision of a chart, and tells how often that ran Helm. */
-function createRevisionRenderer(): (files?: Files, flags?: readonly string[]) => Promise<{ mode: string | undefined; runs: number }> {
+function createRevisionRenderer(): (
+  files?: Files,
+  flags?: readonly string[],
+) => Promise<{ mode: string | undefined; runs: number }> {
   const { root: bin, write } = folderWith();
   const script = 'echo ---; echo "# Source: web/templates/settings.yaml"; /bin/cat chart/templates/settings.yaml';
   write("helm", `#!/bin/sh\n[ "$1" = version ] || echo >>${path.join(bin, "runs")}\n${script}\n`, 0o755);
@@ -24,9 +32,17 @@ function createRevisionRenderer(): (files?: Files, flags?: readonly string[]) =>
       "templates/settings.yaml": printTemplate("fast"),
       ...files,
     });
-    const options = { top: root, roots: [root], trusted: true, env: { PATH: bin }, trace: "objects", sharedHelmRuns } as const;
-    const [object] = (await createChartRenderer().render({ chart: root, name: "web", namespace: "shop", values: [], flags }, options))
-      .objects;
+    const options = {
+      top: root,
+      roots: [root],
+      trusted: true,
+      env: { PATH: bin },
+      trace: "objects",
+      sharedHelmRuns,
+    } as const;
+    const [object] = (
+      await createChartRenderer().render({ chart: root, name: "web", namespace: "shop", values: [], flags }, options)
+    ).objects;
     expect(object?.sources.get("")?.file).toBe(path.join(root, "templates", "settings.yaml"));
     return { mode: stringAt(object?.value, "data", "mode"), runs: readFileSync(log, "utf8").length };
   };

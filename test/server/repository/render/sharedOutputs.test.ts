@@ -17,7 +17,14 @@ test("two revisions share a run of kustomize only if they read the same files", 
       "app/kustomization.yaml": "resources: [settings.yaml]\nnameSuffix: -a\n",
       "app/settings.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {mode: ${mode}}\n`,
     });
-    const options = { top: root, roots: [root], trusted: true, env: { PATH: bin }, trace: "objects", sharedOutputs } as const;
+    const options = {
+      top: root,
+      roots: [root],
+      trusted: true,
+      env: { PATH: bin },
+      trace: "objects",
+      sharedOutputs,
+    } as const;
     const [object] = (await createKustomizeRenderer().render(path.join(root, "app"), options)).objects;
     expect(object?.sources.get("")?.file).toBe(path.join(root, "app", "settings.yaml"));
     return { mode: stringAt(object?.value, "data", "mode"), runs: readFileSync(log, "utf8").length };

@@ -53,7 +53,9 @@ c: |- #
 };
 
 test.each(Object.entries(templates))("%s", (_, marked) => {
-  const text = marked.replaceAll(/ #(?=\r?$|\{\{)/gm, (mark, at: number) => (marked[at + mark.length] === "{" ? " " : ""));
+  const text = marked.replaceAll(/ #(?=\r?$|\{\{)/gm, (mark, at: number) =>
+    marked[at + mark.length] === "{" ? " " : "",
+  );
   expect(
     editTemplate(text, createLineSentinels().createSentinelEdits({ file: "a.yaml", content: Buffer.from(text) }))
       .replaceAll(/#ownline\d+;/g, "#")

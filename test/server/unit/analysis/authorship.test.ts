@@ -1,4 +1,7 @@
-/** Who changed a field, from a real Git repository and a saved live object. Times are seconds after the deployer's last write. */
+/**
+ * Who changed a field, from a real Git repository and a saved live object. Times are seconds after the deployer's last
+ * write.
+ */
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, utimesSync } from "node:fs";
 import path from "node:path";
@@ -42,14 +45,31 @@ const ownedLabel = { "f:metadata": { "f:labels": { "f:team": {} } } };
 const ownedRules = { "f:rules": {} };
 
 function createEntry(manager: string, operation: string, seconds: number, fieldsV1: object): object {
-  return { manager, operation, apiVersion: "rbac.authorization.k8s.io/v1", time: toTimestamp(seconds), fieldsType: "FieldsV1", fieldsV1 };
+  return {
+    manager,
+    operation,
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    time: toTimestamp(seconds),
+    fieldsType: "FieldsV1",
+    fieldsV1,
+  };
 }
 
 const handEdit = createEntry("kubectl-edit", "Update", 10 * minute, ownedRules);
 
-function printLiveRole(resources: string, managedFields = [createEntry("ci", "Apply", 0, ownedLabel), handEdit], labels = {}): string {
+function printLiveRole(
+  resources: string,
+  managedFields = [createEntry("ci", "Apply", 0, ownedLabel), handEdit],
+  labels = {},
+): string {
   const role = createRole(resources);
-  const metadata = { ...role.metadata, labels: { team: "a", ...labels }, uid: "1", creationTimestamp: toTimestamp(0), managedFields };
+  const metadata = {
+    ...role.metadata,
+    labels: { team: "a", ...labels },
+    uid: "1",
+    creationTimestamp: toTimestamp(0),
+    managedFields,
+  };
   return stringify({ ...role, metadata });
 }
 
@@ -93,7 +113,10 @@ interface SessionChoices {
   readonly debounceMs?: number;
 }
 
-function openFile(root: string, { name = "role.yaml", manager = "ci", trusted = true, ...options }: SessionChoices = {}) {
+function openFile(
+  root: string,
+  { name = "role.yaml", manager = "ci", trusted = true, ...options }: SessionChoices = {},
+) {
   const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], isSavedTimeoutMs: 60_000 });
   const apply = manager === "" ? {} : { apply: { manager, with: "server-side" } };
   const session = createUnitSession({
@@ -107,7 +130,12 @@ function openFile(root: string, { name = "role.yaml", manager = "ci", trusted = 
     ...options,
   });
   onTestFinished(() => session.dispose());
-  session.open({ uri: name, path: path.join(root, name), text: readFileSync(path.join(root, name), "utf8"), version: 1 });
+  session.open({
+    uri: name,
+    path: path.join(root, name),
+    text: readFileSync(path.join(root, name), "utf8"),
+    version: 1,
+  });
 
   /** The authorship of `rules`, as far as it is known now. */
   function readAuthorship() {
@@ -140,7 +168,12 @@ describe("somebody has revoked the rule for secrets", () => {
     const repository = revoked();
     repository.commit(-9 * day, roleFile("pods"));
     const id = repository.commit(-minute, applied);
-    expect(await judge(repository)).toEqual({ changedBy: "them", evidence: `commit ${id.slice(0, 7)}`, hasOwnEdit: false, merged: "pods" });
+    expect(await judge(repository)).toEqual({
+      changedBy: "them",
+      evidence: `commit ${id.slice(0, 7)}`,
+      hasOwnEdit: false,
+      merged: "pods",
+    });
   });
 
   test.each<[string, (repository: Repository) => void]>([
@@ -165,7 +198,11 @@ describe("somebody has revoked the rule for secrets", () => {
     const repository = revoked();
     repository.commit(-minute, applied);
     edit(repository);
-    expect(await judge(repository)).toMatchObject({ changedBy: "both-apart", hasOwnEdit: true, merged: "pods services" });
+    expect(await judge(repository)).toMatchObject({
+      changedBy: "both-apart",
+      hasOwnEdit: true,
+      merged: "pods services",
+    });
   });
 
   test.each<[string, (repository: Repository) => void]>([
@@ -207,12 +244,15 @@ describe("somebody has revoked the rule for secrets", () => {
     expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
   });
 
-  test.each([-30, 0, 5 * minute])("a commit at %i s was not applied if it contradicts a field that the deployer owns", async (seconds) => {
-    const repository = revoked();
-    repository.commit(-minute, applied);
-    repository.commit(seconds, roleFile("pods secrets services", "b"));
-    expect(await judge(repository)).toMatchObject({ changedBy: "both-apart", merged: "pods services" });
-  });
+  test.each([-30, 0, 5 * minute])(
+    "a commit at %i s was not applied if it contradicts a field that the deployer owns",
+    async (seconds) => {
+      const repository = revoked();
+      repository.commit(-minute, applied);
+      repository.commit(seconds, roleFile("pods secrets services", "b"));
+      expect(await judge(repository)).toMatchObject({ changedBy: "both-apart", merged: "pods services" });
+    },
+  );
 
   test("a commit after an apply of uncommitted changes may hold a further edit", async () => {
     const repository = revoked();
@@ -257,7 +297,10 @@ describe("somebody has revoked the rule for secrets", () => {
     repository.commit(seconds, edited);
     repository.git(["clone", "--depth=1", pathToFileURL(repository.root).href, "clone"]);
     repository.save({ "clone/live/role.yaml": printLiveRole("pods") });
-    expect(await judge({ root: path.join(repository.root, "clone") })).toMatchObject({ changedBy: "unknown", hasOwnEdit: false });
+    expect(await judge({ root: path.join(repository.root, "clone") })).toMatchObject({
+      changedBy: "unknown",
+      hasOwnEdit: false,
+    });
   });
 
   test("an untrusted workspace reads no commit", async () => {
@@ -280,7 +323,8 @@ describe("somebody has revoked the rule for secrets", () => {
 
   test("fix --keep-live takes the rule out of an unchanged file, and keeps a committed edit of another rule", async () => {
     const repository = revoked();
-    const keepLive = () => cli("fix --keep-live -f role.yaml --live live --field-manager ci --server-side", { cwd: repository.root });
+    const keepLive = () =>
+      cli("fix --keep-live -f role.yaml --live live --field-manager ci --server-side", { cwd: repository.root });
     repository.commit(-minute, applied);
     expect(Object.values(await keepLive()).join()).toMatch(/^- +- secrets$/m);
     repository.commit(2 * day, edited);
@@ -306,7 +350,11 @@ describe("somebody has revoked the rule for secrets", () => {
       ["no edit", () => undefined, "them pods"],
       ["a new patch", ({ save }) => save(patch), "both-apart pods services"],
       ["a committed patch", ({ commit }) => commit(2 * day, patch), "both-apart pods services"],
-      ["an edit of the base", ({ commit }) => commit(2 * day, { "base/role.yaml": printRole("secrets") }), "both-apart "],
+      [
+        "an edit of the base",
+        ({ commit }) => commit(2 * day, { "base/role.yaml": printRole("secrets") }),
+        "both-apart ",
+      ],
     ])("with %s", async (_, edit, expected) => {
       const repository = revoked();
       repository.commit(-minute, overlay);
@@ -324,7 +372,10 @@ describe("somebody has revoked the rule for secrets", () => {
     });
   });
 
-  const fluxLabels = { "kustomize.toolkit.fluxcd.io/name": "app", "kustomize.toolkit.fluxcd.io/namespace": "flux-system" };
+  const fluxLabels = {
+    "kustomize.toolkit.fluxcd.io/name": "app",
+    "kustomize.toolkit.fluxcd.io/namespace": "flux-system",
+  };
   const kustomization = {
     apiVersion: "kustomize.toolkit.fluxcd.io/v1",
     kind: "Kustomization",
@@ -344,7 +395,13 @@ describe("somebody has revoked the rule for secrets", () => {
   };
 
   describe.each([
-    ["Flux", "kustomize-controller", kustomization, fluxLabels, (id: string) => ({ lastAppliedRevision: `main@sha1:${id}` })],
+    [
+      "Flux",
+      "kustomize-controller",
+      kustomization,
+      fluxLabels,
+      (id: string) => ({ lastAppliedRevision: `main@sha1:${id}` }),
+    ],
     [
       "Argo CD",
       "argocd-controller",
@@ -355,9 +412,14 @@ describe("somebody has revoked the rule for secrets", () => {
   ])("under %s", (tool, manager, controller, labels, createStatus) => {
     /** The edit is older than the last write, and only the controller's status shows that it was not applied. */
     async function judgeWithStatus(getStatus: (appliedId: string, editId: string) => object) {
-      const repository = createRepository(printLiveRole("pods", [createEntry(manager, "Apply", 0, ownedLabel), handEdit], labels));
+      const repository = createRepository(
+        printLiveRole("pods", [createEntry(manager, "Apply", 0, ownedLabel), handEdit], labels),
+      );
       repository.git(["remote", "add", "origin", "https://git.example.org/shop.git"]);
-      const id = repository.commit(-minute, { "app/role.yaml": printRole("pods secrets"), "deployers/app.yaml": stringify(controller) });
+      const id = repository.commit(-minute, {
+        "app/role.yaml": printRole("pods secrets"),
+        "deployers/app.yaml": stringify(controller),
+      });
       const editId = repository.commit(-30, { "app/role.yaml": printRole("pods secrets services") });
       const metadata = { ...controller.metadata, uid: "2", managedFields: [] };
       repository.save({ "live/app.yaml": stringify({ ...controller, metadata, status: getStatus(id, editId) }) });
@@ -385,10 +447,18 @@ describe("managedFields", () => {
   const formerDeployer = createEntry("helm", "Update", 0, { ...ownedLabel, ...ownedRules });
 
   test("a value that the deployer still shares is the base, without Git", async () => {
-    const entries = [createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules }), createEntry("other", "Apply", minute, ownedRules)];
+    const entries = [
+      createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules }),
+      createEntry("other", "Apply", minute, ownedRules),
+    ];
     const repository = createRepository(printLiveRole("pods", entries));
     repository.save(roleFile("services"));
-    expect(await judge(repository)).toEqual({ changedBy: "me", evidence: "managedFields", hasOwnEdit: true, merged: "services" });
+    expect(await judge(repository)).toEqual({
+      changedBy: "me",
+      evidence: "managedFields",
+      hasOwnEdit: true,
+      merged: "services",
+    });
   });
 
   test("a commit with the live value of a lost field proves nothing", async () => {

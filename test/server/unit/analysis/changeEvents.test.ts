@@ -31,14 +31,21 @@ function startCounting(metadata: object = {}) {
       return () => void watched.delete(name);
     },
   };
-  return { ...startSession({}, { cluster, keepsFresh: true, now: () => clock.now }), clock, watched, reads: () => reads };
+  return {
+    ...startSession({}, { cluster, keepsFresh: true, now: () => clock.now }),
+    clock,
+    watched,
+    reads: () => reads,
+  };
 }
 
 test("a file is refreshed when its folder's vote decides its field manager", async () => {
   const live = liveObject("stranger") as { metadata: { managedFields: object[] } };
   const [first, ...others] = live.metadata.managedFields;
   live.metadata.managedFields = [{ ...first, manager: "dashboard", operation: "Update" }, ...others];
-  const tree = Object.fromEntries(["a", "b", "c"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]));
+  const tree = Object.fromEntries(
+    ["a", "b", "c"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]),
+  );
   const { session, open } = startSession({ ...tree, "live/stranger.json": JSON.stringify(live) });
   const announced = (): Promise<void> =>
     new Promise((resolve) => {
@@ -98,7 +105,10 @@ test("a hover shows the live object's current age, and a watched object stays fr
 });
 
 test("a finding that shows an age is refreshed as time passes", async () => {
-  const { session, open, clock } = startCounting({ deletionTimestamp: "2026-01-01T22:00:00Z", finalizers: ["example.com/backup"] });
+  const { session, open, clock } = startCounting({
+    deletionTimestamp: "2026-01-01T22:00:00Z",
+    finalizers: ["example.com/backup"],
+  });
   open("web.yaml", manifest);
   await session.waitForLiveReads("web.yaml");
   const messages = async () => (await session.getDiagnostics("web.yaml")).map(({ message }) => message).join("\n");

@@ -30,7 +30,10 @@ function neighbour(file: string, manager: string): Tree {
 }
 
 function takenBy(manager: string, operation: string): Tree {
-  return { "apps/a/web.yaml": manifest("web"), "live/web.json": live("web", { level: "debug" }, [entry(manager, operation, 2)]) };
+  return {
+    "apps/a/web.yaml": manifest("web"),
+    "live/web.json": live("web", { level: "debug" }, [entry(manager, operation, 2)]),
+  };
 }
 
 async function check(tree: Tree): Promise<{ readonly manager: unknown; readonly findings: readonly string[] }> {
@@ -60,7 +63,10 @@ describe("an object whose only field was taken", () => {
   const taken = takenBy("tuner", "Update");
 
   test("has the applier of a file in another folder, which is no input", async () =>
-    expect(await check({ ...taken, ...neighbour("other/b.yaml", "ci") })).toEqual({ manager: "ci", findings: conflict }));
+    expect(await check({ ...taken, ...neighbour("other/b.yaml", "ci") })).toEqual({
+      manager: "ci",
+      findings: conflict,
+    }));
 
   test("has the applier of the nearest files", async () => {
     const far = { ...neighbour("other/c.yaml", "ci"), ...neighbour("other/d.yaml", "ci") };
@@ -70,7 +76,9 @@ describe("an object whose only field was taken", () => {
   test("has the applier of the other objects in its file", async () => {
     const file = { "apps/a/web.yaml": `${manifest("web")}\n---\n${manifest("b-yaml")}` };
     const { "b.yaml": _, ...liveObject } = neighbour("b.yaml", "team");
-    expect(await check({ ...taken, ...file, ...liveObject, ...neighbour("apps/a/c.yaml", "ci") })).toMatchObject({ manager: "team" });
+    expect(await check({ ...taken, ...file, ...liveObject, ...neighbour("apps/a/c.yaml", "ci") })).toMatchObject({
+      manager: "team",
+    });
   });
 
   test("ignores a file for another cluster, and one that Helm applies", async () => {
@@ -85,7 +93,8 @@ describe("an object whose only field was taken", () => {
       findings: ["information who-applies", ...conflict],
     }));
 
-  test("has a warning without any neighbour", async () => expect(await check(taken)).toEqual({ manager: null, findings: likelyConflict }));
+  test("has a warning without any neighbour", async () =>
+    expect(await check(taken)).toEqual({ manager: null, findings: likelyConflict }));
 
   test("is underlined in the editor while no other file is open", async () => {
     const { session, open } = startSession({ ...taken, ...neighbour("other/b.yaml", "ci") });
@@ -106,7 +115,9 @@ describe("an unknown manager that applied other values than the file's", () => {
   test.each<[string, Tree]>([
     ["there is no other file", {}],
     ["it applies another file too", neighbour("b.yaml", "tuner")],
-  ])("is the applier if %s", async (_, others) => expect(await check({ ...taken, ...others })).toEqual({ manager: "tuner", findings: [] }));
+  ])("is the applier if %s", async (_, others) =>
+    expect(await check({ ...taken, ...others })).toEqual({ manager: "tuner", findings: [] }),
+  );
 });
 
 describe("plain kubectl apply beside another tool", () => {
@@ -115,7 +126,10 @@ describe("plain kubectl apply beside another tool", () => {
   const toolFields = { "f:data": { "f:a": {}, "f:b": {}, "f:c": {}, "f:d": {}, "f:debug": {} } };
 
   function appliedAt(hour: number, level: string): Tree {
-    const entries = [entry("Terraform", "Apply", 2, toolFields), entry(clientSide, "Update", hour, { ...annotationFields, ...dataFields })];
+    const entries = [
+      entry("Terraform", "Apply", 2, toolFields),
+      entry(clientSide, "Update", hour, { ...annotationFields, ...dataFields }),
+    ];
     const annotations = { [lastAppliedKey]: manifest("web", { ...otherData, level }) };
     return {
       "apps/a/web.yaml": manifest("web", { ...otherData, level: "info" }),

@@ -71,7 +71,11 @@ test.each<[string, Tree, readonly string[]]>([
   ],
   ["it has another namespace now", withSecret(byFlux(), object("Secret", "old").replace("shop", "store")), renamed],
   ["a variable may be its name", withSecret(byFlux(), object("Secret", `\${NAME}`)), []],
-  ["it may come from a remote resource", { ...byFlux(), [home]: "resources: [web.yaml, https://example.org/all.yaml]\n" }, []],
+  [
+    "it may come from a remote resource",
+    { ...byFlux(), [home]: "resources: [web.yaml, https://example.org/all.yaml]\n" },
+    [],
+  ],
   [
     "either of two overlays may change its Kustomization",
     {
@@ -107,7 +111,11 @@ test.each<[string, Tree, readonly string[]]>([
 
 test.each([
   ["is counted as deleted, without a finding", "", true],
-  ["is not counted if its input is encrypted, since the hash is then unknown", "# ENC[AES256_GCM,data:AA==,type:comment]\n", false],
+  [
+    "is not counted if its input is encrypted, since the hash is then unknown",
+    "# ENC[AES256_GCM,data:AA==,type:comment]\n",
+    false,
+  ],
 ])("an object that only gets another hash %s", async (_, comment, isDeleted) => {
   const tree = withSecret(byFlux({ name: "keys-7g5c9mh2kt" }), comment + object("Secret", "keys-b4t8f6d2hm"));
   const it = startSession(tree);

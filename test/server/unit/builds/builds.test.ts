@@ -62,7 +62,9 @@ const prod = "overlays/prod/kustomization.yaml";
 /** "base/deployment.yaml: replicas: Apply …" */
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.waitForLiveReads(name);
-  return (await session.getDiagnostics(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
+  return (await session.getDiagnostics(name)).map(
+    ({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`,
+  );
 }
 
 test("a finding is located at the value's source, in the base or the overlay", async () => {
@@ -85,7 +87,10 @@ test("a skipped rendered object is reported at its source", async () => {
   const it = startSession({ ...repository, [base]: text }, { settings });
   it.open(base, text);
   await it.session.waitForLiveReads(base);
-  const skipped = (await listSkipped(it.session, base)).map(({ range, reason }) => [text.slice(range.start, range.end).trim(), reason]);
+  const skipped = (await listSkipped(it.session, base)).map(({ range, reason }) => [
+    text.slice(range.start, range.end).trim(),
+    reason,
+  ]);
   expect(skipped).toEqual([[hook.trim(), "a hook (helm.sh/hook), which runs once and is gone"]]);
 });
 
@@ -95,7 +100,9 @@ test("settled() waits for the live objects of rendered objects too", async () =>
   it.open(base, deployment);
   await it.session.waitForLiveReads(base);
   expect(asked).toContain("test: web");
-  expect(await listObjectReports(it.session, base)).toMatchObject([{ live: { state: "absent" }, verdict: expect.any(String) }]);
+  expect(await listObjectReports(it.session, base)).toMatchObject([
+    { live: { state: "absent" }, verdict: expect.any(String) },
+  ]);
 });
 
 test("a save rereads the live objects of rendered objects", async () => {
@@ -112,9 +119,14 @@ test("a save rereads the live objects of rendered objects", async () => {
 test("in a large build, objects from open files are read first", async () => {
   const { cluster, asked } = createFakeCluster();
   const names = Array.from({ length: 60 }, (_, index) => `web-${index}`);
-  const files = Object.fromEntries(names.map((name) => [`base/${name}.yaml`, deployment.replace("name: web\n", `name: ${name}\n`)]));
+  const files = Object.fromEntries(
+    names.map((name) => [`base/${name}.yaml`, deployment.replace("name: web\n", `name: ${name}\n`)]),
+  );
   const it = startSession(
-    { ...files, "base/kustomization.yaml": `resources: [${names.map((name) => `${name}.yaml`).join(", ")}]\nnamespace: shop\n` },
+    {
+      ...files,
+      "base/kustomization.yaml": `resources: [${names.map((name) => `${name}.yaml`).join(", ")}]\nnamespace: shop\n`,
+    },
     { settings, cluster },
   );
   it.open("base/web-59.yaml", files["base/web-59.yaml"] ?? "");
@@ -132,7 +144,8 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
   const hover = await it.session.hoverAt(base, deployment.indexOf("replicas"));
   expect(hover?.markdown).toContain("kube-controller-manager");
   expect(hover?.actions).toContain("resolve");
-  const saidOf = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
+  const saidOf = async (name: string, text: string, word: string) =>
+    (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await saidOf(base, deployment, "image")).toBe(
     'overlays/prod sets "shop/web:1.5.0" instead \\(kustomization.yaml, line 5\\)  \nSet by kubectl set · `kubectl-set` · an edit by hand',
   );
@@ -144,11 +157,16 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
     return fixes
       .filter(({ edits }) => edits.length > 0)
       .map(({ edits }) =>
-        edits.toReversed().reduce((now, { range, newText }) => now.slice(0, range.start) + newText + now.slice(range.end), text),
+        edits
+          .toReversed()
+          .reduce((now, { range, newText }) => now.slice(0, range.start) + newText + now.slice(range.end), text),
       );
   };
   expect(await fixed(base, deployment, "replicas")).toEqual(
-    expect.arrayContaining([deployment.replace("  replicas: 3\n", ""), deployment.replace("replicas: 3", "replicas: 5")]),
+    expect.arrayContaining([
+      deployment.replace("  replicas: 3\n", ""),
+      deployment.replace("replicas: 3", "replicas: 5"),
+    ]),
   );
   expect(await fixed(prod, overlay("1.5.0", "shop"), "newTag")).toEqual([overlay("1.4.1", "shop")]);
 });
@@ -173,7 +191,11 @@ test("a source shared by several objects gets a fix only if it suits all of them
   const text = overlay("1.5.0", "shop");
   const liveOther = (tag: string): string =>
     live("shop").replace("name: web\n", "name: other\n").replace("shop/web:1.4.1", `shop/web:${tag}`);
-  const files = { ...repository, "base/kustomization.yaml": "resources: [deployment.yaml, other.yaml]\n", "base/other.yaml": other };
+  const files = {
+    ...repository,
+    "base/kustomization.yaml": "resources: [deployment.yaml, other.yaml]\n",
+    "base/other.yaml": other,
+  };
   const fixed = async (tag: string): Promise<readonly string[]> => {
     const it = startSession({ ...files, "live/other.yaml": liveOther(tag) }, { settings });
     it.open(prod, text);
@@ -190,8 +212,16 @@ test("explain-write uses the rendered object", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   await it.session.waitForLiveReads(base);
-  const write = { how: "merge", subresource: "", manager: "kubectl-edit", force: false, text: "spec: {replicas: 4}" } as const;
-  expect(await it.session.explainWriteAt(base, 0, write)).toMatchObject({ snapshot: { object: { namespace: "shop" } } });
+  const write = {
+    how: "merge",
+    subresource: "",
+    manager: "kubectl-edit",
+    force: false,
+    text: "spec: {replicas: 4}",
+  } as const;
+  expect(await it.session.explainWriteAt(base, 0, write)).toMatchObject({
+    snapshot: { object: { namespace: "shop" } },
+  });
 });
 
 test("locations follow edits, and the rebuild is debounced", async () => {
@@ -200,7 +230,9 @@ test("locations follow edits, and the rebuild is debounced", async () => {
   await it.session.waitForLiveReads(base);
   const commented = `# ours\n${deployment}`;
   it.session.change(base, commented, 2);
-  expect((await it.session.getDiagnostics(base)).map(({ range }) => commented.slice(range.start, range.end))).toEqual(["replicas"]);
+  expect((await it.session.getDiagnostics(base)).map(({ range }) => commented.slice(range.start, range.end))).toEqual([
+    "replicas",
+  ]);
   const equal = commented.replace("replicas: 3", "replicas: 5");
   it.session.change(base, equal, 3);
   // An editor queries after each edit, and is notified when the result changes.
@@ -220,7 +252,8 @@ test("an edited value updates the finding without waiting for a rebuild", async 
 });
 
 test("a removed line is reported after the debounce", async () => {
-  const data = (...lines: readonly string[]): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: one\ndata:\n${lines.join("")}`;
+  const data = (...lines: readonly string[]): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: one\ndata:\n${lines.join("")}`;
   const whole = data("  a: x\n", "  b: x\n");
   const shorter = data("  a: x\n");
   const fields = '{"f:data": {"f:a": {}, "f:b": {}}}';
@@ -234,7 +267,9 @@ test("a removed line is reported after the debounce", async () => {
   it.open("base/one.yaml", whole);
   expect(await told(it, "base/one.yaml", whole)).toEqual([]);
   it.session.change("base/one.yaml", shorter, 2);
-  await eventually(async () => expect(await told(it, "base/one.yaml", shorter)).toEqual([expect.stringContaining("will delete data.b")]));
+  await eventually(async () =>
+    expect(await told(it, "base/one.yaml", shorter)).toEqual([expect.stringContaining("will delete data.b")]),
+  );
   it.session.dispose();
 });
 
@@ -243,11 +278,17 @@ test("a field-manager comment in the base applies to its rendered objects", asyn
   const commented = `# field-manager: delivery\n${deployment}`;
   it.write(base, commented);
   it.open(base, commented);
-  expect(await told(it, base, commented)).toEqual([expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/)]);
+  expect(await told(it, base, commented)).toEqual([
+    expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
+  ]);
 });
 
 test("where several overlays use a file, each has its verdict until one is chosen", async () => {
-  const tree = { ...repository, "overlays/staging/kustomization.yaml": overlay("1.6.0", "staging"), "live/staging.yaml": live("staging") };
+  const tree = {
+    ...repository,
+    "overlays/staging/kustomization.yaml": overlay("1.6.0", "staging"),
+    "live/staging.yaml": live("staging"),
+  };
   const open = startSession(tree, { settings });
   open.open(base, deployment);
   expect(await told(open, base, deployment)).toEqual(
@@ -325,7 +366,10 @@ spec:
     - name: shop/web
       newTag: "1.5.0"
 `;
-  const it = startSession({ "base/deployment.yaml": deployment, "ks.yaml": ks, "live/shop.yaml": live("shop") }, { settings });
+  const it = startSession(
+    { "base/deployment.yaml": deployment, "ks.yaml": ks, "live/shop.yaml": live("shop") },
+    { settings },
+  );
   it.open("ks.yaml", ks);
   expect(await told(it, "ks.yaml", ks)).toEqual([
     expect.stringMatching(/^newTag: Apply of shop will fail: containers\[web\].image was changed/),
@@ -365,16 +409,23 @@ spec:
   expect(await told(it, "flux/settings.yaml", settingsFile)).toEqual([]);
   const next = `# Shop\n${text}`;
   it.session.change("apps/web.yaml", next, 2);
-  expect((await it.session.getDiagnostics("apps/web.yaml")).map(({ range }) => next.slice(range.start, range.end))).toContain("replicas");
+  expect(
+    (await it.session.getDiagnostics("apps/web.yaml")).map(({ range }) => next.slice(range.start, range.end)),
+  ).toContain("replicas");
 });
 
 test("a finding names another overlay as soon as that uses the file", async () => {
-  const it = startSession({ ...repository, ".field-ownership.yaml": "paths:\n  - { path: '**', overlay: overlays/prod }\n" }, { settings });
+  const it = startSession(
+    { ...repository, ".field-ownership.yaml": "paths:\n  - { path: '**', overlay: overlays/prod }\n" },
+    { settings },
+  );
   it.open(base, deployment);
   expect(await told(it, base, deployment)).not.toContainEqual(expect.stringContaining("also serves"));
   it.session.filesChanged([it.write("overlays/test/kustomization.yaml", overlay("1.6.0", "test"))]);
   await it.session.waitForLiveReads(base);
-  expect(await told(it, base, deployment)).toContainEqual(expect.stringContaining("This file also serves overlays/test"));
+  expect(await told(it, base, deployment)).toContainEqual(
+    expect.stringContaining("This file also serves overlays/test"),
+  );
   it.session.dispose();
 });
 
@@ -479,13 +530,22 @@ test.each([
   const it = startSession({ ...repository, "overlays/staging/kustomization.yaml": text }, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  expect(await told(it, base, deployment)).toEqual([expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/)]);
-  expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([expect.stringMatching(/^newTag: Apply of overlays\/prod will fail/)]);
+  expect(await told(it, base, deployment)).toEqual([
+    expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
+  ]);
+  expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
+    expect.stringMatching(/^newTag: Apply of overlays\/prod will fail/),
+  ]);
 });
 
 test("a base with a namespace of its own is checked only through its overlay", async () => {
-  const it = startSession({ ...repository, "base/kustomization.yaml": "resources: [deployment.yaml]\nnamespace: none\n" }, { settings });
+  const it = startSession(
+    { ...repository, "base/kustomization.yaml": "resources: [deployment.yaml]\nnamespace: none\n" },
+    { settings },
+  );
   it.open(base, deployment);
-  expect(await told(it, base, deployment)).toEqual([expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/)]);
+  expect(await told(it, base, deployment)).toEqual([
+    expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
+  ]);
   expect(await listSkipped(it.session, base)).toEqual([]);
 });

@@ -26,7 +26,12 @@ test("before consent neither object nor schema is requested, and the status offe
   const started = start("ask");
   const { session, asked, answer, describeAs } = started;
   describeAs({ reach: { ...description.reach, runs: { program: "aws", args: [], env: [] } } });
-  session.open({ uri: "custom.yaml", path: undefined, text: "apiVersion: example.dev/v1\nkind: Thing\nmetadata: {name: t}\n", version: 1 });
+  session.open({
+    uri: "custom.yaml",
+    path: undefined,
+    text: "apiVersion: example.dev/v1\nkind: Thing\nmetadata: {name: t}\n",
+    version: 1,
+  });
   await session.waitForLiveReads("web.yaml");
   await session.waitForLiveReads("custom.yaml");
   expect(await answer()).toEqual({
@@ -49,7 +54,10 @@ test("a file with several objects shows one not-connected status", async () => {
   const { session } = start("ask");
   session.change("web.yaml", `${manifest}---\n${manifest.replace("name: web", "name: api")}`, 2);
   await session.waitForLiveReads("web.yaml");
-  expect(await session.getStatus("web.yaml")).toMatchObject({ text: "not connected · prod", tooltip: "Read-only: never applies anything" });
+  expect(await session.getStatus("web.yaml")).toMatchObject({
+    text: "not connected · prod",
+    tooltip: "Read-only: never applies anything",
+  });
   session.dispose();
 });
 
@@ -98,7 +106,9 @@ test("connect: auto needs no consent, and off does not even read the kubeconfig"
 test("an editor without the connect command is pointed to the setting", async () => {
   const { session, answer } = start("ask", { connected: undefined });
   await session.waitForLiveReads("web.yaml");
-  expect(await answer()).toMatchObject({ message: 'not connected to context prod: set fieldOwnership.cluster.connect to "auto"' });
+  expect(await answer()).toMatchObject({
+    message: 'not connected to context prod: set fieldOwnership.cluster.connect to "auto"',
+  });
   session.dispose();
 });
 
@@ -115,7 +125,13 @@ test("an untrusted workspace does not read the kubeconfig, even with connect: au
 });
 
 test.each<[string, string, object, string, boolean]>([
-  ["a context that settings of the workspace chose", "ask", { context: "prod", chosenByWorkspace: "context" }, "", false],
+  [
+    "a context that settings of the workspace chose",
+    "ask",
+    { context: "prod", chosenByWorkspace: "context" },
+    "",
+    false,
+  ],
   ["one that a .field-ownership.yaml chose", "ask", {}, "paths: [{path: '**', context: prod}]", false],
   ["one that the user chose too", "ask", { context: "prod" }, "paths: [{path: '**', context: prod}]", true],
   ["a kubeconfig of the workspace", "ask", { context: "prod", chosenByWorkspace: "kubeconfig" }, "", false],
@@ -148,7 +164,10 @@ test.each([
 ])("if %s is in the workspace, consent is needed even with connect: auto", async (_, change) => {
   const played = createFakeCluster();
   const auto = { cluster: { connect: "auto" } };
-  const { session, open, root } = startSession({}, { cluster: played.cluster, settings: auto, folders: { repo: auto }, connected: [] });
+  const { session, open, root } = startSession(
+    {},
+    { cluster: played.cluster, settings: auto, folders: { repo: auto }, connected: [] },
+  );
   played.describeAs({ reach: { ...description.reach, ...change(path.join(root, "repo", "file")) } });
   open("repo/web.yaml", manifest);
   await session.waitForLiveReads("repo/web.yaml");

@@ -16,7 +16,10 @@ const never = new AbortController().signal;
 
 /** A type of its own; the name only tells them apart. */
 function typeOf(name: string): SchemaType {
-  return { schema: schemaFromDefinitions(parseJson(`{"${name}":{"type":"object"}}`).value, false).schema, type: { named: name } };
+  return {
+    schema: schemaFromDefinitions(parseJson(`{"${name}":{"type":"object"}}`).value, false).schema,
+    type: { named: name },
+  };
 }
 const gadget = (type: SchemaType | undefined, more: Partial<ClusterKind> = {}): ClusterKind => ({
   ...{ resource: "gadgets", namespaced: true, verbs: ["get", "patch"], subresources: [], type },
@@ -64,9 +67,24 @@ const manifest: CustomKind = {
 };
 
 test.each<[string, ClusterKind | undefined, CustomKind | undefined, object]>([
-  ["cluster and workspace", server, manifest, { type: server.type, schemaSource: "server", namespaced: true, subresources: [] }],
-  ["workspace", undefined, manifest, { type: manifest.type, schemaSource: "workspace", namespaced: false, subresources: ["status"] }],
-  ["cluster without schema, workspace", gadget(undefined), manifest, { type: manifest.type, schemaSource: "workspace", namespaced: true }],
+  [
+    "cluster and workspace",
+    server,
+    manifest,
+    { type: server.type, schemaSource: "server", namespaced: true, subresources: [] },
+  ],
+  [
+    "workspace",
+    undefined,
+    manifest,
+    { type: manifest.type, schemaSource: "workspace", namespaced: false, subresources: ["status"] },
+  ],
+  [
+    "cluster without schema, workspace",
+    gadget(undefined),
+    manifest,
+    { type: manifest.type, schemaSource: "workspace", namespaced: true },
+  ],
   [
     "cluster without schema",
     gadget(undefined, { namespaced: false }),
@@ -105,7 +123,10 @@ test("a built-in kind does not wait for the server's schema, but uses it on arri
   const { kinds, learn, onChange } = start(describes, undefined, open);
   const before = kinds.getKindInfo(target, "apps/v1", "Deployment");
   await learn("apps/v1", "Deployment");
-  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).toMatchObject({ type: bundled?.type, schemaSource: "bundled" });
+  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).toMatchObject({
+    type: bundled?.type,
+    schemaSource: "bundled",
+  });
   expect(onChange).not.toHaveBeenCalled();
 
   answer();
@@ -123,7 +144,10 @@ test("a server schema equal to the bundled one counts as the server's", async ()
   const { kinds, learn } = start(new Map([["apps/v1 Deployment", gadget(bundled?.type)]]));
   await learn("apps/v1", "Deployment");
   await kinds.whenRequestsFinish();
-  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).toMatchObject({ type: bundled?.type, schemaSource: "server" });
+  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).toMatchObject({
+    type: bundled?.type,
+    schemaSource: "server",
+  });
 });
 
 test("a custom kind briefly waits for its schema, unless it is already known", async () => {

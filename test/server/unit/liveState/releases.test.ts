@@ -6,7 +6,8 @@ import { liveCluster } from "../../../support/cluster.ts";
 import { listObjectReports } from "../../../support/objectReports.ts";
 import { startSession } from "../../../support/session.ts";
 
-const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
+const configMap = (name: string, data: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
 
 /** Helm set `a` and `gone`; then another manager set `gone`, so Helm's managedFields entry no longer has it. */
 const live = (name: string, helmAt: string, editedAt: string) => {
@@ -41,7 +42,10 @@ test("reading a release makes removals certain for all its open objects, until H
       return { manifest: configMap("one", '{a: "1", gone: "1"}') };
     },
   };
-  const { session, open } = startSession({}, { cluster, settings: { apply: { with: "helm3" }, cluster: { connect: "auto" } } });
+  const { session, open } = startSession(
+    {},
+    { cluster, settings: { apply: { with: "helm3" }, cluster: { connect: "auto" } } },
+  );
   const said = async (file: string): Promise<readonly string[]> => {
     session.refresh();
     await session.waitForLiveReads(file);

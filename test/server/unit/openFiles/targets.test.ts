@@ -64,7 +64,12 @@ test("a namespace from a path rule is shown with its source", async () => {
 test.each([
   ["a setting", { settings: { cluster: { connect: "auto", namespace: "ours" } } }, "paths: []\n"],
   ["a path", {}, "paths:\n- {path: '**', namespace: ours}\n"],
-  ["a flag", { settings: { cluster: { connect: "auto", namespace: "ours" } }, flags: true }, "paths: []\n", "namespace-mismatch"],
+  [
+    "a flag",
+    { settings: { cluster: { connect: "auto", namespace: "ours" } }, flags: true },
+    "paths: []\n",
+    "namespace-mismatch",
+  ],
 ])("a namespace from %s that differs from the manifest's", async (_, more, rules, ...codes) => {
   const { placeOf, session } = start({ ".field-ownership.yaml": rules }, more);
   expect(await placeOf("web.yaml", `# field-manager: ci\n${manifest}`)).toBe("test / shop");
@@ -86,7 +91,9 @@ test("a changed project config switches context, and drops the old cluster's dat
   session.filesChanged();
   expect(await listObjectReports(session, "prod/web.yaml")).toMatchObject([{ live: { state: "pending" } }]);
   await session.waitForLiveReads("prod/web.yaml");
-  expect(await listObjectReports(session, "prod/web.yaml")).toMatchObject([{ live: { source: { context: "production" } } }]);
+  expect(await listObjectReports(session, "prod/web.yaml")).toMatchObject([
+    { live: { source: { context: "production" } } },
+  ]);
   session.dispose();
 });
 
@@ -114,8 +121,22 @@ test.each<[string, string, string, SessionOverrides, string, string]>([
     "set",
     "as configured",
   ],
-  ["the folder's setting", "web.yaml", "", { folders: { ".": { ...offline, apply: { manager: "folder" } } } }, "folder", "as configured"],
-  ["a path, untrusted", "prod/cd/web.yaml", "", { trusted: false }, "team-rules", "by .field-ownership.yaml, path prod/cd/**"],
+  [
+    "the folder's setting",
+    "web.yaml",
+    "",
+    { folders: { ".": { ...offline, apply: { manager: "folder" } } } },
+    "folder",
+    "as configured",
+  ],
+  [
+    "a path, untrusted",
+    "prod/cd/web.yaml",
+    "",
+    { trusted: false },
+    "team-rules",
+    "by .field-ownership.yaml, path prod/cd/**",
+  ],
 ])("field manager from %s", async (_, name, head, more, manager, evidence) => {
   const { session, open } = startSession(saved, { settings: offline, ...more });
   open(name, head + manifest);
@@ -124,7 +145,10 @@ test.each<[string, string, string, SessionOverrides, string, string]>([
 });
 
 test("where .field-ownership.yaml is broken nothing is compared, and every manifest below says why", async () => {
-  const { session, open, write } = startSession({ ...saved, ".field-ownership.yaml": "paths: prod\n" }, { settings: offline });
+  const { session, open, write } = startSession(
+    { ...saved, ".field-ownership.yaml": "paths: prod\n" },
+    { settings: offline },
+  );
   open("web.yaml", manifest);
   const reason = ".field-ownership.yaml, line 1: paths must be a list";
   expect(await listObjectReports(session, "web.yaml")).toEqual([]);
@@ -142,7 +166,10 @@ test("where .field-ownership.yaml is broken nothing is compared, and every manif
 });
 
 test("config warnings appear in the status of every manifest below", async () => {
-  const { session, open } = startSession({ ...saved, ".field-ownership.yaml": rules.replace("manager", "owner") }, { settings: offline });
+  const { session, open } = startSession(
+    { ...saved, ".field-ownership.yaml": rules.replace("manager", "owner") },
+    { settings: offline },
+  );
   open("web.yaml", manifest);
   expect(await session.getStatus("web.yaml")).toMatchObject({
     tooltip: expect.stringMatching(/line 5: unknown key "owner"/),

@@ -15,7 +15,10 @@ const now = Date.parse("2026-01-02T00:00:00Z");
 async function start(text = manifest) {
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
   const body = parseJson(JSON.stringify(liveObject())).value;
-  const cluster: Cluster = { ...createFakeCluster().cluster, get: async () => ({ state: "live", object: body, source, readAt: now }) };
+  const cluster: Cluster = {
+    ...createFakeCluster().cluster,
+    get: async () => ({ state: "live", object: body, source, readAt: now }),
+  };
   const { session, open } = startSession({}, { cluster, keepsFresh: true, now: () => now });
   open("web.yaml", text);
   await session.waitForLiveReads("web.yaml");

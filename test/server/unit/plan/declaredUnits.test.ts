@@ -1,4 +1,6 @@
-/** The units that a HelmRelease, an Application or a Flux Kustomization declares, in the editor and on the command line. */
+/**
+ * The units that a HelmRelease, an Application or a Flux Kustomization declares, in the editor and on the command line.
+ */
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listUnitResults } from "../../../../server/editor/store/unitResults.ts";
@@ -55,7 +57,12 @@ async function openDeployer(text: string, live: string, changes: Tree = {}, save
   const resources = ["web", "extra", "old"].filter((name) => live.includes(`name: ${name},`));
   const status = `status: {resources: [${resources.map((name) => `{version: v1, kind: ConfigMap, namespace: shop, name: ${name}}`)}]}\n`;
   const controller = saved.replace("metadata: {", `metadata: {managedFields: [${entry}], `) + status;
-  const { session, open, root } = startSession({ ...chart, "deploy.yaml": text, "live/all.yaml": controller + live, ...changes });
+  const { session, open, root } = startSession({
+    ...chart,
+    "deploy.yaml": text,
+    "live/all.yaml": controller + live,
+    ...changes,
+  });
   onTestFinished(() => session.dispose());
   open("deploy.yaml", text);
   await session.waitForLiveReads("deploy.yaml");
@@ -63,8 +70,13 @@ async function openDeployer(text: string, live: string, changes: Tree = {}, save
   return { root, plans, gaps: plans.flatMap(({ gaps }) => gaps), status: await session.getStatus("deploy.yaml") };
 }
 
-function namesOf(units: readonly { objects: readonly { action: string; object: { name: string } }[] }[], wanted: string): string[] {
-  return units.flatMap(({ objects }) => objects.flatMap(({ action, object }) => (action === wanted ? object.name : [])));
+function namesOf(
+  units: readonly { objects: readonly { action: string; object: { name: string } }[] }[],
+  wanted: string,
+): string[] {
+  return units.flatMap(({ objects }) =>
+    objects.flatMap(({ action, object }) => (action === wanted ? object.name : [])),
+  );
 }
 
 async function check(root: string): Promise<JsonReport> {
@@ -76,7 +88,12 @@ describe("chart deletions", () => {
     ["a HelmRelease", helmRelease, byFlux("web") + byFlux("old"), {}],
     ["a HelmRelease that renders nothing", helmRelease, byFlux("old"), { "shop/templates/web.yaml": "" }],
     ["an Application", application("shop"), byArgo("web") + byArgo("old"), {}],
-    ["an Application with two sources", application("extra", "shop"), byArgo("web") + byArgo("extra") + byArgo("old"), {}],
+    [
+      "an Application with two sources",
+      application("extra", "shop"),
+      byArgo("web") + byArgo("extra") + byArgo("old"),
+      {},
+    ],
   ])("are planned under %s", async (_, text, live, changes) => {
     const { root, plans, status } = await openDeployer(text, live, changes);
     expect(namesOf(plans, "delete")).toEqual(["old"]);
@@ -85,8 +102,14 @@ describe("chart deletions", () => {
   });
 
   test("are not inferred from a source that fails to render, and the other source is checked", async () => {
-    const { root, plans, gaps } = await openDeployer(application("shop", "extra"), byArgo("web") + byArgo("extra"), invalidValues);
-    expect(plans.flatMap(({ findings }) => findings.map(({ message }) => message))).toContainEqual(expect.stringContaining("no such dns"));
+    const { root, plans, gaps } = await openDeployer(
+      application("shop", "extra"),
+      byArgo("web") + byArgo("extra"),
+      invalidValues,
+    );
+    expect(plans.flatMap(({ findings }) => findings.map(({ message }) => message))).toContainEqual(
+      expect.stringContaining("no such dns"),
+    );
     expect(gaps.map(({ reason }) => reason)).toEqual(["shop also applies 1 object from other files"]);
     const { units } = await check(root);
     expect(namesOf([...plans, ...units], "delete")).toEqual([]);
@@ -112,7 +135,9 @@ test("a changed HelmRelease shows that its chart fails", async () => {
 test("a chart that cannot be rendered gives its reason", async () => {
   vi.stubEnv("PATH", "");
   const { gaps, status } = await openDeployer(`${helmRelease}  interval: 1m\n`, byFlux("web"), {}, helmRelease);
-  expect(gaps).toMatchObject([{ reason: expect.stringContaining("helm was not found"), nextStep: expect.stringContaining("program") }]);
+  expect(gaps).toMatchObject([
+    { reason: expect.stringContaining("helm was not found"), nextStep: expect.stringContaining("program") },
+  ]);
   expect(status?.text).toMatch(/would change, 1 not checked · /);
 });
 

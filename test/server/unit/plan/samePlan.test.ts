@@ -25,7 +25,9 @@ const live = (name: string, manager: string, operation: string, namespace = "pro
       namespace,
       labels: { "app.kubernetes.io/managed-by": "Helm" },
       annotations: { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": namespace },
-      managedFields: [{ manager, operation, apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:word": {} } } }],
+      managedFields: [
+        { manager, operation, apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:word": {} } } },
+      ],
     },
     data: { word: "old" },
   });
@@ -53,19 +55,38 @@ async function planByCommand(root: string, flags: string): Promise<Pick<JsonRepo
 }
 
 async function planInEditor(root: string, file: string): Promise<Pick<JsonReport, "units" | "findings">> {
-  const defaults = Object.fromEntries(Object.entries(settings).map(([name, setting]) => [name, setting.default])) as unknown as Settings;
+  const defaults = Object.fromEntries(
+    Object.entries(settings).map(([name, setting]) => [name, setting.default]),
+  ) as unknown as Settings;
   const disk = { roots: [root], liveGlobs: [] };
-  const session = openSession({ disk, settings: { ...defaults, "live.files": ["live/*"] }, trusted: true, now: Date.now, debounceMs: 0 });
+  const session = openSession({
+    disk,
+    settings: { ...defaults, "live.files": ["live/*"] },
+    trusted: true,
+    now: Date.now,
+    debounceMs: 0,
+  });
   onTestFinished(() => session.dispose());
   session.open({ uri: file, path: path.join(root, file), text: tree[file] ?? "", version: 1 });
   await session.waitForLiveReads(file);
   const plans = await session.getPlans(file);
-  const { units, findings } = buildJsonReport({ plans, getFileName: (one) => path.relative(root, one), fileCount: 1, isComplete: true });
+  const { units, findings } = buildJsonReport({
+    plans,
+    getFileName: (one) => path.relative(root, one),
+    fileCount: 1,
+    isComplete: true,
+  });
   return { units, findings };
 }
 
 test.each([
-  ["an overlay", "-k prod", ["-f prod", "-f prod -f base -R"], ["prod/kustomization.yaml", "base/a.yaml"], "base/a.yaml"],
+  [
+    "an overlay",
+    "-k prod",
+    ["-f prod", "-f prod -f base -R"],
+    ["prod/kustomization.yaml", "base/a.yaml"],
+    "base/a.yaml",
+  ],
   [
     "a release",
     "--helm chart",
@@ -76,7 +97,9 @@ test.each([
 ])("%s has the same plan by its own flag, by -f and in the editor", async (_, flag, byFiles, opened, culprit) => {
   const { root } = folderWith(tree);
   const plan = await planByCommand(root, flag);
-  expect(plan.units.map(({ objects }) => objects.map(({ action }) => action))).toEqual([["fail", "update", "unchanged", "notChecked"]]);
+  expect(plan.units.map(({ objects }) => objects.map(({ action }) => action))).toEqual([
+    ["fail", "update", "unchanged", "notChecked"],
+  ]);
   expect(plan.findings.filter(({ severity }) => severity === "error")).toMatchObject([
     { code: "apply-conflict", file: path.normalize(culprit) },
   ]);
@@ -94,7 +117,10 @@ test("a single file of a base covers only its own objects", async () => {
 describe.each([
   ["a kustomization with a plugin", { "other/kustomization.yaml": "generators: [plugin.yaml]\n" }],
   ["a chart without a release", { "other/Chart.yaml": "apiVersion: v2\nname: other\nversion: 1.0.0\n" }],
-  ["a templated helmfile", { "other/helmfile.yaml": "releases:\n{{ range .Values.apps }}\n- name: {{ . }}\n{{ end }}\n" }],
+  [
+    "a templated helmfile",
+    { "other/helmfile.yaml": "releases:\n{{ range .Values.apps }}\n- name: {{ . }}\n{{ end }}\n" },
+  ],
 ])("%s", (_, files) => {
   test("is not checked, with a reason and a next step, and fails --strict", async () => {
     const { root } = folderWith({ ...tree, ...files });
@@ -120,7 +146,9 @@ test("equal findings are printed once, with the other objects that have them", a
     "live/a.json": live("a", "ops", "Update"),
     "live/s.json": live("a", "ops", "Update", "staging"),
   };
-  const { stdout } = await cli("check -f prod -f staging --live live", { cwd: folderWith({ ...tree, ...staging }).root });
+  const { stdout } = await cli("check -f prod -f staging --live live", {
+    cwd: folderWith({ ...tree, ...staging }).root,
+  });
   expect(stdout.match(/: error: |kubectl will answer/g)).toHaveLength(2);
   expect(stdout).toContain("a.yaml:6:3: note: the same for ConfigMap staging/a of staging");
   expect(stdout).toContain("Apply will fail for 2 of 8 objects: 2 errors; 1 to update, 1 unchanged, 4 not checked");
@@ -133,13 +161,18 @@ test("the editor migrates a chart as the command line does", async () => {
     ...Object.fromEntries(["a", "b", "c", "d"].map((name) => [`live/${name}.json`, live(name, "helm", "Update")])),
   };
   const { editor, uriOf } = await startWorkspace(files);
-  const answer = await editor.connection.sendRequest(migrateFilesRequest, { uris: [uriOf("chart/Chart.yaml")], folder: uriOf("") });
+  const answer = await editor.connection.sendRequest(migrateFilesRequest, {
+    uris: [uriOf("chart/Chart.yaml")],
+    folder: uriOf(""),
+  });
   const { stdout, stderr } = await cli("migrate -f chart -R --live live", { cwd: folderWith(files).root });
   const [summary] = stdout.split("\n");
   const gap = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
   expect(stdout + stderr).toContain(gap);
   expect(summary).toContain("4 objects");
-  expect(answer).toMatchObject({ summary: `${summary}; ${path.join("chart", "Chart.yaml")} was not fully checked: ${gap}` });
+  expect(answer).toMatchObject({
+    summary: `${summary}; ${path.join("chart", "Chart.yaml")} was not fully checked: ${gap}`,
+  });
 });
 
 test.each([

@@ -65,6 +65,8 @@ spec: {source: {path: apps, directory: {exclude: skipped.yaml}}}
 });
 
 test("an overlay that cannot be rendered stays in the result when its base is named", async () => {
-  const { stderr } = await check("-f base/web.yaml", { "dev/kustomization.yaml": "namespace: dev\nresources: [../base, none.yaml]\n" });
+  const { stderr } = await check("-f base/web.yaml", {
+    "dev/kustomization.yaml": "namespace: dev\nresources: [../base, none.yaml]\n",
+  });
   expect(stderr).toMatch(/not checked: dev\/kustomization\.yaml.*none\.yaml/);
 });

@@ -49,7 +49,10 @@ test("fix all edits each affected document and leaves the others unchanged", asy
 });
 
 test("fix all on save covers edits that are still debounced", async () => {
-  const { session, open: show } = startSession({}, { settings: { apply: { manager: "ci" } }, keepsFresh: true, debounceMs: 60_000 });
+  const { session, open: show } = startSession(
+    {},
+    { settings: { apply: { manager: "ci" } }, keepsFresh: true, debounceMs: 60_000 },
+  );
   open.push(session);
   const text = configMap("one", "  a: ours\n");
   show("a.yaml", text);

@@ -30,7 +30,10 @@ data: {a: "2"}
 const stored = live.replace('{a: "1"}', '{a: "2"}');
 
 /** A cluster with one live object that answers dry runs. */
-function cluster(object: string | undefined, answer: DryRunAnswer): { readonly cluster: Cluster; readonly sent: DryRunRequest[] } {
+function cluster(
+  object: string | undefined,
+  answer: DryRunAnswer,
+): { readonly cluster: Cluster; readonly sent: DryRunRequest[] } {
   const { cluster: played } = createFakeCluster();
   const sent: DryRunRequest[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: true } as const;
@@ -48,7 +51,10 @@ function cluster(object: string | undefined, answer: DryRunAnswer): { readonly c
     },
   };
 }
-const accepted = (text: string): DryRunAnswer => ({ state: "answered", outcome: { kind: "accepted", object: objectOf(text) } });
+const accepted = (text: string): DryRunAnswer => ({
+  state: "answered",
+  outcome: { kind: "accepted", object: objectOf(text) },
+});
 
 async function opened(text: string, port: Cluster, settings: object = {}) {
   const fixture = startSession({}, { cluster: port, settings: { cluster: { connect: "auto" }, ...settings } });
@@ -77,11 +83,13 @@ test("a dry run is described before it is sent, and its result stays in the lens
     summary: "As expected, the cluster would accept it",
     details: [],
   });
-  expect(sent.map(({ object, ...rest }) => ({ ...rest, namespace: valueAt(object, "metadata", "namespace") }))).toEqual([
-    { manager: "ci", force: false, createsObject: false, namespace: "shop" },
-  ]);
+  expect(sent.map(({ object, ...rest }) => ({ ...rest, namespace: valueAt(object, "metadata", "namespace") }))).toEqual(
+    [{ manager: "ci", force: false, createsObject: false, namespace: "shop" }],
+  );
   expect(await lens()).toEqual(["Apply would change 1 field · confirmed by the cluster"]);
-  expect((await session.hoverAt("a.yaml", manifest.indexOf("kind")))?.markdown).toContain("As expected, the cluster would accept it");
+  expect((await session.hoverAt("a.yaml", manifest.indexOf("kind")))?.markdown).toContain(
+    "As expected, the cluster would accept it",
+  );
   session.change("a.yaml", manifest.replace('"2"', '"3"'), 2);
   await session.waitForLiveReads("a.yaml");
   expect(await lens()).toEqual(["Apply would change 1 field"]);
@@ -91,7 +99,8 @@ test("a dry run is described before it is sent, and its result stays in the lens
 test("the lens stays while the text does not parse", async () => {
   const { cluster: port } = cluster(live, accepted(stored));
   const session = await opened(`${manifest}---\n${manifest.replace("settings", "others")}`, port);
-  const starts = async () => (await session.getLenses("a.yaml")).filter(({ opens }) => opens === "preview").map(({ range }) => range.start);
+  const starts = async () =>
+    (await session.getLenses("a.yaml")).filter(({ opens }) => opens === "preview").map(({ range }) => range.start);
   const head = manifest.indexOf("apiVersion");
   expect(await starts()).toEqual([head, head + manifest.length + 4]);
   session.change("a.yaml", `${manifest.replace('{a: "2"}', "{a:")}---\n${manifest.replace("settings", "others")}`, 2);
@@ -106,7 +115,11 @@ test.each([
     manifest.replace("# field-manager: ci\n", "").replace('a: "2"', 'b: "1"'),
     "Who applies this file is not known",
   ],
-  ["it is applied client-side", manifest.replace("# field", "# apply-with: client-side\n# field"), "applies it client-side"],
+  [
+    "it is applied client-side",
+    manifest.replace("# field", "# apply-with: client-side\n# field"),
+    "applies it client-side",
+  ],
   ["it has a placeholder", manifest.replace('"2"', `"\${VERSION}"`), "filled in before it is applied"],
 ])("nothing is sent where %s", async (_name, text, reason) => {
   const { cluster: port, sent } = cluster(live, accepted(stored));
@@ -126,13 +139,18 @@ test("the hover keeps each manager of a refusal above its own fields, and the re
   await verified(session);
   const hover = await session.hoverAt("a.yaml", manifest.indexOf("kind"));
   expect(hover?.markdown).toContain('conflicts with "one":  \n• .data.a  \nconflicts with "two":  \n• .data.b');
-  expect(JSON.stringify(await collectViews(session, "a.yaml"))).toContain('"after":"# ✖ Apply will fail: the cluster rejected');
+  expect(JSON.stringify(await collectViews(session, "a.yaml"))).toContain(
+    '"after":"# ✖ Apply will fail: the cluster rejected',
+  );
   session.dispose();
 });
 
 test("the preview shows the object that a dry run returned, with its Secret values masked", async () => {
   const secret = "# field-manager: ci\napiVersion: v1\nkind: Secret\nmetadata: {name: s}\n";
-  const session = await opened(secret, cluster(undefined, accepted(`${secret}data: {injected: ${btoa("canary")}}\n`)).cluster);
+  const session = await opened(
+    secret,
+    cluster(undefined, accepted(`${secret}data: {injected: ${btoa("canary")}}\n`)).cluster,
+  );
   await verified(session);
   const shown = JSON.stringify(await collectViews(session, "a.yaml"));
   expect(shown).toContain("injected: (hidden, 6 bytes)");
@@ -141,7 +159,8 @@ test("the preview shows the object that a dry run returned, with its Secret valu
 });
 
 test("a Secret is sent unmasked, and the report shows none of its values", async () => {
-  const secret = "# field-manager: ci\napiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData: {token: canary-1}\n";
+  const secret =
+    "# field-manager: ci\napiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData: {token: canary-1}\n";
   const invalid = {
     kind: "refused",
     code: 422,
@@ -151,9 +170,9 @@ test("a Secret is sent unmasked, and the report shows none of its values", async
   const { cluster: port, sent } = cluster(undefined, { state: "answered", outcome: invalid });
   const session = await opened(secret, port);
   const report = await verified(session);
-  expect(sent.map(({ object, createsObject }) => ({ creates: createsObject, body: JSON.parse(printJson(object)) }))).toMatchObject([
-    { creates: true, body: { stringData: { token: "canary-1" } } },
-  ]);
+  expect(
+    sent.map(({ object, createsObject }) => ({ creates: createsObject, body: JSON.parse(printJson(object)) })),
+  ).toMatchObject([{ creates: true, body: { stringData: { token: "canary-1" } } }]);
   expect(report.summary).toContain("HTTP 422: data[token]");
   expect(JSON.stringify(report)).not.toContain("canary");
   session.dispose();
@@ -182,7 +201,9 @@ test("a denied dry run is reported as not checked", async () => {
     outcome: "failed",
     summary: "Not checked with the cluster: A dry run needs the right to patch",
   });
-  expect((await session.getLenses("a.yaml")).map(({ title }) => title)).toEqual(["Apply would change 1 field · the dry run didn't work"]);
+  expect((await session.getLenses("a.yaml")).map(({ title }) => title)).toEqual([
+    "Apply would change 1 field · the dry run didn't work",
+  ]);
   session.dispose();
 });
 

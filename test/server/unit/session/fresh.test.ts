@@ -9,7 +9,10 @@ import { listObjectReports } from "../../../support/objectReports.ts";
 import { startSession } from "../../../support/session.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "setTimeout", "clearTimeout", "performance"] }));
+beforeEach(
+  () =>
+    void vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "setTimeout", "clearTimeout", "performance"] }),
+);
 afterEach(() => void vi.useRealTimers());
 
 const named = (name: string): string => manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
@@ -32,7 +35,10 @@ function start(answers: Readonly<Record<string, number | ObjectReadResult>>) {
     if (typeof answer !== "number") return answer;
     const version = versions.get(answer) ?? versions.size + 1000;
     versions.set(answer, version);
-    const text = JSON.stringify(liveObject(name, answer)).replace(/"resourceVersion":"\d+"/, `"resourceVersion":"${version}"`);
+    const text = JSON.stringify(liveObject(name, answer)).replace(
+      /"resourceVersion":"\d+"/,
+      `"resourceVersion":"${version}"`,
+    );
     return { state: "live", object: parseJson(text).value, source, readAt: clock.now };
   };
   let hold: Promise<void> | undefined;
@@ -106,7 +112,10 @@ test("a stale object shows its age, has no findings, and does not affect other d
   expect(hover?.markdown).toContain("Possibly outdated, last read 3 minutes ago: 10.0.0.1 cannot be reached");
   expect(hover?.markdown).not.toContain("Apply will");
   expect(hover?.markdown).toContain("kube-controller-manager");
-  expect((await listObjectReports(one.session, "web.yaml")).map(({ verdict }) => verdict)).toEqual(["conflict", "undecided"]);
+  expect((await listObjectReports(one.session, "web.yaml")).map(({ verdict }) => verdict)).toEqual([
+    "conflict",
+    "undecided",
+  ]);
 
   one.tell("web", 5);
   await one.save();
@@ -123,11 +132,15 @@ test("a failed read is retried with backoff, while the age grows", async () => {
   const texts: string[] = [];
   for (let times = 0; times < 8; times++) {
     const asked = await one.poll();
-    texts.push(`${(await one.session.getStatus("web.yaml"))?.tooltip.match(/read [^:]*ago|read just now/)?.[0]}, ${asked.length}`);
+    texts.push(
+      `${(await one.session.getStatus("web.yaml"))?.tooltip.match(/read [^:]*ago|read just now/)?.[0]}, ${asked.length}`,
+    );
   }
   // The backoff is 5, 10, 20, 40 and 80 s, with 25% jitter.
   expect(texts.slice(0, 3)).toEqual(["read just now, 1", "read 1 minute ago, 1", "read 1 minute ago, 1"]);
-  expect(texts.slice(3).map((text) => text.split(",")[0])).toEqual([2, 2, 3, 3, 4].map((minutes) => `read ${minutes} minutes ago`));
+  expect(texts.slice(3).map((text) => text.split(",")[0])).toEqual(
+    [2, 2, 3, 3, 4].map((minutes) => `read ${minutes} minutes ago`),
+  );
   expect(texts.filter((text) => text.endsWith("1")).length).toBeLessThan(7);
   one.session.dispose();
 });
@@ -266,11 +279,19 @@ test("only objects in visible files are watched", async () => {
 
 test("a kind without the patch verb is reported as not tracking owners", async () => {
   const played = createFakeCluster();
-  const object = parseJson(JSON.stringify({ apiVersion: "metrics.k8s.io/v1beta1", kind: "PodMetrics", metadata: { name: "p" } })).value;
+  const object = parseJson(
+    JSON.stringify({ apiVersion: "metrics.k8s.io/v1beta1", kind: "PodMetrics", metadata: { name: "p" } }),
+  ).value;
   const cluster: Cluster = {
     ...played.cluster,
     get: async () => ({ state: "live", object, source, readAt: 0 }),
-    kind: async () => ({ namespaced: true, resource: "pods", subresources: [], verbs: ["get", "list"], type: undefined }),
+    kind: async () => ({
+      namespaced: true,
+      resource: "pods",
+      subresources: [],
+      verbs: ["get", "list"],
+      type: undefined,
+    }),
   };
   const { session, open } = startSession({}, { cluster });
   open("p.yaml", "apiVersion: metrics.k8s.io/v1beta1\nkind: PodMetrics\nmetadata: {name: p, namespace: shop}\n");
@@ -290,7 +311,8 @@ test("a kind without the patch verb is reported as not tracking owners", async (
 
 test("closing another file keeps the related objects that a plan has read", async () => {
   const one = start({});
-  const externalSecret = "apiVersion: external-secrets.io/v1\nkind: ExternalSecret\nmetadata: {name: a}\nspec: {target: {name: keys}}\n";
+  const externalSecret =
+    "apiVersion: external-secrets.io/v1\nkind: ExternalSecret\nmetadata: {name: a}\nspec: {target: {name: keys}}\n";
   one.open(externalSecret);
   expect(await one.settled()).toContain("keys");
   one.session.open({ uri: "other.yaml", path: undefined, text: "", version: 1 });

@@ -17,11 +17,11 @@ test.each<[string, readonly (typeof description)[], readonly boolean[]]>([
 
 test("an unused target reports no change, and noting it again does not hide one", () => {
   const meanings = createKubeconfigChangeDetector();
-  expect([meanings.hasChanged(current, description), meanings.hasChanged(current, other), meanings.hasChanged(current, other)]).toEqual([
-    false,
-    false,
-    false,
-  ]);
+  expect([
+    meanings.hasChanged(current, description),
+    meanings.hasChanged(current, other),
+    meanings.hasChanged(current, other),
+  ]).toEqual([false, false, false]);
   meanings.recordResolvedTarget(current, description);
   meanings.recordResolvedTarget(current, other);
   expect(meanings.hasChanged(current, other)).toBe(true);

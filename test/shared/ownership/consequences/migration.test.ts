@@ -9,7 +9,9 @@ function previewMigration(source: string): unknown {
   const move = snapshot && predictMigration(snapshot);
   if (move === undefined || "problem" in move) return move;
   return {
-    conflicts: move.conflicts.map(({ path, managers }) => [printPath(path), ...managers.map(({ manager }) => manager)].join(" ")),
+    conflicts: move.conflicts.map(({ path, managers }) =>
+      [printPath(path), ...managers.map(({ manager }) => manager)].join(" "),
+    ),
     taken: move.migratedEntries.map(({ manager }) => manager),
     removed: move.removedFields.map(({ path }) => printPath(path)),
     changed: move.changedPaths.map(printPath),
@@ -34,12 +36,24 @@ ${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
     [
       "kubectl keeps the annotation, and may change what it covers",
       "kubectl-client-side-apply with=client-side",
-      { conflicts: [], taken, removed, changed, records: ["kubectl Apply", "kubectl-last-applied Apply", "kubectl-edit Update"] },
+      {
+        conflicts: [],
+        taken,
+        removed,
+        changed,
+        records: ["kubectl Apply", "kubectl-last-applied Apply", "kubectl-edit Update"],
+      },
     ],
     [
       "kubectl under another name conflicts with its old entry",
       "ci",
-      { conflicts: [".data.a kubectl-client-side-apply"], taken, removed, changed, records: ["ci Apply", "kubectl-edit Update"] },
+      {
+        conflicts: [".data.a kubectl-client-side-apply"],
+        taken,
+        removed,
+        changed,
+        records: ["ci Apply", "kubectl-edit Update"],
+      },
     ],
     [
       "Argo CD takes over the entry first",
@@ -57,9 +71,15 @@ ${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
         records: ["kustomize-controller Apply"],
       },
     ],
-    ["other tools are unknown", "Terraform", { problem: "how Terraform treats older managedFields entries is not known" }],
+    [
+      "other tools are unknown",
+      "Terraform",
+      { problem: "how Terraform treats older managedFields entries is not known" },
+    ],
   ])("%s", (_, manager, expected) => {
-    expect(previewMigration(`//- manifest manager=${manager}\nmetadata: {name: web}\ndata:\n  a: "2"\n${live}`)).toEqual(expected);
+    expect(
+      previewMigration(`//- manifest manager=${manager}\nmetadata: {name: web}\ndata:\n  a: "2"\n${live}`),
+    ).toEqual(expected);
   });
 });
 
@@ -135,24 +155,34 @@ test("a field that cannot be removed makes every later apply fail", () => {
   const spec = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}";
   const live = annotated("PersistentVolumeClaim", '"spec":{"volumeName":"a"}');
   const manifest = `//- manifest manager=kubectl\nkind: PersistentVolumeClaim\nmetadata: {name: web}\nspec: {${spec}}\n`;
-  expect(previewMigration(`${manifest}//- live\n${live}spec: {${spec}, volumeMode: Filesystem, volumeName: a} ${set}\n`)).toEqual({
+  expect(
+    previewMigration(`${manifest}//- live\n${live}spec: {${spec}, volumeMode: Filesystem, volumeName: a} ${set}\n`),
+  ).toEqual({
     problem: "every later apply will fail: volumeName can't change",
     isRefused: true,
   });
 });
 
 describe("no migration", () => {
-  const manifest = (manager: string): string => `//- manifest manager=${manager}\nmetadata: {name: web}\ndata: {a: "1"}\n`;
+  const manifest = (manager: string): string =>
+    `//- manifest manager=${manager}\nmetadata: {name: web}\ndata: {a: "1"}\n`;
   test("an object never applied client-side", () =>
-    expect(previewMigration(`${manifest("ci")}//- live\ndata:\n  a: "1"  # @ci\n  b: "1" # @kubectl-edit=Update\n`)).toBeUndefined());
+    expect(
+      previewMigration(`${manifest("ci")}//- live\ndata:\n  a: "1"  # @ci\n  b: "1" # @kubectl-edit=Update\n`),
+    ).toBeUndefined());
   test("an object defined twice", () =>
-    expect(previewMigration(`${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}//- before\ndata: {}\n`)).toEqual({
+    expect(
+      previewMigration(`${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}//- before\ndata: {}\n`),
+    ).toEqual({
       problem: "the manifests name it more than once",
     }));
   test("a kind without a schema", () =>
     expect(
       previewMigration(
-        `${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}`.replaceAll("metadata:", "apiVersion: a/v1\nmetadata:"),
+        `${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}`.replaceAll(
+          "metadata:",
+          "apiVersion: a/v1\nmetadata:",
+        ),
       ),
     ).toEqual({
       problem: "no schema is known for a/v1 ConfigMap",
@@ -171,7 +201,9 @@ test("without a configured applier, kubectl is assumed for what it applied", () 
 test("a field manager named like a property of Object keeps its name", () => {
   const live = `${annotated("ConfigMap", '"data":{"a":"1"}', "constructor")}data:\n  a: "1"  # @constructor=Update\n`;
   const manifest = 'kind: ConfigMap\nmetadata:\n  name: web\ndata:\n  a: "1"\n';
-  expect(previewMigration(`//- manifest  manager=constructor with=client-side\n${manifest}//- live\n${live}`)).toMatchObject({
+  expect(
+    previewMigration(`//- manifest  manager=constructor with=client-side\n${manifest}//- live\n${live}`),
+  ).toMatchObject({
     records: expect.arrayContaining(["constructor Apply"]),
   });
 });

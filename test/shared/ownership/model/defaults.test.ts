@@ -77,7 +77,12 @@ test.each([
     ".spec.internalTrafficPolicy",
     '"Cluster"',
   ],
-  ["that the cluster chooses", "apiVersion: v1\nkind: Service\nspec: {clusterIP: 10.0.0.9}", ".spec.clusterIP", "unknown"],
+  [
+    "that the cluster chooses",
+    "apiVersion: v1\nkind: Service\nspec: {clusterIP: 10.0.0.9}",
+    ".spec.clusterIP",
+    "unknown",
+  ],
   ["of a kind without schema", "apiVersion: example.org/v1\nkind: Widget\nspec: {size: 1}", ".spec.size", "unknown"],
   ["of a Job", "apiVersion: batch/v1\nkind: Job\nspec: {backoffLimit: 1}", ".spec.backoffLimit", "6"],
   [
@@ -93,8 +98,15 @@ test.each([
 test("a custom resource gets its CRD's defaults, including nested ones", () => {
   const [kind] = readCrdKinds(objectOf(definition));
   const text = "apiVersion: example.dev/v1\nkind: Widget\nspec: {size: 1, plain: x, window: {from: 1}}";
-  expect([".spec.size", ".spec.plain", ".spec.window.from"].map((path) => answer(text, path, kind?.type))).toEqual(["3", "none", "8"]);
-  const of = { object: { apiVersion: "example.dev/v1", kind: "Widget" }, kind: kindOf("example.dev/v1", "Widget", kind?.type) };
+  expect([".spec.size", ".spec.plain", ".spec.window.from"].map((path) => answer(text, path, kind?.type))).toEqual([
+    "3",
+    "none",
+    "8",
+  ]);
+  const of = {
+    object: { apiVersion: "example.dev/v1", kind: "Widget" },
+    kind: kindOf("example.dev/v1", "Widget", kind?.type),
+  };
   expect(printJson(withDefaults(of, fieldPath("spec"), new Map()).value)).toBe('{"size":3,"window":{"from":8}}');
 });
 
@@ -105,7 +117,13 @@ test("a list is defaulted as the server stores it", () => {
   const probe = fromPlainJson({ tcpSocket: { port: 80 } });
   const path = pathNamed(object, of.kind.type, '.spec.template.spec.containers[name="pinned"].livenessProbe');
   expect(withDefaults(of, path, probe)).toEqual({
-    value: fromPlainJson({ tcpSocket: { port: 80 }, failureThreshold: 3, periodSeconds: 10, successThreshold: 1, timeoutSeconds: 1 }),
+    value: fromPlainJson({
+      tcpSocket: { port: 80 },
+      failureThreshold: 3,
+      periodSeconds: 10,
+      successThreshold: 1,
+      timeoutSeconds: 1,
+    }),
     isCertain: true,
   });
 });
@@ -146,7 +164,8 @@ function answer(text: string, name: string, type?: SchemaType): string {
 
 function pathNamed({ value }: Pick<ManifestObject, "value">, type: SchemaType, name: string): FieldPath {
   for (const leaf of iteratePaths(computeFieldSet(value, type))) {
-    for (let length = leaf.length; length > 0; length--) if (printPath(leaf.slice(0, length)) === name) return leaf.slice(0, length);
+    for (let length = leaf.length; length > 0; length--)
+      if (printPath(leaf.slice(0, length)) === name) return leaf.slice(0, length);
   }
   throw new Error(`no field at ${name}`);
 }

@@ -86,8 +86,16 @@ describe("Argo CD", () => {
       `{group: apps, kind: Deployment, jqPathExpressions: ['.spec.template.metadata.annotations["a/b"]']}`,
       [".spec.template.metadata.annotations.a/b"],
     ],
-    ["an unsupported expression", `{group: apps, kind: Deployment, jqPathExpressions: ['.spec | to_entries', 'del(.spec)']}`, []],
-    ["a manager's fields", "{group: apps, kind: Deployment, managedFieldsManagers: [kube-controller-manager]}", [replicas]],
+    [
+      "an unsupported expression",
+      `{group: apps, kind: Deployment, jqPathExpressions: ['.spec | to_entries', 'del(.spec)']}`,
+      [],
+    ],
+    [
+      "a manager's fields",
+      "{group: apps, kind: Deployment, managedFieldsManagers: [kube-controller-manager]}",
+      [replicas],
+    ],
   ])("%s", (_, rule, paths) => expect(ignored("argocd-controller", application(rule))).toEqual(paths));
 });
 
@@ -98,7 +106,11 @@ describe("Flux", () => {
     ["an expression must match the whole name", "{paths: [/spec/replicas], target: {kind: Deploy}}", []],
     ["by a label", "{paths: [/spec/replicas], target: {labelSelector: tier=front}}", [replicas]],
     ["another label", "{paths: [/spec/replicas], target: {labelSelector: 'tier=front,app=a'}}", []],
-    ["by the item's index in the live object", "{paths: [/spec/template/spec/containers/0/image]}", [image("proxy"), image("web")]],
+    [
+      "by the item's index in the live object",
+      "{paths: [/spec/template/spec/containers/0/image]}",
+      [image("proxy"), image("web")],
+    ],
   ])("%s", (_, rule, paths) => expect(ignored("kustomize-controller", kustomization(rule))).toEqual(paths));
 });
 
@@ -124,4 +136,6 @@ test.each([
   ["Argo CD respects it", "argocd-controller", application(hpa), ""],
   ["Argo CD only shows no difference", "argocd-controller", application(hpa, "ServerSideApply=true"), finding],
   ["Flux", "kustomize-controller", kustomization("{paths: [/spec/replicas]}"), ""],
-])("no finding for an ignored field: %s", (_, manager, deployer, mark) => checkDiagnostics(fixture(manager, deployer, mark)));
+])("no finding for an ignored field: %s", (_, manager, deployer, mark) =>
+  checkDiagnostics(fixture(manager, deployer, mark)),
+);

@@ -8,16 +8,22 @@ import { maskSecret, readMaskedByteLength } from "../../../../shared/ownership/m
 const digest = (bytes: Uint8Array): string => createHmac("sha256", "key of this process").update(bytes).digest("hex");
 
 function masked(content: object): Value {
-  return maskSecret(parseJson(JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, ...content })).value, digest);
+  return maskSecret(
+    parseJson(JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, ...content })).value,
+    digest,
+  );
 }
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-test.each(["a", "ab", "abc", "p4ssw0rd", "grüße 🔑", "\u0000\u00ff"])("data and stringData of %j mask to the same token", (text) => {
-  const object = masked({ data: { a: base64(text) }, stringData: { a: text } });
-  expect(stringAt(object, "data", "a")).toBe(stringAt(object, "stringData", "a"));
-  expect(readMaskedByteLength(stringAt(object, "data", "a") ?? "")).toBe(Buffer.byteLength(text));
-});
+test.each(["a", "ab", "abc", "p4ssw0rd", "grüße 🔑", "\u0000\u00ff"])(
+  "data and stringData of %j mask to the same token",
+  (text) => {
+    const object = masked({ data: { a: base64(text) }, stringData: { a: text } });
+    expect(stringAt(object, "data", "a")).toBe(stringAt(object, "stringData", "a"));
+    expect(readMaskedByteLength(stringAt(object, "data", "a") ?? "")).toBe(Buffer.byteLength(text));
+  },
+);
 
 test("base64 with line breaks masks as another spelling of the same bytes, and reveals no more", () => {
   const whole = base64("a certificate");
@@ -79,7 +85,10 @@ test("other kinds are not masked", () => {
 
 test("a referenced Secret's name is shown, but an embedded Secret's values are not", () => {
   const using = (one: object): Value =>
-    maskSecret(parseJson(JSON.stringify({ kind: "Gateway", spec: { refs: [{ kind: "Secret", name: "tls", ...one }] } })).value, digest);
+    maskSecret(
+      parseJson(JSON.stringify({ kind: "Gateway", spec: { refs: [{ kind: "Secret", name: "tls", ...one }] } })).value,
+      digest,
+    );
   expect(printJson(using({ group: "", namespace: "shop" }))).toContain('"name":"tls"');
   expect(printJson(using({ stringData: { a: "hunter2" } }))).not.toMatch(/hunter2|tls/);
   expect(printJson(using({ token: "hunter2" }))).not.toMatch(/hunter2|tls/);

@@ -18,10 +18,23 @@ const identity = (manager: string, operation: "Apply" | "Update" = "Update", sub
 
 describe("known manager names", () => {
   test.each(
-    ["create", "edit", "patch", "replace", "set", "label", "annotate", "taint", "rollout", "run", "expose", "autoscale"].map(
-      (verb) => `kubectl-${verb}`,
-    ),
-  )("%s does not write its field again", (manager) => expect(findKnownManager(identity(manager))?.revertsChanges).toBe("no"));
+    [
+      "create",
+      "edit",
+      "patch",
+      "replace",
+      "set",
+      "label",
+      "annotate",
+      "taint",
+      "rollout",
+      "run",
+      "expose",
+      "autoscale",
+    ].map((verb) => `kubectl-${verb}`),
+  )("%s does not write its field again", (manager) =>
+    expect(findKnownManager(identity(manager))?.revertsChanges).toBe("no"),
+  );
 
   test.each(["team-cd", "kubectlish", "__proto__"])("%s is unknown", (manager) =>
     expect(findKnownManager(identity(manager))).toBeUndefined(),
@@ -54,7 +67,9 @@ test.each([
   [identity("my-sidecar-injector"), '"my-sidecar-injector"'],
   [identity("ops", "Apply"), '"ops"'],
   [identity("ci-7"), "our pipeline"],
-])("the display name of %o", (owner, name) => expect(getManagerDisplayName(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name));
+])("the display name of %o", (owner, name) =>
+  expect(getManagerDisplayName(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name),
+);
 
 describe("the apply method and force of known deployers", () => {
   const no = { applies: false, way: undefined, forces: undefined, toldBy: undefined };
@@ -94,7 +109,8 @@ describe("the apply method and force of known deployers", () => {
     const way = getApplyMethod(manager);
     expect({
       applies,
-      byHand: getManagerRole({ names: { aliases: {}, us: [] } }, identity(manager, applies ? "Apply" : "Update")) === "hand",
+      byHand:
+        getManagerRole({ names: { aliases: {}, us: [] } }, identity(manager, applies ? "Apply" : "Update")) === "hand",
       way: applies ? way : undefined,
       forces: applies ? forcesConflicts(manager, way) : undefined,
       toldBy: applies ? getForceConflictsOption(manager)?.tool : undefined,

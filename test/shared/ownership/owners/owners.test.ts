@@ -48,7 +48,9 @@ test.each<[string, FieldPath, string, string[], string[]]>([
   const found = findFieldOwners(given.live.live, path, given.kind.type);
   expect({
     kind: found.owners.length === 0 ? "none" : found.ownedPath.length < path.length ? "inherited" : "field",
-    owners: found.owners.map(({ manager, apiVersion }) => `${manager}${apiVersion === given.object.apiVersion ? "" : ", unsure"}`),
+    owners: found.owners.map(
+      ({ manager, apiVersion }) => `${manager}${apiVersion === given.object.apiVersion ? "" : ", unsure"}`,
+    ),
     below: found.descendantOwners.map(({ entry, fields }) => `${entry.manager} ${fields}`),
   }).toEqual({ kind, owners, below });
 });

@@ -45,12 +45,27 @@ test.each([
   ["Go-http-client", custom, ["spec zone"], undefined],
   ["kubectl-patch", custom, [finalizer], "an edit by hand"],
   ["tuner", custom, ["status phase"], "a controller (writes status)"],
-  ["tuner", "apps/v1", ['metadata ownerReferences k:{"uid":"1"}', "spec selector"], "a controller (sets an owner reference)"],
+  [
+    "tuner",
+    "apps/v1",
+    ['metadata ownerReferences k:{"uid":"1"}', "spec selector"],
+    "a controller (sets an owner reference)",
+  ],
   ["tuner", admission, [`${hook} clientConfig caBundle`], "a controller (writes a caBundle)"],
-  ["tuner", admission, [`${hook} clientConfig caBundle`, `${hook} sideEffects`], "probably a deployer (created the object)"],
+  [
+    "tuner",
+    admission,
+    [`${hook} clientConfig caBundle`, `${hook} sideEffects`],
+    "probably a deployer (created the object)",
+  ],
   ["tuner", custom, [finalizer, "spec .", "spec size"], "probably a deployer (created the object)"],
   ["tuner", "coordination.k8s.io/v1", ["spec renewTime"], "a controller (holds a lock)"],
-  ["tuner", "v1", ["metadata annotations meta.helm.sh/release-name"], "a deployer (holds a deployer's tracking metadata)"],
+  [
+    "tuner",
+    "v1",
+    ["metadata annotations meta.helm.sh/release-name"],
+    "a deployer (holds a deployer's tracking metadata)",
+  ],
   ["tuner", "v1", ["metadata annotations kustomize.toolkit.fluxcd.io/prune", "data a"], undefined],
   ["tuner", "apps/v1", ["spec selector", "spec replicas"], "probably a deployer (created the object)"],
   ["db-operator", "apps/v1", ["spec selector", "spec replicas"], "a controller (by its name)"],
@@ -82,13 +97,15 @@ test("an applied manifest with a finalizer is no controller's", () => {
 });
 
 describe("evidence from another object", () => {
-  const other = readFirst(createEntry("tuner", custom, [finalizer]), createEntry("Go-http-client", custom, [finalizer])).context.live;
+  const other = readFirst(createEntry("tuner", custom, [finalizer]), createEntry("Go-http-client", custom, [finalizer]))
+    .context.live;
   const describeWithOther = (manager: string) => {
     const { context, entry } = readFirst(createEntry(manager, "v1", ["data a"]));
     return describeRole({ ...context, evidentControllers: listEvidentControllers(other) }, entry);
   };
 
-  test("counts for the same name", () => expect(describeWithOther("tuner")).toBe("a controller (reconciles other objects)"));
+  test("counts for the same name", () =>
+    expect(describeWithOther("tuner")).toBe("a controller (reconciles other objects)"));
   test("does not count for a library's name", () => expect(describeWithOther("Go-http-client")).toBeUndefined());
 });
 

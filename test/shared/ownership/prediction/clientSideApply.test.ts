@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { fromPlainJson, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
-import { describeRemovals, findPossibleHelm3ReplicaResets } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import {
+  describeRemovals,
+  findPossibleHelm3ReplicaResets,
+} from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
@@ -41,9 +44,15 @@ test.each([
   ["an unknown field that is null", deployment("replica: null"), false],
   ["an unknown field that Helm 3 sends", deployment("replica: 2", "helm3 with=helm3"), false],
   ["a string for a number", deployment("replicas: two"), true],
-  ["an invalid quantity", deployment("template: { spec: { containers: [{ name: web, resources: { limits: { memory: 1GiB } } }] } }"), true],
+  [
+    "an invalid quantity",
+    deployment("template: { spec: { containers: [{ name: web, resources: { limits: { memory: 1GiB } } }] } }"),
+    true,
+  ],
 ])("%s", (_, fixture, isRefused) => {
-  expect(readFixture(fixture).snapshots.map((snapshot) => predict(snapshot).verdict === "refused")).toEqual([isRefused]);
+  expect(readFixture(fixture).snapshots.map((snapshot) => predict(snapshot).verdict === "refused")).toEqual([
+    isRefused,
+  ]);
 });
 
 test("the server silently drops keys that a CRD's nested schema may not have", () => {
@@ -86,7 +95,9 @@ spec:
   minReadySeconds: 5   # @helm=Update
   replicas: ${replicas}          # @kube-controller-manager=Update/scale
 `);
-  expect(snapshots.flatMap((snapshot) => describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot)))).toEqual(expected);
+  expect(snapshots.flatMap((snapshot) => describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot)))).toEqual(
+    expected,
+  );
 });
 
 test.each([
@@ -126,11 +137,16 @@ spec:
       nodePort: 30080
 `);
   const [spec] = snapshots.map((snapshot) => valueAt(predict(snapshot).result?.object, "spec"));
-  expect(spec).toEqual(fromPlainJson({ type: "ClusterIP", clusterIP: "10.0.0.1", ports: [{ port: 80, protocol: "TCP" }] }));
+  expect(spec).toEqual(
+    fromPlainJson({ type: "ClusterIP", clusterIP: "10.0.0.1", ports: [{ port: 80, protocol: "TCP" }] }),
+  );
 });
 
 test.each([
-  ["aliases", `metadata: { name: web }\ndata: { a: &a ${"x".repeat(40_000)}, b: *a, c: *a, d: *a, e: *a, f: *a, g: *a }`],
+  [
+    "aliases",
+    `metadata: { name: web }\ndata: { a: &a ${"x".repeat(40_000)}, b: *a, c: *a, d: *a, e: *a, f: *a, g: *a }`,
+  ],
   ["an escaped annotation, which counts twice", `metadata: { name: web, annotations: { a: "${"<".repeat(40_000)}" } }`],
 ])("a short text exceeds the annotation limit through %s", (_, body) => {
   const { snapshots } = readFixture(`
@@ -141,7 +157,9 @@ ${body}
 metadata: { name: web }
 data: { a: x }   # @kubectl-client-side-apply=Update
 `);
-  expect(snapshots.map((snapshot) => predict(snapshot).serverMessage)).toEqual([expect.stringContaining("annotations: Too long")]);
+  expect(snapshots.map((snapshot) => predict(snapshot).serverMessage)).toEqual([
+    expect.stringContaining("annotations: Too long"),
+  ]);
 });
 
 test.each([
@@ -161,7 +179,8 @@ data: { a: eA== }   # @kubectl-client-side-apply=Update
 `);
   const verdicts = snapshots.map(
     (snapshot) =>
-      predict({ ...snapshot, object: { ...snapshot.object, value: maskSecret(snapshot.object.value, () => "digest") } }).verdict,
+      predict({ ...snapshot, object: { ...snapshot.object, value: maskSecret(snapshot.object.value, () => "digest") } })
+        .verdict,
   );
   expect(verdicts).toEqual([isRefused ? "refused" : "changes"]);
 });

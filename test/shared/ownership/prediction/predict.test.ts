@@ -14,7 +14,12 @@ test.each<[string, string, LiveLookupResult, string]>([
     savedLive(objectOf(manifest.replace("dat: {}", "  namespace: shop\n  managedFields: []"))),
     "shop/settings",
   ],
-  ["the context's, where there is no object yet", manifest, { state: "absent", source: { ...place, namespace: "lab" } }, "lab/settings"],
+  [
+    "the context's, where there is no object yet",
+    manifest,
+    { state: "absent", source: { ...place, namespace: "lab" } },
+    "lab/settings",
+  ],
   [
     "its own",
     manifest.replace("name: settings", "name: settings\n  namespace: own"),

@@ -49,7 +49,9 @@ const ports = "ports: [{containerPort: 80}]";
 test("tracking labels are sent only by their deployer, and labels dropped from the file are not", () => {
   const text = sent("ci", `{name: web, image: "web:1", ${ports}}`);
   expect(text).toContain('"labels":{"app":"web"}');
-  expect(sent("kustomize-controller", "{name: web}")).toContain('"labels":{"app":"web","kustomize.toolkit.fluxcd.io/name":"apps"}');
+  expect(sent("kustomize-controller", "{name: web}")).toContain(
+    '"labels":{"app":"web","kustomize.toolkit.fluxcd.io/name":"apps"}',
+  );
   expect(text).toContain('"containers":[{"image":"web:1","name":"web","ports":[{"containerPort":80}]}]');
 });
 
@@ -60,7 +62,12 @@ test("the file's value for a label wins", () =>
 
 test("Flux's library writes defaults and empty maps below what the file has, and nothing else", () => {
   const text = sent("kustomize-controller", `{name: web, image: "web:2", ${ports}}`);
-  for (const part of ['"resources":{}', '"terminationMessagePath":"/dev/termination-log"', '"protocol":"TCP"', '"image":"web:2"']) {
+  for (const part of [
+    '"resources":{}',
+    '"terminationMessagePath":"/dev/termination-log"',
+    '"protocol":"TCP"',
+    '"image":"web:2"',
+  ]) {
     expect(text).toContain(part);
   }
   expect(text).not.toContain("81");
@@ -73,5 +80,7 @@ test("Flux's library omits what its Go types omit, and canonicalises quantities"
   expect(text).toContain('"env":[{"name":"A"}]');
   expect(text).toContain('"limits":{"cpu":"1"}');
   expect(text).not.toContain("command");
-  expect(sent("ci", container, "app: web", getNormalizedSentObject)).toContain('"command":[],"env":[{"name":"A","value":""}]');
+  expect(sent("ci", container, "app: web", getNormalizedSentObject)).toContain(
+    '"command":[],"env":[{"name":"A","value":""}]',
+  );
 });

@@ -34,14 +34,27 @@ spec: ${spec}
 `;
 const accepted = (text: string): DryRunOutcome => ({ kind: "accepted", object: objectOf(text) });
 const conflict = { message: 'conflict with "hpa" with subresource "scale" using apps/v1', field: ".spec.replicas" };
-const refused = (code: number, causes: (typeof conflict)[] = []): DryRunOutcome => ({ kind: "refused", code, message: "no", causes });
+const refused = (code: number, causes: (typeof conflict)[] = []): DryRunOutcome => ({
+  kind: "refused",
+  code,
+  message: "no",
+  causes,
+});
 
 test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; says: string[]; force?: true }>([
-  { name: "the same object", sent: "{paused: true}", answer: accepted(stored("paused: true")), outcome: "agrees", says: [] },
+  {
+    name: "the same object",
+    sent: "{paused: true}",
+    answer: accepted(stored("paused: true")),
+    outcome: "agrees",
+    says: [],
+  },
   {
     name: "metadata that every write changes",
     sent: "{paused: true}",
-    answer: accepted(stored("paused: true").replace("  name: web", "  name: web\n  resourceVersion: '7'\n  uid: x\n  generation: 2")),
+    answer: accepted(
+      stored("paused: true").replace("  name: web", "  name: web\n  resourceVersion: '7'\n  uid: x\n  generation: 2"),
+    ),
     outcome: "agrees",
     says: [],
   },
@@ -73,7 +86,13 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
     outcome: "differs",
     says: ["ci (Apply) would own other fields than predicted: .spec.minReadySeconds"],
   },
-  { name: "the predicted conflict", sent: "{replicas: 2}", answer: refused(409, [conflict]), outcome: "agrees", says: [] },
+  {
+    name: "the predicted conflict",
+    sent: "{replicas: 2}",
+    answer: refused(409, [conflict]),
+    outcome: "agrees",
+    says: [],
+  },
   {
     name: "a conflict that we missed",
     sent: "{paused: true}",
@@ -88,11 +107,26 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
     outcome: "differs",
     says: ['.spec.replicas: no conflict with "hpa" with subresource "scale" using apps/v1, although one was predicted'],
   },
-  { name: "refused by validation, after the merge", sent: "{paused: true}", answer: refused(422), outcome: "differs", says: [] },
-  { name: "rejected for its content, as predicted", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
+  {
+    name: "refused by validation, after the merge",
+    sent: "{paused: true}",
+    answer: refused(422),
+    outcome: "differs",
+    says: [],
+  },
+  {
+    name: "rejected for its content, as predicted",
+    sent: "{pausd: true}",
+    answer: refused(500),
+    outcome: "agrees",
+    says: [],
+  },
 ])("$name: $outcome", ({ sent, answer, outcome, says }) => {
   const verification = verifyPrediction(snapshotOf(sending(sent), objectOf(live), "ci"), answer);
-  expect({ outcome: verification.outcome, says: verification.differences.map(describeDryRunDifference) }).toEqual({ outcome, says });
+  expect({ outcome: verification.outcome, says: verification.differences.map(describeDryRunDifference) }).toEqual({
+    outcome,
+    says,
+  });
 });
 
 test("a dry run settles an undecided prediction", () => {
@@ -120,10 +154,15 @@ metadata:
   - {manager: kubectl-edit, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:hotfix": {}}}}
 data: {mode: fast, hotfix: "on"}
 `);
-  const [document] = documentsOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\ndata: {mode: fast}\n");
+  const [document] = documentsOf(
+    "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\ndata: {mode: fast}\n",
+  );
   const [object] = document?.objects ?? [];
   if (document === undefined || object === undefined) throw new Error("no object");
   const flux = snapshot(document, object, savedLive(edited), applier("kustomize-controller", { force: true }));
   expect(predict(flux).verdict).toBe("changes");
-  expect(verifyPrediction(flux, { kind: "accepted", object: edited })).toMatchObject({ outcome: "agrees", differences: [] });
+  expect(verifyPrediction(flux, { kind: "accepted", object: edited })).toMatchObject({
+    outcome: "agrees",
+    differences: [],
+  });
 });

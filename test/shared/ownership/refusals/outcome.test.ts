@@ -17,7 +17,9 @@ function again(
 ) {
   const sent = objectOf(text) as ValueMap;
   const { type, resetFields } = kind ?? kindOf(String(sent.get("apiVersion")), String(sent.get("kind")));
-  const fields = parseJson(printFieldsV1(recursiveDifference(stripMeta(computeFieldSet(sent, type)), resetFields))).value;
+  const fields = parseJson(
+    printFieldsV1(recursiveDifference(stripMeta(computeFieldSet(sent, type)), resetFields)),
+  ).value;
   const record = `{"manager":"ci","operation":"Apply","apiVersion":"${sent.get("apiVersion")}","fieldsType":"FieldsV1","fieldsV1":${printJson(fields)}}`;
   const live = objectOf(stored) as ValueMap;
   const metadata = new Map(live.get("metadata") as ValueMap).set("managedFields", [parseJson(record).value] as Value);
@@ -105,7 +107,9 @@ const kind = { ...kindOf("example.dev/v1", "Widget", widget?.type) };
 const custom = (rest: string): string => `apiVersion: example.dev/v1\nkind: Widget\nmetadata: { name: w }\n${rest}\n`;
 
 test("status is reset before validation", () => {
-  expect(again(custom("spec: { size: 1 }\nstatus: { phase: null }"), custom("spec: { size: 1 }"), { kind })).toBe("unchanged");
+  expect(again(custom("spec: { size: 1 }\nstatus: { phase: null }"), custom("spec: { size: 1 }"), { kind })).toBe(
+    "unchanged",
+  );
 });
 
 test.each([
@@ -118,7 +122,8 @@ test.each([
   const live = savedLive(objectOf(custom("spec: { size: 5, mode: Fast }").replace("name: w", metadata)));
   const verdicts = documentsOf(custom(`spec: { size: ${size}, mode: Safe }`)).flatMap((document) =>
     document.objects.map(
-      (object) => getFinalApplyOutcome(snapshot(document, object, live, applier("helm", { with: "helm3" }), kind)).verdict,
+      (object) =>
+        getFinalApplyOutcome(snapshot(document, object, live, applier("helm", { with: "helm3" }), kind)).verdict,
     ),
   );
   expect(verdicts).toEqual([expected]);
@@ -135,7 +140,9 @@ test.each([
   ["{ size: 1, parts: [{ name: a }, { name: b }] }", "spec.parts: Too many: 2: must have at most 1 items"],
 ])("a CRD rejects %s", (spec, reason) => {
   const before = custom("spec: { size: 1, mode: Fast }");
-  expect(again(before, before, { kind, edited: custom(`spec: ${spec}`) })).toBe(`refused: Widget.example.dev "w" is invalid: ${reason}`);
+  expect(again(before, before, { kind, edited: custom(`spec: ${spec}`) })).toBe(
+    `refused: Widget.example.dev "w" is invalid: ${reason}`,
+  );
 });
 
 test("existing CRD violations in the live object are not reported", () => {
@@ -201,13 +208,17 @@ test.each([
   expect(again(before, before, { edited })).toBe(`refused: Deployment.apps "web" is invalid: ${reason}`),
 );
 
-const webhook = (rest: string, service = "name: hook, namespace: shop"): string => `apiVersion: admissionregistration.k8s.io/v1
+const webhook = (
+  rest: string,
+  service = "name: hook, namespace: shop",
+): string => `apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata: { name: hook }
 webhooks:
   - { name: hook.example.dev, sideEffects: None, admissionReviewVersions: [v1], clientConfig: { service: { ${service} } }, ${rest} }
 `;
-const selecting = (expression: string): string => webhook(`objectSelector: { matchExpressions: [{ key: app, ${expression} }] }`);
+const selecting = (expression: string): string =>
+  webhook(`objectSelector: { matchExpressions: [{ key: app, ${expression} }] }`);
 const limits = (...types: readonly string[]): string =>
   `apiVersion: v1\nkind: LimitRange\nmetadata: { name: small }\nspec: { limits: [${types.map((type) => `{ type: ${type}, max: { cpu: 1 } }`).join()}] }\n`;
 const metrics = (rest: string): string =>
@@ -233,7 +244,12 @@ test.each([
     selecting("operator: Exists, values: [web]"),
     "values: Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
   ],
-  ["a webhook's service without a name", webhook(""), webhook("", "namespace: shop"), "clientConfig.service.namespace: Required value"],
+  [
+    "a webhook's service without a name",
+    webhook(""),
+    webhook("", "namespace: shop"),
+    "clientConfig.service.namespace: Required value",
+  ],
   ["two limits of one type", limits("Pod"), limits("Pod", "Pod"), 'spec.limits[1].type: Duplicate value: "Pod"'],
   [
     "an API without priority",
@@ -257,13 +273,28 @@ const nightly = (schedule: string): string =>
   `apiVersion: batch/v1\nkind: CronJob\nmetadata: { name: a }\nspec: { schedule: "${schedule}", jobTemplate: { spec: { template: { spec: { restartPolicy: Never, containers: [{ ${web} }] } } } } }\n`;
 
 // As a real server judges each of them.
-test.each(["0 0 * * 7", "60 * * * *", "* * * *", "* * * * * *", "* * 0 * *", "0 24 * * *", "L * * * *", "*/1 * * * *x"])(
-  "%s is not a valid schedule",
-  (edited) => expect(again(nightly("0 0 * * *"), nightly("0 0 * * *"), { edited: nightly(edited) })).toBe("refused"),
+test.each([
+  "0 0 * * 7",
+  "60 * * * *",
+  "* * * *",
+  "* * * * * *",
+  "* * 0 * *",
+  "0 24 * * *",
+  "L * * * *",
+  "*/1 * * * *x",
+])("%s is not a valid schedule", (edited) =>
+  expect(again(nightly("0 0 * * *"), nightly("0 0 * * *"), { edited: nightly(edited) })).toBe("refused"),
 );
-test.each(["*/5 * * * *", "0 0 * * sun", "0 0 ? * MON-FRI", "1,2-4/2 0-23 1-31 1-12 0-6", "*-5 * * * *", " 0 1 * * * ", "@daily"])(
-  "%s is a valid schedule",
-  (edited) => expect(again(nightly("0 0 * * *"), nightly("0 0 * * *"), { edited: nightly(edited) })).toBe("changes"),
+test.each([
+  "*/5 * * * *",
+  "0 0 * * sun",
+  "0 0 ? * MON-FRI",
+  "1,2-4/2 0-23 1-31 1-12 0-6",
+  "*-5 * * * *",
+  " 0 1 * * * ",
+  "@daily",
+])("%s is a valid schedule", (edited) =>
+  expect(again(nightly("0 0 * * *"), nightly("0 0 * * *"), { edited: nightly(edited) })).toBe("changes"),
 );
 
 test("a Job's completions are immutable", () => {
@@ -279,7 +310,8 @@ test("an omitted port is 0, which is invalid", () => {
 });
 
 test("an Ingress needs a backend", () => {
-  const ingress = (spec: string): string => `apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: { name: web }\nspec: { ${spec} }\n`;
+  const ingress = (spec: string): string =>
+    `apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: { name: web }\nspec: { ${spec} }\n`;
   const stored = ingress("ingressClassName: a, defaultBackend: { service: { name: web, port: { number: 80 } } }");
   expect(again(stored, stored)).toBe("unchanged");
   expect(again(stored, stored, { edited: ingress("ingressClassName: a") })).toBe("refused");
@@ -308,7 +340,9 @@ test("serviceAccountName wins over serviceAccount", () => {
   const pod = (old: string): string =>
     `apiVersion: v1\nkind: Pod\nmetadata: { name: a }\nspec: { serviceAccount: ${old}, serviceAccountName: web, containers: [{ ${web} }] }\n`;
   expect(again(pod("web"), pod("web"), { edited: pod("other") })).toBe("unchanged");
-  expect(again(pod("web"), pod("web"), { edited: pod("web").replace("Name: web", "Name: other") })).toContain("refused");
+  expect(again(pod("web"), pod("web"), { edited: pod("web").replace("Name: web", "Name: other") })).toContain(
+    "refused",
+  );
 });
 
 test("a selector defaulted from the labels matches them", () => {

@@ -23,8 +23,18 @@ test.each([
   ],
   // Long strings show the differing part, cut at word boundaries; multi-line strings show the whole line.
   ['"ghcr.io/shop/web:1.4.1"', '"ghcr.io/shop/web:1.5.0"', text, "live …:1.4.1, file …:1.5.0"],
-  ['"http://catalog-old.shop:8080/v1"', '"http://catalog.shop:8080/v1"', text, "live …catalog-old.shop…, file …catalog.shop…"],
-  ['"pool: a\\nlevel: debug\\nsize: 3"', '"pool: a\\nlevel: info\\nsize: 3"', text, "live …level: debug…, file …level: info…"],
+  [
+    '"http://catalog-old.shop:8080/v1"',
+    '"http://catalog.shop:8080/v1"',
+    text,
+    "live …catalog-old.shop…, file …catalog.shop…",
+  ],
+  [
+    '"pool: a\\nlevel: debug\\nsize: 3"',
+    '"pool: a\\nlevel: info\\nsize: 3"',
+    text,
+    "live …level: debug…, file …level: info…",
+  ],
   ['"short"', '"a text that is longer than that"', text, 'live "short", file "a text that is longer than that"'],
   [
     '[{"key":"dedicated","effect":"NoSchedule"}]',
@@ -33,7 +43,12 @@ test.each([
     'the file is missing the item "dedicated" and adds the item "spot"',
   ],
   ['[{"from":[{"ipBlock":{"cidr":"10.20.0.0/16"}}]}]', "[]", text, 'the file is missing the item "10.20.0.0/16"'],
-  ['[{"name":"v1","served":true}]', '[{"name":"v1","served":false}]', text, "the file changes the item v1 (its served)"],
+  [
+    '[{"name":"v1","served":true}]',
+    '[{"name":"v1","served":false}]',
+    text,
+    "the file changes the item v1 (its served)",
+  ],
   ['[{"name":"a","extra":1}]', '[{"name":"a"}]', text, 'the file drops extra from the item "a"'],
   [
     '[{"name":"v1","schema":{"size":1,"colour":1}}]',
@@ -47,17 +62,33 @@ test.each([
     text,
     'the file adds the item "v2" and drops colour from the item "v1"',
   ],
-  ['[{"name":"a","x":1},{"name":"b","y":1}]', '[{"name":"b"},{"name":"a"}]', text, 'the file drops x and y from the items "a" and "b"'],
+  [
+    '[{"name":"a","x":1},{"name":"b","y":1}]',
+    '[{"name":"b"},{"name":"a"}]',
+    text,
+    'the file drops x and y from the items "a" and "b"',
+  ],
   ['[{"verb":"get","name":"a"},{"verb":"get"}]', '[{"verb":"get"}]', text, 'the file is missing the item "a"'],
   ["[]", "null", text, "live [], file null"],
 ])("%s → %s", (live, sent, type, words) => {
-  const of = { object: { apiVersion: "example.dev/v1", kind: "Widget" }, kind: { type, schemaSource: "server" } } as const;
-  const change = { path: [], live: live === undefined ? undefined : parseJson(live).value, sent: parseJson(sent).value };
+  const of = {
+    object: { apiVersion: "example.dev/v1", kind: "Widget" },
+    kind: { type, schemaSource: "server" },
+  } as const;
+  const change = {
+    path: [],
+    live: live === undefined ? undefined : parseJson(live).value,
+    sent: parseJson(sent).value,
+  };
   expect(describeValueChange(of, change)).toBe(words);
 });
 
 test.each([
-  ['[{"name":"a","port":1,"service":{"type":"x"}},{"name":"b","port":1}]', '[{"name":"a","service":{}},{"name":"b"}]', ["port", "type"]],
+  [
+    '[{"name":"a","port":1,"service":{"type":"x"}},{"name":"b","port":1}]',
+    '[{"name":"a","service":{}},{"name":"b"}]',
+    ["port", "type"],
+  ],
   ['[{"name":"a","port":1}]', '[{"name":"a","port":1}]', undefined],
   ['[{"name":"a","port":1,"size":1}]', '[{"name":"a","size":2}]', undefined],
   ['[{"name":"a","port":1},{"name":"b"}]', '[{"name":"a"}]', undefined],

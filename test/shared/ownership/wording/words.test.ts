@@ -1,7 +1,11 @@
 import { expect, test } from "vitest";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { LiveSource, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { describeLiveSource, formatShortValue, getObjectNameWithoutContext } from "../../../../shared/ownership/wording/words.ts";
+import {
+  describeLiveSource,
+  formatShortValue,
+  getObjectNameWithoutContext,
+} from "../../../../shared/ownership/wording/words.ts";
 
 const named = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: false } as const;
 const assumed = { ...named, namespaceAssumed: true } as const;

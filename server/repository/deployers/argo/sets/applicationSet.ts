@@ -1,4 +1,7 @@
-/** Expands an ApplicationSet into the Applications that it generates, as far as that can be determined from the repository. */
+/**
+ * Expands an ApplicationSet into the Applications that it generates, as far as that can be determined from the
+ * repository.
+ */
 import { applyJsonMergePatch } from "../../../../../shared/clientside/jsonMerge.ts";
 import {
   asMap,
@@ -21,7 +24,10 @@ import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";
 import { GenerationError, quoteBriefly, type SetRejection } from "./setRejection.ts";
 
 export interface ExpandedApplicationSet {
-  /** The generated Applications. Fields that do not affect the apply, such as a cluster's address, may still hold `{{ }}`. */
+  /**
+   * The generated Applications. Fields that do not affect the apply, such as a cluster's address, may still hold
+   * `{{ }}`.
+   */
   readonly applications: readonly Value[];
   /** Why the list is incomplete; completes "ApplicationSet NAME …". */
   readonly gap?: string;
@@ -29,7 +35,9 @@ export interface ExpandedApplicationSet {
   readonly hasEmptyGenerator?: boolean;
   /** The controller's error. `applications` are those that it creates or updates all the same. */
   readonly rejection?: SetRejection;
-  /** The names of the Applications that are generated and then refused. The controller leaves their live objects alone. */
+  /**
+   * The names of the Applications that are generated and then refused. The controller leaves their live objects alone.
+   */
   readonly refusedNames?: ReadonlySet<string>;
 }
 
@@ -46,7 +54,10 @@ const applyRelevantFields: readonly (readonly string[])[] = [
 const resourcesFinalizer = "resources-finalizer.argocd.argoproj.io";
 const applicationTypeMeta = asMap(fromPlainJson({ apiVersion: "argoproj.io/v1alpha1", kind: "Application" }));
 
-export async function expandApplicationSet(applicationSet: Value, repository: Repository): Promise<ExpandedApplicationSet> {
+export async function expandApplicationSet(
+  applicationSet: Value,
+  repository: Repository,
+): Promise<ExpandedApplicationSet> {
   const spec = valueAt(applicationSet, "spec");
   try {
     return refuseInvalidNames(await generateApplications(spec, repository), valueAt(spec, "template", "metadata"));
@@ -68,8 +79,14 @@ function refuseInvalidNames(expanded: ExpandedApplicationSet, metadata: Value | 
   const refusedNames = new Set([...duplicateNames, ...invalidNames]);
   const statement =
     duplicateNames.length > 0
-      ? { reason: `generates two Applications named ${quoteBriefly(name)}`, nextStep: "Add a parameter that tells them apart to the name" }
-      : { reason: `generates the invalid name "${quoteBriefly(name)}"`, nextStep: "Use only lower-case letters, digits, - and . in it" };
+      ? {
+          reason: `generates two Applications named ${quoteBriefly(name)}`,
+          nextStep: "Add a parameter that tells them apart to the name",
+        }
+      : {
+          reason: `generates the invalid name "${quoteBriefly(name)}"`,
+          nextStep: "Use only lower-case letters, digits, - and . in it",
+        };
   return {
     ...expanded,
     applications: expanded.applications.filter((application) => !refusedNames.has(getName(application))),
@@ -83,14 +100,24 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
   const applications: Value[] = [];
   let incompleteReason: string | undefined;
   for (const generator of listAt(spec, "generators")) {
-    const templateOverride = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
-    const template = applyJsonMergePatch(asMap(valueAt(spec, "template")), withoutEmptyStrings(templateOverride ?? new Map()));
+    const templateOverride = (isMap(generator) ? [...generator.values()] : [])
+      .map((settings) => valueAt(settings, "template"))
+      .find(isMap);
+    const template = applyJsonMergePatch(
+      asMap(valueAt(spec, "template")),
+      withoutEmptyStrings(templateOverride ?? new Map()),
+    );
     const parameterSets = await generateParameters(generator, expansion);
     if (!expansion.usesGoTemplate && parameterSets.length > 0)
       refuseGoSyntax(template, parameterSets.length > 1 || listAt(spec, "generators").length > 1);
     const completedTemplate = addDefaultFinalizer(template, spec);
     for (const templateData of parameterSets) {
-      const application = renderApplication(completedTemplate, stringAt(spec, "templatePatch") ?? "", templateData, expansion);
+      const application = renderApplication(
+        completedTemplate,
+        stringAt(spec, "templatePatch") ?? "",
+        templateData,
+        expansion,
+      );
       if (expansion.budget.remaining < 0) return { applications, gap: "generates too many Applications" };
       if (application !== undefined) applications.push(application);
       else
@@ -113,7 +140,9 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
  */
 function addDefaultFinalizer(template: ValueMap, spec: Value | undefined): ValueMap {
   const preservesResources = valueAt(spec, "syncPolicy", "preserveResourcesOnDeletion") === true;
-  return preservesResources || listFinalizers(template).length > 0 ? template : withFinalizers(template, [resourcesFinalizer]);
+  return preservesResources || listFinalizers(template).length > 0
+    ? template
+    : withFinalizers(template, [resourcesFinalizer]);
 }
 
 function listFinalizers(application: Value): readonly string[] {
@@ -145,7 +174,8 @@ function refuseGoSyntax(template: Value, generatesSeveral: boolean): void {
     const nextStep = `Write {{ ${name === "path.path" ? "path" : name} }}, or set goTemplate: true`;
     // If several Applications get the same unexpanded name, the controller skips them as duplicates and then deletes
     // the existing ones. With a single Application, it stops at the invalid name and deletes nothing.
-    const dropsApplications = generatesSeveral && text === stringAt(template, "metadata", "name") && !/\{\{ ?\w/.test(text);
+    const dropsApplications =
+      generatesSeveral && text === stringAt(template, "metadata", "name") && !/\{\{ ?\w/.test(text);
     throw new GenerationError({
       reason: `lacks goTemplate: true, so {{ .${name} }} stays as text`,
       nextStep,
@@ -164,12 +194,16 @@ function renderApplication(
   const patchText = String(renderTemplateStrings(templatePatch, templateData));
   const patchValue = parseFirstYamlValue(patchText);
   if (patchText.includes("{{") || patchValue === undefined) return undefined;
-  // Drop null fields: a templatePatch whose conditions are all false renders an empty `spec:`, which would delete the spec.
+  // Drop null fields: a templatePatch whose conditions are all false renders an empty `spec:`, which would delete the
+  // spec.
   const patchFields = new Map([...asMap(patchValue)].filter(([, value]) => value !== null));
   const rendered = asMap(renderTemplateStrings(template, templateData));
   // A templatePatch cannot change the project.
   const project = new Map([["spec", new Map([["project", valueAt(rendered, "spec", "project") ?? null]])]]);
-  const application = [mergeFinalizers(patchFields, rendered), project, applicationTypeMeta].reduce(applyJsonMergePatch, rendered);
+  const application = [mergeFinalizers(patchFields, rendered), project, applicationTypeMeta].reduce(
+    applyJsonMergePatch,
+    rendered,
+  );
   const texts = applyRelevantFields.flatMap((field) => listScalars(valueAt(application, "spec", ...field)));
   return texts.some((text) => String(text).includes("{{")) ? undefined : application;
 }
@@ -200,7 +234,14 @@ function createExpansionContext(spec: Value | undefined, repository: Repository)
   return { repository, usesGoTemplate, budget, renderTemplateStrings: substitute, gitGeneratorsWithoutMatch: [] };
 }
 
-/** Removes empty strings from a generator's template override. It has to list required fields, but empty ones override nothing. */
+/**
+ * Removes empty strings from a generator's template override. It has to list required fields, but empty ones override
+ * nothing.
+ */
 function withoutEmptyStrings(map: ValueMap): ValueMap {
-  return new Map([...map].flatMap(([key, child]) => (child === "" ? [] : [[key, isMap(child) ? withoutEmptyStrings(child) : child]])));
+  return new Map(
+    [...map].flatMap(([key, child]) =>
+      child === "" ? [] : [[key, isMap(child) ? withoutEmptyStrings(child) : child]],
+    ),
+  );
 }

@@ -29,7 +29,9 @@ export function listDiscardedFields(request: ApplyRequest, isOutOfSync: boolean)
       const options = valueAt(manifest, ...keys);
       return (
         isMap(options) &&
-        [...options].every(([key, value]) => isOmitted(key, value) || (isMap(value) && value.size === 0 && key !== "valuesObject"))
+        [...options].every(
+          ([key, value]) => isOmitted(key, value) || (isMap(value) && value.size === 0 && key !== "valuesObject"),
+        )
       );
     });
   return [...emptyToolKeys, ...iterateOmittedFields(valueAt(manifest, ...specKeys) ?? null, specKeys)]
@@ -49,7 +51,9 @@ const keptKeys: ReadonlySet<string> = new Set([
 ]);
 
 function isOmitted(key: string, value: Value): boolean {
-  return !keptKeys.has(key) && (value === false || value === "" || value === 0 || (isList(value) && value.length === 0));
+  return (
+    !keptKeys.has(key) && (value === false || value === "" || value === 0 || (isList(value) && value.length === 0))
+  );
 }
 
 function* iterateOmittedFields(value: Value, keys: KeyPath): Generator<KeyPath, void, undefined> {

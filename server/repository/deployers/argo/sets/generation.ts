@@ -9,12 +9,22 @@ import { findNoLongerGeneratedApps, getSetPrunePolicy } from "./ungenerated.ts";
 
 export const applicationGeneration: UnitGeneration = {
   tool: "argo",
-  resource: { apiVersion: "argoproj.io/v1alpha1", kind: "Application", plural: "applications", usualNamespace: "argocd" },
+  resource: {
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Application",
+    plural: "applications",
+    usualNamespace: "argocd",
+  },
   previewCommand: "argocd appset generate",
   isGenerator: isApplicationSet,
   deploysFromRepository(application, { remoteUrls }) {
-    const urls = listSources(application).flatMap((source) => (isRegistrySource(source) ? [] : (stringAt(source, "repoURL") ?? "")));
-    return hasInClusterDestination(application) && urls.some((url) => remoteUrls.some((remoteUrl) => isSameRepository(remoteUrl, url)));
+    const urls = listSources(application).flatMap((source) =>
+      isRegistrySource(source) ? [] : (stringAt(source, "repoURL") ?? ""),
+    );
+    return (
+      hasInClusterDestination(application) &&
+      urls.some((url) => remoteUrls.some((remoteUrl) => isSameRepository(remoteUrl, url)))
+    );
   },
   getPrunePolicy: getSetPrunePolicy,
   findUngenerated: findNoLongerGeneratedApps,

@@ -40,9 +40,13 @@ const unknownParameterSets: readonly TemplateData[] = [{ parameters: new Map(), 
 /** The budget cost of one set of parameters. */
 const parameterSetCost = 500;
 
-export async function generateParameters(generator: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
+export async function generateParameters(
+  generator: Value,
+  expansion: GeneratorContext,
+): Promise<readonly TemplateData[]> {
   if (expansion.budget.remaining < 0) return unknownParameterSets;
-  const [generatorType = "", settings = null] = (isMap(generator) ? [...generator] : []).find(([name]) => name !== "selector") ?? [];
+  const [generatorType = "", settings = null] =
+    (isMap(generator) ? [...generator] : []).find(([name]) => name !== "selector") ?? [];
   const parameterSets = await runGenerator(generatorType, settings, expansion);
   expansion.budget.remaining -= (parameterSets.length + 1) * parameterSetCost;
   const extraValues = valueAt(settings, "values");
@@ -56,11 +60,17 @@ export async function generateParameters(generator: Value, expansion: GeneratorC
     .map(addExtraValues)
     .filter(
       (parameterSet) =>
-        selector === undefined || parameterSet.isPartial || matchesSelector(flattenToDottedPaths(parameterSet.parameters), selector),
+        selector === undefined ||
+        parameterSet.isPartial ||
+        matchesSelector(flattenToDottedPaths(parameterSet.parameters), selector),
     );
 }
 
-async function runGenerator(generatorType: string, settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
+async function runGenerator(
+  generatorType: string,
+  settings: Value,
+  expansion: GeneratorContext,
+): Promise<readonly TemplateData[]> {
   if (generatorType === "git") return generateFromGit(settings, expansion);
   if (generatorType === "matrix") return expandMatrixGenerator(settings, expansion);
   if (generatorType === "merge") return expandMergeGenerator(settings, expansion);
@@ -81,7 +91,8 @@ function requireStrings(element: Value, allowsValues: boolean): void {
     else if (typeof value !== "string" && value !== null)
       throw new GenerationError({
         reason: `has a list element whose ${quoteBriefly(key)} is no string`,
-        nextStep: isMap(value) || isList(value) ? "Flatten it into strings, or use goTemplate" : "Put the value in quotes",
+        nextStep:
+          isMap(value) || isList(value) ? "Flatten it into strings, or use goTemplate" : "Put the value in quotes",
         cause: element,
         key,
       });
@@ -95,7 +106,12 @@ function rejectGenerator(settings: Value, key: string, reason: string, nextStep:
 async function expandMatrixGenerator(settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
   const [outerGenerator, innerGenerator, ...furtherGenerators] = listAt(settings, "generators");
   if (outerGenerator === undefined || innerGenerator === undefined || furtherGenerators.length > 0)
-    rejectGenerator(settings, "generators", "has a matrix without exactly two generators", "Give it two; one of them may be a matrix");
+    rejectGenerator(
+      settings,
+      "generators",
+      "has a matrix without exactly two generators",
+      "Give it two; one of them may be a matrix",
+    );
   const parameterSets: TemplateData[] = [];
   for (const outerSet of await generateParameters(outerGenerator, expansion)) {
     if (expansion.budget.remaining < 0) return unknownParameterSets;
@@ -103,10 +119,19 @@ async function expandMatrixGenerator(settings: Value, expansion: GeneratorContex
       expansion.renderTemplateStrings(innerGenerator, { ...outerSet, isPartial: true }),
       expansion,
     )) {
-      const clashingKey = expansion.usesGoTemplate ? undefined : findClashingKey(outerSet.parameters, innerSet.parameters);
+      const clashingKey = expansion.usesGoTemplate
+        ? undefined
+        : findClashingKey(outerSet.parameters, innerSet.parameters);
       if (clashingKey !== undefined) {
-        const nextStep = clashingKey.startsWith("path") ? "Give one of them a pathParamPrefix" : "Rename it in one of them";
-        rejectGenerator(settings, "generators", `has a matrix whose generators both set ${quoteBriefly(clashingKey)}`, nextStep);
+        const nextStep = clashingKey.startsWith("path")
+          ? "Give one of them a pathParamPrefix"
+          : "Rename it in one of them";
+        rejectGenerator(
+          settings,
+          "generators",
+          `has a matrix whose generators both set ${quoteBriefly(clashingKey)}`,
+          nextStep,
+        );
       }
       parameterSets.push({
         // Unlike a merge patch, this keeps a key whose value is null, which matters under missingkey=error.
@@ -120,15 +145,20 @@ async function expandMatrixGenerator(settings: Value, expansion: GeneratorContex
 
 function findClashingKey(outerParameters: Value, innerParameters: Value): string | undefined {
   const outerValues = flattenToDottedPaths(outerParameters);
-  const isClash = ([key, text]: readonly [string, string]): boolean => (outerValues.get(key) ?? text) !== text && !text.includes("{{");
+  const isClash = ([key, text]: readonly [string, string]): boolean =>
+    (outerValues.get(key) ?? text) !== text && !text.includes("{{");
   return [...flattenToDottedPaths(innerParameters)].find(isClash)?.[0];
 }
 
 async function expandMergeGenerator(settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
-  const setsPerGenerator = await Promise.all(listAt(settings, "generators").map((generator) => generateParameters(generator, expansion)));
+  const setsPerGenerator = await Promise.all(
+    listAt(settings, "generators").map((generator) => generateParameters(generator, expansion)),
+  );
   const mergeKeys = stringsAt(settings, "mergeKeys");
-  if (setsPerGenerator.length < 2) rejectGenerator(settings, "generators", "has a merge with fewer than two generators", "Add a generator");
-  if (mergeKeys.length === 0) rejectGenerator(settings, "mergeKeys", "has a merge without mergeKeys", "Name the keys to match elements by");
+  if (setsPerGenerator.length < 2)
+    rejectGenerator(settings, "generators", "has a merge with fewer than two generators", "Add a generator");
+  if (mergeKeys.length === 0)
+    rejectGenerator(settings, "mergeKeys", "has a merge without mergeKeys", "Name the keys to match elements by");
   const getMergeKey = ({ parameters }: TemplateData): string => {
     // With goTemplate, parameters stay nested, and a dotted key matches nothing.
     const values = expansion.usesGoTemplate ? parameters : flattenToDottedPaths(parameters);
@@ -142,7 +172,9 @@ async function expandMergeGenerator(settings: Value, expansion: GeneratorContext
       settings,
       "mergeKeys",
       `has two elements with the same mergeKeys${isNested ? ": with goTemplate, a nested key is not read" : ""}`,
-      isNested ? "Merge by a key at the top level of the parameters" : "Choose keys that tell the elements of each generator apart",
+      isNested
+        ? "Merge by a key at the top level of the parameters"
+        : "Choose keys that tell the elements of each generator apart",
     );
   }
   if (setsPerGenerator.flat().some((parameterSet) => parameterSet.isPartial)) return unknownParameterSets;
@@ -158,9 +190,13 @@ async function expandMergeGenerator(settings: Value, expansion: GeneratorContext
 
 async function searchesMissingSubmodule(gitGenerator: Value, root: string): Promise<boolean> {
   const entries = [...listAt(gitGenerator, "directories"), ...listAt(gitGenerator, "files")];
-  const searchedPaths = entries.map((entry) => path.join(root, (stringAt(entry, "path") ?? "").split(/[*?[{]/, 1)[0] ?? ""));
+  const searchedPaths = entries.map((entry) =>
+    path.join(root, (stringAt(entry, "path") ?? "").split(/[*?[{]/, 1)[0] ?? ""),
+  );
   return (await listMissingSubmodules(root)).some((submodule) =>
-    searchedPaths.some((searchedPath) => submodule.startsWith(searchedPath) || searchedPath.startsWith(submodule + path.sep)),
+    searchedPaths.some(
+      (searchedPath) => submodule.startsWith(searchedPath) || searchedPath.startsWith(submodule + path.sep),
+    ),
   );
 }
 
@@ -170,7 +206,10 @@ async function generateFromGit(
 ): Promise<readonly TemplateData[]> {
   if (!mayBeThisRepository(stringAt(gitGenerator, "repoURL"), repository.remoteUrls)) return unknownParameterSets;
   // The working tree shows neither a pinned revision nor a submodule that is not checked out.
-  if (looksPinned(stringAt(gitGenerator, "revision") ?? "") || (await searchesMissingSubmodule(gitGenerator, repository.top)))
+  if (
+    looksPinned(stringAt(gitGenerator, "revision") ?? "") ||
+    (await searchesMissingSubmodule(gitGenerator, repository.top))
+  )
     return unknownParameterSets;
   const isDirectoryGenerator = listAt(gitGenerator, "directories").length > 0;
   const patterns = listAt(gitGenerator, isDirectoryGenerator ? "directories" : "files").map((entry) => {
@@ -194,7 +233,9 @@ async function generateFromGit(
   // No match makes the result unknown rather than empty, since `repoURL` may name another repository.
   if (
     matchedPaths.length === 0 &&
-    !files.some((name) => patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)))
+    !files.some((name) =>
+      patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)),
+    )
   ) {
     const followsDefaultBranch = isDefaultBranch(stringAt(gitGenerator, "revision"));
     if (repository.remoteUrls.length > 0 && followsDefaultBranch) gitGeneratorsWithoutMatch.push(gitGenerator);
@@ -203,7 +244,9 @@ async function generateFromGit(
   const pathParamPrefix = stringAt(gitGenerator, "pathParamPrefix");
   const addPathParameters = (content: Value, folder: string, filename?: string): TemplateData => {
     const parameters = buildPathParameters(folder, filename, usesGoTemplate);
-    return toCompleteParameterSet(mergeValues(content, pathParamPrefix ? new Map([[pathParamPrefix, parameters]]) : parameters));
+    return toCompleteParameterSet(
+      mergeValues(content, pathParamPrefix ? new Map([[pathParamPrefix, parameters]]) : parameters),
+    );
   };
   if (isDirectoryGenerator) return matchedPaths.map((folder) => addPathParameters(null, folder));
   const parameterSets: TemplateData[] = [];
@@ -249,7 +292,10 @@ function matchesSelector(labels: ReadonlyMap<string, string>, selector: Value): 
     return (value !== undefined && stringsAt(expression, "values").includes(value)) === (operator === "In");
   };
   const requiredLabels = [...flattenToDottedPaths(valueAt(selector, "matchLabels") ?? null)];
-  return requiredLabels.every(([key, value]) => labels.get(key) === value) && listAt(selector, "matchExpressions").every(matchesExpression);
+  return (
+    requiredLabels.every(([key, value]) => labels.get(key) === value) &&
+    listAt(selector, "matchExpressions").every(matchesExpression)
+  );
 }
 
 /** The scalars of a value by their dotted paths. */

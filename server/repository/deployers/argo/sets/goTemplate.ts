@@ -1,6 +1,6 @@
 /**
- * Evaluates the part of Go's text/template that ApplicationSets commonly use: fields, variables, pipelines, `if`, `with` and `range`.
- * Invariant: anything else gives "unknown", never a guess.
+ * Evaluates the part of Go's text/template that ApplicationSets commonly use: fields, variables, pipelines, `if`,
+ * `with` and `range`. Invariant: anything else gives "unknown", never a guess.
  */
 import { isList, isMap, isTruthy, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { GenerationError, quoteBriefly } from "./setRejection.ts";
@@ -8,11 +8,17 @@ import { templateFunctions } from "./templateFunctions.ts";
 
 export interface TemplateData {
   readonly parameters: Value;
-  /** True if a generator that cannot be evaluated locally adds more parameters. A missing parameter is then unknown instead of empty. */
+  /**
+   * True if a generator that cannot be evaluated locally adds more parameters. A missing parameter is then unknown
+   * instead of empty.
+   */
   readonly isPartial: boolean;
 }
 
-/** The remaining work allowance. All templates of one ApplicationSet share it, because loops and generators multiply each other's cost. */
+/**
+ * The remaining work allowance. All templates of one ApplicationSet share it, because loops and generators multiply
+ * each other's cost.
+ */
 export interface WorkBudget {
   remaining: number;
 }
@@ -35,13 +41,44 @@ const maxActionLength = 1_000;
 
 /** The words that are valid as a whole action: keywords, and the functions of Go and Sprig that need no argument. */
 const bareWords: ReadonlySet<string> = new Set([
-  ...["end", "else", "break", "continue", "nil", "true", "false", "print", "println", "html", "js", "urlquery", "now", "uuidv4", "hello"],
-  ...["list", "tuple", "dict", "cat", "concat", "coalesce", "all", "any", "add", "addf", "seq", "keys", "quote", "squote"],
+  ...[
+    "end",
+    "else",
+    "break",
+    "continue",
+    "nil",
+    "true",
+    "false",
+    "print",
+    "println",
+    "html",
+    "js",
+    "urlquery",
+    "now",
+    "uuidv4",
+    "hello",
+  ],
+  ...[
+    "list",
+    "tuple",
+    "dict",
+    "cat",
+    "concat",
+    "coalesce",
+    "all",
+    "any",
+    "add",
+    "addf",
+    "seq",
+    "keys",
+    "quote",
+    "squote",
+  ],
 ]);
 
 /**
- * Renders a template; undefined if the result cannot be determined. Throws `GenerationError` if Go fails too. `failsOnMissingKey` is Go's
- * option missingkey=error.
+ * Renders a template; undefined if the result cannot be determined. Throws `GenerationError` if Go fails too.
+ * `failsOnMissingKey` is Go's option missingkey=error.
  */
 export function renderGoTemplate(
   text: string,
@@ -79,7 +116,8 @@ export function renderGoTemplate(
     const [variable, ...fields] = token === "." ? [""] : token.split(".");
     const variableValue = scope.get(variable || ".");
     if (variableValue === undefined) throwUnsupported();
-    // Don't pass on an incomplete parameter map as a whole: functions such as `hasKey` would treat an unknown parameter as missing.
+    // Don't pass on an incomplete parameter map as a whole: functions such as `hasKey` would treat an unknown parameter
+    // as missing.
     if (isPartial && fields.length === 0 && variableValue === parameters) throwUnsupported();
     return fields.reduce<Value>(
       (value, field) => (isMap(value) ? value.get(field) : undefined) ?? readMissingField(value, field),
@@ -94,13 +132,16 @@ export function renderGoTemplate(
     if (templateFunction !== undefined) tokens.shift();
     const operands: Value[] = [];
     while (tokens.length > 0 && tokens[0] !== "|" && tokens[0] !== ")") {
-      const skipCount = Number((name === "and" && !operands.every(isTruthy)) || (name === "or" && operands.some(isTruthy)));
+      const skipCount = Number(
+        (name === "and" && !operands.every(isTruthy)) || (name === "or" && operands.some(isTruthy)),
+      );
       skippedOperandDepth += skipCount;
       operands.push(readOperand(tokens, scope));
       skippedOperandDepth -= skipCount;
     }
     operands.push(...pipedValues);
-    const result = templateFunction === undefined ? (operands.length === 1 ? operands[0] : undefined) : templateFunction(operands);
+    const result =
+      templateFunction === undefined ? (operands.length === 1 ? operands[0] : undefined) : templateFunction(operands);
     if (result === undefined) throwUnsupported();
     if (tokens[0] !== "|") return chargeBudget(result);
     tokens.shift();
@@ -111,9 +152,11 @@ export function renderGoTemplate(
     const assignmentIndex = tokens.indexOf(":=");
     const [valueName = "", keyName = ""] = tokens.slice(0, Math.max(0, assignmentIndex)).reverse();
     const value = evaluatePipeline(tokens.slice(assignmentIndex + 1), scope);
-    const createScope = (dot: Value, key: Value): VariableScope => new Map([...scope, [".", dot], [valueName, dot], [keyName, key]]);
+    const createScope = (dot: Value, key: Value): VariableScope =>
+      new Map([...scope, [".", dot], [valueName, dot], [keyName, key]]);
     budget.remaining -= scope.size;
-    if (keyword === "" && assignmentIndex < 0) return value === null || isMap(value) || isList(value) ? throwUnsupported() : String(value);
+    if (keyword === "" && assignmentIndex < 0)
+      return value === null || isMap(value) || isList(value) ? throwUnsupported() : String(value);
     if (keyword === "") {
       scope.set(valueName, value);
       return "";
@@ -149,7 +192,11 @@ export function renderGoTemplate(
 
 function parseTemplate(text: string): readonly TemplateNode[] {
   const rootNodes: TemplateNode[] = [];
-  const openBlocks: { readonly action: TemplateAction; readonly parentNodes: TemplateNode[]; readonly depth: number }[] = [];
+  const openBlocks: {
+    readonly action: TemplateAction;
+    readonly parentNodes: TemplateNode[];
+    readonly depth: number;
+  }[] = [];
   let currentNodes = rootNodes;
   let position = 0;
   let trimsNextText = false;

@@ -34,7 +34,8 @@ export function locateRejection(applicationSet: LocatedValue, { cause, key }: Se
     const { value } = candidate;
     if (value === cause) return (key !== undefined && isMap(value) && getFields(candidate).get(key)) || candidate;
     if (candidates.length > maxSearchedValues) continue;
-    for (const child of isMap(value) ? getFields(candidate).values() : isList(value) ? listItems(candidate) : []) candidates.push(child);
+    for (const child of isMap(value) ? getFields(candidate).values() : isList(value) ? listItems(candidate) : [])
+      candidates.push(child);
   }
   return applicationSet;
 }

@@ -37,7 +37,11 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
     toString: ([value]: readonly Value[]) => (typeof value === "object" ? undefined : String(value)),
     quote: ([value]) => (typeof value === "object" ? undefined : JSON.stringify(String(value))),
     trunc: ([count, text]) =>
-      typeof count === "number" && typeof text === "string" ? (count < 0 ? text.slice(count) : text.slice(0, count)) : undefined,
+      typeof count === "number" && typeof text === "string"
+        ? count < 0
+          ? text.slice(count)
+          : text.slice(0, count)
+        : undefined,
     printf: wrapStringFunction((format, ...texts) =>
       /%[^sv]/.test(format) ? undefined : format.replace(/%[sv]/g, () => texts.shift() ?? ""),
     ),
@@ -52,7 +56,9 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
     hasPrefix: wrapStringFunction((prefix, text) => text.startsWith(prefix)),
     hasSuffix: wrapStringFunction((suffix, text) => text.endsWith(suffix)),
     trimPrefix: wrapStringFunction((prefix, text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text)),
-    trimSuffix: wrapStringFunction((suffix, text) => (text.endsWith(suffix) ? text.slice(0, text.length - suffix.length) : text)),
+    trimSuffix: wrapStringFunction((suffix, text) =>
+      text.endsWith(suffix) ? text.slice(0, text.length - suffix.length) : text,
+    ),
     splitList: wrapStringFunction((separator, text) => text.split(separator)),
   }),
 );
@@ -67,7 +73,13 @@ export function normalizeName(name: string): string {
 }
 
 function indentLines(prefix: string, width: Value | undefined, text: Value | undefined): string | undefined {
-  if (typeof width !== "number" || typeof text !== "string" || width < 0 || width * (text.length + 1) > maxIndentedLength) return undefined;
+  if (
+    typeof width !== "number" ||
+    typeof text !== "string" ||
+    width < 0 ||
+    width * (text.length + 1) > maxIndentedLength
+  )
+    return undefined;
   return prefix + `\n${text}`.replaceAll("\n", `\n${" ".repeat(width)}`).slice(1);
 }
 
@@ -76,7 +88,8 @@ function lookUpChild(value: Value, key: Value): Value {
 }
 
 function wrapStringFunction(stringFunction: (...texts: string[]) => Value | undefined): TemplateFunction {
-  const isShortString = (value: Value): value is string => typeof value === "string" && value.length <= maxArgumentLength;
+  const isShortString = (value: Value): value is string =>
+    typeof value === "string" && value.length <= maxArgumentLength;
   return (operands) =>
     operands.length >= stringFunction.length && operands.every(isShortString) ? stringFunction(...operands) : undefined;
 }

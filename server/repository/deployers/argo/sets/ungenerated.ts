@@ -1,4 +1,7 @@
-/** The Applications that an ApplicationSet owns and no longer generates. Counterpart in Go: `deleteInCluster` of its controller. */
+/**
+ * The Applications that an ApplicationSet owns and no longer generates. Counterpart in Go: `deleteInCluster` of its
+ * controller.
+ */
 
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
@@ -33,13 +36,17 @@ export async function findNoLongerGeneratedApps(
   liveSet: Value | undefined,
   isDeployedHere: boolean,
 ): Promise<UngeneratedObjects> {
-  const { applications, gap, hasEmptyGenerator, rejection, refusedNames } = await expandApplicationSet(applicationSet, repository);
+  const { applications, gap, hasEmptyGenerator, rejection, refusedNames } = await expandApplicationSet(
+    applicationSet,
+    repository,
+  );
   if (rejection?.dropsApplications) return { certainlyDropped: ownedApplications, possible: [] };
   // After a failed generation, the controller changes no Application.
   if (rejection !== undefined && refusedNames === undefined) return { certainlyDropped: [], possible: [] };
   const generatedNames = new Set([...applications.map(getName), ...(refusedNames ?? [])]);
   const unmatchedApplications = ownedApplications.filter((application) => !generatedNames.has(getName(application)));
-  // If the expansion is incomplete, assume that the live Applications are still generated, unless a git generator matches nothing.
+  // If the expansion is incomplete, assume that the live Applications are still generated, unless a git generator
+  // matches nothing.
   if (gap !== undefined)
     return {
       certainlyDropped: [],
@@ -55,8 +62,10 @@ export async function findNoLongerGeneratedApps(
     };
   }
   const isUnchanged = liveSet !== undefined && equalValues(readSpec(applicationSet), readSpec(liveSet));
-  // If no generated name matches a live Application, an ApplicationSet that differs from the live one may be meant for another cluster.
-  const mayBeForOtherCluster = !isUnchanged && !isDeployedHere && !(liveSet && isOnlyDefinition(applicationSet, liveSet, repository));
+  // If no generated name matches a live Application, an ApplicationSet that differs from the live one may be meant for
+  // another cluster.
+  const mayBeForOtherCluster =
+    !isUnchanged && !isDeployedHere && !(liveSet && isOnlyDefinition(applicationSet, liveSet, repository));
   if (mayBeForOtherCluster && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
     return { certainlyDropped: [], possible: unmatchedApplications };
   return { certainlyDropped: unmatchedApplications, possible: [] };
@@ -67,7 +76,10 @@ function isOnlyDefinition(applicationSet: Value, liveSet: Value, repository: Rep
   const [destination = null, liveDestination = null] = [applicationSet, liveSet].map((set) =>
     valueAt(readSpec(set), "template", "spec", "destination"),
   );
-  return repository.findObjects("ApplicationSet", getName(applicationSet)).length === 1 && equalValues(destination, liveDestination);
+  return (
+    repository.findObjects("ApplicationSet", getName(applicationSet)).length === 1 &&
+    equalValues(destination, liveDestination)
+  );
 }
 
 /** Leaves out zero values, since the controller writes an empty template into each generator of the live object. */
@@ -76,7 +88,9 @@ function readSpec(applicationSet: Value): Value {
 }
 
 function serializeSourcePaths(application: Value): string {
-  return JSON.stringify(listSources(application).map((source) => [stringAt(source, "path"), stringAt(source, "chart")]));
+  return JSON.stringify(
+    listSources(application).map((source) => [stringAt(source, "path"), stringAt(source, "chart")]),
+  );
 }
 
 function getName(object: Value): string {

@@ -16,7 +16,9 @@ const valuesGlobPattern = /[*?\]][\w.-]{0,99}\.ya?ml|\/\*{1,2}["']?[ \t]{0,9}(?:
 /** `name` is the file's path in the repository. */
 export function mayMatchFile(text: string, name: string): boolean {
   const isYaml = /\.ya?ml$/.test(name);
-  const helmLists = /valueFiles|fileParameters/.test(text) ? listLists(text, isYaml ? helmListKeyPattern : parameterListKeyPattern) : [];
+  const helmLists = /valueFiles|fileParameters/.test(text)
+    ? listLists(text, isYaml ? helmListKeyPattern : parameterListKeyPattern)
+    : [];
   if (helmLists.flat().some((line) => mayAssembleName(line, name))) return true;
   if (!isYaml) return false;
   if (text.includes("valueFiles") && text.split("\n").some(hasValuesGlob)) return true;
@@ -66,7 +68,10 @@ function listLists(text: string, keyPattern: RegExp): readonly (readonly string[
     const indent = line.length - content.length;
     if (content === "" || content.startsWith("#")) continue;
     // A `{{ }}` action continues the list, whatever its indentation.
-    if (keyIndent !== undefined && (indent > keyIndent || content.startsWith("{{") || (indent === keyIndent && content.startsWith("-")))) {
+    if (
+      keyIndent !== undefined &&
+      (indent > keyIndent || content.startsWith("{{") || (indent === keyIndent && content.startsWith("-")))
+    ) {
       lists.at(-1)?.push(content);
       continue;
     }
@@ -83,6 +88,8 @@ function listLists(text: string, keyPattern: RegExp): readonly (readonly string[
  */
 function mayListMatch(lines: readonly string[], name: string): boolean {
   if (lines.some((line) => /\{\{|\*\w/.test(line.replace(pathValuePattern, "")))) return true;
-  const patterns = [...lines.join("\n").matchAll(pathValuePattern)].map(([, pattern = ""]) => pattern.replace(/^\.?\/|^\.$/, ""));
+  const patterns = [...lines.join("\n").matchAll(pathValuePattern)].map(([, pattern = ""]) =>
+    pattern.replace(/^\.?\/|^\.$/, ""),
+  );
   return patterns.some((pattern) => name.startsWith(pattern.split(/[*?[{$|>&\\]/, 1)[0] ?? ""));
 }

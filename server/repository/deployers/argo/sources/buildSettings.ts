@@ -1,6 +1,6 @@
 /**
- * How the repository configures Argo CD to build kustomizations: `kustomize.buildOptions`, and plugins that do nothing but call kustomize.
- * Invariant: a plugin's command is only recognized, never run.
+ * How the repository configures Argo CD to build kustomizations: `kustomize.buildOptions`, and plugins that do nothing
+ * but call kustomize. Invariant: a plugin's command is only recognized, never run.
  */
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
@@ -38,8 +38,10 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
       remainingValues -= value.length / 100;
       const embeddedYaml = parseFirstYamlValue(value);
       if (isMap(embeddedYaml) || isList(embeddedYaml)) visit(embeddedYaml, key, depth + 1);
-    } else if (key === "configManagementPlugins") for (const plugin of listAt(value)) addPlugin(stringAt(plugin, "name"), plugin);
-    else if (stringAt(value, "kind") === "ConfigManagementPlugin") addPlugin(stringAt(value, "metadata", "name"), valueAt(value, "spec"));
+    } else if (key === "configManagementPlugins")
+      for (const plugin of listAt(value)) addPlugin(stringAt(plugin, "name"), plugin);
+    else if (stringAt(value, "kind") === "ConfigManagementPlugin")
+      addPlugin(stringAt(value, "metadata", "name"), valueAt(value, "spec"));
     else if (isMap(value) || isList(value)) {
       const plugins = key === "cmp" ? valueAt(value, "plugins") : undefined;
       for (const [name, spec] of isMap(plugins) ? plugins : []) addPlugin(name, spec);
@@ -49,22 +51,29 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
   const documents = buildSettingsPattern.test(text)
     ? splitDocuments(text).filter((document) => buildSettingsPattern.test(document.text))
     : [];
-  for (const value of documents.flatMap((document) => readDocumentsAsKubectl(document.text).documents)) visit(value, "", 0);
+  for (const value of documents.flatMap((document) => readDocumentsAsKubectl(document.text).documents))
+    visit(value, "", 0);
   return settings;
 }
 
 /**
- * Returns a plugin's `generate` command line. Returns an empty string if it is too long to be a plain build, or if the plugin has an `init`
- * command, which may change any file.
+ * Returns a plugin's `generate` command line. Returns an empty string if it is too long to be a plain build, or if the
+ * plugin has an `init` command, which may change any file.
  */
 function readPluginCommand(spec: Value | undefined): string {
-  const commandWords = ["command", "args"].flatMap((key) => listAt(spec, "generate", key).slice(0, maxCommandWords + 1));
+  const commandWords = ["command", "args"].flatMap((key) =>
+    listAt(spec, "generate", key).slice(0, maxCommandWords + 1),
+  );
   const isShort =
-    commandWords.length <= maxCommandWords && commandWords.every((word) => typeof word === "string" && word.length <= maxWordLength);
+    commandWords.length <= maxCommandWords &&
+    commandWords.every((word) => typeof word === "string" && word.length <= maxWordLength);
   return isShort && listAt(spec, "init", "command").length === 0 ? commandWords.join(" ").trim() : "";
 }
 
-/** The build flags of a Kustomize source. `--enable-helm` is assumed, and compared with the live argocd-cm when the sync is decided. */
+/**
+ * The build flags of a Kustomize source. `--enable-helm` is assumed, and compared with the live argocd-cm when the sync
+ * is decided.
+ */
 export function findKustomizeBuildFlags({ findSetting }: Repository): KustomizeBuildFlags {
   const loadsOutsideRoot = findSetting(buildOptionsKey).some((options) => noLoadRestrictionsPattern.test(options));
   return { loadsOutsideRoot, inflatesCharts: true, passesCapabilities: true };
@@ -84,15 +93,31 @@ export function allowsLinksOutOfRepository({ findSetting }: Repository): boolean
  */
 export function enablesHelmInCluster(argoConfigMap: Value): boolean {
   const data = valueAt(argoConfigMap, "data");
-  return isMap(data) && [...data].some(([key, options]) => key.startsWith(buildOptionsKey) && String(options).includes("--enable-helm"));
+  return (
+    isMap(data) &&
+    [...data].some(([key, options]) => key.startsWith(buildOptionsKey) && String(options).includes("--enable-helm"))
+  );
 }
 
-/** The build flags of a plugin; undefined unless all its definitions in the repository are the same plain `kustomize build`. */
-export function findPluginKustomizeFlags(plugin: Value | undefined, { findSetting }: Repository): KustomizeBuildFlags | undefined {
+/**
+ * The build flags of a plugin; undefined unless all its definitions in the repository are the same plain
+ * `kustomize build`.
+ */
+export function findPluginKustomizeFlags(
+  plugin: Value | undefined,
+  { findSetting }: Repository,
+): KustomizeBuildFlags | undefined {
   const [command = "", conflictingCommand] = new Set(findSetting(`plugin ${stringAt(plugin, "name")}`));
-  const [, options] = /^(?:(?:\/bin\/)?(?:ba)?sh -c )?(?:kustomize build|kubectl kustomize)($| .*$)/.exec(command) ?? [];
+  const [, options] =
+    /^(?:(?:\/bin\/)?(?:ba)?sh -c )?(?:kustomize build|kubectl kustomize)($| .*$)/.exec(command) ?? [];
   const remainingArguments = options?.replace(noLoadRestrictionsPattern, "").split(" ");
-  if (conflictingCommand !== undefined || !remainingArguments?.every((word) => ["", ".", "./", "--enable-helm"].includes(word)))
+  if (
+    conflictingCommand !== undefined ||
+    !remainingArguments?.every((word) => ["", ".", "./", "--enable-helm"].includes(word))
+  )
     return undefined;
-  return { loadsOutsideRoot: noLoadRestrictionsPattern.test(command), inflatesCharts: remainingArguments.includes("--enable-helm") };
+  return {
+    loadsOutsideRoot: noLoadRestrictionsPattern.test(command),
+    inflatesCharts: remainingArguments.includes("--enable-helm"),
+  };
 }

@@ -29,12 +29,24 @@ import {
 import { locateValuesFile, resolveValueFiles } from "./valueFiles.ts";
 
 const knownHelmOptions: readonly string[] = [
-  ...["valueFiles", "ignoreMissingValueFiles", "values", "valuesObject", "parameters", "fileParameters", "releaseName", "namespace"],
+  ...[
+    "valueFiles",
+    "ignoreMissingValueFiles",
+    "values",
+    "valuesObject",
+    "parameters",
+    "fileParameters",
+    "releaseName",
+    "namespace",
+  ],
   ...["version", "passCredentials", "skipCrds", "skipTests", "skipSchemaValidation", "kubeVersion", "apiVersions"],
 ];
 
 /** Renders an Application's Helm source. `folder` is undefined for a chart from a Helm repository or registry. */
-export async function renderHelmSource(request: SourceRenderRequest, folder: SourceFolder | undefined): Promise<RenderingWithRelease> {
+export async function renderHelmSource(
+  request: SourceRenderRequest,
+  folder: SourceFolder | undefined,
+): Promise<RenderingWithRelease> {
   const { application, source, workspace } = request;
   const helmField = fieldAt(source, "helm");
   refuseUnknownOptions(helmField, "source.helm", knownHelmOptions);
@@ -49,14 +61,19 @@ export async function renderHelmSource(request: SourceRenderRequest, folder: Sou
   const valuesObjectField = fieldAt(helmField, "valuesObject");
   const valuesTextField = fieldAt(helmField, "values");
   const inlineValues =
-    isMap(valuesObjectField?.value) || valuesTextField === undefined ? [valuesObjectField] : parseEmbeddedYaml(valuesTextField);
+    isMap(valuesObjectField?.value) || valuesTextField === undefined
+      ? [valuesObjectField]
+      : parseEmbeddedYaml(valuesTextField);
   const parameters = readHelmParameters(request);
   const kubeVersion = stringAt(helmOptions, "kubeVersion");
   const apiVersions = stringsAt(helmOptions, "apiVersions");
   return workspace.renderChart({
     ...locateChart(request, folder),
     name: releaseName,
-    namespace: stringAt(helmOptions, "namespace") || stringAt(application.value, "spec", "destination", "namespace") || "default",
+    namespace:
+      stringAt(helmOptions, "namespace") ||
+      stringAt(application.value, "spec", "destination", "namespace") ||
+      "default",
     values: [
       ...(await resolveValueFiles(request, folder)),
       ...inlineValues.flatMap((valuesField) => readInlineValues(valuesField, workspace)),
@@ -73,10 +90,16 @@ export async function renderHelmSource(request: SourceRenderRequest, folder: Sou
   });
 }
 
-function locateChart({ source, workspace }: SourceRenderRequest, folder: SourceFolder | undefined): Pick<Release, "chart" | "remote"> {
+function locateChart(
+  { source, workspace }: SourceRenderRequest,
+  folder: SourceFolder | undefined,
+): Pick<Release, "chart" | "remote"> {
   const revisionField = findRevisionField(source);
   if (folder?.remote !== undefined)
-    return { chart: path.relative(folder.top, folder.folder), remote: toRemoteChart(folder.remote, revisionField, workspace) };
+    return {
+      chart: path.relative(folder.top, folder.folder),
+      remote: toRemoteChart(folder.remote, revisionField, workspace),
+    };
   if (folder !== undefined) return { chart: folder.folder };
   const [url = "", chart = ""] = ["repoURL", "chart"].map((key) => stringAt(source.value, key));
   const version = readVersionField(fieldAt(source, "targetRevision"));
@@ -87,28 +110,45 @@ function locateChart({ source, workspace }: SourceRenderRequest, folder: SourceF
   return { chart: "", remote: toRemoteChart(remoteSource, revisionField, workspace) };
 }
 
-function readHelmParameters({ application, source, workspace }: SourceRenderRequest): readonly Pick<Release, "values" | "flags">[] {
+function readHelmParameters({
+  application,
+  source,
+  workspace,
+}: SourceRenderRequest): readonly Pick<Release, "values" | "flags">[] {
   const isString = ({ value }: LocatedValue): boolean => valueAt(value, "forceString") === true;
   // Helm applies --set-string after --set.
-  const parameters = itemsAt(source, "helm", "parameters").toSorted((a, b) => Number(isString(a)) - Number(isString(b)));
+  const parameters = itemsAt(source, "helm", "parameters").toSorted(
+    (a, b) => Number(isString(a)) - Number(isString(b)),
+  );
   const parametersByName = new Map(parameters.map((part) => [stringAt(part.value, "name") ?? "", part]));
   return [...parametersByName].map(([name, part]) => {
     const valueText = expandBuildVariables(String(valueAt(part.value, "value") ?? ""), source.value, application.value);
     if (valueText.includes(unknownVariableSentinel))
       return { values: [{ unknown: unknownVariableOrigin, paths: [parseSetFlagKeys(name)] }], flags: [] };
-    return convertSetParameter(name, valueText, fieldAt(part, "value") ?? fieldAt(part, "name") ?? part, isString(part), workspace);
+    return convertSetParameter(
+      name,
+      valueText,
+      fieldAt(part, "value") ?? fieldAt(part, "name") ?? part,
+      isString(part),
+      workspace,
+    );
   });
 }
 
-async function readFileParameters(request: SourceRenderRequest, folder: SourceFolder | undefined): Promise<readonly ValuesSource[]> {
+async function readFileParameters(
+  request: SourceRenderRequest,
+  folder: SourceFolder | undefined,
+): Promise<readonly ValuesSource[]> {
   const values: ValuesSource[] = [];
   for (const parameter of itemsAt(request.source, "helm", "fileParameters")) {
     const name = stringAt(parameter.value, "name") ?? "";
     const pathField = fieldAt(parameter, "path") ?? parameter;
     const location = await locateValuesFile(pathField, request, folder);
     const fileText = location && (await request.workspace.readText(location.file, location.top, pathField));
-    const deployedText = location && fileText !== undefined ? await request.workspace.toDeployedText(location.file, fileText) : undefined;
-    const locatedValues = deployedText === undefined ? undefined : convertSetFlagToValues(name, deployedText, pathField, true);
+    const deployedText =
+      location && fileText !== undefined ? await request.workspace.toDeployedText(location.file, fileText) : undefined;
+    const locatedValues =
+      deployedText === undefined ? undefined : convertSetFlagToValues(name, deployedText, pathField, true);
     values.push(
       ...(locatedValues
         ? readInlineValues(locatedValues, request.workspace)

@@ -25,10 +25,25 @@ import {
 import { fieldAt, itemsAt } from "../../locatedFields.ts";
 import { markUnknownStrings, refuseUnknownOptions } from "../../uncertainty.ts";
 import { enablesHelmInRepository, findKustomizeBuildFlags } from "./buildSettings.ts";
-import { expandBuildVariables, type SourceRenderRequest, unknownVariableOrigin, unknownVariableSentinel } from "./source.ts";
+import {
+  expandBuildVariables,
+  type SourceRenderRequest,
+  unknownVariableOrigin,
+  unknownVariableSentinel,
+} from "./source.ts";
 
 const knownKustomizeOptions: readonly string[] = [
-  ...["namePrefix", "nameSuffix", "namespace", "images", "replicas", "patches", "components", "ignoreMissingComponents", "version"],
+  ...[
+    "namePrefix",
+    "nameSuffix",
+    "namespace",
+    "images",
+    "replicas",
+    "patches",
+    "components",
+    "ignoreMissingComponents",
+    "version",
+  ],
   ...["commonLabels", "forceCommonLabels", "labelWithoutSelector", "labelIncludeTemplates"],
   ...["commonAnnotations", "forceCommonAnnotations", "commonAnnotationsEnvsubst"],
 ];
@@ -49,18 +64,33 @@ export async function renderKustomizeSource(
   const labelEntry =
     labels &&
     assembleLocatedMap(
-      new Map([["pairs", labels], ...setKustomizationField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]),
+      new Map([
+        ["pairs", labels],
+        ...setKustomizationField("includeTemplates", fieldAt(options, "labelIncludeTemplates")),
+      ]),
       labels,
     );
   const components = await listComponents(options, folder, workspace);
   const applySourceOptions = (fields: KustomizationFields): KustomizationFields =>
     new Map([
       ...fields,
-      ...["namePrefix", "nameSuffix", "namespace"].flatMap((name) => setKustomizationField(name, fieldAt(options, name))),
+      ...["namePrefix", "nameSuffix", "namespace"].flatMap((name) =>
+        setKustomizationField(name, fieldAt(options, name)),
+      ),
       ...appendToListField(fields, "patches", itemsAt(options, "patches")),
       ...appendToListField(fields, "components", components),
-      ...mergeListFieldByName(fields, "images", itemsAt(options, "images").map(expandVariables).map(parseImageOverride), mergeImage),
-      ...mergeListFieldByName(fields, "replicas", itemsAt(options, "replicas").map(withNumericCount), (_, replica) => replica),
+      ...mergeListFieldByName(
+        fields,
+        "images",
+        itemsAt(options, "images").map(expandVariables).map(parseImageOverride),
+        mergeImage,
+      ),
+      ...mergeListFieldByName(
+        fields,
+        "replicas",
+        itemsAt(options, "replicas").map(withNumericCount),
+        (_, replica) => replica,
+      ),
       ...(labelEntry && isOptionEnabled("labelWithoutSelector")
         ? appendToListField(fields, "labels", [labelEntry])
         : addToMapField(fields, "commonLabels", labels)),
@@ -79,21 +109,32 @@ export async function renderKustomizeSource(
       return applySourceOptions(fields);
     },
   });
-  const assumesHelmEnabled = built.objects.some(({ chartEntry }) => chartEntry) && !enablesHelmInRepository(workspace.repository);
+  const assumesHelmEnabled =
+    built.objects.some(({ chartEntry }) => chartEntry) && !enablesHelmInRepository(workspace.repository);
   const rendering = { ...built, ...(assumesHelmEnabled && { assumesHelmEnabled }) };
   return options === undefined
     ? rendering
     : markUnknownStrings(rendering, unknownVariableOrigin, (text) => text.includes(unknownVariableSentinel));
 }
 
-/** Argo CD adds labels and annotations by `kustomize edit add`, which refuses a key that the kustomization has, even with the same value. */
+/**
+ * Argo CD adds labels and annotations by `kustomize edit add`, which refuses a key that the kustomization has, even
+ * with the same value.
+ */
 function refuseFailingEdits(options: LocatedValue | undefined, fields: KustomizationFields): void {
   const isSet = (field: LocatedValue | undefined, name: string): boolean => valueAt(field?.value, name) === true;
-  const templatesOption = hasChildren(valueAt(options?.value, "commonLabels")) ? fieldAt(options, "labelIncludeTemplates") : undefined;
+  const templatesOption = hasChildren(valueAt(options?.value, "commonLabels"))
+    ? fieldAt(options, "labelIncludeTemplates")
+    : undefined;
   if (templatesOption?.value === true && !isSet(options, "labelWithoutSelector"))
-    throwFailureAt(templatesOption, "labelIncludeTemplates needs labelWithoutSelector", "Set labelWithoutSelector: true");
+    throwFailureAt(
+      templatesOption,
+      "labelIncludeTemplates needs labelWithoutSelector",
+      "Set labelWithoutSelector: true",
+    );
   const labelEntry = itemsAt(fields.get("labels")).find(
-    (entry) => !isSet(entry, "includeSelectors") && isSet(entry, "includeTemplates") === isSet(options, "labelIncludeTemplates"),
+    (entry) =>
+      !isSet(entry, "includeSelectors") && isSet(entry, "includeTemplates") === isSet(options, "labelIncludeTemplates"),
   );
   const labels = isSet(options, "labelWithoutSelector") ? fieldAt(labelEntry, "pairs") : fields.get("commonLabels");
   for (const [name, forceOption, existing] of [
@@ -103,7 +144,11 @@ function refuseFailingEdits(options: LocatedValue | undefined, fields: Kustomiza
     const added = isSet(options, forceOption) ? undefined : fieldAt(options, name);
     for (const [key, field] of added === undefined ? [] : getFields(added))
       if (fieldAt(existing, key))
-        throwFailureAt(field, `the kustomization already sets ${key}`, `Remove one of them, or set ${forceOption}: true`);
+        throwFailureAt(
+          field,
+          `the kustomization already sets ${key}`,
+          `Remove one of them, or set ${forceOption}: true`,
+        );
   }
 }
 
@@ -111,7 +156,10 @@ function refuseFailingEdits(options: LocatedValue | undefined, fields: Kustomiza
 function withNumericCount(replica: LocatedValue): LocatedValue {
   const count = fieldAt(replica, "count");
   if (typeof count?.value !== "string" || !/^\d{1,9}$/.test(count.value)) return replica;
-  return assembleLocatedMap(new Map([...getFields(replica), ["count", attachTemplateLocations(count, Number(count.value))]]), replica);
+  return assembleLocatedMap(
+    new Map([...getFields(replica), ["count", attachTemplateLocations(count, Number(count.value))]]),
+    replica,
+  );
 }
 
 /** Parses an image override: `name=other:tag`, `name:tag` or `name@digest`. */
@@ -123,6 +171,7 @@ function parseImageOverride(imageField: LocatedValue): LocatedValue {
   const nameEnd = separatorOffset < 0 ? text.length : lastSegmentStart + separatorOffset;
   const fields = new Map([["name", sliceLocatedText(imageField, 0, newNameStart === 0 ? nameEnd : newNameStart - 1)]]);
   if (newNameStart > 0) fields.set("newName", sliceLocatedText(imageField, newNameStart, nameEnd));
-  if (separatorOffset >= 0) fields.set(text[nameEnd] === "@" ? "digest" : "newTag", sliceLocatedText(imageField, nameEnd + 1, text.length));
+  if (separatorOffset >= 0)
+    fields.set(text[nameEnd] === "@" ? "digest" : "newTag", sliceLocatedText(imageField, nameEnd + 1, text.length));
   return assembleLocatedMap(fields, imageField);
 }

@@ -5,7 +5,13 @@ import { findBundledKind } from "../../../../../shared/schema/bundled.ts";
 import { formatKindNamespaceName } from "../../../../io/files/public.ts";
 import type { LocatedValue } from "../../../render/locatedValues.ts";
 import type { RenderedObject, Rendering, RenderProblem } from "../../../render/model.ts";
-import { addRenderOmissions, throwFailureAt, throwRenderErrorAt, toRenderProblem, withoutCertainty } from "../../../render/refusals.ts";
+import {
+  addRenderOmissions,
+  throwFailureAt,
+  throwRenderErrorAt,
+  toRenderProblem,
+  withoutCertainty,
+} from "../../../render/refusals.ts";
 import type { RenderingWithRelease, SourceFolder, UnitWorkspace } from "../../discovery.ts";
 import { fieldAt, itemsAt, mergeLocatedValues, parseLocatedObjects, setFields } from "../../locatedFields.ts";
 import { relocateToDeclaringField } from "../../sourceFolders.ts";
@@ -23,7 +29,13 @@ import { findPluginKustomizeFlags } from "./buildSettings.ts";
 import { renderDirectorySource } from "./directorySource.ts";
 import { renderHelmSource } from "./helmSource.ts";
 import { renderKustomizeSource } from "./kustomizeSource.ts";
-import { detectSourceType, findRevisionField, isRegistrySource, openSourceFolder, type SourceRenderRequest } from "./source.ts";
+import {
+  detectSourceType,
+  findRevisionField,
+  isRegistrySource,
+  openSourceFolder,
+  type SourceRenderRequest,
+} from "./source.ts";
 
 const knownSourceOptions: readonly string[] = [
   "repoURL",
@@ -39,9 +51,13 @@ const knownSourceOptions: readonly string[] = [
 ];
 const checkOutputAdvice = 'Check the output of "argocd app manifests" with -f -';
 
-export async function renderApplication(application: LocatedValue, workspace: UnitWorkspace): Promise<RenderingWithRelease> {
+export async function renderApplication(
+  application: LocatedValue,
+  workspace: UnitWorkspace,
+): Promise<RenderingWithRelease> {
   const hydrator = fieldAt(application, "spec", "sourceHydrator");
-  if (hydrator !== undefined) throwRenderErrorAt(hydrator, "sourceHydrator is not modelled", checkOutputAdvice, "plugin");
+  if (hydrator !== undefined)
+    throwRenderErrorAt(hydrator, "sourceHydrator is not modelled", checkOutputAdvice, "plugin");
   refuseInvalidDestination(application);
   const multiSources = itemsAt(application, "spec", "sources");
   refuseInvalidRefs(multiSources);
@@ -54,7 +70,9 @@ export async function renderApplication(application: LocatedValue, workspace: Un
     if (rendersNothing && multiSources.length > 0 && valueAt(source.value, "ref")) continue;
     try {
       const markSourceUncertain = (): void => void uncertainSources.add(source);
-      sourceRenderings.push(await renderSource({ application, source, workspace: { ...workspace, markSourceUncertain } }));
+      sourceRenderings.push(
+        await renderSource({ application, source, workspace: { ...workspace, markSourceUncertain } }),
+      );
     } catch (error) {
       problems.push(uncertainSources.has(source) ? withoutCertainty(toRenderProblem(error)) : toRenderProblem(error));
     }
@@ -63,17 +81,27 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   const failure = problems.find((problem) => problem.failure !== undefined);
   if (failure === undefined && uncertainSources.size > 0) workspace.markSourceUncertain();
   if (sourceRenderings.length === 0) {
-    const refusal = failure ?? problems[0] ?? throwRenderErrorAt(application, "it has no source with a path or chart", "Add spec.source");
+    const refusal =
+      failure ??
+      problems[0] ??
+      throwRenderErrorAt(application, "it has no source with a path or chart", "Add spec.source");
     const otherProblems = problems.filter((problem) => problem !== refusal);
     return { rendering: addRenderOmissions({ objects: [], files: new Map(), refusal }, otherProblems) };
   }
-  const rendering = addRenderOmissions(sourceRenderings.map((result) => result.rendering).reduce(joinRenderings), problems);
+  const rendering = addRenderOmissions(
+    sourceRenderings.map((result) => result.rendering).reduce(joinRenderings),
+    problems,
+  );
   refuseIncompleteObject(rendering);
   const release = sourceRenderings.find((result) => result.release !== undefined)?.release;
-  const objects = applyDestinationNamespace(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
+  const objects = applyDestinationNamespace(
+    rendering.objects,
+    fieldAt(application, "spec", "destination", "namespace"),
+  );
   // Without a remote to compare the URLs with, a folder is only assumed to be the source.
   const hasKnownSource =
-    workspace.repository.remoteUrls.length > 0 && sources.every(({ value }) => stringAt(value, "repoURL")?.includes("${") === false);
+    workspace.repository.remoteUrls.length > 0 &&
+    sources.every(({ value }) => stringAt(value, "repoURL")?.includes("${") === false);
   return { rendering: { ...rendering, objects, hasKnownSource }, ...(release && { release }) };
 }
 
@@ -88,7 +116,8 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
   refuseUnknownOptions(source, "source", knownSourceOptions);
   if (isRegistrySource(source.value)) return renderHelmSource(originalRequest, undefined);
   const pathField = fieldAt(source, "path");
-  if (!pathField?.value) throwFailureAt(pathField ?? source, "its source has no path or chart", 'Add one of them. The root is "."');
+  if (!pathField?.value)
+    throwFailureAt(pathField ?? source, "its source has no path or chart", 'Add one of them. The root is "."');
   const folder = await openSourceFolder(source.value, String(pathField.value), pathField, workspace);
   await refuseFileAsFolder(folder, pathField);
   const request = { ...originalRequest, source: await mergeArgocdSourceFiles(originalRequest, folder) };
@@ -96,7 +125,8 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
   const sourceType = await detectSourceType(request.source.value, folder.folder, workspace.exists);
   if (sourceType === "plugin") {
     const flags = findPluginKustomizeFlags(valueAt(request.source.value, "plugin"), workspace.repository);
-    if (flags === undefined) throwRenderErrorAt(pathField, "config management plugins are never run", checkOutputAdvice, "plugin");
+    if (flags === undefined)
+      throwRenderErrorAt(pathField, "config management plugins are never run", checkOutputAdvice, "plugin");
     const builtRendering = await workspace.buildKustomization(folder, {
       ...flags,
       declaration: pathField,
@@ -113,16 +143,21 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
 }
 
 /**
- * Merges the `.argocd-source*.yaml` files in the source's folder over the Application's source. Argo CD Image Updater writes these files.
+ * Merges the `.argocd-source*.yaml` files in the source's folder over the Application's source. Argo CD Image Updater
+ * writes these files.
  */
 async function mergeArgocdSourceFiles(
   { source, application, workspace }: SourceRenderRequest,
   { folder, top }: SourceFolder,
 ): Promise<LocatedValue> {
   let mergedSource = source;
-  for (const name of [".argocd-source.yaml", `.argocd-source-${stringAt(application.value, "metadata", "name")}.yaml`]) {
+  for (const name of [
+    ".argocd-source.yaml",
+    `.argocd-source-${stringAt(application.value, "metadata", "name")}.yaml`,
+  ]) {
     const file = path.join(folder, name);
-    const [patch] = path.basename(file) === name ? parseLocatedObjects(file, (await workspace.readText(file, top)) ?? "") : [];
+    const [patch] =
+      path.basename(file) === name ? parseLocatedObjects(file, (await workspace.readText(file, top)) ?? "") : [];
     if (patch !== undefined) mergedSource = mergeLocatedValues(mergedSource, patch);
   }
   return mergedSource;
@@ -141,15 +176,25 @@ function joinRenderings(a: Rendering, b: Rendering): Rendering {
   };
 }
 
-/** Sets the destination namespace on objects that lack one, and keeps only the last of duplicate objects, as Argo CD does. */
-function applyDestinationNamespace(objects: readonly RenderedObject[], namespace: LocatedValue | undefined): readonly RenderedObject[] {
+/**
+ * Sets the destination namespace on objects that lack one, and keeps only the last of duplicate objects, as Argo CD
+ * does.
+ */
+function applyDestinationNamespace(
+  objects: readonly RenderedObject[],
+  namespace: LocatedValue | undefined,
+): readonly RenderedObject[] {
   const edits = namespace?.value ? [{ path: ["metadata", "namespace"], newValue: namespace }] : [];
-  const objectsWithNamespace = objects.map((object) => (lacksNamespace(object.value) ? setFields(object, edits) : object));
+  const objectsWithNamespace = objects.map((object) =>
+    lacksNamespace(object.value) ? setFields(object, edits) : object,
+  );
   const getDeduplicationKey = ({ value }: RenderedObject, index: number): string | number =>
     stringAt(value, "metadata", "name")
       ? `${path.posix.dirname(stringAt(value, "apiVersion") ?? "")} ${formatKindNamespaceName(value)}`
       : index;
-  return [...new Map(objectsWithNamespace.map((object, index) => [getDeduplicationKey(object, index), object])).values()];
+  return [
+    ...new Map(objectsWithNamespace.map((object, index) => [getDeduplicationKey(object, index), object])).values(),
+  ];
 }
 
 function lacksNamespace(object: Value): boolean {

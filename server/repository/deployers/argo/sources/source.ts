@@ -38,7 +38,9 @@ export async function detectSourceType(
   if (isMap(valueAt(source, "plugin"))) return "plugin";
   if (isRegistrySource(source)) return "helm";
   // Options that hold only zero values don't select a source type, because Argo CD's controller removes them.
-  const explicitType = (["helm", "kustomize", "directory"] as const).find((type) => hasNonZeroValue(valueAt(source, type)));
+  const explicitType = (["helm", "kustomize", "directory"] as const).find((type) =>
+    hasNonZeroValue(valueAt(source, type)),
+  );
   if (explicitType !== undefined || folder === undefined) return explicitType ?? "directory";
   if (await hasKustomization(folder, exists)) return "kustomize";
   return (await exists(path.join(folder, "Chart.yaml"))) ? "helm" : "directory";
@@ -51,13 +53,30 @@ export function openSourceFolder(
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
   const ref = readVersionField({ ...errorLocation, value: valueAt(source, "targetRevision") ?? null });
-  // A semver range selects among tags, whereas a single version is itself a tag name. Counterpart in Go: `versions.IsConstraint`.
-  const selectsTag = ref !== undefined && isVersionRange(ref) && normalizeVersion(ref) === undefined && !/^\d+$/.test(ref);
-  const gitSource = { url: stringAt(source, "repoURL"), ref, rangeOf: selectsTag ? "argo" : undefined, path: sourcePath } as const;
+  // A semver range selects among tags, whereas a single version is itself a tag name. Counterpart in Go:
+  // `versions.IsConstraint`.
+  const selectsTag =
+    ref !== undefined && isVersionRange(ref) && normalizeVersion(ref) === undefined && !/^\d+$/.test(ref);
+  const gitSource = {
+    url: stringAt(source, "repoURL"),
+    ref,
+    rangeOf: selectsTag ? "argo" : undefined,
+    path: sourcePath,
+  } as const;
   // A source that only supplies values files is opened at its root, and a missing file is reported by itself.
-  const readsSubmodules = sourcePath === "" ? undefined : valueAt(source, "directory", "recurse") === true ? "all" : "of a chart";
-  const readBy = { tool: "Argo CD", form: "clone", allowsLinksOut: allowsLinksOutOfRepository(workspace.repository) } as const;
-  return openGitFolder({ ...gitSource, readsSubmodules, readBy }, workspace.repository.remoteUrls, errorLocation, workspace);
+  const readsSubmodules =
+    sourcePath === "" ? undefined : valueAt(source, "directory", "recurse") === true ? "all" : "of a chart";
+  const readBy = {
+    tool: "Argo CD",
+    form: "clone",
+    allowsLinksOut: allowsLinksOutOfRepository(workspace.repository),
+  } as const;
+  return openGitFolder(
+    { ...gitSource, readsSubmodules, readBy },
+    workspace.repository.remoteUrls,
+    errorLocation,
+    workspace,
+  );
 }
 
 /** The field at which findings in a fetched source are reported. */
@@ -80,13 +99,16 @@ export function expandBuildVariables(text: string, source: Value, application: V
     ["ARGOCD_APP_SOURCE_PATH", stringAt(source, "path")],
     ["ARGOCD_APP_SOURCE_TARGET_REVISION", stringAt(source, "targetRevision")],
   ]);
-  return text.replace(/\$(?:\{(\w*)\}|([-$*#@!?\d]|\w+))/g, (_, bracedName: string | undefined, bareName: string | undefined) => {
-    const name = bracedName ?? bareName ?? "";
-    const value = variables.get(name) ?? "";
-    return name.startsWith("ARGOCD_APP_REVISION") || value.includes("{{") || value.length > maxVariableLength
-      ? unknownVariableSentinel
-      : value;
-  });
+  return text.replace(
+    /\$(?:\{(\w*)\}|([-$*#@!?\d]|\w+))/g,
+    (_, bracedName: string | undefined, bareName: string | undefined) => {
+      const name = bracedName ?? bareName ?? "";
+      const value = variables.get(name) ?? "";
+      return name.startsWith("ARGOCD_APP_REVISION") || value.includes("{{") || value.length > maxVariableLength
+        ? unknownVariableSentinel
+        : value;
+    },
+  );
 }
 
 /** Limits the size of the expansion, because a long value may be referenced many times. */

@@ -27,7 +27,9 @@ export async function findLocalValueFiles(
   const filesPerEntry = stringsAt(source, "helm", "valueFiles").map(async (entry) => {
     const { name, refSource } = parseValueFileEntry(entry, source, application);
     const isLocal =
-      refSource === undefined ? folder !== undefined : mayBeThisRepository(stringAt(refSource, "repoURL"), repository.remoteUrls);
+      refSource === undefined
+        ? folder !== undefined
+        : mayBeThisRepository(stringAt(refSource, "repoURL"), repository.remoteUrls);
     if (!isLocal || urlSchemePattern.test(name)) return [];
     const file = await resolveLocalPath(name, folder ?? "", repository);
     return isGlob(name) ? ((await expandGlob(file, repository)) ?? []) : file;
@@ -35,14 +37,24 @@ export async function findLocalValueFiles(
   return (await Promise.all(filesPerEntry)).flat();
 }
 
-export async function resolveValueFiles(request: SourceRenderRequest, folder: SourceFolder | undefined): Promise<readonly ValuesSource[]> {
+export async function resolveValueFiles(
+  request: SourceRenderRequest,
+  folder: SourceFolder | undefined,
+): Promise<readonly ValuesSource[]> {
   const entries: { readonly values: readonly ValuesSource[]; readonly isPattern: boolean }[] = [];
   for (const entry of itemsAt(request.source, "helm", "valueFiles"))
-    entries.push({ values: await resolveValueFileEntry(entry, request, folder), isPattern: isGlob(String(entry.value)) });
+    entries.push({
+      values: await resolveValueFileEntry(entry, request, folder),
+      isPattern: isGlob(String(entry.value)),
+    });
   // A values file that matches a glob and is also listed by name takes the position of the named entry.
   const explicitlyListedFiles = new Set(entries.flatMap(({ values, isPattern }) => (isPattern ? [] : values)));
   return [
-    ...new Set(entries.flatMap(({ values, isPattern }) => values.filter((value) => !isPattern || !explicitlyListedFiles.has(value)))),
+    ...new Set(
+      entries.flatMap(({ values, isPattern }) =>
+        values.filter((value) => !isPattern || !explicitlyListedFiles.has(value)),
+      ),
+    ),
   ];
 }
 
@@ -61,12 +73,22 @@ async function resolveValueFileEntry(
   const handleMissingFile = (): readonly ValuesSource[] =>
     isOptional
       ? []
-      : throwFailureAt(entry, `the values file ${name} is not there`, "Correct the path, or set ignoreMissingValueFiles", {
-          missingPath: fileLocation?.file ?? name,
-        });
+      : throwFailureAt(
+          entry,
+          `the values file ${name} is not there`,
+          "Correct the path, or set ignoreMissingValueFiles",
+          {
+            missingPath: fileLocation?.file ?? name,
+          },
+        );
   if (isGlob(name)) {
-    const files = fileLocation?.isFetched === false ? await expandGlob(fileLocation.file, workspace.repository) : undefined;
-    return files === undefined ? [{ unknown: `the values files that match ${name}` }] : files.length > 0 ? files : handleMissingFile();
+    const files =
+      fileLocation?.isFetched === false ? await expandGlob(fileLocation.file, workspace.repository) : undefined;
+    return files === undefined
+      ? [{ unknown: `the values files that match ${name}` }]
+      : files.length > 0
+        ? files
+        : handleMissingFile();
   }
   if (fileLocation === undefined) return [{ inChart: name.replace(/^\//, ""), optional: isOptional }];
   const text = await workspace.readText(fileLocation.file, fileLocation.top, isOptional ? undefined : entry);
@@ -110,13 +132,24 @@ export async function locateValuesFile(
 }
 
 /** With several sources, an entry that starts with `$` must name a Git source, even if missing files are ignored. */
-function checkReference(entry: LocatedValue, refSource: Value | undefined, { source, application, workspace }: SourceRenderRequest): void {
+function checkReference(
+  entry: LocatedValue,
+  refSource: Value | undefined,
+  { source, application, workspace }: SourceRenderRequest,
+): void {
   if (!/^\$[\w-]+\//.test(String(entry.value)) || itemsAt(application, "spec", "sources").length === 0) return;
-  if (refSource === undefined) throwFailureAt(entry, "none of its sources has this ref", "Correct the name, or add a source with that ref");
-  if (stringAt(refSource, "chart")) throwFailureAt(entry, "this ref names a chart, not a Git source", "Move the ref to a Git source");
+  if (refSource === undefined)
+    throwFailureAt(entry, "none of its sources has this ref", "Correct the name, or add a source with that ref");
+  if (stringAt(refSource, "chart"))
+    throwFailureAt(entry, "this ref names a chart, not a Git source", "Move the ref to a Git source");
   const [url = "", refUrl = ""] = [source.value, refSource].map((one) => stringAt(one, "repoURL"));
   const revisions = [source.value, refSource].map((one) => stringAt(one, "targetRevision"));
-  if (!isSameRepository(url, refUrl) || revisions[0] === revisions[1] || revisions.every((name) => isDefaultBranch(name))) return;
+  if (
+    !isSameRepository(url, refUrl) ||
+    revisions[0] === revisions[1] ||
+    revisions.every((name) => isDefaultBranch(name))
+  )
+    return;
   const reason = "Argo CD fails unless the chart and these values, which are in one repository, are at the same commit";
   workspace.reportOmission(createRenderProblemAt(entry, reason, "Give both sources the same targetRevision"));
 }
@@ -131,7 +164,10 @@ function parseValueFileEntry(
   const refSource = firstSegment.startsWith("$")
     ? listSources(application).find((candidate) => stringAt(candidate, "ref") === firstSegment.slice(1))
     : undefined;
-  return { name: expandBuildVariables(refSource === undefined ? entry : entry.slice(firstSegment.length), source, application), refSource };
+  return {
+    name: expandBuildVariables(refSource === undefined ? entry : entry.slice(firstSegment.length), source, application),
+    refSource,
+  };
 }
 
 /** Resolves a values file path against `folder`, or against the repository root if it starts with a slash. */

@@ -5,7 +5,9 @@ import { type KeyPath, valueAtKeyPath } from "../../../../../shared/manifest/set
 export function findHelmValuesKeyPath(application: Value): KeyPath | undefined {
   const sources = valueAt(application, "spec", "sources");
   const renderedSourceKeys = isList(sources)
-    ? sources.flatMap((source, index) => (valueAt(source, "chart") || valueAt(source, "path") ? [["spec", "sources", index]] : []))
+    ? sources.flatMap((source, index) =>
+        valueAt(source, "chart") || valueAt(source, "path") ? [["spec", "sources", index]] : [],
+      )
     : [["spec", "source"]];
   const [sourceKeys] = renderedSourceKeys;
   if (sourceKeys === undefined || renderedSourceKeys.length > 1) return undefined;

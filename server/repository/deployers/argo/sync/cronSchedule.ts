@@ -1,4 +1,7 @@
-/** The schedules of sync windows. Counterpart in Go: robfig/cron's parser, with five fields and without descriptors such as `@daily`. */
+/**
+ * The schedules of sync windows. Counterpart in Go: robfig/cron's parser, with five fields and without descriptors such
+ * as `@daily`.
+ */
 
 interface CronField {
   readonly values: ReadonlySet<number>;
@@ -23,8 +26,14 @@ export function parseCronSchedule(text: string): CronSchedule | undefined {
   return minute && hour && day && month && weekday && { minute, hour, day, month, weekday };
 }
 
-function parseField(text: string | undefined, min: number, max: number, names: readonly string[] = []): CronField | undefined {
-  const toNumber = (word: string): number => (names.includes(word) ? min + names.indexOf(word) : /^\d+$/.test(word) ? Number(word) : -1);
+function parseField(
+  text: string | undefined,
+  min: number,
+  max: number,
+  names: readonly string[] = [],
+): CronField | undefined {
+  const toNumber = (word: string): number =>
+    names.includes(word) ? min + names.indexOf(word) : /^\d+$/.test(word) ? Number(word) : -1;
   const values = new Set<number>();
   let isWildcard = false;
   for (const range of text?.split(",").filter(Boolean) ?? []) {
@@ -41,9 +50,15 @@ function parseField(text: string | undefined, min: number, max: number, names: r
 
 /** The first time after `from` that matches, read in UTC. Zero, as in Go, if there is none within five years. */
 export function findNextRun({ minute, hour, day, month, weekday }: CronSchedule, from: number): number {
-  const minutesOfDay = [...hour.values].flatMap((hours) => [...minute.values].map((minutes) => hours * 60 + minutes)).sort((a, b) => a - b);
+  const minutesOfDay = [...hour.values]
+    .flatMap((hours) => [...minute.values].map((minutes) => hours * 60 + minutes))
+    .sort((a, b) => a - b);
   const lastYear = new Date(from).getUTCFullYear() + 5;
-  for (const date = new Date(from - (((from % dayMs) + dayMs) % dayMs)); date.getUTCFullYear() <= lastYear; date.setTime(+date + dayMs)) {
+  for (
+    const date = new Date(from - (((from % dayMs) + dayMs) % dayMs));
+    date.getUTCFullYear() <= lastYear;
+    date.setTime(+date + dayMs)
+  ) {
     const isDay = day.values.has(date.getUTCDate());
     const isWeekday = weekday.values.has(date.getUTCDay());
     const matchesDay = day.isWildcard || weekday.isWildcard ? isDay && isWeekday : isDay || isWeekday;

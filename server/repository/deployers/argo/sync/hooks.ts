@@ -1,4 +1,7 @@
-/** When Argo CD runs a hook, and what becomes of an existing object of its name. Counterpart in Go: pkg/sync/hook of gitops-engine. */
+/**
+ * When Argo CD runs a hook, and what becomes of an existing object of its name. Counterpart in Go: pkg/sync/hook of
+ * gitops-engine.
+ */
 import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { hookAnnotation as helmHookAnnotation } from "../../../../../shared/manifest/helmMetadata.ts";
 import type { FindingStatement } from "../../../../../shared/ownership/model/finding.ts";
@@ -24,8 +27,13 @@ const phaseByHelmEvent: ReadonlyMap<string, string> = new Map([
 
 /** The first phase in which a hook runs; undefined if no sync runs it, as with a test. */
 export function findHookPhase(annotations: Value | undefined): string | undefined {
-  const argoTypes = readList(annotations, argoHookAnnotation).filter((type) => type === "Skip" || syncPhases.includes(type));
-  const types = argoTypes.length > 0 ? argoTypes : readList(annotations, helmHookAnnotation).map((event) => phaseByHelmEvent.get(event));
+  const argoTypes = readList(annotations, argoHookAnnotation).filter(
+    (type) => type === "Skip" || syncPhases.includes(type),
+  );
+  const types =
+    argoTypes.length > 0
+      ? argoTypes
+      : readList(annotations, helmHookAnnotation).map((event) => phaseByHelmEvent.get(event));
   return syncPhases.find((phase) => types.includes(phase));
 }
 
@@ -40,25 +48,40 @@ export function runsInSync(annotations: Value | undefined): boolean {
  */
 export function isIdleHook(manifest: Value): boolean {
   const annotations = valueAt(manifest, "metadata", "annotations");
-  const isHook = describeHelmOrArgoHook(manifest) !== undefined && stringAt(annotations, helmHookAnnotation) !== "crd-install";
+  const isHook =
+    describeHelmOrArgoHook(manifest) !== undefined && stringAt(annotations, helmHookAnnotation) !== "crd-install";
   return isHook && !runsInSync(annotations) && !readList(annotations, argoHookAnnotation).includes("Skip");
 }
 
 export function checkHookType(manifest: Value): readonly FindingStatement[] {
   const types = readList(valueAt(manifest, "metadata", "annotations"), argoHookAnnotation);
-  if (!isIdleHook(manifest) || types.length === 0 || types.some((type) => /^(?:SyncFail|PreDelete|PostDelete)$/.test(type))) return [];
+  if (
+    !isIdleHook(manifest) ||
+    types.length === 0 ||
+    types.some((type) => /^(?:SyncFail|PreDelete|PostDelete)$/.test(type))
+  )
+    return [];
   const detail = `Argo CD never applies this object: its ${argoHookAnnotation} names no known phase`;
-  return [{ verdict: "note", detail, advice: "Write PreSync, Sync or PostSync in that letter case, or remove the annotation" }];
+  return [
+    {
+      verdict: "note",
+      detail,
+      advice: "Write PreSync, Sync or PostSync in that letter case, or remove the annotation",
+    },
+  ];
 }
 
 export function predictArgoHook({ object, facts, getLiveObject }: ApplyStep): HookRun {
   const liveObject = getLiveObject();
   if (liveObject === undefined) return { action: "create" };
-  const policies = [argoHookAnnotation, helmHookAnnotation].flatMap((key) => readList(facts?.annotations, `${key}-delete-policy`));
+  const policies = [argoHookAnnotation, helmHookAnnotation].flatMap((key) =>
+    readList(facts?.annotations, `${key}-delete-policy`),
+  );
   const hasPolicy = (...names: readonly string[]): boolean => policies.some((policy) => names.includes(policy));
   const isDeletedAfter = hasPolicy("HookSucceeded", "hook-succeeded");
   const isDeletedFirst =
-    hasPolicy("BeforeHookCreation", "before-hook-creation") || !(isDeletedAfter || hasPolicy("HookFailed", "hook-failed"));
+    hasPolicy("BeforeHookCreation", "before-hook-creation") ||
+    !(isDeletedAfter || hasPolicy("HookFailed", "hook-failed"));
   const action = isDeletedAfter ? "delete" : isDeletedFirst ? "replace" : "update";
   const lostData = describeDataLostByDeletion(liveObject);
   if (action === "update" || lostData === undefined) return { action };

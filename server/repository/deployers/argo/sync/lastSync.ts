@@ -5,7 +5,16 @@
 
 import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
-import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../../../shared/fieldpath/value.ts";
+import {
+  isList,
+  isMap,
+  listAt,
+  stringAt,
+  stringsAt,
+  type Value,
+  valueAt,
+  withEntry,
+} from "../../../../../shared/fieldpath/value.ts";
 import { removeSelectedFields } from "../../../../../shared/ownership/consequences/comparison/normalize.ts";
 import type { FieldSelector } from "../../../../../shared/ownership/model/fieldSelector.ts";
 import type { GitOpsObject } from "../../../../io/files/public.ts";
@@ -19,7 +28,8 @@ import { isRegistrySource, listSources } from "../sources/source.ts";
 
 export async function compareWithLastSync(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts> {
   const { spec, gap: ruleGap } = await findKeptSpec(controller, history);
-  const application = spec === undefined || !isMap(controller.value) ? controller.value : new Map(controller.value).set("spec", spec);
+  const application =
+    spec === undefined || !isMap(controller.value) ? controller.value : new Map(controller.value).set("spec", spec);
   const unwatchedEdits = await listUnwatchedEdits(application, history);
   const gap = ruleGap ?? (await findUnknownBranch(application, history));
   return { ...(spec !== undefined && { spec }), ...(unwatchedEdits && { unwatchedEdits }), ...(gap && { gap }) };
@@ -30,24 +40,37 @@ async function findKeptSpec(
   { generatedBy, value, name }: GitOpsObject,
   history: UnitHistory,
 ): Promise<Pick<LastSyncFacts, "spec" | "gap">> {
-  const isNeverUpdated = /^create-(?:only|delete)$/.test(stringAt(generatedBy, "spec", "syncPolicy", "applicationsSync") ?? "");
+  const isNeverUpdated = /^create-(?:only|delete)$/.test(
+    stringAt(generatedBy, "spec", "syncPolicy", "applicationsSync") ?? "",
+  );
   const parsedSelectors = listAt(generatedBy, "spec", "ignoreApplicationDifferences")
     .filter((rule) => (stringAt(rule, "name") || name) === name)
-    .flatMap((rule) => [...stringsAt(rule, "jsonPointers").map(parseJsonPointer), ...stringsAt(rule, "jqPathExpressions").map(parseJqPath)])
+    .flatMap((rule) => [
+      ...stringsAt(rule, "jsonPointers").map(parseJsonPointer),
+      ...stringsAt(rule, "jqPathExpressions").map(parseJqPath),
+    ])
     .map((selector, index) => (index < maxFieldSelectors ? selector : undefined));
   const live = isNeverUpdated || parsedSelectors.length > 0 ? await history.fetchLiveController() : undefined;
   if (live === undefined) return {};
   const selectors = parsedSelectors.filter((selector) => selector !== undefined);
   const spec = valueAt(isNeverUpdated ? live : keepIgnoredFields(value, live, selectors), "spec") ?? null;
   const isSameSpec = (application: Value): boolean => equalValues(spec, valueAt(application, "spec") ?? null);
-  const reason = "an expression in ignoreApplicationDifferences is not modelled, so the Application may keep some of its live fields";
-  const gap = { cause: "unsupported", reason, nextStep: "Write it as a plain path, or compare with the live Application" } as const;
-  return { ...(!isSameSpec(value) && { spec }), ...(selectors.length < parsedSelectors.length && !isSameSpec(live) && { gap }) };
+  const reason =
+    "an expression in ignoreApplicationDifferences is not modelled, so the Application may keep some of its live fields";
+  const gap = {
+    cause: "unsupported",
+    reason,
+    nextStep: "Write it as a plain path, or compare with the live Application",
+  } as const;
+  return {
+    ...(!isSameSpec(value) && { spec }),
+    ...(selectors.length < parsedSelectors.length && !isSameSpec(live) && { gap }),
+  };
 }
 
 /**
- * The controller removes the ignored fields from both sides, and sends their difference as a merge patch. That replaces a list as a
- * whole, so any other change in a list also drops its ignored fields.
+ * The controller removes the ignored fields from both sides, and sends their difference as a merge patch. That replaces
+ * a list as a whole, so any other change in a list also drops its ignored fields.
  */
 function keepIgnoredFields(generated: Value, live: Value, selectors: readonly FieldSelector[]): Value {
   const [wanted, current] = [generated, live].map((application) => selectors.reduce(removeSelectedFields, application));
@@ -58,7 +81,11 @@ function keepIgnoredFields(generated: Value, live: Value, selectors: readonly Fi
       keys.push(step);
     }
     const [wantedValue, currentValue] = [wanted, current].map((side) => valueAt(side, ...keys));
-    return copyField(application, equalValues(dropZeroValues(wantedValue), dropZeroValues(currentValue)) ? live : wanted, keys);
+    return copyField(
+      application,
+      equalValues(dropZeroValues(wantedValue), dropZeroValues(currentValue)) ? live : wanted,
+      keys,
+    );
   }, generated);
 }
 
@@ -68,7 +95,11 @@ function copyField(target: Value, source: Value | undefined, [key, ...remainingK
   const child = target.get(key);
   const sourceChild = valueAt(source, key);
   if (remainingKeys.length > 0 && child === undefined && !isMap(sourceChild)) return target;
-  return withEntry(target, key, remainingKeys.length === 0 ? sourceChild : copyField(child ?? new Map(), sourceChild, remainingKeys));
+  return withEntry(
+    target,
+    key,
+    remainingKeys.length === 0 ? sourceChild : copyField(child ?? new Map(), sourceChild, remainingKeys),
+  );
 }
 
 /**
@@ -78,17 +109,29 @@ function copyField(target: Value, source: Value | undefined, [key, ...remainingK
  */
 async function listUnwatchedEdits(application: Value, history: UnitHistory): Promise<readonly string[] | undefined> {
   const source = valueAt(application, "spec", "source");
-  const patterns = (stringAt(application, "metadata", "annotations", generatePathsKey) ?? "").split(";", maxFieldSelectors).filter(Boolean);
-  if (patterns.length === 0 || source === undefined || listSources(application)[0] !== source || isRegistrySource(source)) return undefined;
+  const patterns = (stringAt(application, "metadata", "annotations", generatePathsKey) ?? "")
+    .split(";", maxFieldSelectors)
+    .filter(Boolean);
+  if (
+    patterns.length === 0 ||
+    source === undefined ||
+    listSources(application)[0] !== source ||
+    isRegistrySource(source)
+  )
+    return undefined;
   const comparison = valueAt(await history.fetchLiveController(), "status", "sync");
   const hasSameInputs = ["source", "destination"].every((key) =>
     equalValues(valueAt(comparison, "comparedTo", key) ?? null, valueAt(application, "spec", key) ?? null),
   );
-  const changedFiles = hasSameInputs ? await history.listChangedFiles(stringAt(comparison, "revision") ?? "") : undefined;
+  const changedFiles = hasSameInputs
+    ? await history.listChangedFiles(stringAt(comparison, "revision") ?? "")
+    : undefined;
   const isWatched = (pattern: string): boolean => {
     const watched = path.posix.join("/", pattern.startsWith("/") ? "" : (stringAt(source, "path") ?? ""), pattern, "/");
     const glob = parsePathGlob(watched.slice(1, -1).replace(/\*+/g, "*"));
-    return glob === undefined || changedFiles?.some((file) => `/${file}/`.startsWith(watched) || glob.test(file)) === true;
+    return (
+      glob === undefined || changedFiles?.some((file) => `/${file}/`.startsWith(watched) || glob.test(file)) === true
+    );
   };
   // Without a changed file, the user is asking what the next commit would do.
   if (changedFiles === undefined || changedFiles.length === 0 || patterns.some(isWatched)) return undefined;
@@ -102,10 +145,17 @@ async function listUnwatchedEdits(application: Value, history: UnitHistory): Pro
  */
 async function findUnknownBranch(application: Value, history: UnitHistory): Promise<LastSyncFacts["gap"]> {
   const listRevisions = (value: Value): readonly string[] =>
-    listSources(value).flatMap((source) => (isRegistrySource(source) ? [] : (stringAt(source, "targetRevision") ?? [])));
+    listSources(value).flatMap((source) =>
+      isRegistrySource(source) ? [] : (stringAt(source, "targetRevision") ?? []),
+    );
   const [branch, ...otherBranches] = new Set(listRevisions(application));
   if (branch === undefined || otherBranches.length > 0 || history.inputFiles.length === 0) return undefined;
-  if (isDefaultBranch(branch) || looksPinned(branch) || !/^[a-z][\w./-]{0,200}$/i.test(branch) || branch.startsWith("refs/"))
+  if (
+    isDefaultBranch(branch) ||
+    looksPinned(branch) ||
+    !/^[a-z][\w./-]{0,200}$/i.test(branch) ||
+    branch.startsWith("refs/")
+  )
     return undefined;
   const live = await history.fetchLiveController();
   if (live === undefined || listRevisions(live).includes(branch) || !(await history.lacksRef(branch))) return undefined;

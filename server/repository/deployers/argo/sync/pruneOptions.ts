@@ -13,7 +13,9 @@ export function hasAutomatedSync({ controller }: DeployerConfig): boolean {
 }
 
 export function hasAutomatedOption(config: DeployerConfig, option: "prune" | "selfHeal" | "allowEmpty"): boolean {
-  return hasAutomatedSync(config) && valueAt(config.controller?.value, "spec", "syncPolicy", "automated", option) === true;
+  return (
+    hasAutomatedSync(config) && valueAt(config.controller?.value, "spec", "syncPolicy", "automated", option) === true
+  );
 }
 
 /**
@@ -21,11 +23,17 @@ export function hasAutomatedOption(config: DeployerConfig, option: "prune" | "se
  * known to be 3.4 or later.
  */
 export function findPruneOption(config: DeployerConfig, live: Value | undefined): string | undefined {
-  const options = [...readObjectSyncOptions(live), ...(isVersionAtLeast(config, 3, 4) ? readAppSyncOptions(config) : [])];
+  const options = [
+    ...readObjectSyncOptions(live),
+    ...(isVersionAtLeast(config, 3, 4) ? readAppSyncOptions(config) : []),
+  ];
   return options.find((option) => option.startsWith("Prune="));
 }
 
-/** With `Prune=false` alone the Application stays OutOfSync, and deleting the Application would still take the object along. */
+/**
+ * With `Prune=false` alone the Application stays OutOfSync, and deleting the Application would still take the object
+ * along.
+ */
 const keepAdvice = `To keep it: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it`;
 
 export const argoProtection: Protection = {
@@ -40,7 +48,9 @@ export const argoProtection: Protection = {
 export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const option = findPruneOption(config, live);
   const appOption =
-    option === undefined ? readAppSyncOptions(config).find((text) => text === "Prune=false" || text === "Prune=confirm") : undefined;
+    option === undefined
+      ? readAppSyncOptions(config).find((text) => text === "Prune=false" || text === "Prune=confirm")
+      : undefined;
   const unit = describeController(config.controller);
   const versionNote = appOption && `Only Argo CD 3.4 and later follow ${appOption} in an Application`;
   const isVersionKnown = isVersionAtLeast(config, 3, 4) !== undefined;
@@ -48,18 +58,23 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
   const notPrunedReason = notExtraReason ?? findReasonNotPruned(config, option);
   const copier = findLabelCopier(live, config);
   const origin = copier && `never in Git (${copier} gave it the tracking label of ${unit})`;
-  const isExtra = notPrunedReason !== undefined && notExtraReason === undefined && !readCompareOptions(live).includes("IgnoreExtraneous");
+  const isExtra =
+    notPrunedReason !== undefined &&
+    notExtraReason === undefined &&
+    !readCompareOptions(live).includes("IgnoreExtraneous");
   const advice = copier ? `For Argo CD to leave it alone, ${trackByAnnotation}` : adviseOnExtraObject(config, option);
   return {
     tool: "Argo CD",
     unit,
     notPrunedReason,
-    leftover: isExtra && option !== "Prune=confirm" ? { consequence: `That keeps ${unit} OutOfSync`, advice } : undefined,
+    leftover:
+      isExtra && option !== "Prune=confirm" ? { consequence: `That keeps ${unit} OutOfSync`, advice } : undefined,
     keepAnnotation: `${syncOptionsKey}: Prune=false`,
     preventPruneAdvice: keepAdvice,
     protection: argoProtection,
     sparedBy: "Application",
-    ...(versionNote && (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
+    ...(versionNote &&
+      (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
     ...(origin && {
       origin,
       cause: `it was ${origin}`,
@@ -72,7 +87,8 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
 const trackByAnnotation = "set application.resourceTrackingMethod: annotation in argocd-cm";
 
 function adviseOnExtraObject(config: DeployerConfig, option: string | undefined): string {
-  if (option === "Prune=false") return `Delete it by hand, or annotate the live object with "${compareOptionsKey}: IgnoreExtraneous"`;
+  if (option === "Prune=false")
+    return `Delete it by hand, or annotate the live object with "${compareOptionsKey}: IgnoreExtraneous"`;
   return hasAutomatedSync(config) ? "Sync once with prune, or set automated.prune: true" : "Sync with prune";
 }
 
@@ -85,8 +101,11 @@ export function findReasonNotExtra({ controller }: DeployerConfig, live: Value |
   if (hasOwner(live)) return "it has an owner reference, and goes only with its owner";
   const spec = valueAt(controller?.value, "spec");
   const isDestination =
-    stringAt(live, "kind") === "Namespace" && stringAt(live, "metadata", "name") === stringAt(spec, "destination", "namespace");
-  return isDestination && isMap(valueAt(spec, "syncPolicy", "managedNamespaceMetadata")) ? "managedNamespaceMetadata keeps it" : undefined;
+    stringAt(live, "kind") === "Namespace" &&
+    stringAt(live, "metadata", "name") === stringAt(spec, "destination", "namespace");
+  return isDestination && isMap(valueAt(spec, "syncPolicy", "managedNamespaceMetadata"))
+    ? "managedNamespaceMetadata keeps it"
+    : undefined;
 }
 
 function findReasonNotPruned(config: DeployerConfig, option: string | undefined): string | undefined {

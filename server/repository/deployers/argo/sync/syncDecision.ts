@@ -10,7 +10,14 @@ import { getGroupKind } from "../../../../../shared/schema/kindNames.ts";
 import { deferredApply, deployerOption, generateName } from "../../../../checks/rules/public.ts";
 import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";
 import { looksPinned } from "../../sourceFolders.ts";
-import { type ApplyStep, type Fate, isCertainFailure, isChange, type StepFinding, type UnitSteps } from "../../unitRun.ts";
+import {
+  type ApplyStep,
+  type Fate,
+  isCertainFailure,
+  isChange,
+  type StepFinding,
+  type UnitSteps,
+} from "../../unitRun.ts";
 import { failsComparison, findComparisonError } from "../comparisonErrors.ts";
 import { findApplicationRefusal, findObjectRefusal, findWindowRefusal } from "../project.ts";
 import { isRegistrySource, listSources } from "../sources/source.ts";
@@ -34,12 +41,14 @@ import { assignWaves, compareWaves, listPrunedUpTo } from "./waves.ts";
 export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   // A self-heal syncs only the objects that differ, and runs no hook.
   const isSelfHeal = hasAutomatedOption(config, "selfHeal") && findPhaseOfSameSync(config) === "Succeeded";
-  const isSent = ({ role, facts }: ApplyStep): boolean => role !== "hook" || (!isSelfHeal && runsInSync(facts?.annotations));
+  const isSent = ({ role, facts }: ApplyStep): boolean =>
+    role !== "hook" || (!isSelfHeal && runsInSync(facts?.annotations));
   // Two kinds of removal start no sync. Argo CD does not see a live object that its project refuses. An object that
   // moves to another Application counts only with automated pruning.
   const isUnseen = (step: ApplyStep): boolean =>
     step.role === "removal" &&
-    ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) || findObjectRefusal(config, step)?.blocksSync === true);
+    ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) ||
+      findObjectRefusal(config, step)?.blocksSync === true);
   const tasks = unit.steps.filter((step) => (isSent(step) || failsComparison(config, step)) && !isUnseen(step));
   const { decision, runs, race, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
   const skipsEqualObjects = isSelfHeal || readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
@@ -47,14 +56,18 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   const stoppedSteps = new Set(tasks.filter((step) => !runs(step) && isDue(step) && step.role !== "hook"));
   const runningSteps = new Set(tasks.filter((step) => runs(step) && isDue(step)));
   const hookRuns = tasks.flatMap((step) => (step.role === "hook" ? { step, ...predictArgoHook(step) } : []));
-  const racedSteps = new Set(race === undefined ? [] : tasks.filter(({ role, action }) => role === "removal" && action === "delete"));
+  const racedSteps = new Set(
+    race === undefined ? [] : tasks.filter(({ role, action }) => role === "removal" && action === "delete"),
+  );
   function getFate(step: ApplyStep): Fate | undefined {
     if (race !== undefined && racedSteps.has(step)) return { when: "maybe", cause: "race", condition: race };
     if (runningSteps.has(step)) return decision?.action === "sync" ? { when: "now", cause: "sync" } : undefined;
     return { when: "never", cause: stoppedSteps.has(step) || step.role === "removal" ? "sync-stopped" : "in-sync" };
   }
   const name = config.controller?.name ?? unit.name;
-  const hookFindings = hookRuns.flatMap(({ step, finding }) => (finding && runningSteps.has(step) ? { ...finding, step } : []));
+  const hookFindings = hookRuns.flatMap(({ step, finding }) =>
+    finding && runningSteps.has(step) ? { ...finding, step } : [],
+  );
   const hasStoppedChange = unit.steps.some((step) => isChange(step) && getFate(step)?.cause === "sync-stopped");
   return {
     decision: decision && { ...decision, ...(!hasAutomatedSync(config) && { isManual: true }) },
@@ -62,9 +75,12 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
     hookActions: new Map(hookRuns.map(({ step, action }) => [step, action])),
     findings: [
       ...[...findings, ...hookFindings].map(
-        (finding): StepFinding => (finding.verdict === "note" ? finding : { unitName: name, operation: "Sync", ...finding }),
+        (finding): StepFinding =>
+          finding.verdict === "note" ? finding : { unitName: name, operation: "Sync", ...finding },
       ),
-      ...(decision !== undefined && (hasStoppedChange || decision.nextStep !== undefined) ? [explainWaiting(name, decision)] : []),
+      ...(decision !== undefined && (hasStoppedChange || decision.nextStep !== undefined)
+        ? [explainWaiting(name, decision)]
+        : []),
       ...describeIgnoredSyncOptions(readAppSyncOptions(config)).map((note) => ({ ...note, rule: deployerOption })),
     ],
   };
@@ -81,7 +97,13 @@ function explainWaiting(name: string, { action, reason, nextStep: advice }: Unit
       : action === "blocked"
         ? `${name} is blocked, and nothing of it is applied`
         : `No sync of ${name} starts`;
-  return { rule: deferredApply, verdict: "note", detail: `${subject}: ${reason}`, advice, ...(advice && { severity: "warning" }) };
+  return {
+    rule: deferredApply,
+    verdict: "note",
+    detail: `${subject}: ${reason}`,
+    advice,
+    ...(advice && { severity: "warning" }),
+  };
 }
 
 function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
@@ -92,10 +114,17 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   const applicationRefusal = findApplicationRefusal(config, unit);
   if (applicationRefusal?.blocksSync) {
     const { decision, runs } = block("project", applicationRefusal.reason);
-    return { decision: { ...decision, refusesUnit: true }, runs, findings: [applicationRefusal.finding], race: applicationRefusal.race };
+    return {
+      decision: { ...decision, refusesUnit: true },
+      runs,
+      findings: [applicationRefusal.finding],
+      race: applicationRefusal.race,
+    };
   }
   const refusals = steps.flatMap((step) => (step.role !== "removal" && findObjectRefusal(config, step)) || []);
-  const warnings = applicationRefusal ? [applicationRefusal] : refusals.filter(({ blocksSync }) => !blocksSync).slice(0, maxRefusals);
+  const warnings = applicationRefusal
+    ? [applicationRefusal]
+    : refusals.filter(({ blocksSync }) => !blocksSync).slice(0, maxRefusals);
   const certainRefusals = refusals.filter(({ blocksSync }) => blocksSync).slice(0, maxRefusals);
   // A refused object counts as missing, so it starts a sync by itself. A refused hook does not.
   const hasRefusedMember = certainRefusals.some(({ finding }) => finding.step?.role === "member");
@@ -105,7 +134,10 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
     (hasRefusedMember ? undefined : findReasonNotToSync(config, unit)) ??
     findClosedWindow(config, unit) ??
     findStuckSync(config, unit) ??
-    (certainRefusals[0] && { ...block("project", certainRefusals[0].reason), findings: certainRefusals.map(({ finding }) => finding) }) ??
+    (certainRefusals[0] && {
+      ...block("project", certainRefusals[0].reason),
+      findings: certainRefusals.map(({ finding }) => finding),
+    }) ??
     findDryRunError(config, steps) ??
     runWaves(config, unit);
   // A commit that breaks a sync window stops the later syncs too, even if it starts none itself.
@@ -128,19 +160,35 @@ function findReasonNotToSync(config: DeployerConfig, unit: UnitSteps): SyncOutco
   const isKnown = hasAllObjects && !hasGaps && config.liveController !== undefined && members.every(isSynced);
   if (!hasOutOfSyncMember && extraSteps.length === 0 && !hasChangedNamespaceMetadata(config))
     return isKnown
-      ? { ...startNothing("unchanged", "no-sync", "Argo CD sees no difference"), findings: reportEditedHooks(config, unit) }
+      ? {
+          ...startNothing("unchanged", "no-sync", "Argo CD sees no difference"),
+          findings: reportEditedHooks(config, unit),
+        }
       : undefined;
   if (!hasAutomatedSync(config)) return undefined;
   if (!hasAutomatedOption(config, "prune") && isKnown) {
-    const reason = extraSteps.length > 0 ? describeExtraSteps(extraSteps) : "a change of managedNamespaceMetadata alone starts no sync";
-    return startNothing("prune-disabled", "stays-out-of-sync", reason, extraSteps.length > 0 ? undefined : "Start a sync by hand");
+    const reason =
+      extraSteps.length > 0
+        ? describeExtraSteps(extraSteps)
+        : "a change of managedNamespaceMetadata alone starts no sync";
+    return startNothing(
+      "prune-disabled",
+      "stays-out-of-sync",
+      reason,
+      extraSteps.length > 0 ? undefined : "Start a sync by hand",
+    );
   }
   const lastPhase = findPhaseOfSameSync(config);
   if (lastPhase === "Failed" || lastPhase === "Error")
     return block("retries-exhausted", "its last sync failed, and its source has not changed", "Start a sync by hand");
   if (lastPhase === "Succeeded" && !hasAutomatedOption(config, "selfHeal"))
     return startNothing("self-heal-disabled", "stays-out-of-sync", "its source has not changed, and selfHeal is off");
-  if (!hasAllObjects || members.length > 0 || !hasAutomatedOption(config, "prune") || hasAutomatedOption(config, "allowEmpty"))
+  if (
+    !hasAllObjects ||
+    members.length > 0 ||
+    !hasAutomatedOption(config, "prune") ||
+    hasAutomatedOption(config, "allowEmpty")
+  )
     return undefined;
   const nextStep = "To delete them all, sync by hand with prune, or set automated.allowEmpty";
   return block("would-empty", "automated sync refuses to delete all of its objects", nextStep);
@@ -172,19 +220,29 @@ function findDryRunError(config: DeployerConfig, steps: readonly ApplyStep[]): S
   if (!isSyncCertain(config, steps)) return undefined;
   const appOptions = readAppSyncOptions(config);
   const sharedStep = appOptions.includes("FailOnSharedResource=true") ? steps.find(isTrackedByOther) : undefined;
-  if (sharedStep !== undefined) return block("shared-object", `${sharedStep.sharedWith} tracks ${formatObjectKey(sharedStep.object)}`);
+  if (sharedStep !== undefined)
+    return block("shared-object", `${sharedStep.sharedWith} tracks ${formatObjectKey(sharedStep.object)}`);
   const hasOption = ({ facts }: ApplyStep, option: string): boolean =>
     [...appOptions, ...readList(facts?.annotations, syncOptionsKey)].includes(option);
-  const unnamedStep = steps.find((task) => task.role === "member" && task.object.name === "" && !hasOption(task, "Replace=true"));
+  const unnamedStep = steps.find(
+    (task) => task.role === "member" && task.object.name === "" && !hasOption(task, "Replace=true"),
+  );
   if (unnamedStep !== undefined) {
     const reason = `Argo CD cannot apply a ${unnamedStep.object.kind} with generateName`;
-    const statement = { severity: "error", verdict: "fails", detail: reason, advice: "Give it a name, or make it a hook" } as const;
+    const statement = {
+      severity: "error",
+      verdict: "fails",
+      detail: reason,
+      advice: "Give it a name, or make it a hook",
+    } as const;
     return { ...block("apply-error", reason), findings: [{ rule: generateName, step: unnamedStep, ...statement }] };
   }
   const definedKinds = new Set(steps.map(({ facts }) => facts?.definedKind));
   const skipsDryRun = (task: ApplyStep): boolean =>
     definedKinds.has(getGroupKind(task.object)) || hasOption(task, "SkipDryRunOnMissingResource=true");
-  const step = steps.find((task) => isCertainFailure(task) && (task.facts?.isUnsendable || (task.isKindMissing && !skipsDryRun(task))));
+  const step = steps.find(
+    (task) => isCertainFailure(task) && (task.facts?.isUnsendable || (task.isKindMissing && !skipsDryRun(task))),
+  );
   return step && block("apply-error", `${formatObjectKey(step.object)} fails the dry run`);
 }
 
@@ -193,17 +251,24 @@ function runWaves(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   const appOptions = readAppSyncOptions(config);
   const isApplied = (step: ApplyStep): boolean => !(isSynced(step) && appOptions.includes("ApplyOutOfSyncOnly=true"));
   const needsConfirmation = (step: ApplyStep): boolean =>
-    step.role === "removal" && findPruneOption(config, step.getLiveObject()) === "Prune=confirm" && !isAdopted(config, step);
+    step.role === "removal" &&
+    findPruneOption(config, step.getLiveObject()) === "Prune=confirm" &&
+    !isAdopted(config, step);
   // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
-  const obstacles = [...steps.filter(needsConfirmation), ...steps.filter((step) => isCertainFailure(step) && isApplied(step))];
-  if (!isSyncCertain(config, steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };
+  const obstacles = [
+    ...steps.filter(needsConfirmation),
+    ...steps.filter((step) => isCertainFailure(step) && isApplied(step)),
+  ];
+  if (!isSyncCertain(config, steps) && !hasChangedNamespaceMetadata(config))
+    return { decision: undefined, runs: () => true };
   if (obstacles.length === 0) {
     const isKnown = hasAllObjects && steps.every((step) => !step.isUncertain && step.action !== "notChecked");
     return { decision: undefined, ...(isKnown && describeFinishedSync(config, steps)), runs: () => true };
   }
   const prunesLast = appOptions.includes("PruneLast=true");
   const waves = assignWaves(steps, prunesLast);
-  const compareSteps = (a: ApplyStep, b: ApplyStep): number => compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
+  const compareSteps = (a: ApplyStep, b: ApplyStep): number =>
+    compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
   const obstacle = obstacles.reduce((first, step) => (compareSteps(step, first) < 0 ? step : first));
   const name = formatObjectKey(obstacle.object);
   const started = { action: "sync", verdict: "blocked" } as const;
@@ -216,7 +281,12 @@ function runWaves(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   }
   const nextStep = 'Confirm it in Argo CD, or with "argocd app confirm-deletion"';
   return {
-    decision: { ...started, cause: "needs-confirmation", reason: `it waits for a confirmation to delete ${name}`, nextStep },
+    decision: {
+      ...started,
+      cause: "needs-confirmation",
+      reason: `it waits for a confirmation to delete ${name}`,
+      nextStep,
+    },
     runs: (step) => isRefused(step) || compareSteps(step, obstacle) < 0,
   };
 }
@@ -234,7 +304,11 @@ function countAttempts({ controller }: DeployerConfig): number {
 function hasChangedNamespaceMetadata({ controller, liveController }: DeployerConfig): boolean {
   const metadata = valueAt(controller?.value, "spec", "syncPolicy", "managedNamespaceMetadata") ?? null;
   const lastSync = valueAt(liveController, "status", "operationState", "syncResult");
-  return metadata !== null && lastSync !== undefined && !equalValues(metadata, valueAt(lastSync, "managedNamespaceMetadata") ?? null);
+  return (
+    metadata !== null &&
+    lastSync !== undefined &&
+    !equalValues(metadata, valueAt(lastSync, "managedNamespaceMetadata") ?? null)
+  );
 }
 
 /** The result of the last sync, if that had the same sources and the commit gives them no new revision. */
@@ -242,11 +316,17 @@ function findPhaseOfSameSync({ controller, commit, liveController }: DeployerCon
   const operation = valueAt(liveController, "status", "operationState");
   const sources = listSources(controller?.value ?? null);
   const multipleSources = listAt(operation, "syncResult", "sources");
-  const lastSources = multipleSources.length > 0 ? multipleSources : [valueAt(operation, "syncResult", "source") ?? null];
-  const isPinned = (source: Value): boolean => isRegistrySource(source) || looksPinned(stringAt(source, "targetRevision") ?? "");
+  const lastSources =
+    multipleSources.length > 0 ? multipleSources : [valueAt(operation, "syncResult", "source") ?? null];
+  const isPinned = (source: Value): boolean =>
+    isRegistrySource(source) || looksPinned(stringAt(source, "targetRevision") ?? "");
   // A range or a moved tag may have reached another revision since, which had no differences.
   const hasMoved = ["revision", "revisions"].some(
-    (key) => !equalValues(valueAt(liveController, "status", "sync", key) ?? null, valueAt(operation, "syncResult", key) ?? null),
+    (key) =>
+      !equalValues(
+        valueAt(liveController, "status", "sync", key) ?? null,
+        valueAt(operation, "syncResult", key) ?? null,
+      ),
   );
   const hasNewRevision = (hasMoved || !sources.every(isPinned)) && commit?.unwatchedEdits === undefined;
   return !hasNewRevision && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;

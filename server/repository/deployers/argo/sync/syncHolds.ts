@@ -13,7 +13,8 @@ import { isHeldBySyncWindow } from "./syncWindows.ts";
 export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome | undefined {
   if (!skipsReconciliation(config)) return undefined;
   const { liveController } = config;
-  const isNew = liveController !== undefined && !skipsReconciliation({ controller: toControllerObject(liveController) });
+  const isNew =
+    liveController !== undefined && !skipsReconciliation({ controller: toControllerObject(liveController) });
   return {
     // Argo CD does not update the sync status of a skipped Application, so the verdict follows its current status.
     ...startNothing(
@@ -53,11 +54,17 @@ export function findClosedWindow(config: DeployerConfig, { steps, now }: UnitSte
     // The error goes to a changed object, since the Application's file need not be open.
     const step = steps.find(isOutOfSync);
     const findings = [{ ...refusal.finding, ...(step && { step }) }];
-    return { ...block("sync-window", refusal.reason), findings, race: "That happens once the sync window is corrected" };
+    return {
+      ...block("sync-window", refusal.reason),
+      findings,
+      race: "That happens once the sync window is corrected",
+    };
   }
   if (!isHeldBySyncWindow(config, now)) return undefined;
   const reason = `the sync windows of AppProject ${getProjectName(config.controller?.value)} allow no sync now`;
-  const { decision } = hasAutomatedSync(config) ? startNothing("sync-window", "stays-out-of-sync", reason) : block("sync-window", reason);
+  const { decision } = hasAutomatedSync(config)
+    ? startNothing("sync-window", "stays-out-of-sync", reason)
+    : block("sync-window", reason);
   return { decision, runs: isRefused, race: "That happens once a sync window allows it" };
 }
 
@@ -73,7 +80,8 @@ const maxUsualSyncMs = 30 * 60_000;
  */
 export function findStuckSync(config: DeployerConfig, { steps, now }: UnitSteps): SyncOutcome | undefined {
   const state = valueAt(config.liveController, "status", "operationState");
-  if (stringAt(state, "phase") !== "Running" || valueAt(state, "operation", "retry", "refresh") === true) return undefined;
+  if (stringAt(state, "phase") !== "Running" || valueAt(state, "operation", "retry", "refresh") === true)
+    return undefined;
   const awaitsConfirmation = stringAt(state, "message")?.startsWith("Waiting for pruning confirmation") === true;
   const isOverdue = now - Date.parse(stringAt(state, "startedAt") ?? "") > maxUsualSyncMs;
   if (!(awaitsConfirmation || isOverdue) || !isSyncCertain(config, steps)) return undefined;

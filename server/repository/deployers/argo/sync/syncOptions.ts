@@ -38,7 +38,9 @@ export function findUnresolvedSyncOptions(request: ApplyRequest): readonly strin
 export function describeIgnoredSyncOptions(
   options: readonly string[],
 ): readonly (FindingStatement & { readonly severity: "information" })[] {
-  const ignoredOptions = [...new Set(options)].filter((option) => !knownSyncOptions.includes(option) && !hasVariable(option));
+  const ignoredOptions = [...new Set(options)].filter(
+    (option) => !knownSyncOptions.includes(option) && !hasVariable(option),
+  );
   const [firstOption] = ignoredOptions;
   if (firstOption === undefined) return [];
   const names = formatList(
@@ -59,7 +61,15 @@ const maxReportedOptions = 5;
 /** The sync options of Argo CD 3.5, including those that only state a default. */
 const knownSyncOptions: readonly string[] = [
   ...[
-    ...["ServerSideApply", "Replace", "Force", "Prune", "CreateNamespace", "RespectIgnoreDifferences", "ClientSideApplyMigration"],
+    ...[
+      "ServerSideApply",
+      "Replace",
+      "Force",
+      "Prune",
+      "CreateNamespace",
+      "RespectIgnoreDifferences",
+      "ClientSideApplyMigration",
+    ],
     ...["FailOnSharedResource", "Validate", "SkipDryRunOnMissingResource", "ApplyOutOfSyncOnly", "PruneLast", "Delete"],
   ].flatMap((name) => [`${name}=true`, `${name}=false`]),
   ...["Prune=confirm", "Delete=confirm"],

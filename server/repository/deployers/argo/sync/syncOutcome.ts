@@ -21,7 +21,11 @@ export function isRefused(step: ApplyStep): boolean {
   return step.action === "fail" && !isSynced(step);
 }
 
-export function block(cause: UnitDecision["cause"], reason: string, nextStep?: string): SyncOutcome & { readonly decision: UnitDecision } {
+export function block(
+  cause: UnitDecision["cause"],
+  reason: string,
+  nextStep?: string,
+): SyncOutcome & { readonly decision: UnitDecision } {
   return {
     decision: { action: "blocked", verdict: "blocked", cause, reason, ...(nextStep && { nextStep }) },
     runs: isRefused,

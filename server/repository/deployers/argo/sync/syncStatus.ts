@@ -38,7 +38,8 @@ export function isTrackedByOther({ sharedWith }: ApplyStep): boolean {
 export function listExtraSteps(config: DeployerConfig, steps: readonly ApplyStep[]): readonly ApplyStep[] {
   const wasMember = ({ getLiveObject }: ApplyStep): boolean => {
     const live = getLiveObject();
-    const tracker = live && describeHelmOrArgoHook(live) === undefined ? findTrackingApplication(live, config) : undefined;
+    const tracker =
+      live && describeHelmOrArgoHook(live) === undefined ? findTrackingApplication(live, config) : undefined;
     return tracker !== undefined && config.controller !== undefined && isSameTrackingOwner(tracker, config.controller);
   };
   return steps.filter(
@@ -95,7 +96,9 @@ function describeSettledSync(
 ): Pick<UnitDecision, "verdict" | "reason"> & { readonly advice?: string } {
   const extraSteps = listExtraSteps(config, steps);
   const isKept = (step: ApplyStep): boolean =>
-    step.role === "removal" && step.action !== "delete" && findReasonNotExtra(config, step.getLiveObject()) === undefined;
+    step.role === "removal" &&
+    step.action !== "delete" &&
+    findReasonNotExtra(config, step.getLiveObject()) === undefined;
   const keptSteps = extraSteps.filter((step) => isKept(step) && !isAdopted(config, step));
   if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
   const deletions = steps.filter(({ role, action }) => role === "removal" && action === "delete");
@@ -132,7 +135,8 @@ function takesMembersAlong({ object: { kind, name }, getLiveObject }: ApplyStep,
   const spec = valueAt(getLiveObject(), "spec");
   const definedKind = `${stringAt(spec, "group")}/${stringAt(spec, "names", "kind")}`;
   return steps.some(
-    ({ role, object }) => role === "member" && (kind === "Namespace" ? object.namespace === name : getGroupKind(object) === definedKind),
+    ({ role, object }) =>
+      role === "member" && (kind === "Namespace" ? object.namespace === name : getGroupKind(object) === definedKind),
   );
 }
 

@@ -1,6 +1,17 @@
-/** Whether the sync windows of an AppProject hold an Application back now. Counterparts in Go: `SyncWindows.Matches` and `CanSync`. */
+/**
+ * Whether the sync windows of an AppProject hold an Application back now. Counterparts in Go: `SyncWindows.Matches` and
+ * `CanSync`.
+ */
 
-import { isMap, listAt, stringAt, stringsAt, type Value, type ValueMap, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import {
+  isMap,
+  listAt,
+  stringAt,
+  stringsAt,
+  type Value,
+  type ValueMap,
+  valueAt,
+} from "../../../../../shared/fieldpath/value.ts";
 import { parseDuration } from "../../../../../shared/ownership/model/compareValues.ts";
 import { memoize } from "../../../../../shared/util/collections.ts";
 import type { DeployerConfig } from "../../deployer.ts";
@@ -12,7 +23,9 @@ import { hasAutomatedSync } from "./pruneOptions.ts";
 const maxWindows = 200;
 
 export function listSyncWindowWarnings(config: DeployerConfig): readonly string[] {
-  return listAt(getProjectSpec(config), "syncWindows").length > maxWindows ? [`its AppProject has over ${maxWindows} sync windows`] : [];
+  return listAt(getProjectSpec(config), "syncWindows").length > maxWindows
+    ? [`its AppProject has over ${maxWindows} sync windows`]
+    : [];
 }
 
 export function isHeldBySyncWindow(config: DeployerConfig, now: number): boolean {
@@ -48,7 +61,9 @@ function listMatchingWindows(projectSpec: Value | undefined, { controller }: Dep
   return windows.filter(isMap).filter((window) => {
     const matches = Object.entries(namesByList).flatMap(([list, names]) => {
       const globs = stringsAt(window, list);
-      return globs.length === 0 ? [] : globs.some((glob) => names.some((name) => matchesArgoGlob(glob, name) !== false));
+      return globs.length === 0
+        ? []
+        : globs.some((glob) => names.some((name) => matchesArgoGlob(glob, name) !== false));
     });
     return matches.includes(true) && (valueAt(window, "andOperator") !== true || !matches.includes(false));
   });
@@ -65,7 +80,10 @@ const parseWindow = memoize((window: ValueMap): InvalidWindow | { isActiveAt(now
   const [prefix = "", ownZone] = /^(?:CRON_)?TZ=(\S*) /.exec(text) ?? [];
   const schedule = parseCronSchedule(text.slice(prefix.length));
   if (schedule === undefined || findUtcOffset(ownZone, 0) === undefined)
-    return { setting: `the schedule "${quoteBriefly(text)}"`, advice: "Write five cron fields, with ascending ranges and 0 for Sunday" };
+    return {
+      setting: `the schedule "${quoteBriefly(text)}"`,
+      advice: "Write five cron fields, with ascending ranges and 0 for Sunday",
+    };
   const nanoseconds = duration === "0" ? 0n : parseDuration(duration);
   if (nanoseconds === undefined)
     return { setting: `the duration "${quoteBriefly(duration)}"`, advice: "Write it in hours or minutes, as in 24h" };
@@ -78,7 +96,10 @@ const parseWindow = memoize((window: ValueMap): InvalidWindow | { isActiveAt(now
   };
 });
 
-/** In milliseconds. Undefined for a name that Go does not know; JavaScript also takes offsets, any letter case, and PST or IST. */
+/**
+ * In milliseconds. Undefined for a name that Go does not know; JavaScript also takes offsets, any letter case, and PST
+ * or IST.
+ */
 function findUtcOffset(timeZone: string | undefined, now: number): number | undefined {
   if (!timeZone || timeZone === "Local") return 0;
   if (/^[^A-Z]|\/[a-z]|^(?!CET|EET|EST|GMT|HST|MET|MST|UCT|WET)[A-Z]{2}T$/.test(timeZone)) return undefined;

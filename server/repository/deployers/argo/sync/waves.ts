@@ -21,7 +21,10 @@ export function compareWaves(a: Wave, b: Wave): number {
   return a.phase - b.phase || a.number - b.number;
 }
 
-export function assignWaves<Step extends WaveStep>(steps: readonly Step[], prunesLast: boolean): ReadonlyMap<Step, Wave> {
+export function assignWaves<Step extends WaveStep>(
+  steps: readonly Step[],
+  prunesLast: boolean,
+): ReadonlyMap<Step, Wave> {
   const waves = new Map<Step, Wave>();
   for (const step of steps) {
     const annotations = readAnnotations(step);
@@ -34,7 +37,10 @@ export function assignWaves<Step extends WaveStep>(steps: readonly Step[], prune
   const reversedNumbers = new Map(pruneNumbers.map((number, index) => [number, pruneNumbers.at(-1 - index) ?? number]));
   for (const step of removals) {
     const isLast = prunesLast || readList(readAnnotations(step), syncOptionsKey).includes("PruneLast=true");
-    waves.set(step, { phase: mainPhase, number: isLast ? Number.MAX_SAFE_INTEGER : (reversedNumbers.get(getNumber(step)) ?? 0) });
+    waves.set(step, {
+      phase: mainPhase,
+      number: isLast ? Number.MAX_SAFE_INTEGER : (reversedNumbers.get(getNumber(step)) ?? 0),
+    });
   }
   moveUpPrerequisites(waves);
   return waves;
@@ -45,7 +51,12 @@ export function assignWaves<Step extends WaveStep>(steps: readonly Step[], prune
  * and each retry reverses the waves of the remaining objects again, so it reaches some that the previous attempt did
  * not.
  */
-export function listPrunedUpTo(lastWave: Wave, steps: readonly ApplyStep[], prunesLast: boolean, attempts: number): ReadonlySet<ApplyStep> {
+export function listPrunedUpTo(
+  lastWave: Wave,
+  steps: readonly ApplyStep[],
+  prunesLast: boolean,
+  attempts: number,
+): ReadonlySet<ApplyStep> {
   const pruned = new Set<ApplyStep>();
   for (let attempt = 0; attempt < attempts; attempt++) {
     const remaining = steps.filter((step) => step.role === "removal" && !pruned.has(step));
@@ -63,7 +74,9 @@ function moveUpPrerequisites<Step extends WaveStep>(waves: Map<Step, Wave>): voi
   const sentEntries = [...waves].filter(([{ role }]) => role !== "removal").sort(([, a], [, b]) => compareWaves(b, a));
   // The entries are sorted from last to first, so the earliest wave overwrites the others.
   const firstWaveByNeed = new Map(
-    sentEntries.flatMap(([{ object }, wave]) => [`namespace ${object.namespace}`, getGroupKind(object)].map((need) => [need, wave])),
+    sentEntries.flatMap(([{ object }, wave]) =>
+      [`namespace ${object.namespace}`, getGroupKind(object)].map((need) => [need, wave]),
+    ),
   );
   for (const [step, wave] of sentEntries) {
     const provided = step.object.kind === "Namespace" ? `namespace ${step.object.name}` : step.facts?.definedKind;

@@ -55,7 +55,9 @@ export function guessChartValueEdits(chartField: ChartField): readonly EditedTex
   const location = unit.release && locateReleaseValues(unit, unit.release);
   const probe = unit.rendering.probeValues?.();
   if (location === undefined || probe === undefined) return [];
-  const valuesByKey = new Map([...probe.defaults.values(), ...probe.given].map(({ keys, value }) => [keys.join("\n"), value]));
+  const valuesByKey = new Map(
+    [...probe.defaults.values(), ...probe.given].map(({ keys, value }) => [keys.join("\n"), value]),
+  );
   const field = { ...chartField, probe, valuesByKey };
   // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
   const losesNull = unit.deployer !== undefined && location.keys.length > 0;
@@ -73,7 +75,12 @@ export function guessChartValueEdits(chartField: ChartField): readonly EditedTex
       text =
         value === undefined
           ? removeValueFromYamlText(text, location.offset, keysInFile)
-          : setValueInYamlText(text, location.offset, keysInFile, orderKeysLike(value, [valuesByKey.get(keys.join("\n")) ?? null]));
+          : setValueInYamlText(
+              text,
+              location.offset,
+              keysInFile,
+              orderKeysLike(value, [valuesByKey.get(keys.join("\n")) ?? null]),
+            );
     }
     if (text !== undefined && !editsByText.has(text)) editsByText.set(text, { file: location.file, text });
   }
@@ -122,7 +129,9 @@ function listDifferingValues(before: Value | undefined, after: Value | undefined
   );
 }
 
-/** Tries the values that give a part of a list around the field, such as `extraArgs` after the template's own arguments. */
+/**
+ * Tries the values that give a part of a list around the field, such as `extraArgs` after the template's own arguments.
+ */
 function listWritesIntoLists(field: ProbedField): readonly Guess[] {
   const { object, fixedObject, change, type, valuesByKey } = field;
   return change.path.flatMap((_, height) => {
@@ -131,7 +140,9 @@ function listWritesIntoLists(field: ProbedField): readonly Guess[] {
     const items = valueAtPath(object.value, listPath, type);
     const wantedItems = valueAtPath(fixedObject, listPath, type) ?? [];
     if (element?.kind !== "field" || !isList(items) || !isList(wantedItems)) return [];
-    const filledKeys = [...valuesByKey].flatMap(([keyText, value]) => (isList(value) && value.length > 0 ? [keyText.split("\n")] : []));
+    const filledKeys = [...valuesByKey].flatMap(([keyText, value]) =>
+      isList(value) && value.length > 0 ? [keyText.split("\n")] : [],
+    );
     return [...listKeysNamedLike(field, element.name), ...filledKeys].flatMap((keys) => {
       const part = valuesByKey.get(keys.join("\n")) ?? [];
       const value = isList(part) ? replacePart(items, part, wantedItems) : undefined;
@@ -140,14 +151,19 @@ function listWritesIntoLists(field: ProbedField): readonly Guess[] {
   });
 }
 
-/** What `part`, a run of `items`, must become for the list to be `wantedItems`. Undefined if the items around it differ too. */
+/**
+ * What `part`, a run of `items`, must become for the list to be `wantedItems`. Undefined if the items around it differ
+ * too.
+ */
 function replacePart(items: ValueList, part: ValueList, wantedItems: ValueList): ValueList | undefined {
-  const hasRunAt = (list: ValueList, start: number, run: ValueList): boolean => equalValues(list.slice(start, start + run.length), run);
+  const hasRunAt = (list: ValueList, start: number, run: ValueList): boolean =>
+    equalValues(list.slice(start, start + run.length), run);
   for (let start = items.length - part.length; start >= 0; start--) {
     const suffix = items.slice(start + part.length);
     const end = wantedItems.length - suffix.length;
     if (end < start || !hasRunAt(wantedItems, end, suffix)) break;
-    if (hasRunAt(items, start, part) && hasRunAt(wantedItems, 0, items.slice(0, start))) return wantedItems.slice(start, end);
+    if (hasRunAt(items, start, part) && hasRunAt(wantedItems, 0, items.slice(0, start)))
+      return wantedItems.slice(start, end);
   }
   return undefined;
 }
@@ -159,7 +175,8 @@ function listWritesByName(field: ProbedField): readonly Guess[] {
   const isNew = valueAtPath(object.value, fieldPath, type) === undefined;
   return [1, 2, 3].flatMap((height) => {
     const [element, ...below] = fieldPath.slice(-height);
-    if (live === undefined || element?.kind !== "field" || fieldPath.length <= height || (height === 1 && !isNew)) return [];
+    if (live === undefined || element?.kind !== "field" || fieldPath.length <= height || (height === 1 && !isNew))
+      return [];
     return listKeysNamedLike(field, element.name).flatMap((keys) =>
       listWritesInto(keys, valuesByKey.get(keys.join("\n")) ?? null, below, live),
     );
@@ -167,27 +184,37 @@ function listWritesByName(field: ProbedField): readonly Guess[] {
 }
 
 /** Lists the chart values whose key contains `name`, the likeliest first. */
-function listKeysNamedLike({ unit, object, probe, valuesByKey }: ProbedField, name: string): readonly (readonly string[])[] {
+function listKeysNamedLike(
+  { unit, object, probe, valuesByKey }: ProbedField,
+  name: string,
+): readonly (readonly string[])[] {
   const objectName = stringAt(object.value, "metadata", "name") ?? "";
   // A chart with several workloads has a section for each, which is usually named like the object.
   const countForeignSections = (keys: readonly string[]): number =>
     keys.slice(0, -1).filter((key) => !objectName.includes(key.toLowerCase())).length;
-  const undeclaredKeys = [name, `extra${capitalize(name)}`, `extra${capitalize(name)}s`, `extra${capitalize(name)}Vars`].filter(
-    (key) => !valuesByKey.has(key) && probe.isMentioned([key]),
-  );
+  const undeclaredKeys = [
+    name,
+    `extra${capitalize(name)}`,
+    `extra${capitalize(name)}s`,
+    `extra${capitalize(name)}Vars`,
+  ].filter((key) => !valuesByKey.has(key) && probe.isMentioned([key]));
   const conditionKeys = (unit.rendering.listFieldSwitches?.(name) ?? []).map(({ keys }) => keys.join("\n"));
   return [...new Set([...valuesByKey.keys(), ...undeclaredKeys, ...conditionKeys])]
     .map((keyText) => keyText.split("\n"))
     .filter((keys) => keys.at(-1)?.toLowerCase().includes(name.toLowerCase()))
-    .toSorted((a, b) => countForeignSections(a) - countForeignSections(b) || String(a.at(-1)).length - String(b.at(-1)).length);
+    .toSorted(
+      (a, b) => countForeignSections(a) - countForeignSections(b) || String(a.at(-1)).length - String(b.at(-1)).length,
+    );
 }
 
 /** The ways to put a value that lies at the path `below` into a chart value, which is now `current`. */
 function listWritesInto(keys: KeyPath, current: Value, below: FieldPath, live: Value): readonly Guess[] {
   const names = below.flatMap((element) => (element.kind === "field" ? [element.name] : []));
-  const items = below.length === 0 && isList(live) ? live : below.length === 1 && names.length === 0 ? [live] : undefined;
+  const items =
+    below.length === 0 && isList(live) ? live : below.length === 1 && names.length === 0 ? [live] : undefined;
   if (items === undefined) {
-    const fits = current === null || (names.length > 0 || isMap(live) ? isMap(current) : typeof current === typeof live);
+    const fits =
+      current === null || (names.length > 0 || isMap(live) ? isMap(current) : typeof current === typeof live);
     return fits && names.length === below.length ? [[{ keys: [...keys, ...names], value: live }]] : [];
   }
   // Helm replaces a list, so the items that the chart or another values file gives are repeated.

@@ -23,13 +23,15 @@ export function listDeclaringFileEdits(
   const { type } = snapshot.kind;
   const origin = object.sources.get("");
   const fileText = origin && rendering.files.get(origin.file);
-  if (origin === undefined || fileText === undefined || origin.isDeclaration || object.chartEntry !== undefined) return [];
+  if (origin === undefined || fileText === undefined || origin.isDeclaration || object.chartEntry !== undefined)
+    return [];
   if (release !== undefined && (release.remote !== undefined || !isWithin(origin.file, release.chart))) return [];
   const rendered = valueAtPath(object.value, change.path, type);
   // Do not add a field to the template if the release has its own values: other releases may share the chart.
   if (rendered === undefined && (release?.values.length ?? 0) > 0) return [];
 
-  const { text, restoreActions } = release === undefined ? { text: fileText, restoreActions: String } : hideTemplateActions(fileText);
+  const { text, restoreActions } =
+    release === undefined ? { text: fileText, restoreActions: String } : hideTemplateActions(fileText);
   const starts = release === undefined ? [origin.value.start] : splitDocuments(text).map(({ start }) => start);
   const edits = starts.flatMap((start) => {
     const document = parseYamlDocumentAt(text, start)?.value;
@@ -37,7 +39,12 @@ export function listDeclaringFileEdits(
     const written = valueAtPath(document, change.path, type);
     const live = change.live === undefined ? undefined : transferChange(written, rendered, change.live);
     if (change.live === undefined ? written === undefined : live === undefined) return [];
-    const editedDocument = withLiveValue(document, { path: change.path, live }, type, getUpToDateLiveObject(snapshot.live));
+    const editedDocument = withLiveValue(
+      document,
+      { path: change.path, live },
+      type,
+      getUpToDateLiveObject(snapshot.live),
+    );
     const editedText = setValueInYamlText(text, start, [], editedDocument);
     const restoredText = editedText && restoreActions(editedText);
     return restoredText ? [{ file: origin.file, text: restoredText }] : [];
@@ -45,7 +52,10 @@ export function listDeclaringFileEdits(
   return edits.slice(0, maxDocuments);
 }
 
-/** Changes the written value as the rendered one must change. Undefined if that would touch a part which rendering computes. */
+/**
+ * Changes the written value as the rendered one must change. Undefined if that would touch a part which rendering
+ * computes.
+ */
 function transferChange(written: Value | undefined, rendered: Value | undefined, wanted: Value): Value | undefined {
   if (written === undefined || rendered === undefined) return written === rendered ? wanted : undefined;
   if (equalValues(written, rendered)) return wanted;
@@ -66,7 +76,9 @@ function transferItemChanges(written: ValueList, rendered: ValueList, wanted: Va
   if (written.length !== rendered.length) return undefined;
   const pairs = pairChangedItems(rendered, wanted);
   const items = wanted.map((item) => {
-    const index = pairs.find(([, value]) => value === item)?.[0] ?? rendered.findIndex((renderedItem) => equalValues(renderedItem, item));
+    const index =
+      pairs.find(([, value]) => value === item)?.[0] ??
+      rendered.findIndex((renderedItem) => equalValues(renderedItem, item));
     return transferChange(written[index], rendered[index], item);
   });
   return items.every((item) => item !== undefined) ? items : undefined;
@@ -91,8 +103,11 @@ function hideTemplateActions(template: string): PlainTemplate {
     actions.push(template.slice(start, offset));
   }
   const lines = (textWithWords + template.slice(offset)).split("\n");
-  const isActionLine = (line: string): boolean => line.trim() !== "" && line.replace(actionWordPattern, "").trim() === "";
-  const text = lines.map((line) => (isActionLine(line) ? line.replace("__action", `${commentMark}__action`) : line)).join("\n");
+  const isActionLine = (line: string): boolean =>
+    line.trim() !== "" && line.replace(actionWordPattern, "").trim() === "";
+  const text = lines
+    .map((line) => (isActionLine(line) ? line.replace("__action", `${commentMark}__action`) : line))
+    .join("\n");
   const listActionLines = (candidate: string): string =>
     candidate
       .split("\n")
@@ -102,7 +117,9 @@ function hideTemplateActions(template: string): PlainTemplate {
     text,
     restoreActions: (editedText) =>
       listActionLines(editedText) === listActionLines(text)
-        ? editedText.replaceAll(commentMark, "").replace(actionWordPattern, (word, index: string) => actions[Number(index)] ?? word)
+        ? editedText
+            .replaceAll(commentMark, "")
+            .replace(actionWordPattern, (word, index: string) => actions[Number(index)] ?? word)
         : undefined,
   };
 }

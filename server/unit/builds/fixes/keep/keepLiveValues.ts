@@ -1,6 +1,7 @@
 /**
- * Sets or removes fields of a rendered unit by editing its sources, for resolutions, `fix --keep-live` and the quick fix that needs rendering.
- * Invariants: an edit counts only once the unit renders the wanted value with it; no file that another unit uses is edited.
+ * Sets or removes fields of a rendered unit by editing its sources, for resolutions, `fix --keep-live` and the quick
+ * fix that needs rendering. Invariants: an edit counts only once the unit renders the wanted value with it; no file
+ * that another unit uses is edited.
  */
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
@@ -48,8 +49,13 @@ export interface FieldToKeep extends FieldToChange {
   readonly field: LiveField;
 }
 
-/** `sideEffects` names the other fields that the edit changes, such as a checksum. `reason` is phrased to end a sentence. */
-export type KeepResult = { readonly file: string; readonly sideEffects: readonly string[] } | { readonly reason: string };
+/**
+ * `sideEffects` names the other fields that the edit changes, such as a checksum. `reason` is phrased to end a
+ * sentence.
+ */
+export type KeepResult =
+  | { readonly file: string; readonly sideEffects: readonly string[] }
+  | { readonly reason: string };
 
 export interface KeptValues {
   /** One result for each field, in their order. */
@@ -103,14 +109,16 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
 
   async function changeField(target: FieldToChange): Promise<KeepResult> {
     const { snapshot, objectIndex } = target;
-    if (holdsMaskedValue(target.field)) return { reason: "the values of a Secret are never written to files. Copy it yourself" };
+    if (holdsMaskedValue(target.field))
+      return { reason: "the values of a Secret are never written to files. Copy it yourself" };
     let editedUnit = unit;
     let editedTexts = texts;
     // One value may set several fields, so an earlier edit may have made this change too.
     let result: KeepResult = { file: [...texts.keys()].at(-1) ?? build.path, sideEffects: [] };
     for (const field of listWrittenChanges(snapshot, target.field)) {
       const object = findCounterpart(build, objectIndex, editedUnit);
-      if (object === undefined) return { reason: editedUnit.rendering.refusal?.message ?? "the object is no longer rendered" };
+      if (object === undefined)
+        return { reason: editedUnit.rendering.refusal?.message ?? "the object is no longer rendered" };
       const fixedObject = withLiveValue(object.value, field, snapshot.kind.type, getUpToDateLiveObject(snapshot.live));
       if (equalValues(fixedObject, object.value)) continue;
       const edit = await searchEdit(scope, { ...target, field, unit: editedUnit, object, fixedObject }, editedTexts);
@@ -127,13 +135,18 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
   const results: KeepResult[] = [];
   for (const [index, target] of fields.entries())
     results.push(
-      index < maxFields ? await changeField(target) : { reason: `only ${maxFields} fields are tried at a time. Run the command again` },
+      index < maxFields
+        ? await changeField(target)
+        : { reason: `only ${maxFields} fields are tried at a time. Run the command again` },
     );
   return { results, texts, textsBefore };
 }
 
 function render({ build, earlierTexts }: KeepScope, ...edits: readonly TextsByPath[]): Promise<RenderedUnit> {
-  return build.renderEdited({ texts: new Map([earlierTexts, ...edits].flatMap((texts) => [...texts])), trace: "fields" });
+  return build.renderEdited({
+    texts: new Map([earlierTexts, ...edits].flatMap((texts) => [...texts])),
+    trace: "fields",
+  });
 }
 
 /** Renders one candidate after another. One that puts a new item elsewhere in its list is the last resort. */
@@ -187,11 +200,16 @@ function hasWantedValue({ snapshot, field, fixedObject }: PendingChange, editedO
 }
 
 /** The list that gains an item, if that item is not at its live position. */
-function findReorderedList({ snapshot, field, object, fixedObject }: PendingChange, editedObject: Value): FieldPath | undefined {
+function findReorderedList(
+  { snapshot, field, object, fixedObject }: PendingChange,
+  editedObject: Value,
+): FieldPath | undefined {
   const { type } = snapshot.kind;
   const path = findExistingPathPrefix(object.value, field.path, type);
   const isNewItem = path.length < field.path.length;
-  return isNewItem && !equalValues(listItemKeys(fixedObject, path, type), listItemKeys(editedObject, path, type)) ? path : undefined;
+  return isNewItem && !equalValues(listItemKeys(fixedObject, path, type), listItemKeys(editedObject, path, type))
+    ? path
+    : undefined;
 }
 
 async function listSideEffects(
@@ -224,30 +242,42 @@ async function* listCandidates(scope: KeepScope, change: PendingChange, texts: T
     if (!("reason" in removal) && !removal.keepsField && !removal.isKeptOnInstall && removal.texts.size > 0)
       yield { texts: removal.texts, isGuess: true, neutralFile: removal.neutralFile };
   }
-  if (unit.release !== undefined) yield* listDeclaringFileEdits(unit, object, snapshot, field).map((edit) => toCandidate(edit, true));
+  if (unit.release !== undefined)
+    yield* listDeclaringFileEdits(unit, object, snapshot, field).map((edit) => toCandidate(edit, true));
 }
 
 function toCandidate({ file, text }: EditedText, isGuess: boolean): Candidate {
   return { texts: new Map([[file, text]]), isGuess };
 }
 
-/** The edits of the places that set the field: an override comes first unless the user's own, unshared file sets the field. */
+/**
+ * The edits of the places that set the field: an override comes first unless the user's own, unshared file sets the
+ * field.
+ */
 function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: PendingChange): readonly EditedText[] {
   const { unit, object, snapshot, field, fixedObject } = change;
   const { files } = unit.rendering;
   const isChart = build.release !== undefined;
   const objects = build.rendering.objects.map((known, index) => findCounterpart(build, index, unit) ?? known);
-  const editedBuild: UnitBuild = { ...build, ...(unit.release && { release: unit.release }), rendering: { ...unit.rendering, objects } };
+  const editedBuild: UnitBuild = {
+    ...build,
+    ...(unit.release && { release: unit.release }),
+    rendering: { ...unit.rendering, objects },
+  };
   const changes = listValueChanges(object.value, fixedObject, []);
   const fix: RenderedObjectFix = { analysis, build: editedBuild, object, snapshot, fixedObject, changes };
   const sourceEdits = [...files].flatMap(([file, text]) => {
     // A ConfigMap of variables may serve any unit in the cluster.
     const mayServeOthers = !isChart && unit.rendering.outside?.has(file) && file !== build.deployer?.file;
-    const edits = hasFieldSetInFile(object, file) && !mayServeOthers ? computeSourceFileEdits(fix, fileAt(file, text)) : undefined;
+    const edits =
+      hasFieldSetInFile(object, file) && !mayServeOthers ? computeSourceFileEdits(fix, fileAt(file, text)) : undefined;
     return edits === undefined ? [] : [{ file, text: applyEdits(text, edits) }];
   });
   const inPlaceEdits = [...sourceEdits, ...(isChart ? [] : listDeclaringFileEdits(unit, object, snapshot, field))];
-  const overrideFix = { ...fix, changes: field.live === undefined ? listExactRemoval(change) : changes.flatMap(splitAddedMap) };
+  const overrideFix = {
+    ...fix,
+    changes: field.live === undefined ? listExactRemoval(change) : changes.flatMap(splitAddedMap),
+  };
   const overrides = [buildOverlayOrValuesEdit(overrideFix, files) ?? []].flat();
   // Rendering shows whether something undoes a patch, so one is tried even where that cannot be ruled out beforehand.
   const mayPatch = !isChart && (!snapshot.object.hasMaskedValues || field.live === undefined);
@@ -256,7 +286,9 @@ function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: Pending
     changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault) ||
     inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));
   const lastPatches = patches.filter((patch) => patch !== undefined);
-  return prefersOverride ? [...overrides, ...lastPatches, ...inPlaceEdits] : [...inPlaceEdits, ...overrides, ...lastPatches];
+  return prefersOverride
+    ? [...overrides, ...lastPatches, ...inPlaceEdits]
+    : [...inPlaceEdits, ...overrides, ...lastPatches];
 }
 
 /**
@@ -267,7 +299,10 @@ function listExactRemoval({ object, snapshot, field }: PendingChange): readonly 
   return [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];
 }
 
-/** A new map is written key by key, as a merge patch. A JSON patch that adds it whole would replace what the base adds there later. */
+/**
+ * A new map is written key by key, as a merge patch. A JSON patch that adds it whole would replace what the base adds
+ * there later.
+ */
 function splitAddedMap(change: ValueChange): readonly ValueChange[] {
   const { keys, value } = change;
   if (!isMap(value) || value.size === 0 || keys.some((key) => typeof key === "number")) return [change];
@@ -277,7 +312,10 @@ function splitAddedMap(change: ValueChange): readonly ValueChange[] {
   return parts.some((part) => isCollection(part.value)) ? [change] : parts;
 }
 
-/** Finds an object of the build in another rendering of its unit. A generated object has another name once its content changes. */
+/**
+ * Finds an object of the build in another rendering of its unit. A generated object has another name once its content
+ * changes.
+ */
 export function findCounterpart(build: UnitBuild, objectIndex: number, unit: RenderedUnit): RenderedObject | undefined {
   const known = build.rendering.objects[objectIndex]?.value;
   if (known === undefined) return undefined;
@@ -289,20 +327,32 @@ export function findCounterpart(build: UnitBuild, objectIndex: number, unit: Ren
 }
 
 /** Names what an edit changes besides the field. Another field of the same object may take its live value too. */
-function listOtherChanges(build: UnitBuild, before: RenderedUnit, after: RenderedUnit, target: FieldToChange): readonly string[] {
+function listOtherChanges(
+  build: UnitBuild,
+  before: RenderedUnit,
+  after: RenderedUnit,
+  target: FieldToChange,
+): readonly string[] {
   const { snapshot, objectIndex, field } = target;
   const nameObject = (value: Value): string => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`;
   const ownObject = findCounterpart(build, objectIndex, before);
   const isIntended = (path: FieldPath, value: Value | undefined): boolean => {
     const liveValue = valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
-    return pathsOverlap(path, field.path) || (value !== undefined && liveValue !== undefined && equalValues(value, liveValue));
+    return (
+      pathsOverlap(path, field.path) ||
+      (value !== undefined && liveValue !== undefined && equalValues(value, liveValue))
+    );
   };
   const changedFields = before.rendering.objects.flatMap((object) => {
     const isOwn = object === ownObject;
     const edited = isOwn ? findCounterpart(build, objectIndex, after) : findSameObject(after, object.value);
     if (edited === undefined) return [nameObject(object.value)];
     return [
-      ...splitDifference({ path: [], before: object.value, after: edited.value }, isOwn ? snapshot.kind.type : deducedType, () => true),
+      ...splitDifference(
+        { path: [], before: object.value, after: edited.value },
+        isOwn ? snapshot.kind.type : deducedType,
+        () => true,
+      ),
     ]
       .filter(({ path, after: value }) => !isOwn || !isIntended(path, value))
       .map(({ path }) => `${formatShortFieldPath(path)} of ${nameObject(object.value)}`);
@@ -311,11 +361,17 @@ function listOtherChanges(build: UnitBuild, before: RenderedUnit, after: Rendere
   return [...new Set([...changedFields, ...(addsObjects ? ["which objects are rendered"] : [])])];
 }
 
-function describeMissingEdit({ release }: RenderedUnit, { chartEntry, sources }: RenderedObject, { live }: FieldChange): string {
+function describeMissingEdit(
+  { release }: RenderedUnit,
+  { chartEntry, sources }: RenderedObject,
+  { live }: FieldChange,
+): string {
   const verb = live === undefined ? "removes" : "sets";
   if (release === undefined && chartEntry === undefined)
     return `no edit of the kustomization was found that ${verb} it. Add a patch yourself`;
-  const places = sources.get("")?.isDeclaration ? "a --set flag or a post-renderer" : "the template, a --set flag or a post-renderer";
+  const places = sources.get("")?.isDeclaration
+    ? "a --set flag or a post-renderer"
+    : "the template, a --set flag or a post-renderer";
   return `no chart value in your files was found that ${verb} it. Change ${places} yourself`;
 }
 

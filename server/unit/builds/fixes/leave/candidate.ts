@@ -1,4 +1,7 @@
-/** The edits that may leave a field to its owner. The modules of this folder propose them, and `search.ts` tries them by rendering. */
+/**
+ * The edits that may leave a field to its owner. The modules of this folder propose them, and `search.ts` tries them by
+ * rendering.
+ */
 import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import type { KeyPath } from "../../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";

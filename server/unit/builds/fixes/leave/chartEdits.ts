@@ -1,4 +1,6 @@
-/** Proposes edits that stop a chart from printing a field. Invariant: no file of a fetched or packed chart is edited. */
+/**
+ * Proposes edits that stop a chart from printing a field. Invariant: no file of a fetched or packed chart is edited.
+ */
 import path from "node:path";
 import { removeValueFromYamlText } from "../../../../../shared/manifest/keyPaths.ts";
 import { endOfLine, findNextLineStart, startOfLine } from "../../../../../shared/manifest/lineIndex.ts";
@@ -20,7 +22,8 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
     .slice(0, maxSwitches)
     .flatMap(({ keys, value: switchValue }): readonly CandidateEdit[] => {
       // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
-      const value = switchValue === null && unit.deployer !== undefined && (location?.keys.length ?? 0) > 0 ? "" : switchValue;
+      const value =
+        switchValue === null && unit.deployer !== undefined && (location?.keys.length ?? 0) > 0 ? "" : switchValue;
       const key = keys.join(".");
       const valueText = JSON.stringify(value);
       const chartValue = `${key}: ${valueText}`;
@@ -30,7 +33,9 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
         return unit.deployer === undefined ? [{ chartValue, instruction, texts: new Map(), helmFlag }] : [];
       }
       const texts = setChartValue(field, new Map(), location, keys, value);
-      return texts === undefined ? [] : [{ chartValue, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
+      return texts === undefined
+        ? []
+        : [{ chartValue, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
     });
 }
 
@@ -41,12 +46,16 @@ export function listValueRemovals(field: RenderedField, release: Release): reado
   const location = locateReleaseValues(unit, release);
   if (location === undefined || keys?.at(-1) !== name || source?.file !== location.file) return [];
   const { file, offset } = location;
-  const texts = editFile(unit, new Map(), file, (text) => removeValueFromYamlText(text, offset, [...location.keys, ...keys]));
+  const texts = editFile(unit, new Map(), file, (text) =>
+    removeValueFromYamlText(text, offset, [...location.keys, ...keys]),
+  );
   const instruction = `remove ${keys.join(".")} from ${path.basename(file)}`;
   return texts === undefined ? [] : [{ instruction, texts }];
 }
 
-/** Lists the chart's switches for the field, those next to the field's own value first: a chart may have many workloads. */
+/**
+ * Lists the chart's switches for the field, those next to the field's own value first: a chart may have many workloads.
+ */
 function listSwitches({ unit, source, name }: RenderedField): readonly ChartSwitch[] {
   const valueKeys = source?.chartValue?.path ?? [];
   const countCommonKeys = ({ keys }: ChartSwitch): number =>
@@ -54,10 +63,14 @@ function listSwitches({ unit, source, name }: RenderedField): readonly ChartSwit
       0,
       [...valueKeys.slice(0, -1), undefined].findIndex((key, depth) => key !== keys[depth]),
     );
-  const switches = (unit.rendering.listFieldSwitches?.(name) ?? []).toSorted((a, b) => countCommonKeys(b) - countCommonKeys(a));
+  const switches = (unit.rendering.listFieldSwitches?.(name) ?? []).toSorted(
+    (a, b) => countCommonKeys(b) - countCommonKeys(a),
+  );
   // A template that copies a map with toYaml has no condition for the field.
   const isListed = switches.some(({ keys }) => keys.join(".") === valueKeys.join("."));
-  return valueKeys.at(-1) === name && !isListed ? [...switches.slice(0, maxSwitches - 1), { keys: valueKeys, value: null }] : switches;
+  return valueKeys.at(-1) === name && !isListed
+    ? [...switches.slice(0, maxSwitches - 1), { keys: valueKeys, value: null }]
+    : switches;
 }
 
 function setChartValue(
@@ -71,8 +84,8 @@ function setChartValue(
 }
 
 /**
- * Edits the template of a local chart. If the release has values of its own, other releases may need the field: its line then gets a
- * condition that only this release switches off.
+ * Edits the template of a local chart. If the release has values of its own, other releases may need the field: its
+ * line then gets a condition that only this release switches off.
  */
 export function listTemplateEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
   const { unit, name } = field;
@@ -86,9 +99,16 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
   };
 
   const location = locateReleaseValues(unit, release);
-  if (location === undefined || location.file === path.join(release.chart, "values.yaml") || !/^\w+$/.test(name)) return [removal];
+  if (location === undefined || location.file === path.join(release.chart, "values.yaml") || !/^\w+$/.test(name))
+    return [removal];
   const key = `omit${name.charAt(0).toUpperCase()}${name.slice(1)}`;
-  const texts = setChartValue(field, new Map([[file, addCondition(text, lines, `not $.Values.${key}`)]]), location, [key], true);
+  const texts = setChartValue(
+    field,
+    new Map([[file, addCondition(text, lines, `not $.Values.${key}`)]]),
+    location,
+    [key],
+    true,
+  );
   const instruction = `print it in ${templateName} only without ${key}, and set that in ${path.basename(location.file)}`;
   return [...(texts === undefined ? [] : [{ instruction, texts, neutralFile: file }]), removal];
 }
@@ -114,7 +134,12 @@ function findTemplateEntry(
 ): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
   const line = source?.writtenBy ?? source;
   const text = line && unit.rendering.files.get(line.file);
-  if (line?.key === undefined || text === undefined || release.remote !== undefined || object.sources.get("")?.isDeclaration)
+  if (
+    line?.key === undefined ||
+    text === undefined ||
+    release.remote !== undefined ||
+    object.sources.get("")?.isDeclaration
+  )
     return undefined;
   if (!isWithin(line.file, release.chart) || text.slice(line.key.start, line.key.end) !== name) return undefined;
   return { file: line.file, text, lines: locateEntryLines(text, line.key.start) };
@@ -124,7 +149,11 @@ function findTemplateEntry(
 function locateEntryLines(text: string, keyOffset: number): Range {
   const start = startOfLine(text, keyOffset);
   let end = findNextLineStart(text, keyOffset);
-  while (end < text.length && text.slice(end, endOfLine(text, end)).search(/\S/) > keyOffset - start && !isControlLine(text, end))
+  while (
+    end < text.length &&
+    text.slice(end, endOfLine(text, end)).search(/\S/) > keyOffset - start &&
+    !isControlLine(text, end)
+  )
     end = findNextLineStart(text, end);
   return { start, end };
 }
@@ -138,12 +167,17 @@ function includeEmptiedParent(text: string, lines: Range): Range {
   // An action can print further entries, whatever its own indentation.
   const isOnlyEntry =
     nextLine === null ||
-    (nextLine[0].length <= indentation.length && /\w/.test(text.charAt(lines.end + nextLine.index + nextLine[0].length)));
+    (nextLine[0].length <= indentation.length &&
+      /\w/.test(text.charAt(lines.end + nextLine.index + nextLine[0].length)));
   return isOnlyEntry ? { start: parentStart, end: lines.end } : lines;
 }
 
 /** Whether the line at an offset holds nothing but one of these control actions. */
-function isControlLine(text: string, offset: number, keywords: readonly string[] = ["if", "with", "range", "else", "end"]): boolean {
+function isControlLine(
+  text: string,
+  offset: number,
+  keywords: readonly string[] = ["if", "with", "range", "else", "end"],
+): boolean {
   const line = text.slice(startOfLine(text, offset), endOfLine(text, offset)).trim();
   return keywords.includes(/^\{\{-? ?(\w+)/.exec(line)?.[1] ?? "") && line.indexOf("}}") === line.length - 2;
 }
@@ -151,7 +185,8 @@ function isControlLine(text: string, offset: number, keywords: readonly string[]
 /** Removes lines, and the condition around them if nothing else is in it. */
 function removeLines(text: string, { start, end }: Range): string {
   const previousLineStart = startOfLine(text, Math.max(0, start - 2));
-  const emptiesBlock = start > 0 && isControlLine(text, previousLineStart, ["if", "with"]) && isControlLine(text, end, ["end"]);
+  const emptiesBlock =
+    start > 0 && isControlLine(text, previousLineStart, ["if", "with"]) && isControlLine(text, end, ["end"]);
   return emptiesBlock
     ? text.slice(0, previousLineStart) + text.slice(findNextLineStart(text, end))
     : text.slice(0, start) + text.slice(end);

@@ -1,22 +1,42 @@
-/** Writes the edits that a deployer proposes for its own object, such as a post-renderer or an ignore rule, into the user's files. */
+/**
+ * Writes the edits that a deployer proposes for its own object, such as a post-renderer or an ignore rule, into the
+ * user's files.
+ */
 import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
-import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
+import {
+  type KeyPath,
+  parseYamlDocumentAt,
+  setValueInYamlText,
+  valueAtKeyPath,
+} from "../../../../../shared/manifest/setValue.ts";
 import { hasPendingEdit } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { type FieldHandover, findDeployer, type ListAddition } from "../../../../repository/deployers/public.ts";
 import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 
-export function findFieldHandover({ unit: { deployer }, object, keys, snapshot, path: fieldPath }: RenderedField): FieldHandover {
+export function findFieldHandover({
+  unit: { deployer },
+  object,
+  keys,
+  snapshot,
+  path: fieldPath,
+}: RenderedField): FieldHandover {
   const { ignore, ...removals } =
-    (deployer && findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys })) ?? {};
+    (deployer &&
+      findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys })) ??
+    {};
   return ignore === undefined || hasPendingEdit(snapshot, fieldPath) ? removals : { ...removals, ignore };
 }
 
 /** Lists the edits that make the additions, one for each file that declares or patches the deployer's object. */
-export function listControllerEdits(field: RenderedField, name: string, additions: readonly ListAddition[]): readonly CandidateEdit[] {
+export function listControllerEdits(
+  field: RenderedField,
+  name: string,
+  additions: readonly ListAddition[],
+): readonly CandidateEdit[] {
   const candidate = { instruction: "", texts: new Map() };
   return addToController(field.unit, candidate, name, additions);
 }
@@ -29,12 +49,16 @@ export function addToController(
   wantedAdditions: readonly ListAddition[],
 ): readonly CandidateEdit[] {
   const controller = unit.deployer?.value;
-  const additions = wantedAdditions.filter((addition) => !readList(controller, addition).some((item) => equalValues(item, addition.item)));
+  const additions = wantedAdditions.filter(
+    (addition) => !readList(controller, addition).some((item) => equalValues(item, addition.item)),
+  );
   if (controller === undefined || additions.length === 0) return [candidate];
   return listControllerFiles(unit, candidate.texts).flatMap((file) => {
     const texts = editFile(unit, candidate.texts, file, (text) => writeAdditions(text, unit, additions));
     const instruction = [candidate.instruction || [], `add ${name} in ${path.basename(file)}`].flat().join(", and ");
-    return texts === undefined ? [] : [{ ...candidate, texts, instruction, additions: [...(candidate.additions ?? []), ...additions] }];
+    return texts === undefined
+      ? []
+      : [{ ...candidate, texts, instruction, additions: [...(candidate.additions ?? []), ...additions] }];
   });
 }
 
@@ -56,7 +80,9 @@ function listControllerFiles({ unit, rendering }: RenderedUnit, editedTexts: Tex
   return [...new Set([...editedTexts.keys(), unit.declaredAt.file, ...rendering.files.keys()])];
 }
 
-/** Finds the deployer's object in a file. A generated object is written as its generator's template, which is at `keys`. */
+/**
+ * Finds the deployer's object in a file. A generated object is written as its generator's template, which is at `keys`.
+ */
 function findWrittenController(
   fileText: string,
   { unit, deployer }: RenderedUnit,
@@ -73,7 +99,9 @@ function findWrittenController(
   const sameName = documents.filter(({ value }) => matches(value, "name"));
   // An overlay may have changed the name or the namespace.
   const document =
-    sameName.find(({ value }) => matches(value, "namespace")) ?? sameName[0] ?? (documents.length === 1 ? documents[0] : undefined);
+    sameName.find(({ value }) => matches(value, "namespace")) ??
+    sameName[0] ??
+    (documents.length === 1 ? documents[0] : undefined);
   const keys = generator === undefined ? [] : ["spec", "template"];
   return document && { start: document.start, keys, value: valueAtKeyPath(document.value, keys) };
 }
@@ -86,7 +114,8 @@ function writeAdditions(fileText: string, unit: RenderedUnit, additions: readonl
     const { keys, item } = addition;
     const { length } = readList(written.value, addition);
     // A list in a patch replaces the list of the base, so a new one repeats the items of the base.
-    const [keysToSet, value] = length > 0 ? [[...keys, length], item] : [keys, [...readList(unit.deployer?.value, addition), item]];
+    const [keysToSet, value] =
+      length > 0 ? [[...keys, length], item] : [keys, [...readList(unit.deployer?.value, addition), item]];
     text = text && setValueInYamlText(text, written.start, [...written.keys, ...keysToSet], value);
   }
   return text;
@@ -95,7 +124,10 @@ function writeAdditions(fileText: string, unit: RenderedUnit, additions: readonl
 /** Whether the deployer's object, as its parent builds it, has gained exactly these items. */
 export function hasAdditions(before: RenderedUnit, after: RenderedUnit, additions: readonly ListAddition[]): boolean {
   return additions.every((addition) =>
-    equalValues(readList(after.deployer?.value, addition), [...readList(before.deployer?.value, addition), addition.item]),
+    equalValues(readList(after.deployer?.value, addition), [
+      ...readList(before.deployer?.value, addition),
+      addition.item,
+    ]),
   );
 }
 

@@ -1,7 +1,7 @@
 /**
  * Removes the chart value that fed a field, once an edit has stopped the chart from printing that field.
- * Invariant: a value goes only if the release renders the same objects with another value and without it. A file that other releases may
- * read loses it only if no template names it any more.
+ * Invariant: a value goes only if the release renders the same objects with another value and without it. A file that
+ * other releases may read loses it only if no template names it any more.
  */
 import { isCollection, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText } from "../../../../../shared/manifest/keyPaths.ts";
@@ -14,7 +14,9 @@ import { editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 /** Each file costs two runs of Helm. */
 const maxValuesFiles = 4;
 
-/** Adds the removals to `texts`, the edit that leaves the field out. `rendersTheSame` tries other texts in their place. */
+/**
+ * Adds the removals to `texts`, the edit that leaves the field out. `rendersTheSame` tries other texts in their place.
+ */
 export async function removeDeadValues(
   field: RenderedField,
   texts: TextsByPath,
@@ -23,13 +25,22 @@ export async function removeDeadValues(
   const { unit } = field;
   let result = texts;
   for (const { file, offset, keys } of listValueLocations(field, texts).slice(0, maxValuesFiles)) {
-    const readValue = (text: string | undefined): Value | undefined => valueAtKeyPath(parseYamlDocumentAt(text ?? "", offset)?.value, keys);
+    const readValue = (text: string | undefined): Value | undefined =>
+      valueAtKeyPath(parseYamlDocumentAt(text ?? "", offset)?.value, keys);
     const value = readValue(unit.rendering.files.get(file));
     // If the edit itself changed this value, it is the switch that turns the field off, and must stay.
-    if (value === undefined || isCollection(value) || (result.has(file) && readValue(result.get(file)) !== value)) continue;
-    const withOtherValue = editFile(unit, result, file, (text) => setValueInYamlText(text, offset, keys, alterScalar(value)));
+    if (value === undefined || isCollection(value) || (result.has(file) && readValue(result.get(file)) !== value))
+      continue;
+    const withOtherValue = editFile(unit, result, file, (text) =>
+      setValueInYamlText(text, offset, keys, alterScalar(value)),
+    );
     const withoutValue = editFile(unit, result, file, (text) => removeValueFromYamlText(text, offset, keys));
-    if (withOtherValue && withoutValue && (await rendersTheSame(withOtherValue)) && (await rendersTheSame(withoutValue)))
+    if (
+      withOtherValue &&
+      withoutValue &&
+      (await rendersTheSame(withOtherValue)) &&
+      (await rendersTheSame(withoutValue))
+    )
       result = withoutValue;
   }
   return result;
@@ -44,7 +55,8 @@ function listValueLocations({ unit, source }: RenderedField, texts: TextsByPath)
   const isInChart = (file: string): boolean => release.remote === undefined && isWithin(file, release.chart);
   const templates = [...rendering.files].filter(([file]) => isInChart(file) && /[\\/]templates[\\/]/.test(file));
   const isStillNamed =
-    !templates.some(([file]) => texts.has(file)) || templates.some(([file, text]) => namesValue(texts.get(file) ?? text, keys));
+    !templates.some(([file]) => texts.has(file)) ||
+    templates.some(([file, text]) => namesValue(texts.get(file) ?? text, keys));
   const givenValues = probe.given.filter((given) => given.keys.join("\n") === keys.join("\n")).toReversed();
   const chartDefault = probe.defaults.get(keys.join("\n"));
   const removableValues = isStillNamed
@@ -66,7 +78,9 @@ function locateGivenValue(files: TextsByPath, { file, range, keys }: GivenValue)
   const yamlDocument = parseYamlDocumentAt(files.get(file) ?? "", range.start);
   if (yamlDocument?.root === undefined) return undefined;
   const keysInFile = [...findKeyPathAtOffset(yamlDocument.root, range.start - yamlDocument.start), ...keys.slice(-1)];
-  return valueAtKeyPath(yamlDocument.value, keysInFile) === undefined ? undefined : { file, offset: yamlDocument.start, keys: keysInFile };
+  return valueAtKeyPath(yamlDocument.value, keysInFile) === undefined
+    ? undefined
+    : { file, offset: yamlDocument.start, keys: keysInFile };
 }
 
 function alterScalar(value: Value): Value {

@@ -1,4 +1,7 @@
-/** "Leave it to its owner" for a field of a rendered unit. The resolutions and the removal of unowned fields both use this. */
+/**
+ * "Leave it to its owner" for a field of a rendered unit. The resolutions and the removal of unowned fields both use
+ * this.
+ */
 
 import { printPath } from "../../../../../shared/fieldpath/printPath.ts";
 import { compareLiveValueWithDefault } from "../../../../../shared/ownership/model/defaults.ts";
@@ -34,7 +37,10 @@ export interface FieldLeaving extends FoundEdit {
   readonly drawback: string | undefined;
 }
 
-/** `reason` says why no file is changed, phrased to end a sentence. `instruction` is an edit that the user can make by hand. */
+/**
+ * `reason` says why no file is changed, phrased to end a sentence. `instruction` is an edit that the user can make by
+ * hand.
+ */
 export type LeavingResult = FieldLeaving | { readonly reason: string; readonly instruction?: string };
 
 /**
@@ -65,13 +71,15 @@ export async function leaveFieldToOwner(
   const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep]);
   const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
   if ("reason" in edit) return edit;
-  if (edit.helmFlag !== undefined) return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
+  if (edit.helmFlag !== undefined)
+    return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
 
   const { otherUnitNames, keepsField } = edit;
   const otherUnits = otherUnitNames.length > 1 ? formatCount(otherUnitNames.length, "other") : otherUnitNames[0];
   const resetsOnce = resetValue !== undefined && !keepsField;
   const conflict = findContestedField(snapshot, path)?.conflict;
-  const installsStrictly = conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
+  const installsStrictly =
+    conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
   const drawback = [
     resetsOnce && `Helm 3 resets it to ${resetValue} once`,
     installsStrictly && "a new install starts with Fail, before the webhook's server runs",
@@ -95,15 +103,20 @@ function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPredictio
   if (needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };
   if (applier.decided && applier.with === "helm3") {
     // Helm 3 deletes the policy, and the API server's default puts the same value back.
-    if (compareLiveValueWithDefault(snapshot, field.path) === "default" && isWebhookFailurePolicy(snapshot, field.path)) return {};
+    if (compareLiveValueWithDefault(snapshot, field.path) === "default" && isWebhookFailurePolicy(snapshot, field.path))
+      return {};
     // Helm 3 may reset an injected field, since the injector writes it again, as it does after each upgrade that sends
     // the placeholder.
     const hasKnownInjector = field.managers.some((owner) => findKnownManager(owner)?.kind === "injector");
     const resetValue =
-      hasKnownInjector && isFilledByClusterIfOmitted(snapshot, field.path, field.managers) ? "empty" : getInitialReplicas(snapshot, field);
+      hasKnownInjector && isFilledByClusterIfOmitted(snapshot, field.path, field.managers)
+        ? "empty"
+        : getInitialReplicas(snapshot, field);
     return resetValue === undefined ? { reasonToKeep: "Helm 3 would delete it from the cluster" } : { resetValue };
   }
   if (keepsLiveValue(withoutField, field.path)) return {};
   const command = findResetPrevention(snapshot, field.path)?.command;
-  return command === undefined ? { reasonToKeep: "without it the next apply deletes it from the cluster" } : { command };
+  return command === undefined
+    ? { reasonToKeep: "without it the next apply deletes it from the cluster" }
+    : { command };
 }

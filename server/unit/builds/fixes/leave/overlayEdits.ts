@@ -1,4 +1,7 @@
-/** Proposes edits that remove a field from a kustomization's output, or from a manifest that a deployer applies as it is written. */
+/**
+ * Proposes edits that remove a field from a kustomization's output, or from a manifest that a deployer applies as it is
+ * written.
+ */
 import path from "node:path";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
 import { listAt } from "../../../../../shared/fieldpath/value.ts";
@@ -33,14 +36,20 @@ export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[]
   ];
 }
 
-/** Removes the entry of `replicas` or the JSON patch operation that sets the field. It may run after a new patch, and undo it. */
+/**
+ * Removes the entry of `replicas` or the JSON patch operation that sets the field. It may run after a new patch, and
+ * undo it.
+ */
 function removeTransformerEntry({ unit, source, object }: RenderedField, texts: TextsByPath): TextsByPath | undefined {
-  if (source === undefined || source.isDeclaration || source.isMerged || source.file === object.sources.get("")?.file) return undefined;
+  if (source === undefined || source.isDeclaration || source.isMerged || source.file === object.sources.get("")?.file)
+    return undefined;
   const yamlDocument = parseYamlDocumentAt(unit.rendering.files.get(source.file) ?? "", source.value.start);
   if (yamlDocument?.root === undefined) return undefined;
   const keys = findKeyPathAtOffset(yamlDocument.root, source.value.start - yamlDocument.start);
   if (typeof keys.at(-2) !== "number" || (keys.at(-1) !== "count" && keys.at(-1) !== "value")) return undefined;
-  return editFile(unit, texts, source.file, (text) => removeValueFromYamlText(text, yamlDocument.start, keys.slice(0, -1)));
+  return editFile(unit, texts, source.file, (text) =>
+    removeValueFromYamlText(text, yamlDocument.start, keys.slice(0, -1)),
+  );
 }
 
 function removeFromManifest({ unit, object, snapshot, path: fieldPath }: RenderedField): TextsByPath | undefined {
@@ -60,7 +69,9 @@ function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: Render
   return patched && editFile(unit, new Map(), patched.file, () => patched.text);
 }
 
-/** Selects the object by its rendered name, for objects whose written name is unknown, such as those of `helmCharts`. */
+/**
+ * Selects the object by its rendered name, for objects whose written name is unknown, such as those of `helmCharts`.
+ */
 function addJsonPatch({ unit, object, keys }: RenderedField): TextsByPath | undefined {
   const overlay = findOverlayDocument(unit, unit.rendering.files);
   if (overlay === undefined) return undefined;

@@ -45,15 +45,25 @@ const maxTrials = 16;
 const textChangedReason = "the text has changed";
 
 /** `earlierTexts` are edits that the result builds on. */
-export async function searchLeavingEdit(knownUnit: RenderedUnit, request: SearchRequest, earlierTexts: TextsByPath): Promise<SearchResult> {
+export async function searchLeavingEdit(
+  knownUnit: RenderedUnit,
+  request: SearchRequest,
+  earlierTexts: TextsByPath,
+): Promise<SearchResult> {
   // The known rendering may hold only some objects, and no source locations.
-  const unit = { ...knownUnit, ...(await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" })), name: knownUnit.name };
+  const unit = {
+    ...knownUnit,
+    ...(await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" })),
+    name: knownUnit.name,
+  };
   const field = findRenderedField(unit, request);
   if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
   const rankByReach = ({ otherUnitNames, texts, isKeptOnInstall }: FoundEdit): number => {
     // Prefer an edit that keeps the field on install, since any other changes what a new cluster gets.
     if (isKeptOnInstall) return -1;
-    return otherUnitNames.length > 0 ? 2 : Number([...texts.keys()].some((file) => knownUnit.isUsedByUndeployedOverlay(file)));
+    return otherUnitNames.length > 0
+      ? 2
+      : Number([...texts.keys()].some((file) => knownUnit.isUsedByUndeployedOverlay(file)));
   };
   const candidates = listCandidates(field, request)
     .map((candidate): FoundEdit => {
@@ -65,17 +75,29 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
   let sideEffectReason: string | undefined;
   for (const candidate of candidates.slice(0, maxTrials)) {
     const { texts, helmFlag, chartValue, keepsField, additions = [] } = candidate;
-    const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects", helmFlag });
+    const edited = await knownUnit.renderEdited({
+      texts: new Map([...earlierTexts, ...texts]),
+      trace: "objects",
+      helmFlag,
+    });
     if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
     if (keepsField ? !isIgnoredByDeployer(field, edited) : !lacksField(field, edited)) continue;
     const changedObject = findOtherChange(field, edited, keepsField === true, request.samePaths);
     if (changedObject === undefined)
-      return keepsField || helmFlag !== undefined ? candidate : withoutDeadValues(knownUnit, field, candidate, edited, earlierTexts);
-    if (chartValue !== undefined) sideEffectReason ??= `the chart value ${chartValue} removes it, but also changes ${changedObject}`;
+      return keepsField || helmFlag !== undefined
+        ? candidate
+        : withoutDeadValues(knownUnit, field, candidate, edited, earlierTexts);
+    if (chartValue !== undefined)
+      sideEffectReason ??= `the chart value ${chartValue} removes it, but also changes ${changedObject}`;
   }
   const isChart = unit.release !== undefined;
-  const defaultReason = isChart ? "no value of the chart is known to remove it" : "no edit was found that removes it and nothing else";
-  const chartReason = isChart && isWebhookFailurePolicy(field.snapshot, field.path) ? ", so the chart must render it on install only" : "";
+  const defaultReason = isChart
+    ? "no value of the chart is known to remove it"
+    : "no edit was found that removes it and nothing else";
+  const chartReason =
+    isChart && isWebhookFailurePolicy(field.snapshot, field.path)
+      ? ", so the chart must render it on install only"
+      : "";
   return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason };
 }
 
@@ -107,10 +129,13 @@ function findRenderedField(unit: RenderedUnit, { snapshot, path }: SearchRequest
 function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): readonly CandidateEdit[] {
   const { release } = field.unit;
   const { patch, withRemoval = [], ignore } = findFieldHandover(field);
-  const ignoreEdits = ignore ? listControllerEdits(field, "an ignore rule", ignore).map((edit) => ({ ...edit, keepsField: true })) : [];
+  const ignoreEdits = ignore
+    ? listControllerEdits(field, "an ignore rule", ignore).map((edit) => ({ ...edit, keepsField: true }))
+    : [];
   if (reasonToKeep !== undefined) return ignoreEdits;
   const patchEdits = patch ? listControllerEdits(field, patch.name, patch.additions) : [];
-  const installOnlyEdits = release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits(field, release) : [];
+  const installOnlyEdits =
+    release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits(field, release) : [];
   const removals =
     release === undefined
       ? [...listOverlayEdits(field), ...patchEdits]
@@ -128,7 +153,8 @@ function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): 
 }
 
 export function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {
-  const countProblems = ({ errors = [], leftOut = [] }: RenderedUnit["rendering"]): number => errors.length + leftOut.length;
+  const countProblems = ({ errors = [], leftOut = [] }: RenderedUnit["rendering"]): number =>
+    errors.length + leftOut.length;
   return after.refusal !== undefined || countProblems(after) > countProblems(before);
 }
 
@@ -177,10 +203,14 @@ function findOtherChange(
     const oldObject = before.get(id);
     const newObject = after.get(id);
     if (oldObject === undefined || newObject === undefined) return true;
-    return !(oldObject === object ? expectedValues : [oldObject.value]).some((value) => equalValues(value, newObject.value));
+    return !(oldObject === object ? expectedValues : [oldObject.value]).some((value) =>
+      equalValues(value, newObject.value),
+    );
   });
   const changedValue = changedId === undefined ? undefined : (before.get(changedId) ?? after.get(changedId))?.value;
-  return changedValue === undefined ? undefined : `${stringAt(changedValue, "kind")} ${stringAt(changedValue, "metadata", "name")}`;
+  return changedValue === undefined
+    ? undefined
+    : `${stringAt(changedValue, "kind")} ${stringAt(changedValue, "metadata", "name")}`;
 }
 
 function indexObjects({ rendering }: RenderedUnit): ReadonlyMap<string, RenderedObject> {
@@ -190,13 +220,20 @@ function indexObjects({ rendering }: RenderedUnit): ReadonlyMap<string, Rendered
 /** Finds an object by kind, name and namespace. A deployer may have added the namespace to a manifest that has none. */
 export function findSameObject({ rendering }: RenderedUnit, value: Value): RenderedObject | undefined {
   const listMatches = (withNamespace: boolean): readonly RenderedObject[] =>
-    rendering.objects.filter((object) => identifyObject(object.value, withNamespace) === identifyObject(value, withNamespace));
+    rendering.objects.filter(
+      (object) => identifyObject(object.value, withNamespace) === identifyObject(value, withNamespace),
+    );
   const exactMatches = listMatches(true);
   const matches = exactMatches.length > 0 ? exactMatches : listMatches(false);
   return matches.length === 1 ? matches[0] : undefined;
 }
 
 function identifyObject(value: Value, withNamespace: boolean): string {
-  const keyPaths = [["apiVersion"], ["kind"], ["metadata", "name"], ...(withNamespace ? [["metadata", "namespace"]] : [])];
+  const keyPaths = [
+    ["apiVersion"],
+    ["kind"],
+    ["metadata", "name"],
+    ...(withNamespace ? [["metadata", "namespace"]] : []),
+  ];
   return JSON.stringify(keyPaths.map((keys) => stringAt(value, ...keys)));
 }

@@ -11,7 +11,12 @@ const auto: ConfiguredApplier = {
   partial: undefined,
   configSourceText: "as configured",
 };
-const unknown: Applier = { decided: false, ask: true, candidates: [], evidence: "no manager holds enough of this file" };
+const unknown: Applier = {
+  decided: false,
+  ask: true,
+  candidates: [],
+  evidence: "no manager holds enough of this file",
+};
 const flux = applier("kustomize-controller", {
   force: true,
   inferred: true,
@@ -37,9 +42,17 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
     [{}, { ...auto, manager: "b" }, flux],
     { manager: "b", force: false, inferred: false, evidence: "as configured" },
   ],
-  ["a configured apply method", [{}, { ...auto, manager: "b", with: "client-side" }, flux], { with: "client-side", force: null }],
+  [
+    "a configured apply method",
+    [{}, { ...auto, manager: "b", with: "client-side" }, flux],
+    { with: "client-side", force: null },
+  ],
   ["a named Flux forces too", [{ manager: "kustomize-controller" }, auto, unknown], { force: true }],
-  ["the apply method is inferred for a named manager", [{ manager: "helm" }, auto, helm], { with: "helm3", force: null }],
+  [
+    "the apply method is inferred for a named manager",
+    [{ manager: "helm" }, auto, helm],
+    { with: "helm3", force: null },
+  ],
   [
     "the apply method can be named alone",
     [{ applyWith: "client-side" }, auto, flux],
@@ -69,7 +82,11 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
     [{ manager: "a" }, { ...auto, partial: true }, unknown],
     { inferred: false, partial: true },
   ],
-  ["complete is configured for an inferred manager", [{}, { ...auto, partial: false }, flux], { inferred: true, partial: false }],
+  [
+    "complete is configured for an inferred manager",
+    [{}, { ...auto, partial: false }, flux],
+    { inferred: true, partial: false },
+  ],
   ["force has no meaning client-side", [{}, { ...auto, force: true }, helm], { force: null }],
   [
     "kubectl-client-side-apply implies its apply method",
@@ -87,8 +104,14 @@ test.each([
     [flux, flux, flux, flux, helm],
     { manager: "kustomize-controller", with: "server-side", agreeing: 4, totalObjectCount: 5, isClearMajority: true },
   ],
-  [[flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 2, totalObjectCount: 3, isClearMajority: false }],
-  [[flux, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 2, totalObjectCount: 2, isClearMajority: false }],
+  [
+    [flux, flux, helm],
+    { manager: "kustomize-controller", with: "server-side", agreeing: 2, totalObjectCount: 3, isClearMajority: false },
+  ],
+  [
+    [flux, flux],
+    { manager: "kustomize-controller", with: "server-side", agreeing: 2, totalObjectCount: 2, isClearMajority: false },
+  ],
   [[flux, helm], undefined],
   [[], undefined],
 ])("a folder's vote %#", (appliers, vote) => {

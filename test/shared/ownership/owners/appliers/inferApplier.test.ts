@@ -20,7 +20,8 @@ ${live}
   return given.applier;
 }
 
-const all = (owners: string): string => `data:\n  a: one   # ${owners}\n  b: two   # ${owners}\n  c: three   # ${owners}`;
+const all = (owners: string): string =>
+  `data:\n  a: one   # ${owners}\n  b: two   # ${owners}\n  c: three   # ${owners}`;
 const marked = (mark: string, owner: string): string => `
 metadata:
   name: web
@@ -34,10 +35,19 @@ describe("appliers", () => {
     [
       "server-side, with a custom name",
       all("@ci"),
-      { manager: "ci", with: "server-side", force: false, evidence: "because it set 3 of this file's 3 fields in the cluster" },
+      {
+        manager: "ci",
+        with: "server-side",
+        force: false,
+        evidence: "because it set 3 of this file's 3 fields in the cluster",
+      },
     ],
     ["Terraform does not force", all("@Terraform"), { manager: "Terraform", force: false }],
-    ["Flux forces", all("@kustomize-controller"), { manager: "kustomize-controller", with: "server-side", force: true }],
+    [
+      "Flux forces",
+      all("@kustomize-controller"),
+      { manager: "kustomize-controller", with: "server-side", force: true },
+    ],
     [
       "Flux's helm-controller with Helm 4 forces",
       all("@helm-controller"),
@@ -52,12 +62,18 @@ describe("appliers", () => {
     ],
     [
       "Helm 4, when only its tracking metadata is left",
-      marked("meta.helm.sh/release-name", "@openshift.io/some-controller").replace("x   # @openshift.io/some-controller", "x   # @helm"),
+      marked("meta.helm.sh/release-name", "@openshift.io/some-controller").replace(
+        "x   # @openshift.io/some-controller",
+        "x   # @helm",
+      ),
       { manager: "helm", with: "server-side" },
     ],
     [
       "Helm, after adopting an object that kubectl applied",
-      marked("meta.helm.sh/release-name", "@kubectl-client-side-apply=Update").replace(/x {3}# .*/, "x   # @kubectl-annotate=Update"),
+      marked("meta.helm.sh/release-name", "@kubectl-client-side-apply=Update").replace(
+        /x {3}# .*/,
+        "x   # @kubectl-annotate=Update",
+      ),
       { manager: "helm", with: "server-side" },
     ],
     ["the one that owns more", `${all("@old @new")}`.replace("@old @new\n", "@new\n"), { manager: "new" }],
@@ -98,18 +114,40 @@ describe("annotations", () => {
       "argocd.argoproj.io/sync-options: ServerSideApply=false",
       { with: "client-side", force: null },
     ],
-    ["Argo CD replaces", "@argocd-controller", "argocd.argoproj.io/sync-options: Replace=true", { with: "replace", force: null }],
-    ["Flux ignores it", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/reconcile: disabled", { decided: false, ask: false }],
-    ["Flux only creates it", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/ssa: IfNotPresent", { decided: false, ask: false }],
+    [
+      "Argo CD replaces",
+      "@argocd-controller",
+      "argocd.argoproj.io/sync-options: Replace=true",
+      { with: "replace", force: null },
+    ],
+    [
+      "Flux ignores it",
+      "@kustomize-controller",
+      "kustomize.toolkit.fluxcd.io/reconcile: disabled",
+      { decided: false, ask: false },
+    ],
+    [
+      "Flux only creates it",
+      "@kustomize-controller",
+      "kustomize.toolkit.fluxcd.io/ssa: IfNotPresent",
+      { decided: false, ask: false },
+    ],
     ["Flux merges", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/ssa: Merge", { decided: true, force: true }],
   ])("%s", (_, owner, annotation, expected) => {
     const [key = "", value = ""] = annotation.split(/: (.*)/);
-    expect(inferred(all(owner), undefined, `${key}: ${value.startsWith("'") ? value : `'${value}'`}`)).toMatchObject(expected);
+    expect(inferred(all(owner), undefined, `${key}: ${value.startsWith("'") ? value : `'${value}'`}`)).toMatchObject(
+      expected,
+    );
   });
 });
 
 test("kubectl apply is inferred for a small file that lost a field", () => {
-  const sent = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web" }, data: { a: "one", b: "two" } });
+  const sent = JSON.stringify({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "web" },
+    data: { a: "one", b: "two" },
+  });
   const live = `metadata:
   name: web
   namespace: shop
@@ -131,7 +169,11 @@ test.each([
 });
 
 test.each([
-  ["kubectl apply, for a file that has only its name left", "", { manager: "kubectl-client-side-apply", with: "client-side" }],
+  [
+    "kubectl apply, for a file that has only its name left",
+    "",
+    { manager: "kubectl-client-side-apply", with: "client-side" },
+  ],
   [
     "a Service is the same with another port",
     "spec: { selector: { app: web }, ports: [{ port: 81, name: http, targetPort: 8080 }] }",

@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
-import { type ChangeExtent, measureChangeExtent } from "../../../../../shared/ownership/prediction/fields/changedFields.ts";
+import {
+  type ChangeExtent,
+  measureChangeExtent,
+} from "../../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { readFixture } from "../../../../support/fixture.ts";
 
 const sources = (token: string): string => `      volumes:

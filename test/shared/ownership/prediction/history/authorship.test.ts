@@ -19,7 +19,11 @@ const readSnapshot = (source: string): Snapshot => readFixture(source).snapshots
 const places = {
   rules: ["Role", "rules: @", "/rules"],
   ports: ["NetworkPolicy", "spec: {ingress: @}", "/spec/ingress"],
-  tolerations: ["PodTemplate", "template: {spec: {containers: [{name: a}], tolerations: @}}", "/template/spec/tolerations"],
+  tolerations: [
+    "PodTemplate",
+    "template: {spec: {containers: [{name: a}], tolerations: @}}",
+    "/template/spec/tolerations",
+  ],
   args: ["PodTemplate", "template: {spec: {containers: [{name: a, args: @}]}}", "/template/spec/containers/0/args"],
   ips: ["Service", "spec: {externalIPs: @}", "/spec/externalIPs"],
   selector: ["Service", "spec: {selector: @}", "/spec/selector"],
@@ -37,7 +41,9 @@ function judge(place: keyof typeof places, base: string, file: string, live: str
   const [kind, template, pointer] = places[place];
   const fill = (value: string): string => template.replace("@", value);
   const header = `apiVersion: ${apiVersions[kind] ?? "v1"}\nkind: ${kind}`;
-  const fixture = readSnapshot(`\n//- manifest manager=helm\n${header}\n${fill(file)}\n//- live\n${fill(live)} # @other=Update\n`);
+  const fixture = readSnapshot(
+    `\n//- manifest manager=helm\n${header}\n${fill(file)}\n//- live\n${fill(live)} # @other=Update\n`,
+  );
   const snapshot = { ...fixture, isInLastRelease: true, released: fromPlainJson(parse(fill(base))) };
   const { type } = snapshot.kind;
   const path = jsonPointerToFieldPath(snapshot.object.value, pointer, type);
@@ -59,14 +65,30 @@ test.each<[string, keyof typeof places, string, string, string, string, string]>
   ["an amount in the server's notation", "cpu", "1000m", '"2"', '"1"', "me", "null"],
   ["a list that both added", "ips", "null", "[a]", "[b]", "both-same", "[a, b]"],
   ["their order of an untouched list", "ips", "[a, b]", "[a, b]", "[c, b, a]", "them", "[c, b, a]"],
-  ["additions keep their places", "ips", "[a, b]", "[a, b, mine]", "[first, a, mid, b]", "both-apart", "[first, a, mid, b, mine]"],
+  [
+    "additions keep their places",
+    "ips",
+    "[a, b]",
+    "[a, b, mine]",
+    "[first, a, mid, b]",
+    "both-apart",
+    "[first, a, mid, b, mine]",
+  ],
   ["removals on both sides", "ips", "[a, b, c]", "[b, c]", "[a, b]", "both-apart", "[b]"],
   ["their order beside my addition", "ips", "[a, b]", "[a, b, c]", "[b, a]", "both-apart", "[b, a, c]"],
   ["my order beside their addition", "ips", "[a, b]", "[b, a]", "[a, b, c]", "both-apart", "[b, a, c]"],
   ["two new orders", "ips", "[a, b, c]", "[b, a, c]", "[a, c, b]", "both-same", "[b, a, c]"],
   ["one item replaced by both", "ips", "[a]", "[b]", "[c]", "both-same", "[b, c]"],
   ["different keys of a map", "selector", "{a: x, b: x}", "{a: w, b: x}", "{a: x, c: z}", "both-apart", "{a: w, c: z}"],
-  ["a key that I removed and they changed", "selector", "{a: x, b: x}", "{a: x}", "{a: x, b: z}", "both-same", "{a: x}"],
+  [
+    "a key that I removed and they changed",
+    "selector",
+    "{a: x, b: x}",
+    "{a: x}",
+    "{a: x, b: z}",
+    "both-same",
+    "{a: x}",
+  ],
   [
     "different values of one item",
     "tolerations",
@@ -121,9 +143,25 @@ test.each<[string, keyof typeof places, string, string, string, string, string]>
     "both-same",
     `[${rule("pods")}, ${rule("secrets, events")}]`,
   ],
-  ["different flags", "args", "[--a=1, --b=1]", "[--a=2, --b=1]", "[--a=1, --b=2, --c=1]", "both-apart", "[--a=2, --b=2, --c=1]"],
+  [
+    "different flags",
+    "args",
+    "[--a=1, --b=1]",
+    "[--a=2, --b=1]",
+    "[--a=1, --b=2, --c=1]",
+    "both-apart",
+    "[--a=2, --b=2, --c=1]",
+  ],
   ["one flag", "args", "[--a=1]", "[--a=2]", "[--a=3]", "both-same", "[--a=2]"],
-  ["a removed flag whose value I changed", "args", "[run, --log, x]", "[run, --log, w]", "[run]", "both-same", "[run, --log, w]"],
+  [
+    "a removed flag whose value I changed",
+    "args",
+    "[run, --log, x]",
+    "[run, --log, w]",
+    "[run]",
+    "both-same",
+    "[run, --log, w]",
+  ],
 ])("%s", (_, place, base, file, live, changedBy, merged) => {
   expect(judge(place, base, file, live)).toEqual([changedBy, parse(merged)]);
 });
@@ -135,8 +173,14 @@ test.each(["data", "stringData"])("a key of stringData is compared with the live
   const path = fieldPath(section, "key");
   const { live, object, kind } = snapshot;
   const liveObject = live.state === "live" ? live.live.object : expect.unreachable();
-  const change = { path, live: valueAtPath(liveObject, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
-  const authors = [liveObject, object.value].map((released) => findAuthorship({ ...snapshot, isInLastRelease: true, released }, change));
+  const change = {
+    path,
+    live: valueAtPath(liveObject, path, kind.type),
+    sent: valueAtPath(object.value, path, kind.type),
+  };
+  const authors = [liveObject, object.value].map((released) =>
+    findAuthorship({ ...snapshot, isInLastRelease: true, released }, change),
+  );
   expect(authors.map(({ changedBy }) => changedBy)).toEqual(["me", "them"]);
 });
 
@@ -177,7 +221,11 @@ test("a key that the user removed counts as an edit, also if the patch would lea
   const fixture = readSnapshot(
     "//- manifest manager=helm\nkind: Service\nspec: {selector: {app: web}}\n//- live\nspec: {selector: {app: next, track: a}} # @other=Update\n",
   );
-  const snapshot = { ...fixture, isInLastRelease: true, released: parseValue("spec: {selector: {app: web, track: a}}") };
+  const snapshot = {
+    ...fixture,
+    isInLastRelease: true,
+    released: parseValue("spec: {selector: {app: web, track: a}}"),
+  };
   const change = {
     path: fieldPath("spec", "selector"),
     live: parseValue("{app: next, track: a}"),
