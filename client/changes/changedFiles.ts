@@ -64,7 +64,7 @@ export async function changesDeploymentFiles(repository: Repository, chosenBase:
   );
   const currentNames = dataNames.filter((name) => !ruledOutNames.has(name));
   if (currentNames.length > maxFilesRead) return true;
-  for (const name of currentNames) if (couldBeManifest(await readStartOfFile(path.join(folder, name)))) return true;
+  for (const name of currentNames) if (await mayBeManifestFile(path.join(folder, name))) return true;
 
   // A file that was deleted or emptied shows only in the base what it was. Values matter only if the base has something
   // to deploy.
@@ -114,8 +114,9 @@ function isBelowAny(name: string, folders: ReadonlySet<string>): boolean {
   return folders.has(parent) || (parent !== "." && isBelowAny(parent, folders));
 }
 
-/** Empty for a file that is missing, or no regular file. */
-async function readStartOfFile(file: string): Promise<string> {
+/** Judges a file by its start. One that exists but cannot be read may be a manifest. */
+async function mayBeManifestFile(file: string): Promise<boolean> {
   const stats = await stat(file).catch(() => undefined);
-  return stats?.isFile() ? readText(createReadStream(file, { end: maxFileBytes })).catch(() => "") : "";
+  if (!stats?.isFile()) return false;
+  return readText(createReadStream(file, { end: maxFileBytes })).then(couldBeManifest, () => true);
 }

@@ -89,7 +89,10 @@ export function createRemedyFinder(
   }
 
   async function findKeepRemedy(run: PredictedUnit, finding: PlanFinding): Promise<KeepRemedy | undefined> {
-    if (finding.code === losesClaims.code) return retainScaledClaims(finding, (await readText(finding.file)) ?? "");
+    if (finding.code === losesClaims.code) {
+      const text = await readText(finding.file);
+      return text === undefined ? undefined : retainScaledClaims(finding, text);
+    }
     const protections = await Promise.all((finding.lostObjects ?? []).map((lost) => planProtection(run, lost)));
     const [first] = protections;
     if (first === undefined || protections.includes(undefined)) return undefined;

@@ -50,12 +50,9 @@ export function createCauseLocator(
     deployment,
   }: PredictedUnit): Promise<readonly Edit[]> {
     if (deployer === undefined || deployment?.liveSpec === undefined) return [];
-    const edits = listSpecEdits(
-      declaredAt.file,
-      (await readText(declaredAt.file)) ?? "",
-      declaredAt.range.start,
-      deployment.liveSpec,
-    );
+    const text = await readText(declaredAt.file);
+    if (text === undefined) return [];
+    const edits = listSpecEdits(declaredAt.file, text, declaredAt.range.start, deployment.liveSpec);
     // Skip edits that the built deployer object lacks: the file may hold its generator, or a parent may patch it.
     const isAsBuilt = ({ keys, after }: Edit): boolean =>
       keys.includes("sources") || equalValues(valueAt(deployer.value, ...keys) ?? null, after ?? null);

@@ -11,6 +11,7 @@ import {
   findMatchingFiles,
   findStats,
   hasDocumentationName,
+  isNoFileError,
   isWithin,
   joinWithin,
   kustomizationNames,
@@ -53,13 +54,16 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
   const { index } = head.files;
   const getName = (file: string): string => getRepositoryRelativeName(file, [root]);
   const changedFiles = revision.changedFiles.filter((file) => head.files.getRules(file)?.deploymentInput !== false);
-  const textsByFile = new Map<string, Promise<string>>();
-  const readText = (file: string): Promise<string> =>
-    getOrCompute(
-      textsByFile,
-      file,
-      async () => head.inputTexts.get(file) ?? (await readTextWithin(file, root).catch(() => "")) ?? "",
-    );
+  const textsByFile = new Map<string, Promise<string | undefined>>();
+  /** Empty if there is no file that a build may read. Undefined if the read fails: the file may then name any path. */
+  const readText = (file: string): Promise<string | undefined> =>
+    getOrCompute(textsByFile, file, async () => {
+      try {
+        return head.inputTexts.get(file) ?? (await readTextWithin(file, root)) ?? "";
+      } catch (error) {
+        return isNoFileError(error) ? "" : undefined;
+      }
+    });
 
   const groupChanges = memoize(async (_: Revision) => {
     const listPaths = await createPathLister(revision);
@@ -80,9 +84,9 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
   /** The search path of libraries is not known, so an import stands for every file whose path ends with it. */
   const importsByFile = new Map<string, Promise<readonly string[]>>();
   async function listImports(file: string): Promise<readonly string[]> {
-    const names = [...(await readText(file)).matchAll(jsonnetImportPattern)].map(([, name = ""]) =>
-      path.posix.normalize(name),
-    );
+    const text = await readText(file);
+    if (text === undefined) return [root];
+    const names = [...text.matchAll(jsonnetImportPattern)].map(([, name = ""]) => path.posix.normalize(name));
     if (names.length === 0) return [];
     const filesByBasename = await groupFilesByBasename(revision);
     return names.flatMap((name) => {
@@ -123,7 +127,8 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
       if (/\.(?:jsonnet|libsonnet)$/.test(target))
         return getOrCompute(importsByFile, target, () => listImports(target));
       if (!head.inputTexts.has(target) && (await findStats(target))?.isDirectory()) return listFolderFiles(target);
-      return listOuterPaths(await readText(target), [folder, path.dirname(target)]);
+      const text = await readText(target);
+      return text === undefined ? [root] : listOuterPaths(text, [folder, path.dirname(target)]);
     }
     return [folder, ...(await follow(settings, listNamed))];
   }
@@ -133,11 +138,10 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
     if (file.endsWith(".jsonnet"))
       return follow([file], (one) => getOrCompute(importsByFile, one, () => listImports(one)));
     if (file.endsWith(".gotmpl")) return listReachOfProgram(folder, [file]);
-    if (!kustomizationNames.includes(path.basename(file))) return listNamedPaths(await readText(file), folder);
-    return [
-      ...(await listReachOfProgram(folder, index.listPluginConfigs(folder))),
-      ...listOuterPaths(await readText(file), [folder]),
-    ];
+    const text = await readText(file);
+    if (text === undefined) return [root];
+    if (!kustomizationNames.includes(path.basename(file))) return listNamedPaths(text, folder);
+    return [...(await listReachOfProgram(folder, index.listPluginConfigs(folder))), ...listOuterPaths(text, [folder])];
   }
 
   /** Lists the paths in a deployer's settings, which may be relative to `folder` or to the repository root. */

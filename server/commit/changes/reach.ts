@@ -9,6 +9,7 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import {
+  isNoFileError,
   isWithin,
   listFolderAndAncestors,
   readTextFile,
@@ -111,10 +112,15 @@ export async function findReach(
   let reachesEverything = [head, base].some(({ files }) => files.findFirstUnindexedPath() !== undefined);
   for (const file of hasDeployers ? changed.files : []) {
     if (!/\.(?:ya?ml|json)$/.test(file)) continue;
-    const [before = "", after = ""] = await Promise.all([
+    const [before, after] = await Promise.all([
       readText(toMountPath(revision, file)),
       head.inputTexts.get(file) ?? readText(file),
     ]);
+    if (before === undefined || after === undefined) {
+      // A file that cannot be read may hold an object to which any unit refers.
+      reachesEverything = true;
+      continue;
+    }
     if (before === after) continue;
     const [objectsBefore = [], objectsAfter = []] = [before, after].map((text) =>
       referencedKindTextPattern.test(text) ? readDocumentsAsKubectl(text).documents : [],
@@ -145,7 +151,7 @@ export async function findReach(
     if (includingFolders.length === 0) fileNames.add(getLastWord(file));
     const isApplicable =
       includingFolders.length > 0 ||
-      (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(head.inputTexts.get(file) ?? (await readText(file))));
+      (/\.(?:ya?ml|json)$/.test(file) && mayHoldObjects(head.inputTexts.get(file) ?? (await readText(file))));
     if (!hasDeployers || !isApplicable) continue;
     // A patch can point a deployer at a folder that no object names as written.
     for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)])
@@ -203,6 +209,11 @@ function getLastWord(file: string): string {
   return path.basename(file).split(wordSeparator).at(-1) ?? "";
 }
 
-function readText(file: string): Promise<string> {
-  return readTextFile(file, maxFileBytes).catch(() => "");
+function mayHoldObjects(text: string | undefined): boolean {
+  return text === undefined || couldBeManifest(text);
+}
+
+/** Empty if the file does not exist, and undefined if it cannot be read. */
+function readText(file: string): Promise<string | undefined> {
+  return readTextFile(file, maxFileBytes).catch((error: unknown) => (isNoFileError(error) ? "" : undefined));
 }

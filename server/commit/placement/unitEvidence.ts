@@ -2,8 +2,9 @@
  * Reads what a cluster has of a unit. The cluster runs the files as they were before the change under review, so those
  * are compared with it: otherwise an edit would make the cluster's own overlay look like another environment's.
  */
+
 import { memoize } from "../../../shared/util/collections.ts";
-import { openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
+import { isNoFileError, openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitEvidence } from "../../unit/builds/public.ts";
 import { isForOtherCluster } from "../../unit/plan/public.ts";
@@ -87,7 +88,13 @@ export async function readCommittedVersions(roots: readonly string[]): Promise<F
 
 export async function readFormerTexts(revision: Revision): Promise<FormerTexts> {
   const textsByFile = new Map<string, string | undefined>();
-  for (const file of revision.changedFiles.slice(0, maxChangedFiles))
-    textsByFile.set(file, await readTextFile(toMountPath(revision, file), maxFileBytes).catch(() => undefined));
+  for (const file of revision.changedFiles.slice(0, maxChangedFiles)) {
+    try {
+      textsByFile.set(file, await readTextFile(toMountPath(revision, file), maxFileBytes));
+    } catch (error) {
+      // An entry without a text marks a new file, so a file that exists but cannot be read gets no entry.
+      if (isNoFileError(error)) textsByFile.set(file, undefined);
+    }
+  }
   return textsByFile;
 }

@@ -281,9 +281,11 @@ async function planUnrenderableUnit(
     ...renderedUnit.rendering.files,
     ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const),
   ]);
-  for (const { file, range } of gaps)
-    if (range.end > 0 && !textsByPath.has(file))
-      textsByPath.set(file, await readTextFile(file, maxFileBytes).catch(() => ""));
+  for (const { file, range } of gaps) {
+    if (range.end === 0 || textsByPath.has(file)) continue;
+    const text = await readTextFile(file, maxFileBytes).catch(() => undefined);
+    if (text !== undefined) textsByPath.set(file, text);
+  }
   return {
     plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) },
     childUnits,

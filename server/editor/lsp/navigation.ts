@@ -51,8 +51,9 @@ export function handleNavigation(
     const locations: Location[] = [];
     for (const { file } of files.slice(0, maxFiles)) {
       if (token.isCancellationRequested || locations.length >= maxLocations) break;
-      const fileText = openByFile.get(file)?.getText() ?? (await readTextFile(file, maxFileBytes).catch(() => ""));
-      if (!fileText.includes(name)) continue;
+      const fileText =
+        openByFile.get(file)?.getText() ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
+      if (!fileText?.includes(name)) continue;
       const document = openByFile.get(file) ?? TextDocument.create(pathToFileURL(file).href, "yaml", 0, fileText);
       const links = listWrittenLinks(fileText, (one) => one.text.includes(name)).filter((link) =>
         origins.some((origin) => mayBeSameTarget(link, origin) && isWanted(link, origin)),

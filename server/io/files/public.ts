@@ -114,6 +114,7 @@ export {
   type DirectoryEntry,
   findStats,
   getErrorCode,
+  isNoFileError,
   limitExceededCode,
   listFolder,
   pathExistsSync,

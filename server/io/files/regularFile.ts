@@ -308,3 +308,8 @@ export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
 export function getErrorCode(error: unknown): string {
   return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : "error";
 }
+
+/** Whether a read failed only because there is no file at the path. After any other error, the content is unknown. */
+export function isNoFileError(error: unknown): boolean {
+  return ["ENOENT", "ENOTDIR", "ENOTFILE", "ENAMETOOLONG"].includes(getErrorCode(error));
+}

@@ -58,8 +58,8 @@ export function createNeighbourReader(sources: SessionSources): NeighbourReader 
 
   async function readObjects(neighbourPath: string, file: OpenFile, root: string): Promise<readonly Neighbour[]> {
     if ((await findReadRefusal(neighbourPath, { root, isOptional: true })) !== undefined) return [];
-    const text = await readTextFile(neighbourPath, maxFileBytes).catch(() => "");
-    if (!couldBeManifest(text)) return [];
+    const text = await readTextFile(neighbourPath, maxFileBytes).catch(() => undefined);
+    if (text === undefined || !couldBeManifest(text)) return [];
     const neighbour = openFiles.createDetached(neighbourPath, text);
     if (!isAppliedAlike(neighbour, file)) return [];
     return documentCache

@@ -203,8 +203,8 @@ export function createWorkspaceCrdIndex(
         .filter((candidate) => rankCrdFile(candidate.name) === rank)
         .slice(0, maxMergedCrds)) {
         // If the file was deleted meanwhile, the next scan will notice.
-        const text = getUnsavedText?.(file) ?? (await readTextFile(file, maxBytes).catch(() => ""));
-        definitions.push(...listCrdsLazily(text, name));
+        const text = getUnsavedText?.(file) ?? (await readTextFile(file, maxBytes).catch(() => undefined));
+        if (text !== undefined) definitions.push(...listCrdsLazily(text, name));
       }
       const customKind = findKindInCrds(definitions, apiVersion, kind);
       if (customKind !== undefined) return customKind;

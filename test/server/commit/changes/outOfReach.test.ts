@@ -3,6 +3,7 @@ import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import * as affectedUnits from "../../../../server/commit/changes/affectedUnits.ts";
+import * as files from "../../../../server/io/files/public.ts";
 import { configMap, deployerObject } from "../../../support/catalog.ts";
 import { cli } from "../../../support/cli.ts";
 import { repositoryWith } from "../../../support/repository.ts";
@@ -143,3 +144,21 @@ test("a document that a link leads to is compared", async () => {
 test("the problems of unaffected units are still found with --base alone", async () => {
   expect((await review({}, notes, "--base HEAD")).isCompared).toBe(true);
 });
+
+test.for([
+  ["EIO", true],
+  ["EFBIG", true],
+  ["ENOENT", false],
+] as const)(
+  "if reading a plugin's script ends in %s, a change elsewhere is compared: %s",
+  async ([code, isCompared]) => {
+    const { readTextWithin } = files;
+    vi.spyOn(files, "readTextWithin").mockImplementation((file, root) =>
+      file.endsWith("render.sh")
+        ? Promise.reject(Object.assign(new Error(code), { code }))
+        : readTextWithin(file, root),
+    );
+    const tree = { ...applicationWith("plugin: {name: render}"), "web/render.sh": "cat settings.yaml\n" };
+    expect(await review(tree, status)).toMatchObject({ isCompared });
+  },
+);
