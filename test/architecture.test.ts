@@ -44,6 +44,7 @@ const mayImport: Record<string, readonly string[]> = {
     ]),
   ),
   "shared/changeBase.ts": [],
+  "shared/inputLimits.ts": [],
   "shared/messages.ts": [],
   "shared/intents.ts": [],
   "shared/protocol/": ["shared/intents.ts", "shared/messages.ts"],
@@ -57,6 +58,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/cli/": [...belowFrontEnds, "diff"],
   "client/": [
     "shared/changeBase.ts",
+    "shared/inputLimits.ts",
     "shared/util/collections.ts",
     "shared/intents.ts",
     "shared/messages.ts",

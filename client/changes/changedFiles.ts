@@ -2,16 +2,17 @@
  * Finds out whether the user's Git changes touch a deployment file, at a fraction of the cost of starting the language
  * server. Invariant: a file that may be a manifest, and that a limit keeps from being read, counts as one.
  */
+
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import path from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { findChangeBase } from "../../shared/changeBase.ts";
+import { maxFileBytes } from "../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
 import { isKustomizationPath, isValuesPath } from "../fileNames.ts";
 import type { Repository } from "./git.ts";
 
-const maxFileBytes = 4 * 1024 * 1024;
 const maxFilesRead = 2_000;
 /** The former versions are read by one process for this many, whose names fit on a command line. */
 const formerFilesPerRead = 100;
@@ -118,5 +119,5 @@ function isBelowAny(name: string, folders: ReadonlySet<string>): boolean {
 async function mayBeManifestFile(file: string): Promise<boolean> {
   const stats = await stat(file).catch(() => undefined);
   if (!stats?.isFile()) return false;
-  return readText(createReadStream(file, { end: maxFileBytes })).then(couldBeManifest, () => true);
+  return readText(createReadStream(file, { end: maxFileBytes.manifestDetection })).then(couldBeManifest, () => true);
 }

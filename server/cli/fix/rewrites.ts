@@ -1,6 +1,8 @@
 /** Merges, prints and writes the file changes that plans propose. */
+
 import fs from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
@@ -134,8 +136,6 @@ function shiftFindingByEdits(
   return [{ ...finding, range: { start, end: start } }];
 }
 
-const maxFileBytes = 256 * 1024 * 1024;
-
 /** Why a file was not written. `problem` ends the sentence "cannot write FILE: ". */
 interface WriteProblem {
   readonly file: string;
@@ -155,7 +155,7 @@ export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<rea
   const replacementsByRealPath = new Map<string, Replacement>();
   for (const { file, text, edits } of rewrites) {
     try {
-      const originalBytes = await readRegularFile(file, maxFileBytes);
+      const originalBytes = await readRegularFile(file, maxFileBytes.rewrite);
       const encode = (content: string): Buffer => encodeLikeOriginal(originalBytes, content.replace(/^\ufeff/, ""));
       const editedBytes = encode(applyEdits(text, edits));
       const realPath = fs.realpathSync(file);

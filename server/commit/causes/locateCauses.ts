@@ -1,5 +1,6 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { hasIgnoreComment, predecessorCollision, removesObject } from "../../checks/rules/public.ts";
@@ -11,8 +12,6 @@ import type { UnitTree } from "../selection/unitTree.ts";
 import { type Edit, listEdits, listSpecEdits } from "./edits.ts";
 import { type Cause, type CauseFinder, type ChangeSinceBase, createCauseFinder, isAt } from "./findCause.ts";
 import { createRemedyFinder, type RemedyFinder } from "./findRemedies.ts";
-
-const maxFileBytes = 1024 * 1024;
 
 /** With `offersFixes`, each loss of data also gets its remedies. */
 export function createCauseLocator(
@@ -34,7 +33,9 @@ export function createCauseLocator(
 
   async function readText(file: string): Promise<string | undefined> {
     const text =
-      texts.get(file) ?? head.inputTexts.get(file) ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
+      texts.get(file) ??
+      head.inputTexts.get(file) ??
+      (await readTextFile(file, maxFileBytes.causeSearch).catch(() => undefined));
     if (text !== undefined) texts.set(file, text);
     return text;
   }

@@ -2,7 +2,9 @@
  * Says what became of each changed file. Invariant: a file that could be deployment input counts as shown or as without
  * effect only if a unit that reads it was built. Whatever else happens to it, it is listed.
  */
+
 import path from "node:path";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
@@ -40,7 +42,6 @@ interface FileWithText {
   readonly text: string | undefined;
 }
 
-const maxFileBytes = 8 * 1024 * 1024;
 const unread: Verdict = {
   status: "unread",
   cause: "undeployed",
@@ -256,7 +257,9 @@ async function readSide({ inputTexts }: UnitTree, file: string): Promise<FileSid
   if (knownText !== undefined) return { text: knownText };
   if ((await findStats(file)) === undefined) return undefined;
   const read = async (): Promise<string | undefined> =>
-    path.extname(file) === ".tgz" || (await findInputRefusal(file)) ? undefined : readTextFile(file, maxFileBytes);
+    path.extname(file) === ".tgz" || (await findInputRefusal(file))
+      ? undefined
+      : readTextFile(file, maxFileBytes.changeAccounting);
   return { text: await read().catch(() => undefined) };
 }
 

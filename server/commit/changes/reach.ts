@@ -2,9 +2,11 @@
  * Decides which units a change can reach, so that no other is built. Invariant: it errs only towards "reached", which
  * costs time and nothing else, since the reached units are then compared.
  */
+
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
@@ -45,7 +47,6 @@ export interface Reach {
 const referencedKindPattern = /^(?:ConfigMap|Secret|HelmChart|Bucket|ExternalArtifact|AppProject)$|Repository$/;
 const referencedKindTextPattern = /ConfigMap|Secret|HelmChart|Bucket|Artifact|Repository|AppProject/;
 const wordSeparator = /[^\w.-]+/;
-const maxFileBytes = 32 * 1024 * 1024;
 
 export function isReferenceable(object: Value): boolean {
   return referencedKindPattern.test(stringAt(object, "kind") ?? "");
@@ -215,5 +216,7 @@ function mayHoldObjects(text: string | undefined): boolean {
 
 /** Empty if the file does not exist, and undefined if it cannot be read. */
 function readText(file: string): Promise<string | undefined> {
-  return readTextFile(file, maxFileBytes).catch((error: unknown) => (isNoFileError(error) ? "" : undefined));
+  return readTextFile(file, maxFileBytes.changeReach).catch((error: unknown) =>
+    isNoFileError(error) ? "" : undefined,
+  );
 }

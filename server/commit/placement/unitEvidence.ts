@@ -3,6 +3,7 @@
  * are compared with it: otherwise an edit would make the cluster's own overlay look like another environment's.
  */
 
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { isNoFileError, openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
@@ -72,7 +73,6 @@ export function isNewUnit({ declaredAt, deployer }: ApplyUnit, formerTexts: Form
 }
 
 const maxChangedFiles = 2_000;
-const maxFileBytes = 1024 * 1024;
 
 /** Reads the committed texts of the files that have uncommitted changes. Empty outside a Git repository. */
 export async function readCommittedVersions(roots: readonly string[]): Promise<FormerTexts> {
@@ -90,7 +90,7 @@ export async function readFormerTexts(revision: Revision): Promise<FormerTexts> 
   const textsByFile = new Map<string, string | undefined>();
   for (const file of revision.changedFiles.slice(0, maxChangedFiles)) {
     try {
-      textsByFile.set(file, await readTextFile(toMountPath(revision, file), maxFileBytes));
+      textsByFile.set(file, await readTextFile(toMountPath(revision, file), maxFileBytes.formerText));
     } catch (error) {
       // An entry without a text marks a new file, so a file that exists but cannot be read gets no entry.
       if (isNoFileError(error)) textsByFile.set(file, undefined);

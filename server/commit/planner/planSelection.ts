@@ -6,6 +6,7 @@
 import { dirname } from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
@@ -283,7 +284,7 @@ async function planUnrenderableUnit(
   ]);
   for (const { file, range } of gaps) {
     if (range.end === 0 || textsByPath.has(file)) continue;
-    const text = await readTextFile(file, maxFileBytes).catch(() => undefined);
+    const text = await readTextFile(file, maxFileBytes.gapLocation).catch(() => undefined);
     if (text !== undefined) textsByPath.set(file, text);
   }
   return {
@@ -320,8 +321,6 @@ function isNamedUnit({ unit: { source }, inputs, isRequested }: UnitSelection): 
     Boolean(isNamed || isInNamedFolder) && source.kind === "kustomization" && dirname(file) === source.folder;
   return isRequested === true || inputs.some(isNamedEntry);
 }
-
-const maxFileBytes = 10 * 1024 * 1024;
 
 async function withSession(
   session: PlanningSession,

@@ -3,6 +3,7 @@
  * first parents of the base for it, and applies the unit as it was then.
  */
 
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { collectReachable } from "../../../shared/util/collections.ts";
 import {
   findInputRefusal,
@@ -25,7 +26,6 @@ import type { AppliedUnit } from "./simulatedCluster.ts";
 
 /** Each commit is indexed anew, so few are tried. */
 const maxCommits = 10;
-const maxFileBytes = 32 * 1024 * 1024;
 
 /**
  * Replaces each unit of `appliedById` that does not build with its last build, or says in its gaps why there is none.
@@ -178,7 +178,7 @@ async function readDifferingTexts(base: Revision, earlier: Revision): Promise<Re
 }
 
 async function readInput(file: string): Promise<string | undefined> {
-  return (await findInputRefusal(file)) ? undefined : readTextFile(file, maxFileBytes);
+  return (await findInputRefusal(file)) ? undefined : readTextFile(file, maxFileBytes.lastBuild);
 }
 
 /** Opens an earlier revision with the inputs of the base. */

@@ -4,6 +4,7 @@
  */
 
 import path from "node:path";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { mapConcurrently } from "../../io/async/public.ts";
 import {
   findInputRefusal,
@@ -19,7 +20,6 @@ import type { InputFileText } from "../../unit/types/public.ts";
 
 export type TextsByPath = ReadonlyMap<string, string>;
 
-const maxFileBytes = 32 * 1024 * 1024;
 const maxTotalBytes = 256 * 1024 * 1024;
 const maxConcurrentReads = 3;
 
@@ -43,7 +43,10 @@ export async function readTexts(
   async function read(file: string): Promise<void> {
     try {
       if (await findInputRefusal(toReadPath(file))) return;
-      const text = await readTextFile(toReadPath(file), Math.min(maxFileBytes, maxTotalBytes - totalLength));
+      const text = await readTextFile(
+        toReadPath(file),
+        Math.min(maxFileBytes.changedText, maxTotalBytes - totalLength),
+      );
       totalLength += text.length;
       texts.set(file, text);
     } catch (error) {

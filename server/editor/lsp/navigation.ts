@@ -2,10 +2,12 @@
  * Handles Go to Definition and Find References between objects. It reads the files as they are written, so it needs no
  * cluster.
  */
+
 import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type { CancellationToken, Location, TextDocumentPositionParams } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, readTextFile } from "../../io/files/public.ts";
 import type { WrittenLink } from "../../unit/queries/public.ts";
 import { toFilePath } from "./editorSettings.ts";
@@ -13,7 +15,6 @@ import type { LspHandlerContext } from "./feature.ts";
 import { toProtocolRange } from "./protocol.ts";
 
 const maxFiles = 20_000;
-const maxFileBytes = 4 * 1024 * 1024;
 const maxLocations = 1_000;
 
 export function handleNavigation(
@@ -52,7 +53,7 @@ export function handleNavigation(
     for (const { file } of files.slice(0, maxFiles)) {
       if (token.isCancellationRequested || locations.length >= maxLocations) break;
       const fileText =
-        openByFile.get(file)?.getText() ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
+        openByFile.get(file)?.getText() ?? (await readTextFile(file, maxFileBytes.navigation).catch(() => undefined));
       if (!fileText?.includes(name)) continue;
       const document = openByFile.get(file) ?? TextDocument.create(pathToFileURL(file).href, "yaml", 0, fileText);
       const links = listWrittenLinks(fileText, (one) => one.text.includes(name)).filter((link) =>

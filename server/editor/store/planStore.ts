@@ -10,6 +10,7 @@
  *   shows.
  */
 
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { readTextFile } from "../../io/files/public.ts";
@@ -87,7 +88,6 @@ interface StoreSources {
 }
 
 const noChanges: Changes = { comparisons: [], isOutdated: false };
-const maxFileBytes = 64 * 1024 * 1024;
 /** How often details are planned for a request during which the user goes on typing. */
 const maxDetailAttempts = 3;
 const maxKeptDetailsPerUnit = 16;
@@ -98,7 +98,7 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
     for (const listener of listeners) listener();
   }
   const readText = async (file: string): Promise<string> =>
-    findOpenText(file) ?? (await readTextFile(file, maxFileBytes));
+    findOpenText(file) ?? (await readTextFile(file, maxFileBytes.planStore));
   const check = createWorkspaceCheck({ createService: () => session.createService(), readText, onChange: announce });
   changes?.onChange(announce);
   let latest: PlanSnapshot = { version: 0, changes: noChanges, check: check.get() };

@@ -4,6 +4,7 @@
  */
 
 import path from "node:path";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { findReadRefusal, projectConfigName, readTextFile } from "../../io/files/public.ts";
 
 export interface UnsavedFiles {
@@ -24,8 +25,6 @@ interface Texts {
   /** Identifies the newest read, since reads may end out of order. */
   readCount: number;
 }
-
-const maxFileBytes = 64 * 1024 * 1024;
 
 /** `onChange` is called when a file has become saved or unsaved. */
 export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
@@ -48,7 +47,7 @@ export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
     // A link may lead out of the workspace. Its text when it was opened or saved stands in for the disk.
     const refusal = await findReadRefusal(file, { root: path.dirname(file) }).catch(() => undefined);
     if (refusal?.cause === "link") return;
-    const text = await readTextFile(file, maxFileBytes).catch(() => undefined);
+    const text = await readTextFile(file, maxFileBytes.unsavedFile).catch(() => undefined);
     if (texts.readCount !== readCount) return;
     texts.onDisk = text === undefined ? undefined : normalize(text);
     compare(file);

@@ -7,6 +7,7 @@
 
 import path from "node:path";
 import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { chartLabelKey, type HelmRelease, parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -40,7 +41,6 @@ interface ChartDescription {
   readonly hasLabel: boolean;
 }
 
-const maxFileBytes = 1024 * 1024;
 /** Limits the runs of Helm that compare a chart with releases that have no chart label. */
 const maxTrialsPerChart = 8;
 const maxTrialsPerDiscovery = 32;
@@ -65,7 +65,7 @@ export function createOnlyReleaseFinder(
   async function readChartFile(file: string): Promise<string> {
     const root = findRoot(file);
     if (root === undefined || (await findReadRefusal(file, { root, isOptional: true })) !== undefined) return "";
-    return readTextFile(file, maxFileBytes).catch(() => "");
+    return readTextFile(file, maxFileBytes.chartDescription).catch(() => "");
   }
 
   async function describeChart({ chart, remote, name }: ReleaseRequest): Promise<ChartDescription> {

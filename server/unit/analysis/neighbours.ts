@@ -5,6 +5,7 @@
  */
 
 import path from "node:path";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import { inferApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
@@ -35,7 +36,6 @@ interface Neighbour {
 }
 
 const maxFilesPerFolder = 40;
-const maxFileBytes = 128 * 1024;
 const maxObjectsPerFolder = 10;
 const maxObjects = 30;
 const maxCachedFiles = 256;
@@ -58,7 +58,7 @@ export function createNeighbourReader(sources: SessionSources): NeighbourReader 
 
   async function readObjects(neighbourPath: string, file: OpenFile, root: string): Promise<readonly Neighbour[]> {
     if ((await findReadRefusal(neighbourPath, { root, isOptional: true })) !== undefined) return [];
-    const text = await readTextFile(neighbourPath, maxFileBytes).catch(() => undefined);
+    const text = await readTextFile(neighbourPath, maxFileBytes.neighbour).catch(() => undefined);
     if (text === undefined || !couldBeManifest(text)) return [];
     const neighbour = openFiles.createDetached(neighbourPath, text);
     if (!isAppliedAlike(neighbour, file)) return [];

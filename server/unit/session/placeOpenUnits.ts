@@ -4,6 +4,7 @@
  * only if the failing objects come from files that other units share.
  */
 
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { readTextFile } from "../../io/files/public.ts";
 import type { OtherCluster } from "../../repository/deployers/public.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
@@ -18,8 +19,6 @@ export interface OpenUnitPlacer {
   /** Call when files change, since an overlay that was set aside may be chosen now. */
   recheck(): void;
 }
-
-const maxFileBytes = 10 * 1024 * 1024;
 
 export function createOpenUnitPlacer(
   { sources, builds, analysis }: AnalyzedFiles,
@@ -44,7 +43,7 @@ export function createOpenUnitPlacer(
 
   /** The saved text is used, because an unsaved edit says nothing about what the cluster runs. */
   async function findOtherCluster({ unit }: UnitBuild, path: string): Promise<OtherCluster | undefined> {
-    const text = await readTextFile(path, maxFileBytes);
+    const text = await readTextFile(path, maxFileBytes.openUnit);
     const service = createService();
     try {
       const units = await service.findUnits([{ name: path, path, text }], { whole: true });

@@ -3,9 +3,11 @@
  * path that differs replaced from Git's objects. Files that Git ignores, such as downloaded subcharts, are therefore
  * the same in both.
  */
+
 import { createHash } from "node:crypto";
 import { lstat, readlink } from "node:fs/promises";
 import path from "node:path";
+import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { isLockedByGitCrypt } from "../../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../../shared/manifest/gitLfs.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -63,7 +65,6 @@ interface Differences {
 const folderMode = "040000";
 const linkMode = "120000";
 const submoduleMode = "160000";
-const maxFileBytes = 32 * 1024 * 1024;
 const maxTotalBytes = 256 * 1024 * 1024;
 const gitLimits = { maxMs: 120_000, maxBytes: 2 * maxTotalBytes };
 const maxSubmodules = 200;
@@ -279,7 +280,7 @@ async function listSuspectNames(git: LocalGit, commit: string): Promise<Readonly
 async function selectCrlfNames(git: LocalGit, root: string, names: readonly string[]): Promise<ReadonlySet<string>> {
   const crlfNames: string[] = [];
   for (const name of names)
-    if ((await readRegularFile(path.join(root, name), maxFileBytes).catch(() => undefined))?.includes("\r\n"))
+    if ((await readRegularFile(path.join(root, name), maxFileBytes.revision).catch(() => undefined))?.includes("\r\n"))
       crlfNames.push(name);
   if (crlfNames.length === 0) return new Set();
   const convertsAll = /^(?:true|input|yes|on|1)$/i.test((await readLine(git, ["config", "core.autocrlf"])) ?? "");
@@ -302,7 +303,7 @@ async function hasSameContent(file: string, entry: TreeEntry | undefined, isCrlf
     if (isLink !== (entry.mode === linkMode)) return false;
     const content = await (isLink
       ? withDiskTimeout(() => readlink(file, "buffer"))
-      : readRegularFile(file, maxFileBytes));
+      : readRegularFile(file, maxFileBytes.revision));
     const algorithm = entry.id.length === 40 ? "sha1" : "sha256";
     const isBlob = (blob: Buffer): boolean =>
       createHash(algorithm).update(`blob ${blob.length}\0`).update(blob).digest("hex") === entry.id;
@@ -326,7 +327,7 @@ async function readBlobsWithinBudget(
   const fittingIds = new Set<string>();
   const tooLarge = new Map<string, Buffer | string>();
   for (const { id, size } of blobs.sort((a, b) => a.size - b.size)) {
-    if (size > Math.min(maxFileBytes, budget.bytes)) tooLarge.set(id, "EFBIG");
+    if (size > Math.min(maxFileBytes.revision, budget.bytes)) tooLarge.set(id, "EFBIG");
     else {
       fittingIds.add(id);
       budget.bytes -= size;
