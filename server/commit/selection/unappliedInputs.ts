@@ -2,11 +2,13 @@
  * Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of
  * tools that we never run.
  */
+
 import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import { quoteShellPath } from "../../../shared/util/shellQuoting.ts";
 import { kustomizationNames, listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
 import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../repository/catalog/public.ts";
 import {
@@ -133,7 +135,7 @@ export function findUnrenderedSource(
     source: { kind: "unavailable", ...explanation },
   });
   // The advice is run from the folder in which the file was named.
-  const [fileArgument, folderArgument] = [input.name, path.dirname(input.name)].map(quoteForShell);
+  const [fileArgument, folderArgument] = [input.name, path.dirname(input.name)].map(quoteShellPath);
   if (path.basename(file) === "cdk8s.yaml")
     return create(folder, describePipe("cdk8s is never run", `(cd ${folderArgument} && cdk8s synth --stdout)`));
   if (!file.endsWith(".jsonnet"))
@@ -171,8 +173,4 @@ export function isJsonnetOfOtherUnit(
 
 function describePipe(reason: string, command: string): NotCheckedReason {
   return { cause: "unsupported", reason, nextStep: `Pipe it in: ${command} | kubectl ownership check -f -` };
-}
-
-function quoteForShell(name: string): string {
-  return /^[\w./][\w./-]*$/.test(name) ? name : `'${name.replace(/^-/, "./-").replaceAll("'", "'\\''")}'`;
 }

@@ -13,6 +13,7 @@ import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
+import { quoteShellWord } from "../../util/shellQuoting.ts";
 import type { CommandEffect } from "../model/commandEffect.ts";
 import type { AdvisedCommand, PatchCommand } from "../model/finding.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
@@ -190,11 +191,6 @@ export function formatResourceArgument({ live }: Pick<KubectlObjectTarget, "live
   );
   const [group, version] = apiVersion.split("/");
   return `${version === undefined ? kind.toLowerCase() : `${kind}.${version}.${group}`}/${name}`;
-}
-
-/** Quotes a word. PowerShell also ends a single-quoted string at the typographic quotes U+2018 to U+201B. */
-function quoteShellWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, `'"$&"'`)}'`;
 }
 
 /**
