@@ -45,6 +45,7 @@ const mayImport: Record<string, readonly string[]> = {
   ),
   "shared/changeBase.ts": [],
   "shared/inputLimits.ts": [],
+  "shared/gitSafety.ts": [],
   "shared/messages.ts": [],
   "shared/intents.ts": [],
   "shared/protocol/": ["shared/intents.ts", "shared/messages.ts"],
@@ -58,6 +59,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/cli/": [...belowFrontEnds, "diff"],
   "client/": [
     "shared/changeBase.ts",
+    "shared/gitSafety.ts",
     "shared/inputLimits.ts",
     "shared/util/collections.ts",
     "shared/intents.ts",

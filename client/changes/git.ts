@@ -2,10 +2,12 @@
  * Runs the user's git for what the extension must know without its language server. Only call it for a trusted
  * workspace.
  */
+
 import { existsSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import type { ReadGit } from "../../shared/changeBase.ts";
+import { listGitSafetySettings, toGitConfigArgs, toOfflineGitEnvironment } from "../../shared/gitSafety.ts";
 
 export interface Repository {
   /** The workspace folder, in which git runs. It may lie below the repository's root. */
@@ -14,9 +16,7 @@ export interface Repository {
 }
 
 const limits = { timeout: 30_000, maxBuffer: 64 * 1024 * 1024 };
-/** As in the server, git starts no hook, monitor or download that the repository configures. */
-const safetyArgs = ["-c", `core.hooksPath=${os.devNull}`, "-c", "core.fsmonitor=false"];
-const safetyVariables = { GIT_OPTIONAL_LOCKS: "0", GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "none" };
+const safetyArgs = toGitConfigArgs(listGitSafetySettings(os.devNull));
 
 /** Selects the folders that are in a Git repository. It starts no process. */
 export function findRepositories(
@@ -39,7 +39,7 @@ async function runGit(
   env: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
   const { execFile } = await import("node:child_process");
-  const options = { ...limits, cwd, env: { ...env, ...safetyVariables }, windowsHide: true };
+  const options = { ...limits, cwd, env: toOfflineGitEnvironment(env), windowsHide: true };
   return new Promise((resolve) => {
     execFile(program, [...safetyArgs, ...args], options, (error, output) =>
       resolve(error === null ? output : undefined),

@@ -2,8 +2,9 @@
  * Fetches one commit with the user's own git into a bare repository. Nothing is checked out, so no hook, filter or
  * submodule runs.
  */
+import os from "node:os";
 import path from "node:path";
-import { gitSafetySettings, toGitConfigArgs, withoutGitHookVariables } from "../files/git/git.ts";
+import { listGitSafetySettings, toGitConfigArgs, withoutGitHookVariables } from "../../../shared/gitSafety.ts";
 import { findProgramOutsideRoots, removeWorkspaceFromPath } from "../files/programs/findProgram.ts";
 import type { SourceAddress } from "./address.ts";
 import { FetchError, parseFetchToolError } from "./fetchError.ts";
@@ -15,7 +16,12 @@ import { type GitRunner, writeCommitFiles } from "./gitTree.ts";
  * Git settings for every command. `fetch.unpackLimit=1` keeps the download in one pack file, so that the file size
  * limit applies to it.
  */
-const gitConfigOverrides = [...gitSafetySettings, "gc.auto=0", "maintenance.auto=false", "fetch.unpackLimit=1"];
+const gitConfigOverrides = [
+  ...listGitSafetySettings(os.devNull),
+  "gc.auto=0",
+  "maintenance.auto=false",
+  "fetch.unpackLimit=1",
+];
 
 export async function fetchGit(address: SourceAddress, context: FetchContext): Promise<FetchResult> {
   const remote = address.scpForm ?? address.url.href;

@@ -2,7 +2,9 @@
  * Runs the user's git to read a local repository. Callers use plumbing commands only. No hook, file system monitor or
  * transport that the repository configures is started, and nothing is written.
  */
+
 import os from "node:os";
+import { listGitSafetySettings, toGitConfigArgs, toOfflineGitEnvironment } from "../../../../shared/gitSafety.ts";
 import { findWorkingTree } from "../mounts.ts";
 import { findProgramOutsideRoots } from "../programs/findProgram.ts";
 import { hasSucceeded, type ProgramOptions, runProgram } from "../programs/runProgram.ts";
@@ -17,21 +19,6 @@ export interface GitOptions extends Pick<ProgramOptions, "env" | "maxMs" | "maxB
   readonly onFailure?: (stderr: string) => void;
 }
 
-/** Settings for every git command, which keep it from starting other programs. */
-export const gitSafetySettings: readonly string[] = [`core.hooksPath=${os.devNull}`, "core.fsmonitor=false"];
-
-const gitHookVariablePattern =
-  /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|GRAFT_FILE|QUARANTINE_PATH|OBJECT_DIRECTORY|ALTERNATE_OBJECT_DIRECTORIES)$/;
-
-/** Removes the variables that Git sets for its hooks. If inherited, they would point git at the hook's repository. */
-export function withoutGitHookVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(env).filter(([name]) => !gitHookVariablePattern.test(name)));
-}
-
-export function toGitConfigArgs(settings: readonly string[]): readonly string[] {
-  return settings.flatMap((setting) => ["-c", setting]);
-}
-
 /** Returns the runner for the repository at `repositoryRoot`; undefined if git is not installed. */
 export function findLocalGit(
   repositoryRoot: string,
@@ -40,17 +27,10 @@ export function findLocalGit(
   const root = findWorkingTree(repositoryRoot);
   const program = findProgramOutsideRoots("git", [root, ...roots], env);
   if (program === undefined) return undefined;
-  const offlineEnv = {
-    ...withoutGitHookVariables(env),
-    GIT_OPTIONAL_LOCKS: "0",
-    GIT_LITERAL_PATHSPECS: "1",
-    // A partial clone would fetch missing objects from a remote that the workspace names.
-    GIT_NO_LAZY_FETCH: "1",
-    GIT_ALLOW_PROTOCOL: "none",
-  };
+  const offlineEnv = { ...toOfflineGitEnvironment(env), GIT_LITERAL_PATHSPECS: "1" };
   return async (args, input) => {
     const options = { cwd: root, env: offlineEnv, input, maxMs, maxBytes };
-    const result = await runProgram(program, [...toGitConfigArgs(gitSafetySettings), ...args], options);
+    const result = await runProgram(program, [...toGitConfigArgs(listGitSafetySettings(os.devNull)), ...args], options);
     if (hasSucceeded(result)) return result.output;
     onFailure?.(result.stderr);
     return undefined;

@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { lstat, readlink } from "node:fs/promises";
 import path from "node:path";
+import { toGitConfigArgs } from "../../../../shared/gitSafety.ts";
 import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { isLockedByGitCrypt } from "../../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../../shared/manifest/gitLfs.ts";
@@ -14,7 +15,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { toSlashes } from "../findFiles.ts";
 import { addMount, findWorkingTree, type Mount, type MountEntry } from "../mounts.ts";
 import { readRegularFile, resolveRealPath, withDiskTimeout } from "../regularFile.ts";
-import { findLocalGit, type GitOptions, type LocalGit, readBlobs, toGitConfigArgs } from "./git.ts";
+import { findLocalGit, type GitOptions, type LocalGit, readBlobs } from "./git.ts";
 import { pathExists } from "./repository.ts";
 
 export interface Revision extends Omit<Mount, "entries"> {
