@@ -23,7 +23,7 @@ import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import { connect } from "./connect.ts";
 import type { ConnectionStore } from "./connections.ts";
 import { getParamsAtCursor, isSyncedWithServer } from "./documents.ts";
-import { explainWrite } from "./explainWrite.ts";
+import { showWriteExplanation } from "./explainWrite.ts";
 import { type FeatureHost, runAtObject } from "./feature.ts";
 import { saveIfHidden } from "./fixes/editedFiles.ts";
 import type { LiveObjectViewer } from "./liveObjects.ts";
@@ -42,7 +42,7 @@ export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewe
       liveObjects.open(link ?? (isActiveEditorSynced() ? getParamsAtCursor() : undefined)),
     ),
     registerCommand("fieldOwnership.explainWrite", () =>
-      runAtObject(host, undefined, (location) => explainWrite(host, location, diffView)),
+      runAtObject(host, undefined, (location) => showWriteExplanation(host, location, diffView)),
     ),
     registerCommand(dryRunCommand, (lens) =>
       runAtObject(host, lens, (location) => tryDryRun(host, confirmedClusters, location)),

@@ -1,7 +1,7 @@
 /** The "Connect to Cluster" command: shows which programs, files and hosts are involved before connecting. */
 import * as vscode from "vscode";
 import { type DocumentPositionParams, type TargetCluster, targetClusterRequest } from "../shared/messages.ts";
-import { isManifest, isSyncedWithServer } from "./documents.ts";
+import { isManifestDocument, isSyncedWithServer } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { openByNameCommand } from "./liveObjects.ts";
 import { confirm, notify, promptToOpenSettings, promptToTrust } from "./plainText.ts";
@@ -50,7 +50,7 @@ async function askToConnect(host: FeatureHost, uri: string): Promise<TargetClust
 }
 
 function isManifestVisible(): boolean {
-  return vscode.window.visibleTextEditors.some(({ document }) => isManifest(document));
+  return vscode.window.visibleTextEditors.some(({ document }) => isManifestDocument(document));
 }
 
 async function announceConnection({ context }: TargetCluster): Promise<void> {

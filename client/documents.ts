@@ -18,7 +18,7 @@ export function isSyncedWithServer({ uri, languageId }: vscode.TextDocument): bo
   return ["file", "untitled"].includes(uri.scheme) && supportedLanguageIds.includes(languageId);
 }
 
-export function isManifest(document: vscode.TextDocument): boolean {
+export function isManifestDocument(document: vscode.TextDocument): boolean {
   return (
     isSyncedWithServer(document) &&
     (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()))

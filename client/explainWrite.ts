@@ -73,7 +73,7 @@ const writeKinds: readonly WriteKindItem[] = [
   },
 ];
 
-export async function explainWrite(
+export async function showWriteExplanation(
   host: FeatureHost,
   location: DocumentPositionParams,
   diffView: DiffView,

@@ -1,7 +1,7 @@
 /** Starts the language server once there is something to check: an open deployment file, or a changed one. */
 import * as vscode from "vscode";
 import { hasChangedDeploymentFiles } from "./changes/repositories.ts";
-import { holdsManifest, isManifest, isSyncedWithServer, mayBeHelmValues } from "./documents.ts";
+import { holdsManifest, isManifestDocument, isSyncedWithServer, mayBeHelmValues } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { isKustomizationPath } from "./fileNames.ts";
 
@@ -25,7 +25,7 @@ function registerDocumentTriggers(host: FeatureHost, { isStarting, start }: Star
   const isTrustedKustomization = (document: vscode.TextDocument): boolean =>
     vscode.workspace.isTrusted && isSyncedWithServer(document) && isKustomizationPath(document.uri.path);
   const startIfManifest = (document: vscode.TextDocument): void => {
-    if (!isStarting() && (isManifest(document) || isTrustedKustomization(document))) start();
+    if (!isStarting() && (isManifestDocument(document) || isTrustedKustomization(document))) start();
   };
   const onDocumentOpened = (document: vscode.TextDocument): void => {
     startIfManifest(document);

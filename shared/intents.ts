@@ -17,7 +17,7 @@ export function labelIntent(intent: Intent): string {
 }
 
 /** The resolutions that the editor offers for a field. */
-export interface ContestedField {
+export interface FieldResolutions {
   /** Identifies the field within one apply, across edits of its files. */
   readonly id: string;
   /** The recommended one first. */

@@ -203,3 +203,13 @@ test("there are no import cycles, type imports included", () => {
     [...imports].map(([file, imported]) => `${file} imports ${imported.filter((one) => imports.has(one)).join(", ")}`),
   ).toEqual([]);
 });
+
+test("no two source files export a declaration of the same name", () => {
+  const declarationPattern = /^export (?:async )?(?:function\*?|const|class|interface|type) (\w+)/gm;
+  const filesByName = new Map<string, Set<string>>();
+  for (const file of sources)
+    for (const [, name = ""] of readFileSync(path.join(root, file), "utf8").matchAll(declarationPattern))
+      filesByName.set(name, (filesByName.get(name) ?? new Set<string>()).add(file));
+  expect(filesByName.size).toBeGreaterThan(100);
+  expect([...filesByName].filter(([, files]) => files.size > 1)).toEqual([]);
+});

@@ -11,7 +11,7 @@ import { findChangeBase } from "../../shared/changeBase.ts";
 import { maxFileBytes } from "../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
 import { isKustomizationPath, isValuesPath } from "../fileNames.ts";
-import type { Repository } from "./git.ts";
+import type { VersionedFolder } from "./git.ts";
 
 const maxFilesRead = 2_000;
 /** The former versions are read by one process for this many, whose names fit on a command line. */
@@ -21,7 +21,7 @@ const typeMetaSearch = ["-z", "-I", "--fixed-strings", "--all-match", "-e", "api
 const dataFilePatterns = ["*.yaml", "*.yml", "*.json"];
 
 /** `chosenBase` is empty if the base is to be found. */
-export async function changesDeploymentFiles(repository: Repository, chosenBase: string): Promise<boolean> {
+export async function changesDeploymentFiles(repository: VersionedFolder, chosenBase: string): Promise<boolean> {
   const { git, folder } = repository;
   const listNames = async (...args: readonly string[]): Promise<readonly string[]> =>
     (await git(args))?.split("\0").filter(Boolean) ?? [];
@@ -79,7 +79,11 @@ export async function changesDeploymentFiles(repository: Repository, chosenBase:
   return formerNames.length > maxFilesRead || mayHaveHadManifest(repository, commit, formerNames);
 }
 
-async function mayHaveHadManifest({ git }: Repository, commit: string, names: readonly string[]): Promise<boolean> {
+async function mayHaveHadManifest(
+  { git }: VersionedFolder,
+  commit: string,
+  names: readonly string[],
+): Promise<boolean> {
   for (let start = 0; start < names.length; start += formerFilesPerRead) {
     const paths = names.slice(start, start + formerFilesPerRead).map((name) => `:(literal)${name}`);
     // The empty pattern prints each line as "NAME\0LINE". The options override what the user's configuration may add.

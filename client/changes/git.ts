@@ -9,7 +9,7 @@ import path from "node:path";
 import type { ReadGit } from "../../shared/changeBase.ts";
 import { listGitSafetySettings, toGitConfigArgs, toOfflineGitEnvironment } from "../../shared/gitSafety.ts";
 
-export interface Repository {
+export interface VersionedFolder {
   /** The workspace folder, in which git runs. It may lie below the repository's root. */
   readonly folder: string;
   readonly git: ReadGit;
@@ -22,7 +22,7 @@ const safetyArgs = toGitConfigArgs(listGitSafetySettings(os.devNull));
 export function findRepositories(
   folders: readonly string[],
   env: NodeJS.ProcessEnv = process.env,
-): readonly Repository[] {
+): readonly VersionedFolder[] {
   const roots = folders.map(findRepositoryRoot);
   if (roots.every((root) => root === undefined)) return [];
   const program = findGit([...folders, ...roots.flatMap((root) => root ?? [])], env);

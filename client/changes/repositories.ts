@@ -3,14 +3,14 @@ import * as vscode from "vscode";
 import { findChangeBase } from "../../shared/changeBase.ts";
 import { notify, promptToOpenSettings, promptToTrust } from "../plainText.ts";
 import { changesDeploymentFiles } from "./changedFiles.ts";
-import { findRepositories, type Repository } from "./git.ts";
+import { findRepositories, type VersionedFolder } from "./git.ts";
 
 export function getChangesSettings(): vscode.WorkspaceConfiguration {
   return vscode.workspace.getConfiguration("fieldOwnership.changes");
 }
 
 /** An untrusted workspace has none, so that git never reads its configuration. */
-export function listRepositories(): readonly Repository[] {
+export function listRepositories(): readonly VersionedFolder[] {
   if (!vscode.workspace.isTrusted || getChangesSettings().get("enabled") === false) return [];
   const folders = vscode.workspace.workspaceFolders ?? [];
   return findRepositories(folders.flatMap(({ uri }) => (uri.scheme === "file" ? uri.fsPath : [])));
@@ -23,7 +23,7 @@ export async function hasChangedDeploymentFiles(): Promise<boolean> {
 }
 
 /** Lists the repositories that have a commit. If there is none, it tells the user why, and offers the next step. */
-export async function requireRepositories(): Promise<readonly Repository[]> {
+export async function requireRepositories(): Promise<readonly VersionedFolder[]> {
   const repositories = listRepositories();
   const bases = await Promise.all(repositories.map(({ git }) => findChangeBase(git)));
   const committed = repositories.filter((_, index) => bases[index] !== undefined);

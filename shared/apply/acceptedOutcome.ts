@@ -12,7 +12,7 @@ import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "./asSt
 import { kubectlManager, updateLastAppliedAnnotation } from "./lastApplied.ts";
 import { restoreResetFields } from "./liveObject.ts";
 import { serializeManagerIdentity, sortManagedFieldsEntries } from "./managedFields.ts";
-import type { ApplyOutcome, ApplyRequest, ManagedFieldsEntry } from "./model.ts";
+import type { ApplyOutcome, ManagedFieldsEntry, ServerSideApplyRequest } from "./model.ts";
 import type { PreparedApply } from "./prepareApply.ts";
 import { withServerSetFields } from "./serverFields.ts";
 import { stripMeta } from "./stripMeta.ts";
@@ -20,7 +20,7 @@ import type { OwnedSetsByManager, SuccessfulWrite } from "./updater.ts";
 
 /** Builds the result that the server stores. */
 export function buildAcceptedOutcome(
-  request: ApplyRequest,
+  request: ServerSideApplyRequest,
   preparedApply: PreparedApply,
   writeResult: SuccessfulWrite,
 ): Extract<ApplyOutcome, { verdict: "accepted" }> {
@@ -66,7 +66,7 @@ export const serverSetMetadata: FieldSet = createFieldSet(
 
 /** The new managedFields. Only the applier's timestamp is updated, and only if the object changed. */
 function buildManagedFields(
-  request: ApplyRequest,
+  request: ServerSideApplyRequest,
   { writeRequest, applierIdentity, entries }: PreparedApply,
   owners: OwnedSetsByManager,
   isUnchanged: boolean,

@@ -45,7 +45,7 @@ export interface ObjectWithManagedFields {
 }
 
 /** The inputs of one server-side apply. */
-export interface ApplyRequest {
+export interface ServerSideApplyRequest {
   /** The object in the cluster, or undefined if it does not exist yet. */
   readonly live: ObjectWithManagedFields | undefined;
   /** The manifest's object. */

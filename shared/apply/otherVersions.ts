@@ -14,7 +14,7 @@ import type { SchemaType } from "../schema/model.ts";
 import { resolveSchemaType } from "../schema/resolve.ts";
 import { getChildType, valueAtPath } from "../typed/atPath.ts";
 import { validate } from "../typed/validate.ts";
-import type { ApplyRequest, ManagedFieldsEntry } from "./model.ts";
+import type { ManagedFieldsEntry, ServerSideApplyRequest } from "./model.ts";
 import type { PreparedApply } from "./prepareApply.ts";
 
 /**
@@ -23,7 +23,7 @@ import type { PreparedApply } from "./prepareApply.ts";
 export function explainUncertaintyAcrossVersions(
   entry: ManagedFieldsEntry,
   touchedFields: FieldSet,
-  request: ApplyRequest,
+  request: ServerSideApplyRequest,
   { writeRequest: { live, filter }, isBuiltIn }: PreparedApply,
 ): string | undefined {
   const { manager, apiVersion } = entry;

@@ -14,14 +14,14 @@ import { formatConflictMessage } from "./conflictText.ts";
 import { refuseForbiddenNull } from "./forbiddenNull.ts";
 import { kubectlManager, readLastAppliedFields } from "./lastApplied.ts";
 import { restoreResetFields, validateLiveObject } from "./liveObject.ts";
-import type { ApplyOutcome, ApplyRequest, Conflict, ManagerIdentity } from "./model.ts";
+import type { ApplyOutcome, Conflict, ManagerIdentity, ServerSideApplyRequest } from "./model.ts";
 import { explainUncertaintyAcrossVersions } from "./otherVersions.ts";
 import { type PreparedApply, prepareApply } from "./prepareApply.ts";
 import { findRefusalBeforeMerge, refuseFailedPrecondition, refuseUnparsableValue } from "./refusals.ts";
-import { apply, type SuccessfulWrite, type WriteOutcome } from "./updater.ts";
+import { apply, type SuccessfulWrite, type UpdaterOutcome } from "./updater.ts";
 
 /** Predicts the API server's response to a server-side apply. */
-export function predictApply(request: ApplyRequest): ApplyOutcome {
+export function predictApply(request: ServerSideApplyRequest): ApplyOutcome {
   const refusal = findRefusalBeforeMerge(request);
   if (refusal !== undefined) return refusal;
   const { live, type } = request;
@@ -75,10 +75,10 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
  * lets that manager take over such fields without force.
  */
 function allowLastAppliedConflicts(
-  { live, manager, type }: ApplyRequest,
+  { live, manager, type }: ServerSideApplyRequest,
   { writeRequest }: PreparedApply,
-  outcome: WriteOutcome,
-): WriteOutcome {
+  outcome: UpdaterOutcome,
+): UpdaterOutcome {
   if (outcome.kind !== "conflict" || manager !== kubectlManager || live === undefined) return outcome;
   const lastAppliedFields = readLastAppliedFields(writeRequest.live, writeRequest.apiVersion, type);
   if (lastAppliedFields === undefined) return outcome;
@@ -102,7 +102,7 @@ function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string
 
 /** The entries at other API versions whose conflicts cannot be predicted, each with the reason. */
 function findUnpredictableManagers(
-  request: ApplyRequest,
+  request: ServerSideApplyRequest,
   preparedApply: PreparedApply,
   touchedFields: FieldSet,
 ): ReadonlyMap<ManagerIdentity, string> {

@@ -11,14 +11,14 @@ import { getGoZeroValue } from "../schema/goFields.ts";
 import { capManagers } from "./capManagers.ts";
 import { validateLiveObject, withoutManagedFields } from "./liveObject.ts";
 import { decodeManagedFields, serializeManagerIdentity, sortManagedFieldsEntries } from "./managedFields.ts";
-import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
+import type { ManagedFieldsEntry, ManagerIdentity, ServerSideApplyRequest } from "./model.ts";
 import { toOwnedSets } from "./prepareApply.ts";
 import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
 import { update } from "./updater.ts";
 
 export interface UpdateRequest
-  extends Pick<ApplyRequest, "live" | "type" | "manager" | "subresource" | "resetFields" | "time"> {
+  extends Pick<ServerSideApplyRequest, "live" | "type" | "manager" | "subresource" | "resetFields" | "time"> {
   /** The whole object as it is written, its managedFields included if the writer sent them. */
   readonly object: Value;
 }

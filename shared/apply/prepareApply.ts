@@ -9,19 +9,19 @@ import { findBundledKind } from "../schema/bundled.ts";
 import { getGoZeroValue } from "../schema/goFields.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import { isInSameApiGroup, serializeManagerIdentity } from "./managedFields.ts";
-import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
+import type { ManagedFieldsEntry, ManagerIdentity, ServerSideApplyRequest } from "./model.ts";
 import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
 import {
   type FieldSetFilter,
   type OwnedSetsByManager,
+  type UpdaterRequest,
   update,
   type VersionedSet,
-  type WriteRequest,
 } from "./updater.ts";
 
 export interface PreparedApply {
-  readonly writeRequest: WriteRequest;
+  readonly writeRequest: UpdaterRequest;
   readonly applierIdentity: ManagerIdentity;
   /** The managedFields entries by identity, including a new `before-first-apply` entry. */
   readonly entries: ReadonlyMap<string, ManagedFieldsEntry>;
@@ -30,7 +30,7 @@ export interface PreparedApply {
 }
 
 /** Prepares a request that has passed the pre-merge checks. */
-export function prepareApply(request: ApplyRequest): PreparedApply {
+export function prepareApply(request: ServerSideApplyRequest): PreparedApply {
   const { config, type, typeAt, subresource } = request;
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const kind = stringAt(config, "kind") ?? "";
@@ -60,7 +60,7 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
  * two groups).
  */
 function listEntriesAtKnownVersions(
-  { live, versions }: ApplyRequest,
+  { live, versions }: ServerSideApplyRequest,
   apiVersion: string,
   isBuiltIn: boolean,
 ): readonly ManagedFieldsEntry[] {
@@ -74,7 +74,7 @@ function listEntriesAtKnownVersions(
  * fields, except those that a built-in Go type always writes.
  */
 function createBeforeFirstApplyEntry(
-  { type, subresource, time }: ApplyRequest,
+  { type, subresource, time }: ServerSideApplyRequest,
   live: Value,
   apiVersion: string,
   filter: FieldSetFilter,

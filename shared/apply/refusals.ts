@@ -11,7 +11,7 @@ import { printValidationProblems, validate } from "../typed/validate.ts";
 import { findUnparsableValues } from "./goValues.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import { isInSameApiGroup } from "./managedFields.ts";
-import type { ApplyOutcome, ApplyRequest } from "./model.ts";
+import type { ApplyOutcome, ServerSideApplyRequest } from "./model.ts";
 
 type ApplyRefusal = Extract<ApplyOutcome, { verdict: "refused" }>;
 
@@ -19,7 +19,7 @@ type ApplyRefusal = Extract<ApplyOutcome, { verdict: "refused" }>;
  * Returns the first error that the server would report before merging. It checks, in this order: undecodable
  * managedFields entries, managedFields in the manifest, schema errors, removed API versions.
  */
-export function findRefusalBeforeMerge(request: ApplyRequest): ApplyRefusal | undefined {
+export function findRefusalBeforeMerge(request: ServerSideApplyRequest): ApplyRefusal | undefined {
   const { live, config, type } = request;
   const [decodeError] = live?.problems ?? [];
   if (decodeError !== undefined) return createRefusal(500, `failed to decode managed fields: ${decodeError}`);
@@ -43,7 +43,10 @@ export function findRefusalBeforeMerge(request: ApplyRequest): ApplyRefusal | un
  * Rejects a manifest value that cannot be decoded into the built-in kind's Go type. If managedFields entries at another
  * API version force a conversion, the server reports this error before it checks for conflicts.
  */
-export function refuseUnparsableValue(request: ApplyRequest, needsConversion: boolean): ApplyRefusal | undefined {
+export function refuseUnparsableValue(
+  request: ServerSideApplyRequest,
+  needsConversion: boolean,
+): ApplyRefusal | undefined {
   const [unreadableValue] = findUnparsableValues(request.config, request.type);
   if (unreadableValue === undefined) return undefined;
   const conversionDetail = needsConversion ? "" : ` (${formatObjectIdentity(request)}) to proper version`;
@@ -56,7 +59,7 @@ export function refuseFailedPrecondition({
   live,
   config,
   resetFields,
-}: Pick<ApplyRequest, "live" | "config" | "resetFields">): ApplyRefusal | undefined {
+}: Pick<ServerSideApplyRequest, "live" | "config" | "resetFields">): ApplyRefusal | undefined {
   const name = stringAt(live?.object, "metadata", "name") ?? stringAt(config, "metadata", "name") ?? "";
   if (name === "") return createRefusal(400, "the name of the object was undeterminable: name must be provided");
   const objectRef = { apiVersion: stringAt(config, "apiVersion") ?? "", kind: stringAt(config, "kind") ?? "", name };
@@ -112,7 +115,12 @@ function formatGroupSuffix(apiVersion: string): string {
  * Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed
  * versions.
  */
-function refuseFailedVersionConversion({ live, config, type, versions }: ApplyRequest): ApplyRefusal | undefined {
+function refuseFailedVersionConversion({
+  live,
+  config,
+  type,
+  versions,
+}: ServerSideApplyRequest): ApplyRefusal | undefined {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const isBuiltIn = findBundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
   // The server silently drops a built-in kind's entries from another API group.
@@ -131,7 +139,7 @@ function refuseFailedVersionConversion({ live, config, type, versions }: ApplyRe
     : createRefusal(500, `failed to convert the live object: ${printValidationProblems(problems)}`);
 }
 
-function formatObjectIdentity({ config }: ApplyRequest): string {
+function formatObjectIdentity({ config }: ServerSideApplyRequest): string {
   const namespace = stringAt(config, "metadata", "namespace") ?? "";
   const name = stringAt(config, "metadata", "name") ?? "";
   return `${namespace}/${name}; ${formatGroupVersionKind(config)}`;

@@ -33,7 +33,7 @@ export type OwnedSetsByManager = ReadonlyMap<string, VersionedSet>;
 /** Restricts a set to the fields that a write may touch. */
 export type FieldSetFilter = (set: FieldSet) => FieldSet;
 
-export interface WriteRequest {
+export interface UpdaterRequest {
   readonly live: Value;
   /** The applied configuration for an apply, or the whole new object for an update. */
   readonly object: Value;
@@ -48,7 +48,7 @@ export interface WriteRequest {
 }
 
 /** The outcome of an apply or update. `touchedFields` holds every field that the write adds, changes or removes. */
-export type WriteOutcome =
+export type UpdaterOutcome =
   | SuccessfulWrite
   /** The write conflicts with other managers. `writeWithForce` returns the result of forcing it. */
   | {
@@ -68,7 +68,7 @@ export interface SuccessfulWrite {
 }
 
 /** Applies a configuration: merges it, prunes what the applier dropped, and settles who owns what. */
-export function apply(write: WriteRequest, force: boolean): WriteOutcome {
+export function apply(write: UpdaterRequest, force: boolean): UpdaterOutcome {
   const { live, object: config, type, apiVersion, self, filter } = write;
   const ownersOrError = reconcileOwnersWithSchema(write);
   if (typeof ownersOrError === "string") return { kind: "failed", message: ownersOrError };
@@ -102,7 +102,7 @@ export function apply(write: WriteRequest, force: boolean): WriteOutcome {
 }
 
 /** Replaces the object. The writer takes the changed and added fields from all other managers. */
-export function update(write: WriteRequest): WriteOutcome {
+export function update(write: UpdaterRequest): UpdaterOutcome {
   const { live, object, type, apiVersion, self, filter } = write;
   const ownersOrError = reconcileOwnersWithSchema(write);
   if (typeof ownersOrError === "string") return { kind: "failed", message: ownersOrError };
@@ -174,7 +174,7 @@ function formatComparisonError(live: Value, object: Value, type: SchemaType): st
 const fittingTypeBySet = new WeakMap<FieldSet, SchemaType>();
 
 /** Reconciles each owner's set with the current schema of its version, or returns an error message. */
-function reconcileOwnersWithSchema({ owners, type, apiVersion, typeAt }: WriteRequest): OwnedSetsByManager | string {
+function reconcileOwnersWithSchema({ owners, type, apiVersion, typeAt }: UpdaterRequest): OwnedSetsByManager | string {
   let reconciledOwners: Map<string, VersionedSet> | undefined;
   for (const [key, ownedSet] of owners) {
     const ownerType = ownedSet.apiVersion === apiVersion ? type : (typeAt?.(ownedSet.apiVersion) ?? type);

@@ -112,7 +112,7 @@ export function failOnUndeclaredField(walk: PatchTraversal, { named, inlined }: 
 }
 
 /** The schema type of the items of a list field. */
-export function getListItemType({ schema }: PatchTraversal, { type }: StructField): TypeRef {
+export function getFieldItemType({ schema }: PatchTraversal, { type }: StructField): TypeRef {
   return resolveTypeRef(schema, type)?.list?.element ?? type;
 }
 

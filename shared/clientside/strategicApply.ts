@@ -26,8 +26,8 @@ import {
   failPatch,
   findByMergeKey,
   formatAsGoValue,
+  getFieldItemType,
   getGoTypeName,
-  getListItemType,
   getPatchStrategy,
   goListTypeName,
   goMapTypeName,
@@ -442,7 +442,7 @@ function mergeKeyedItems(
       continue;
     }
     walk.steps.push({ name: mergeKey, value: key });
-    rest[index] = mergeMap(walk, rest[index] as ValueMap, item, getListItemType(walk, field));
+    rest[index] = mergeMap(walk, rest[index] as ValueMap, item, getFieldItemType(walk, field));
     walk.steps.pop();
   }
   const live = [...rest, ...vacated.slice(rest.length - keptCount)].slice(0, currentItems.length);

@@ -15,7 +15,7 @@ import {
   failPatch,
   findDeclaredField,
   formatAsGoValue,
-  getListItemType,
+  getFieldItemType,
   getPatchStrategy,
   goMapTypeName,
   isSameMergeKey,
@@ -185,7 +185,7 @@ function diffScalarLists(walk: DiffTraversal, oldItems: ValueList, newItems: Val
 
 function diffKeyedItems(walk: DiffTraversal, oldItems: MapList, newItems: MapList, field: StructField): ListChanges {
   const mergeKey = field.patch?.mergeKey ?? "";
-  const type = getListItemType(walk, field);
+  const type = getFieldItemType(walk, field);
   const { retainKeys } = getPatchStrategy(walk, field.patch);
   const printKey = (item: ValueMap): string => formatAsGoValue(requireMergeKey(walk, item, mergeKey));
   const keepOnlyKey = (item: ValueMap): Map<string, Value> => new Map([[mergeKey, item.get(mergeKey) ?? null]]);

@@ -7,7 +7,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { ApplyRequest, ObjectWithManagedFields } from "../../shared/apply/model.ts";
+import type { ObjectWithManagedFields, ServerSideApplyRequest } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import type { PatchResult } from "../../shared/clientside/patching.ts";
 import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
@@ -173,7 +173,7 @@ function copy(value: Value): Value {
 }
 
 /** An apply of the manifest as it was just typed. */
-function typed({ type, config, names }: Input, live: ObjectWithManagedFields): ApplyRequest {
+function typed({ type, config, names }: Input, live: ObjectWithManagedFields): ServerSideApplyRequest {
   return {
     live,
     config: copy(config),
@@ -186,7 +186,7 @@ function typed({ type, config, names }: Input, live: ObjectWithManagedFields): A
   };
 }
 
-function predict(request: ApplyRequest): void {
+function predict(request: ServerSideApplyRequest): void {
   const outcome = predictApply(request);
   if (outcome.verdict !== "conflict") throw new Error(`a conflict was expected: ${JSON.stringify(outcome.verdict)}`);
 }

@@ -6,12 +6,12 @@ import { rmSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { changesDeploymentFiles } from "../../client/changes/changedFiles.ts";
-import { findRepositories, type Repository } from "../../client/changes/git.ts";
+import { findRepositories, type VersionedFolder } from "../../client/changes/git.ts";
 import { type ChangeBase, findChangeBase } from "../../shared/changeBase.ts";
 import { folderWith } from "../support/folder.ts";
 import { repositoryWith } from "../support/repository.ts";
 
-const open = (folder: string): Repository => findRepositories([folder])[0] ?? expect.unreachable("no repository");
+const open = (folder: string): VersionedFolder => findRepositories([folder])[0] ?? expect.unreachable("no repository");
 
 const push = (remote: string, name: string): string => `update-ref refs/remotes/${remote}/${name} HEAD`;
 const pushAndTrack = (remote: string, name: string): string => `${push(remote, name)}; branch -q -u ${remote}/${name}`;

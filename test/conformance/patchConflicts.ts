@@ -10,8 +10,8 @@ import {
   catchPatchFailure,
   failPatch,
   formatAsGoValue,
+  getFieldItemType,
   getGoTypeName,
-  getListItemType,
   getPatchStrategy,
   goMapTypeName,
   type PatchResult,
@@ -66,11 +66,11 @@ function checkFieldConflicts(
   const itemsAreMaps = requireUniformItemType(walk, value, liveChange) === goMapTypeName;
   if (strategy === "merge")
     return itemsAreMaps
-      ? checkMergedListConflicts(walk, value, liveChange, getListItemType(walk, field), field.patch?.mergeKey ?? "")
+      ? checkMergedListConflicts(walk, value, liveChange, getFieldItemType(walk, field), field.patch?.mergeKey ?? "")
       : value;
   if (value.length !== liveChange.length) return failWithConflict(walk);
   if (!itemsAreMaps) return checkScalarListConflicts(walk, value, liveChange);
-  const type = getListItemType(walk, field);
+  const type = getFieldItemType(walk, field);
   return mapItemsIfChanged(value, (item, index) => checkMapConflicts(walk, item, liveChange[index] as Value, type, ""));
 }
 

@@ -1,8 +1,8 @@
 /** A Git history for a snapshot, without a repository. */
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { Commit, CommitHistory } from "../../shared/ownership/model/history.ts";
+import type { CommitHistory, HistoryCommit } from "../../shared/ownership/model/history.ts";
 
-export interface TestCommit extends Partial<Commit> {
+export interface TestCommit extends Partial<HistoryCommit> {
   /** Null if the commit lacks the object. */
   readonly manifest: Value;
 }

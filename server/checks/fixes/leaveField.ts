@@ -33,19 +33,19 @@ import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
 
 /** A field of the manifest, with the other managers that own it. */
-export type OwnedField = Pick<FieldConflict, "path" | "managers">;
+export type FieldToLeave = Pick<FieldConflict, "path" | "managers">;
 
 /**
  * Whether the managers will write the field again, so that the manifest should not have it. A list or map counts only
  * if a new cluster gets its content without the file.
  */
-export function keepsWritingField(snapshot: Snapshot, { path, managers }: OwnedField): boolean {
+export function keepsWritingField(snapshot: Snapshot, { path, managers }: FieldToLeave): boolean {
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
   return areControllers(snapshot, managers) && !hasItemsToKeep(snapshot, path);
 }
 
 /** Like `keepsWritingField`, but also true for a program that is not known. */
-export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): boolean {
+export function mayKeepWritingField(snapshot: Snapshot, field: FieldToLeave): boolean {
   const { path, managers } = field;
   const arePrograms = managers.every(
     (owner) => areControllers(snapshot, [owner]) || classifyManager(snapshot, owner).kind === "program",
@@ -57,7 +57,7 @@ export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): bool
  * Whether a list or map holds the user's own items, so that only the deployer's ignore rule leaves it to another
  * manager.
  */
-export function needsIgnoreRule(snapshot: Snapshot, field: OwnedField): boolean {
+export function needsIgnoreRule(snapshot: Snapshot, field: FieldToLeave): boolean {
   if (
     snapshot.policy?.advice?.ignoreField === undefined ||
     isFilledByClusterIfOmitted(snapshot, field.path, field.managers)
@@ -83,7 +83,7 @@ export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): b
  * Lists the field and the same field of other list items that the same managers contest, such as the `caBundle` of each
  * webhook.
  */
-export function listSameFields(snapshot: Snapshot, { path, managers }: OwnedField): readonly FieldPath[] {
+export function listSameFields(snapshot: Snapshot, { path, managers }: FieldToLeave): readonly FieldPath[] {
   const identify = (fieldPath: FieldPath): string => printPath(fieldPath.filter(({ kind }) => kind === "field"));
   const namesakes = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(
     (other) =>
@@ -101,7 +101,7 @@ function hasContent({ object, kind }: Snapshot, path: FieldPath): boolean {
 /**
  * The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field.
  */
-export function getInitialReplicas(snapshot: Snapshot, { path, managers }: OwnedField): string | undefined {
+export function getInitialReplicas(snapshot: Snapshot, { path, managers }: FieldToLeave): string | undefined {
   if (
     printPath(path) !== ".spec.replicas" ||
     !managers.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler")

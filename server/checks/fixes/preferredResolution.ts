@@ -9,7 +9,7 @@ import { findDispute } from "../resolutions/dispute.ts";
 import { findFlippingField } from "../resolutions/flippingField.ts";
 import type { Dispute, Proposal } from "../resolutions/model.ts";
 import { listProposals } from "../resolutions/proposals.ts";
-import { isSameValue, isSpecificToLiveObject, recommendIntent } from "../resolutions/recommendation.ts";
+import { isSpecificToLiveObject, recommendIntent, sendsLiveValue } from "../resolutions/recommendation.ts";
 import type { FindingToFix, IdentifiedProposal } from "./fix.ts";
 import { buildLiveValueEdits, toWrittenPath } from "./keepLive/writeLiveValue.ts";
 import { dropsLastingEdit, getInitialReplicas } from "./leaveField.ts";
@@ -31,7 +31,7 @@ export function proposePreferredResolution(target: FindingToFix): IdentifiedProp
 }
 
 function proposeLiveSpelling(dispute: Dispute): IdentifiedProposal | undefined {
-  if (!isSameValue(dispute) || isSpecificToLiveObject(dispute)) return undefined;
+  if (!sendsLiveValue(dispute) || isSpecificToLiveObject(dispute)) return undefined;
   const { path, live = null } = dispute.field;
   const edits = buildLiveValueEdits(dispute.snapshot, { path, live });
   return edits?.length ? { id: useLiveValue.id, title: "Use the live spelling", preferred: true, edits } : undefined;

@@ -19,6 +19,7 @@ export {
   withLiveValue,
 } from "./keepLive/writeLiveValue.ts";
 export {
+  type FieldToLeave,
   findResetPrevention,
   getInitialReplicas,
   keepsLiveValue,
@@ -26,7 +27,6 @@ export {
   listSameFields,
   mayKeepWritingField,
   needsIgnoreRule,
-  type OwnedField,
   withoutManifestFields,
 } from "./leaveField.ts";
 export { leaveFieldId } from "./preferredResolution.ts";

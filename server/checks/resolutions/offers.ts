@@ -2,7 +2,7 @@
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
-import { type ContestedField, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
+import { type FieldResolutions, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
@@ -34,7 +34,7 @@ export function describeContestedField(
   dispute: Dispute,
   recommended: Intent | undefined,
   failures?: ReadonlyMap<Intent, string>,
-): ContestedField | undefined {
+): FieldResolutions | undefined {
   if (isSimulated(dispute.snapshot.live)) return undefined;
   const offers: Offer[] = [];
   for (const intent of new Set([recommended, ...orderIntents(dispute)])) {

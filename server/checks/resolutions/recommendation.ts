@@ -43,7 +43,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
     return [];
   // Only the user knows whether the new field manager name is a mistake or a deliberate move to another tool.
   if (findFormerManagerName(dispute) !== undefined) return [];
-  if (isSameValue(dispute))
+  if (sendsLiveValue(dispute))
     return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
   switch (authorship.changedBy) {
     case "me":
@@ -109,7 +109,7 @@ export function orderIntents(dispute: Dispute): readonly Intent[] {
  * Whether both sides mean one value, and only spell it differently. 80 and "80" do not: in a port, one is a number and
  * the other a name.
  */
-export function isSameValue({ snapshot, field: { path, live, sent } }: Dispute): boolean {
+export function sendsLiveValue({ snapshot, field: { path, live, sent } }: Dispute): boolean {
   const causes =
     live === undefined || sent === undefined ? undefined : findNotationDifferences(snapshot, path, live, sent);
   return causes !== undefined && !causes.includes("numberOrText");

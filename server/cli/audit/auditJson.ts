@@ -1,10 +1,10 @@
 /** An audit as JSON, documented in docs/audit.md. */
-import type { ClusterOptions } from "../flags/arguments.ts";
+import type { ClusterFlags } from "../flags/arguments.ts";
 import type { Audit, AuditedObject, AuditGap, ManagerWrite } from "./model.ts";
 import { composeBlameCommand, composeGoneVersionCommand } from "./nextCommands.ts";
 import { formatResource } from "./words.ts";
 
-export function toAuditJson(audit: Audit, options: ClusterOptions): object {
+export function toAuditJson(audit: Audit, options: ClusterFlags): object {
   const { scope } = audit;
   return {
     context: scope.context,

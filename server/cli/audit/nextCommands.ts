@@ -4,16 +4,16 @@
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
-import type { ClusterOptions } from "../flags/arguments.ts";
+import type { ClusterFlags } from "../flags/arguments.ts";
 import type { AuditedObject } from "./model.ts";
 
 /** Undefined if a name is not safe on a command line. */
-export function composeBlameCommand(object: AuditedObject, options: ClusterOptions): string | undefined {
+export function composeBlameCommand(object: AuditedObject, options: ClusterFlags): string | undefined {
   return composeObjectCommand(["kubectl", "ownership", "blame"], object, options);
 }
 
 /** For a custom resource, `check` reads the CRD, says whether applies fail, and prints the repair. */
-export function composeGoneVersionCommand(object: AuditedObject, options: ClusterOptions): string | undefined {
+export function composeGoneVersionCommand(object: AuditedObject, options: ClusterFlags): string | undefined {
   if (isBuiltInKind(object.kind)) return composeBlameCommand(object, options);
   const get = composeObjectCommand(["kubectl", "get", "-o", "yaml"], object, options);
   const check = composeCommandLine([
@@ -32,7 +32,7 @@ export function composeGoneVersionCommand(object: AuditedObject, options: Cluste
 function composeObjectCommand(
   words: readonly string[],
   { kind, namespace, name }: AuditedObject,
-  options: ClusterOptions,
+  options: ClusterFlags,
 ): string | undefined {
   // A kind that begins with a dash would be read as a flag.
   if (kind.kind.startsWith("-")) return undefined;
@@ -41,7 +41,7 @@ function composeObjectCommand(
   return composeCommandLine([...words, reference, ...toFlag("namespace", namespace), ...listClusterFlags(options)]);
 }
 
-function listClusterFlags({ kubeconfig, context, impersonation }: ClusterOptions): readonly string[] {
+function listClusterFlags({ kubeconfig, context, impersonation }: ClusterFlags): readonly string[] {
   return [
     ...toFlag("kubeconfig", kubeconfig),
     ...toFlag("context", context),

@@ -1,5 +1,5 @@
 /** The flags of `audit`. */
-import type { CheckOptions, ClusterOptions } from "../flags/arguments.ts";
+import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
 import { clusterFlags, colorFlags, createOutputFlags, selectorFlags } from "../flags/flagGroups.ts";
 import { combineFlags, type FlagGroup, type ParsedFlags, requireChoice, UsageError } from "../flags/flags.ts";
 
@@ -24,7 +24,7 @@ interface SelectionOptions {
   readonly limit: number;
 }
 
-export interface AuditOptions extends SelectionOptions, ClusterOptions, Pick<CheckOptions, "color"> {
+export interface AuditOptions extends SelectionOptions, ClusterFlags, Pick<CheckOptions, "color"> {
   readonly selector: string | undefined;
   readonly output: "text" | "json" | "roles";
 }

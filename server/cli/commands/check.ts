@@ -10,7 +10,7 @@ import { type CliCommand, UsageError } from "../flags/flags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { printMarkdown } from "../reports/markdown.ts";
-import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
+import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
 import { composeResolveCommand, createCheckRequest, printRecipeSteps } from "../resolve/recipeSteps.ts";
 import { printLine } from "../terminal/printable.ts";
@@ -62,7 +62,7 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
 async function runCheck(options: CheckCommandOptions, environment: CliEnvironment): Promise<number> {
   const { markdownFile, output } = options;
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
-  const diffs: ObjectDiff[] = [];
+  const diffs: ReportedObjectDiff[] = [];
   const notes: string[] = [];
   const planRun = await planInputs(options, environment, {
     onNote: (line) => notes.push(line),

@@ -6,7 +6,7 @@ import { planFlags } from "../flags/ciFlags.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
-import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
+import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
 import { shouldUseColor } from "../terminal/printable.ts";
 
@@ -28,7 +28,7 @@ export const diffCommand: CliCommand<CheckOptions> = {
 
 async function runDiff(options: CheckOptions, environment: CliEnvironment): Promise<number> {
   const isTextOutput = options.output === "text";
-  const diffs: ObjectDiff[] = [];
+  const diffs: ReportedObjectDiff[] = [];
   const textFormat = shouldUseColor(options, environment) ? "color" : "plain";
   const planRun = await planInputs(options, environment, {
     ...createDiffPlanRequest(isTextOutput ? textFormat : "blocks", (objectDiff) => diffs.push(objectDiff)),

@@ -3,7 +3,7 @@
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import { parseRequestBody } from "../../unit/queries/public.ts";
 import { failWith } from "../exitCode.ts";
-import type { CheckOptions, ClusterOptions } from "../flags/arguments.ts";
+import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags/flags.ts";
 import { readInputs } from "../inputs/inputs.ts";
@@ -13,7 +13,7 @@ import { formatWriteReport } from "../reports/writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
 interface ExplainWriteOptions
-  extends ClusterOptions,
+  extends ClusterFlags,
     Pick<CheckOptions, "output">,
     Omit<WriteRequest, "body" | "manager"> {
   /** The target, such as "deployment/web"; undefined if the body names it. */

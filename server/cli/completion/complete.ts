@@ -4,7 +4,7 @@
  * directive.
  */
 import path from "node:path";
-import type { ClusterOptions } from "../flags/arguments.ts";
+import type { ClusterFlags } from "../flags/arguments.ts";
 import { clusterFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, type CliFlag, type CompletionSource, isListed, UsageError } from "../flags/flags.ts";
 import { translateHelmSpellings } from "../flags/helmFlags.ts";
@@ -29,7 +29,7 @@ interface ValueRequest {
   readonly prefix: string;
   /** The command's positional arguments before it. */
   readonly positionals: readonly string[];
-  readonly options: ClusterOptions;
+  readonly options: ClusterFlags;
   readonly environment: CliEnvironment;
 }
 
@@ -109,7 +109,7 @@ function readClusterOptions(
   args: readonly string[],
   flags: readonly CliFlag[],
   { variables }: CliEnvironment,
-): ClusterOptions {
+): ClusterFlags {
   const home = variables.HOME ?? variables.USERPROFILE;
   const expandedArgs = args.map((arg) =>
     home !== undefined && arg.startsWith("~/") ? path.join(home, arg.slice(2)) : arg,

@@ -10,7 +10,7 @@ import type { UnitFilter } from "../../unit/types/public.ts";
 import type { ReleaseOptions } from "./helmFlags.ts";
 
 /** Where live objects and schemas come from. */
-export interface ClusterOptions {
+export interface ClusterFlags {
   /** The path of saved live objects; undefined to read from the cluster. */
   readonly live: string | undefined;
   /** Files and folders of CustomResourceDefinitions, for kinds that no cluster describes. */
@@ -25,7 +25,7 @@ export interface ClusterOptions {
 }
 
 /** The options of `check`. */
-export interface CheckOptions extends ClusterOptions {
+export interface CheckOptions extends ClusterFlags {
   /** Files, folders and `-` for stdin, in the order given. */
   readonly inputs: readonly string[];
   readonly recursive: boolean;
@@ -70,7 +70,7 @@ export interface CheckOptions extends ClusterOptions {
 }
 
 /** The options for which a command has no flags. The field manager and apply method are detected. */
-export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterOptions | "inputs"> = {
+export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterFlags | "inputs"> = {
   ...{
     recursive: false,
     kustomize: undefined,

@@ -1,7 +1,7 @@
 /** The flags that several commands share. */
 
 import { applyMethods } from "../../../shared/manifest/pathRules.ts";
-import type { ChartFlags, CheckOptions, ClusterOptions } from "./arguments.ts";
+import type { ChartFlags, CheckOptions, ClusterFlags } from "./arguments.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type CliFlag, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
 import { hiddenHelmFlags, listPassedDownloadFlags, listRefusableFlags, readReleaseOptions } from "./helmFlags.ts";
@@ -116,7 +116,7 @@ function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
 }
 
 /** The flags that select where live objects and schemas come from. */
-export const clusterFlags: FlagGroup<ClusterOptions> = {
+export const clusterFlags: FlagGroup<ClusterFlags> = {
   flags: [
     {
       name: "namespace",
@@ -165,7 +165,7 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
   }),
 };
 
-function readImpersonation(parsedFlags: ParsedFlags): Pick<ClusterOptions, "impersonation"> {
+function readImpersonation(parsedFlags: ParsedFlags): Pick<ClusterFlags, "impersonation"> {
   const unsendableFlag = ["as", "as-group", "as-uid"].find((name) =>
     parsedFlags.list(name).some((value) => /[^ -~]/.test(value)),
   );

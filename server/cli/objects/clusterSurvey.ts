@@ -1,6 +1,6 @@
 /** Opens the cluster of a command line for lists of metadata, and discovers its kinds. */
 import type { ClusterSurvey, ServedKind } from "../../io/cluster/ports.ts";
-import type { ClusterOptions } from "../flags/arguments.ts";
+import type { ClusterFlags } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
 
 export interface SurveyedCluster {
@@ -12,7 +12,7 @@ export interface SurveyedCluster {
 }
 
 export async function withClusterSurvey<T>(
-  options: ClusterOptions,
+  options: ClusterFlags,
   environment: CliEnvironment,
   signal: AbortSignal,
   read: (cluster: SurveyedCluster) => Promise<T>,

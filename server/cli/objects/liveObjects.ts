@@ -18,7 +18,7 @@ import { toSavedAnswer } from "../../unit/liveState/public.ts";
 import { explainNoLiveObject } from "../../unit/queries/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import { failWith } from "../exitCode.ts";
-import { type ClusterOptions, defaultCheckOptions } from "../flags/arguments.ts";
+import { type ClusterFlags, defaultCheckOptions } from "../flags/arguments.ts";
 import { clusterFlags, selectorFlags } from "../flags/flagGroups.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { readInputs } from "../inputs/inputs.ts";
@@ -30,7 +30,7 @@ import { type NamedObjects, openSessionForNamedObjects, stubManifestUri } from "
 import { type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
 import { listObjectsOfTypes, type TypeQuery } from "./objectsOfType.ts";
 
-export interface LiveObjectOptions extends ClusterOptions {
+export interface LiveObjectOptions extends ClusterFlags {
   readonly selection: ObjectSelection;
 }
 
@@ -78,7 +78,7 @@ function fail(environment: CliEnvironment, problem: string, exitCode: number = e
 
 async function takeSnapshots(
   named: NamedObjects,
-  options: ClusterOptions & { readonly isOffline?: boolean },
+  options: ClusterFlags & { readonly isOffline?: boolean },
   environment: CliEnvironment,
 ): Promise<readonly ObjectSnapshot[] | { readonly problem: string }> {
   const session = await openSessionForNamedObjects(named, options, environment);
@@ -90,7 +90,7 @@ async function takeSnapshots(
 
 async function readNamedObjects(
   named: NamedObjects,
-  options: ClusterOptions,
+  options: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
   const snapshots = await takeSnapshots(named, options, environment);
@@ -101,7 +101,7 @@ async function readNamedObjects(
 
 async function readObjectsOfTypes(
   query: TypeQuery,
-  options: ClusterOptions,
+  options: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
   const { objects: listed, failures, place } = await listObjectsOfTypes(query, options, environment);
@@ -124,7 +124,7 @@ async function readObjectsOfTypes(
 /** As in kubectl, the selector applies to the labels in the files. */
 async function readObjectsOfFiles(
   { inputs: paths, selector = "" }: Extract<ObjectSelection, { readonly by: "file" }>,
-  options: ClusterOptions,
+  options: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
   const { inputs, problems } = await readInputs(paths, environment);
@@ -163,7 +163,7 @@ async function readObjectsOfFiles(
 /** The session supplies only the schemas. */
 async function readSavedObjects(
   savedObjects: readonly { readonly name: string; readonly value: Value }[],
-  options: ClusterOptions,
+  options: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
   const snapshots = await takeSnapshots(
@@ -191,7 +191,7 @@ function listSnapshots(plans: readonly Plan[]): readonly ObjectSnapshot[] {
 
 function collectLiveObjects(
   snapshots: readonly ObjectSnapshot[],
-  options: ClusterOptions,
+  options: ClusterFlags,
   { stderr }: CliEnvironment,
 ): LiveObjectsResult {
   const objects: LiveObjectWithSchema[] = [];

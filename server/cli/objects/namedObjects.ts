@@ -7,7 +7,7 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { openObjectSession } from "../../commit/planner/public.ts";
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
 import type { UnitSession } from "../../unit/session/session.ts";
-import { type ClusterOptions, defaultCheckOptions } from "../flags/arguments.ts";
+import { type ClusterFlags, defaultCheckOptions } from "../flags/arguments.ts";
 import { toSavedLiveFilesOptions, toWorkspaceOptions } from "../inputs/workspaceOptions.ts";
 import type { CliEnvironment } from "../model.ts";
 import { describeUnknownType, readOfflineObjects } from "./offlineObjects.ts";
@@ -22,7 +22,7 @@ export type NamedObjects = { readonly references: readonly string[] } | { readon
 /** The caller must dispose of the session. */
 export async function openSessionForNamedObjects(
   named: NamedObjects,
-  options: ClusterOptions & { readonly isOffline?: boolean },
+  options: ClusterFlags & { readonly isOffline?: boolean },
   environment: CliEnvironment,
 ): Promise<UnitSession | Problem> {
   const offlineObjects = await readOfflineObjects(options, environment);

@@ -4,7 +4,7 @@ import { matchesLabelSelector } from "../../../shared/manifest/labelSelector.ts"
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getGroupKind, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import type { ClusterSurvey, MetadataListFailure, MetadataQuery, ServedKind } from "../../io/cluster/ports.ts";
-import type { ClusterOptions } from "../flags/arguments.ts";
+import type { ClusterFlags } from "../flags/arguments.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { type SurveyedCluster, withClusterSurvey } from "./clusterSurvey.ts";
 import { describeUnknownType, readOfflineObjects } from "./offlineObjects.ts";
@@ -33,7 +33,7 @@ const maxObjectsPerKind = 5_000;
 
 export async function listObjectsOfTypes(
   query: TypeQuery,
-  options: ClusterOptions,
+  options: ClusterFlags,
   environment: CliEnvironment,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<TypeListing> {
@@ -51,7 +51,7 @@ function toFailedListing(problem: string, exitCode: number): TypeListing {
 /** Without `-n`, saved objects of all namespaces count, since no context names one. */
 async function listSavedObjects(
   { types, selector = "" }: TypeQuery,
-  options: ClusterOptions,
+  options: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<TypeListing> {
   const offlineObjects = await readOfflineObjects(options, environment);

@@ -5,7 +5,7 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../../shared/schema/kindNames.ts";
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
-import type { ClusterOptions } from "../flags/arguments.ts";
+import type { ClusterFlags } from "../flags/arguments.ts";
 import { type CrdReadResult, readCrdFiles, readInputs } from "../inputs/inputs.ts";
 import type { CliEnvironment } from "../model.ts";
 
@@ -17,7 +17,7 @@ export interface OfflineObjects {
 }
 
 export async function readOfflineObjects(
-  { live, crds }: ClusterOptions,
+  { live, crds }: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<OfflineObjects | { readonly problem: string }> {
   const savedLiveFiles = await readInputs(live === undefined ? [] : [live], environment);

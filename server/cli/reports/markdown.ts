@@ -39,7 +39,7 @@ import { listChangedFileSections, withoutUnappliedNotes } from "./changedFiles.t
 import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
-import type { ObjectDiff } from "./objectDiffs.ts";
+import type { ReportedObjectDiff } from "./objectDiffs.ts";
 import { describeOldGaps, withoutOldGaps } from "./oldGaps.ts";
 import { listTitles, type Placed } from "./places.ts";
 import { describeFailures } from "./textReport.ts";
@@ -67,7 +67,7 @@ interface CommentItem {
 
 export function printMarkdown(
   run: PlanRun,
-  diffs: readonly ObjectDiff[],
+  diffs: readonly ReportedObjectDiff[],
   options: Pick<CheckOptions, "changedSince">,
 ): string {
   const items = listItems(withoutUnappliedNotes({ ...run, plans: withoutOldGaps(run.plans) }));

@@ -4,12 +4,12 @@ import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { PlanAction } from "../../unit/types/public.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
 import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markdownText.ts";
-import type { ObjectDiff } from "./objectDiffs.ts";
+import type { ReportedObjectDiff } from "./objectDiffs.ts";
 import { describeEnvironments, listTitles } from "./places.ts";
 
 /** The blocks that exactly these objects have, as they are in the first one. */
 interface SharedChange {
-  readonly diffs: readonly [ObjectDiff, ...ObjectDiff[]];
+  readonly diffs: readonly [ReportedObjectDiff, ...ReportedObjectDiff[]];
   readonly blocks: readonly DiffBlock[];
 }
 
@@ -27,7 +27,7 @@ const labelsByAction = new Map<PlanAction, string>([
 const maxOpenLines = 40;
 const maxListedTitles = 100;
 
-export function listImageItems(diffs: readonly ObjectDiff[]): readonly string[] {
+export function listImageItems(diffs: readonly ReportedObjectDiff[]): readonly string[] {
   const occurrences = diffs.flatMap((diff) => (diff.images ?? []).map((image) => ({ image, diff })));
   return Array.from(
     groupBy(occurrences, ({ image }) => image),
@@ -35,7 +35,7 @@ export function listImageItems(diffs: readonly ObjectDiff[]): readonly string[] 
   );
 }
 
-export function listChangeItems(diffs: readonly ObjectDiff[]): readonly string[] {
+export function listChangeItems(diffs: readonly ReportedObjectDiff[]): readonly string[] {
   const actions = [...labelsByAction.keys()];
   const getRank = (change: SharedChange): number =>
     changesOnlyHashes(change) ? actions.length : actions.indexOf(change.diffs[0].action);
@@ -62,7 +62,7 @@ const changesOnlyHashes = memoize(({ blocks }: SharedChange): boolean => {
   );
 });
 
-function groupSharedChanges(diffs: readonly ObjectDiff[]): readonly SharedChange[] {
+function groupSharedChanges(diffs: readonly ReportedObjectDiff[]): readonly SharedChange[] {
   const occurrences = diffs.flatMap((diff, index) => diff.blocks.map((block) => ({ diff, index, block })));
   const occurrencesByBlock = groupBy(occurrences, ({ diff, block }) => `${diff.action} ${diff.qualifier} ${block.key}`);
   const blocksByObjects = groupBy([...occurrencesByBlock.values()], (group) =>

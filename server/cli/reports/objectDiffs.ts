@@ -14,7 +14,7 @@ import { type DiffBlock, keepTogether, splitIntoBlocks } from "./diffBlocks.ts";
 import { listImageChanges, listImageValueChanges } from "./imageChanges.ts";
 import { mergeRehashedObjects } from "./rehashedObjects.ts";
 
-export interface ObjectDiff {
+export interface ReportedObjectDiff {
   readonly action: PlanAction;
   /** The object and its unit, such as "Deployment shop/web of prod". */
   readonly title: string;
@@ -34,7 +34,7 @@ type DiffFormat = "plain" | "color" | "blocks";
  * Creates a plan request that passes each object's diff to `onDiff` as its plan arrives, then drops the object states,
  * which are too large to keep for a monorepo.
  */
-export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectDiff) => void): PlanRequest {
+export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ReportedObjectDiff) => void): PlanRequest {
   return {
     states: true,
     // The plans of a Flux commit arrive together, so their unchanged objects must not hold states either.
@@ -54,7 +54,7 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
   };
 }
 
-function printInputDiff({ unit, environment }: Plan, change: InputChange, format: DiffFormat): ObjectDiff {
+function printInputDiff({ unit, environment }: Plan, change: InputChange, format: DiffFormat): ReportedObjectDiff {
   const title = sanitizeLine(unit.source.kind === "unavailable" ? change.name : `${change.name} of ${unit.name}`);
   const toSide = (side: "before" | "after") => ({
     name: `${title} (${side})`,
@@ -73,7 +73,11 @@ function printInputDiff({ unit, environment }: Plan, change: InputChange, format
   };
 }
 
-function compareTexts(before: DiffSide, after: DiffSide, format: DiffFormat): Pick<ObjectDiff, "text" | "blocks"> {
+function compareTexts(
+  before: DiffSide,
+  after: DiffSide,
+  format: DiffFormat,
+): Pick<ReportedObjectDiff, "text" | "blocks"> {
   return format === "blocks"
     ? { text: "", blocks: splitIntoBlocks(listDiffLines(before, after)) }
     : { text: printUnifiedDiff(before, after, format === "color"), blocks: [] };
@@ -93,7 +97,7 @@ function printObjectDiff(
   { unit, environment }: Plan,
   plannedObject: PlannedObject,
   format: DiffFormat,
-): ObjectDiff | undefined {
+): ReportedObjectDiff | undefined {
   const { action, states, object, applier } = plannedObject;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete"))
     return undefined;

@@ -8,12 +8,12 @@ import { listChangedFileAnnotations } from "./changedFiles.ts";
 import { printGithubAnnotations, printGitlabCodeQuality, printSarif } from "./ciFormats.ts";
 import { buildJsonReport } from "./jsonReport.ts";
 import { printMarkdown } from "./markdown.ts";
-import type { ObjectDiff } from "./objectDiffs.ts";
+import type { ReportedObjectDiff } from "./objectDiffs.ts";
 import { printTextReport, summarizeRun } from "./textReport.ts";
 
 export function printReport(
   run: PlanRun,
-  diffs: readonly ObjectDiff[],
+  diffs: readonly ReportedObjectDiff[],
   options: CheckOptions,
   environment: CliEnvironment,
 ): string {

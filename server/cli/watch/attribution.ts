@@ -23,7 +23,7 @@ import { toStoredEntries } from "../../checks/printers/public.ts";
 
 export type Manager = OwnerFieldDiff["who"];
 
-export interface ValueChange extends DifferingField {
+export interface WatchedValueChange extends DifferingField {
   readonly type: "change";
   /** Undefined if the entries cannot tell. */
   readonly by: Manager | undefined;
@@ -46,7 +46,7 @@ export function attributeChanges(
   before: LiveObject,
   after: LiveObject,
   type: SchemaType,
-): readonly (ValueChange | OwnerChange)[] {
+): readonly (WatchedValueChange | OwnerChange)[] {
   const kind = stringAt(after.object, "kind");
   const entriesBefore = toStoredEntries(kind, before.managedFields);
   const entriesAfter = toStoredEntries(kind, after.managedFields);
@@ -75,7 +75,7 @@ export function attributeChanges(
 
   const changes = [...splitDifference({ path: [], before: before.object, after: after.object }, type, () => true)]
     .filter(({ path }) => !bookkeepingPaths.some((bookkeepingPath) => isAtOrBelow(path, bookkeepingPath)))
-    .map((difference): ValueChange => {
+    .map((difference): WatchedValueChange => {
       const takenFrom = ownerDiffs.filter(({ lost }) => hasAtOrBelow(lost, difference.path)).map(({ who }) => who);
       return { type: "change", ...difference, by: findWriter(difference), takenFrom };
     });

@@ -5,7 +5,7 @@ import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
 import { describeMaskTokens } from "../../../shared/ownership/model/secrets.ts";
 import { describeWriteMethod, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import type { Manager, OwnerChange, ValueChange } from "./attribution.ts";
+import type { Manager, OwnerChange, WatchedValueChange } from "./attribution.ts";
 import type { Fight } from "./fights.ts";
 import type { WatchEvent } from "./objectEvents.ts";
 import type { FoldedStatus } from "./statusFolding.ts";
@@ -39,7 +39,7 @@ const maxValueLength = 80;
 const contextLength = 20;
 
 /** Two long values are shown from where they begin to differ. */
-function describeValues({ before, after }: ValueChange): string {
+function describeValues({ before, after }: WatchedValueChange): string {
   const textBefore = printValue(before);
   const textAfter = printValue(after);
   let commonLength = 0;
@@ -61,7 +61,7 @@ function printValue(value: Value | undefined): string {
   return isCollection(value) ? describeSecretValues(text) : text;
 }
 
-function describeWriter({ after, by, takenFrom }: ValueChange): string {
+function describeWriter({ after, by, takenFrom }: WatchedValueChange): string {
   const formerOwners = takenFrom.length === 0 ? "" : ` from ${formatManagers(takenFrom)}`;
   if (after === undefined)
     return by === undefined ? `removed${formerOwners} by unknown` : `removed by ${formatManagers([by])}`;

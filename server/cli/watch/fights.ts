@@ -11,7 +11,7 @@ import type { LiveObject, OwnershipChange } from "../../../shared/ownership/mode
 import { isContested, updateOwnershipHistory } from "../../../shared/ownership/owners/ownershipChanges.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import type { Manager, ValueChange } from "./attribution.ts";
+import type { Manager, WatchedValueChange } from "./attribution.ts";
 
 export interface Fight {
   readonly type: "fight";
@@ -23,7 +23,11 @@ export interface Fight {
 }
 
 /** Takes consecutive versions with their changes, and returns the fights to announce. */
-export type FightTracker = (before: LiveObject, after: LiveObject, changes: readonly ValueChange[]) => readonly Fight[];
+export type FightTracker = (
+  before: LiveObject,
+  after: LiveObject,
+  changes: readonly WatchedValueChange[],
+) => readonly Fight[];
 
 /** A run of changes, each of which restores the value before the last one, without a change of owner. */
 interface Alternation {
@@ -45,7 +49,7 @@ export function createFightTracker(): FightTracker {
   const alternationsByPath = new LRUCache<string, Alternation>({ max: maxRememberedFields });
   const announcedCountsByPath = new LRUCache<string, number>({ max: maxRememberedFields });
 
-  function trackAlternation({ path, before, after, by, takenFrom }: ValueChange): Fight | undefined {
+  function trackAlternation({ path, before, after, by, takenFrom }: WatchedValueChange): Fight | undefined {
     const key = printPath(path);
     const isTakenOver = after !== undefined && by !== undefined && takenFrom.length > 0;
     // A controller's status goes back and forth in the ordinary course of things.

@@ -8,11 +8,11 @@ import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectReadResult } from "../../io/cluster/ports.ts";
 import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../unit/liveState/public.ts";
-import { attributeChanges, type Manager, type OwnerChange, type ValueChange } from "./attribution.ts";
+import { attributeChanges, type Manager, type OwnerChange, type WatchedValueChange } from "./attribution.ts";
 import { createFightTracker, type Fight } from "./fights.ts";
 
 export type WatchEvent =
-  | ValueChange
+  | WatchedValueChange
   | OwnerChange
   | Fight
   /** The object changed while it was not watched, so the events that follow may stand for several writes. */

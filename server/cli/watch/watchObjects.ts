@@ -4,7 +4,7 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import { type ClusterTarget, maxWatches, type ObjectKey, type WatchListener } from "../../io/cluster/ports.ts";
 import { failWith } from "../exitCode.ts";
-import type { ClusterOptions } from "../flags/arguments.ts";
+import type { ClusterFlags } from "../flags/arguments.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 import { printWatchEventJson } from "./eventJson.ts";
@@ -12,7 +12,7 @@ import { describeWatchEvent } from "./eventText.ts";
 import { createObjectEventReader, type WatchEvent } from "./objectEvents.ts";
 import { createStatusFolder } from "./statusFolding.ts";
 
-type WatchOptions = ClusterOptions & { readonly output: "text" | "json"; readonly showsStatus: boolean };
+type WatchOptions = ClusterFlags & { readonly output: "text" | "json"; readonly showsStatus: boolean };
 
 /** Runs until the process is interrupted. Resolves to an exit code only if an object cannot be watched. */
 export async function watchObjects(

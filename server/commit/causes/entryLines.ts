@@ -11,7 +11,7 @@ export interface Entry extends Range {
 }
 
 /** The place of a removed entry. `first` is the first entry that its parent has now. */
-export interface Gap {
+export interface RemovedEntryPlace {
   readonly text: string;
   readonly parent: Entry | undefined;
   readonly previous: Entry | undefined;
@@ -31,7 +31,7 @@ export function deleteEntry(entry: Entry): string {
  * Puts an entry back with the comments, blank lines and separators around it. Those replace what is left in the gap,
  * which may be the entry as a comment. Undefined if the gap has a new comment, which must stay.
  */
-export function restoreGap(former: Entry, gap: Gap): string | undefined {
+export function restoreGap(former: Entry, gap: RemovedEntryPlace): string | undefined {
   const { start, end } = locateLines(former);
   const formerLines = splitLines(
     former.text.slice(skipFillerBefore(former.text, start), skipFillerAfter(former.text, end)),
@@ -45,7 +45,7 @@ export function restoreGap(former: Entry, gap: Gap): string | undefined {
 }
 
 /** Puts back only the entry's own lines. */
-export function insertEntry(former: Entry, gap: Gap): string {
+export function insertEntry(former: Entry, gap: RemovedEntryPlace): string {
   const { start, end } = locateLines(former);
   const lines = indent(splitLines(former.text.slice(start, end)), getShift(former, gap));
   const separator = former.isDocument ? `---${detectNewline(former.text)}` : "";
@@ -57,13 +57,13 @@ export function insertEntry(former: Entry, gap: Gap): string {
   );
 }
 
-function locateGapStart({ text, parent, previous, first }: Gap): number {
+function locateGapStart({ text, parent, previous, first }: RemovedEntryPlace): number {
   if (previous !== undefined) return locateLines(previous).end;
   if (first !== undefined) return skipFillerBefore(text, locateLines(first).start);
   return parent === undefined ? 0 : findNextLineStart(text, parent.start);
 }
 
-function getShift(former: Entry, { first }: Gap): number {
+function getShift(former: Entry, { first }: RemovedEntryPlace): number {
   return first === undefined ? 0 : getColumn(first) - getColumn(former);
 }
 

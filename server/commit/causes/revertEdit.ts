@@ -15,7 +15,14 @@ import {
 import { detectNewline } from "../../../shared/manifest/writeValues.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../../repository/render/public.ts";
 import { type Edit, parseDocuments } from "./edits.ts";
-import { deleteEntry, type Entry, type Gap, insertEntry, replaceEntry, restoreGap } from "./entryLines.ts";
+import {
+  deleteEntry,
+  type Entry,
+  insertEntry,
+  type RemovedEntryPlace,
+  replaceEntry,
+  restoreGap,
+} from "./entryLines.ts";
 
 /** One version of a file, and the place of the edited value in it. */
 interface Side {
@@ -113,7 +120,7 @@ function planInsertion(value: Value, former: Side, current: Side): Attempt {
  * Finds the place of a removed entry: after the nearest earlier one that is still there, or else at the start of its
  * parent.
  */
-function findGap(former: Side, current: Side): Gap {
+function findGap(former: Side, current: Side): RemovedEntryPlace {
   const [parent, key = 0] = [toParent(current), current.path.at(-1)];
   const findSibling = (siblingKey: string | number | undefined): Entry | undefined =>
     siblingKey === undefined ? undefined : findEntry({ ...parent, path: [...parent.path, siblingKey] });

@@ -33,7 +33,7 @@ import { findDeployment } from "./deployedObjects.ts";
 import { deploySame, getClusterIdentity } from "./namesakes.ts";
 import { readWrittenObjects } from "./objectVersions.ts";
 import { isUnreadableText, judgeData } from "./removedObjects.ts";
-import { listAppliers } from "./rivalDeclarations.ts";
+import { listDeclarationAppliers } from "./rivalDeclarations.ts";
 
 export interface CascadedObject extends PrunedObject {
   readonly key: ObjectKey;
@@ -186,7 +186,7 @@ export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitC
 
   function wasAppliedByHand(unit: ApplyUnit): boolean {
     const { file } = unit.declaredAt;
-    const appliers = listAppliers(base, unit);
+    const appliers = listDeclarationAppliers(base, unit);
     const isSelf = ({ id, isBootstrap }: ApplyUnit): boolean => isBootstrap === true || id === unit.id;
     if (appliers.some((applier) => !isSelf(applier) && getToolProfile(applier).keepsInventory)) return false;
     if (appliers.some(isSelf)) return true;

@@ -62,13 +62,16 @@ export function rankDeclaration({ isDeployed, isSetAside }: Declaration): number
 }
 
 /** Lists the units that apply the object which declares this one. */
-export function listAppliers({ catalog }: UnitTree, { parent, declaredAt }: ApplyUnit): readonly ApplyUnit[] {
+export function listDeclarationAppliers(
+  { catalog }: UnitTree,
+  { parent, declaredAt }: ApplyUnit,
+): readonly ApplyUnit[] {
   return parent ? [parent] : catalog.findUnitsUsing(declaredAt.file);
 }
 
 /** Whether a deployer or a release applies the unit's deployer object. That may be the unit itself. */
 export function isAppliedByDeployer(tree: UnitTree, unit: ApplyUnit): boolean {
-  return listAppliers(tree, unit).some(
+  return listDeclarationAppliers(tree, unit).some(
     ({ deployer, isBootstrap, source }) => deployer !== undefined || isBootstrap || source.kind === "chart",
   );
 }

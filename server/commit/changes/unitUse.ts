@@ -13,7 +13,7 @@ import {
   createRivalLister,
   type Declaration,
   isAppliedByDeployer,
-  listAppliers,
+  listDeclarationAppliers,
   rankDeclaration,
 } from "./rivalDeclarations.ts";
 
@@ -114,7 +114,7 @@ export function createUnitUses(
 
   /** A deployer object that is no longer listed looks like one that is applied by hand. */
   function isAbandonedDeployer(unit: ApplyUnit): boolean {
-    const appliers = listAppliers(head, unit);
+    const appliers = listDeclarationAppliers(head, unit);
     const isAbandoned = (applier: ApplyUnit): boolean =>
       applier.deployer === undefined ? isAbandonedKustomization(applier) : getUse(applier) === "abandoned";
     if (appliers.length > 0)
@@ -132,7 +132,7 @@ export function createUnitUses(
       head.catalog.findDeployedUnitsNamed(unit.name).map(({ declaredAt }) => declaredAt.file),
     );
     const isSelfApplying = (former: ApplyUnit): boolean =>
-      listAppliers(base, former).some(({ id, isBootstrap }) => isBootstrap || id === former.id);
+      listDeclarationAppliers(base, former).some(({ id, isBootstrap }) => isBootstrap || id === former.id);
     return base.catalog
       .findDeployedUnitsNamed(unit.name)
       .filter(({ declaredAt }) => !remainingFiles.has(toWorkingTreePath(revision, declaredAt.file)))

@@ -31,7 +31,7 @@ interface ChartSource {
   readonly omitsArguments: boolean;
 }
 
-export function toChartSource({ chart, values, flags }: RenderedHelmRelease, folder: string): ChartSource {
+export function toMigratedChartSource({ chart, values, flags }: RenderedHelmRelease, folder: string): ChartSource {
   const valuesFiles = values
     .filter((source) => typeof source === "string")
     .filter((file) => path.isAbsolute(file) && !/^\/dev\/(?:stdin$|fd\/)/.test(file));

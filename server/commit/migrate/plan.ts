@@ -26,7 +26,7 @@ import {
   composeMigrationCommands,
   describeRollbackSteps,
   type MigrationSource,
-  toChartSource,
+  toMigratedChartSource,
 } from "./commands.ts";
 import type { PatchFile } from "./patchFiles.ts";
 import { composeScriptLine } from "./scripts.ts";
@@ -100,7 +100,7 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
   const applyMigrations: MigrationPlan[] = [];
   if (sourceFolder !== undefined && isRendered) {
     const name = path.relative(folder, sourceFolder) || ".";
-    const source: MigrationSource = release ? toChartSource(release, folder) : ["-k", name];
+    const source: MigrationSource = release ? toMigratedChartSource(release, folder) : ["-k", name];
     // A chart renders as a whole or not at all, so a gap in it cannot mean that objects are missing.
     const hasUnknownObjects = release === undefined && gaps.length > 0;
     applyMigrations.push(

@@ -6,7 +6,13 @@ import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/publ
 import type { Plan } from "../../unit/types/public.ts";
 import { findDeletingUnit, findStrandedObject, listContainerDeletions } from "./deletedPrerequisites.ts";
 import type { CommitContext } from "./model.ts";
-import { describeUnit, getControllerId, getRevisionSource, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+import {
+  describeUnitByKind,
+  getControllerId,
+  getRevisionSource,
+  getUnitOrdering,
+  type UnitOrder,
+} from "./unitOrder.ts";
 
 /**
  * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has
@@ -61,7 +67,7 @@ export function findBlockedUnits(
     };
     const trigger = liveSpecUnitIds.has(plan.unit.id) ? undefined : order.findTrigger(plan);
     if (trigger && (isDeferred(trigger.object) || isCertainFailure(trigger.object) || decisions.has(trigger.parent))) {
-      const reason = `${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`;
+      const reason = `${describeUnitByKind(trigger.parent)} does not apply ${describeUnitByKind(plan)} now`;
       const exists = trigger.object.live?.state !== "absent";
       // An existing HelmRelease does nothing while its parent is suspended. A Kustomization would still apply the new
       // revision of its folder.
@@ -78,7 +84,7 @@ export function findBlockedUnits(
     if (order.isAfterPruning(plan, plan)) return { ...block("its dependencies form a cycle"), ...unsatisfiable };
     for (const dependency of order.listDependencies(plan)) {
       const problem = describeUnreadiness(dependency, plan);
-      if (problem !== undefined) return block(`it waits for ${describeUnit(dependency)}, which ${problem}`);
+      if (problem !== undefined) return block(`it waits for ${describeUnitByKind(dependency)}, which ${problem}`);
     }
     return undefined;
   }

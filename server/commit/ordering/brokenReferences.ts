@@ -4,7 +4,7 @@
  * as present.
  */
 
-import { isOperated, type Offer, type Target } from "../../../shared/ownership/refusals/references.ts";
+import { isOperated, type OfferedObject, type Target } from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type ApplyUnit, describeController } from "../../repository/deployers/public.ts";
@@ -176,7 +176,7 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
       lossesById.get(id) ?? lossesByWrittenId.get(id)?.filter(({ run }) => reference.isNew && run === user.run);
     const loss = formerOffers?.find((other) => sharesCluster(user, other) && satisfies(other.offer, reference));
     const liveOffer = reference.live === "absent" || loss ? undefined : reference.live;
-    const offer: Offer | undefined = nearOffers[0]?.offer ?? liveOffer;
+    const offer: OfferedObject | undefined = nearOffers[0]?.offer ?? liveOffer;
     if ((!loss && !reference.isNew) || (liveOffer && satisfies(liveOffer, reference))) return undefined;
     if (offer !== undefined && filler !== undefined) return undefined;
     // Another unit provides the target. That it deploys to a different cluster is only a guess, so report nothing.

@@ -5,7 +5,7 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId, listValueSources } from "../../repository/deployers/public.ts";
 import { createObjectFinding, getStoredKey, isDeferred, isUncertain, withFinding } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
-import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Deletion {
   readonly origin: Plan;
@@ -53,7 +53,7 @@ export function reportDeletedPrerequisites(
         severity: "error",
         unitName: run.unit.name,
         verdict: "failsIf",
-        detail: `once ${describeUnit(origin)} has deleted ${formatObjectKey(deleted.object)}, which ${formatObjectKey(user.object)} needs`,
+        detail: `once ${describeUnitByKind(origin)} has deleted ${formatObjectKey(deleted.object)}, which ${formatObjectKey(user.object)} needs`,
         advice: `Keep the ${isNamespace ? "Namespace" : "CRD"}, or remove its objects too`,
       } as const;
       const rule = isNamespace ? namespaceMissing : unknownKind;

@@ -24,7 +24,7 @@ import { isSameSpec } from "./commitView.ts";
 import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
 import {
   createUnitOrder,
-  describeUnit,
+  describeUnitByKind,
   getObjectIdInPlan,
   getRevisionSource,
   isRelease,
@@ -167,7 +167,7 @@ function describeRace(
   { run, controller, liveSpec, keepsSpec }: ChangedUnit,
   safeFirst: "files" | "spec" | "neither",
 ): Record<"oldSpec" | "oldFiles" | "advice", string> {
-  const name = describeUnit(run);
+  const name = describeUnitByKind(run);
   const keepsFolder = joinSourcePaths(controller.value) === joinSourcePaths(new Map([["spec", liveSpec]]));
   const isChart = run.unit.source.kind === "chart";
   const [files, values, leave] = isChart ? ["chart", "values", "leaves"] : ["files", "variables", "leave"];
@@ -238,7 +238,7 @@ function noteUnknownFiles(run: PredictedUnit): PredictedUnit {
     ({ object, live }) => object.kind === "PersistentVolumeClaim" && live?.state === "live",
   );
   if (!hasClaim || run.decision?.reusesChart || startsNothing(run.decision)) return run;
-  const note = `${describeUnit(run)} can get its new spec before its new ${isRelease(run) ? "chart" : "files"}. That was not checked, since the deployed revision is not at hand. Run git fetch, or use --fetch`;
+  const note = `${describeUnitByKind(run)} can get its new spec before its new ${isRelease(run) ? "chart" : "files"}. That was not checked, since the deployed revision is not at hand. Run git fetch, or use --fetch`;
   return withNote(run, note);
 }
 

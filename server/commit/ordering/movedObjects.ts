@@ -7,7 +7,7 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../repository/deployers/public.ts";
 import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
-import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Move {
   /** `kept`: the old unit leaves the object alone. `recreated`: it deletes it before the new unit creates it. */
@@ -90,7 +90,7 @@ function findTerminationGap(plan: Plan, arrival: PlannedObject | undefined): Gap
   const { object, file, range } = arrival;
   return {
     cause: "unknown-input",
-    reason: `${describeUnit(plan)} fails until its next retry if ${formatObjectKey(object)} is still terminating`,
+    reason: `${describeUnitByKind(plan)} fails until its next retry if ${formatObjectKey(object)} is still terminating`,
     nextStep: "Protect it from pruning first, and move it in a second commit",
     file,
     range,
@@ -117,7 +117,7 @@ function decideOutcome(
 }
 
 function planDeparture(removed: PlannedObject, { outcome, destination }: Move): PlannedObject | undefined {
-  const name = describeUnit(destination);
+  const name = describeUnitByKind(destination);
   if (outcome === "kept") return undefined;
   const guarantee = getUnitOrdering(destination.unit)?.isIndependent ? "nothing" : "no dependsOn in the cluster";
   const condition = `It stays only if ${name} is applied first, which ${guarantee} ensures`;

@@ -17,7 +17,7 @@ import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { parseChartCrds } from "../../unit/builds/public.ts";
 import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
-import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 export interface Prerequisite {
   /** The CRD; undefined for a Namespace or a pod policy. */
@@ -183,7 +183,7 @@ function describeLateNeed(plan: Plan, { crd, name, provider, timing }: Need) {
     return {
       verdict: "possiblyFails",
       severity: "warning",
-      detail: `${describeUnit(provider)} creates ${subject}, and nothing makes that happen first`,
+      detail: `${describeUnitByKind(provider)} creates ${subject}, and nothing makes that happen first`,
       advice: getUnitOrdering(plan.unit)?.isIndependent
         ? "Push that change first"
         : "Order the two with dependsOn, or push that change first",
@@ -193,7 +193,7 @@ function describeLateNeed(plan: Plan, { crd, name, provider, timing }: Need) {
     verdict: "fails",
     detail: isOwn
       ? "its CRD is a template of the same release"
-      : `${subject} comes from ${describeUnit(provider)}, which starts only after this apply`,
+      : `${subject} comes from ${describeUnitByKind(provider)}, which starts only after this apply`,
     advice: isOwn ? "Move the CRD to the chart's crds/" : "Move the object to a Kustomization that is applied later",
   } as const;
 }

@@ -3,7 +3,7 @@
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import type { Offer, Target } from "../../../shared/ownership/refusals/references.ts";
+import type { OfferedObject, Target } from "../../../shared/ownership/refusals/references.ts";
 import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
@@ -35,11 +35,11 @@ export interface BrokenReference {
   readonly user: Linked;
   readonly reference: LinkedReference;
   /** The target, if only its key or port is missing. */
-  readonly offer: Offer | undefined;
+  readonly offer: OfferedObject | undefined;
   /** The change that takes the target away. */
   readonly loss: (Linked & { readonly offer: ObjectLinks["formerOffers"][number] }) | undefined;
   /** An ExternalSecret that names the target, but does not create it. */
-  readonly filler: (Linked & { readonly offer: Offer }) | undefined;
+  readonly filler: (Linked & { readonly offer: OfferedObject }) | undefined;
   /** What the reference should probably say. With `offer`, `name` is that of a key or port. */
   readonly nearest: Name | undefined;
   /** False if only the repository is known to lack the target. */
@@ -48,9 +48,9 @@ export interface BrokenReference {
 
 export function findNearestTarget(
   { kind, name, namespace, part, user }: LinkedReference,
-  offer: Offer | undefined,
+  offer: OfferedObject | undefined,
   loss: BrokenReference["loss"],
-  candidates: readonly (Linked & { readonly offer: Offer })[],
+  candidates: readonly (Linked & { readonly offer: OfferedObject })[],
   listDeclared: (kind: string) => readonly Name[],
 ): Name | undefined {
   const toName = (found: string | undefined): Name | undefined =>

@@ -5,7 +5,7 @@
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isDeferred } from "../../unit/plan/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
-import { describeUnit } from "./unitOrder.ts";
+import { describeUnitByKind } from "./unitOrder.ts";
 
 export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   const getName = ({ kind, name }: ObjectKey): string => `${kind} ${name}`;
@@ -21,7 +21,7 @@ export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly Pred
   const formerNames = new Set(
     adoptingPlans.flatMap(({ objects }) => objects.filter(isAdopted).map(({ sharedWith }) => sharedWith)),
   );
-  const newNames = new Set(adoptingPlans.map(describeUnit));
+  const newNames = new Set(adoptingPlans.map(describeUnitByKind));
   // A deletion is reported on its successor. If that also succeeds an object that was not renamed, it keeps its
   // finding.
   const blamedNames = new Set(

@@ -6,7 +6,7 @@ import { deferredApply } from "../../checks/rules/public.ts";
 import { startsNothing } from "../../repository/deployers/public.ts";
 import { isCertainFailure, isDeferred, markUnknown } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
-import { createUnitOrder, describeUnit, getObjectIdInPlan } from "./unitOrder.ts";
+import { createUnitOrder, describeUnitByKind, getObjectIdInPlan } from "./unitOrder.ts";
 
 /**
  * Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no
@@ -29,7 +29,7 @@ export function markTransientFailures(
         ({ unit, planned }) => unit !== run && planned.action === "delete" && !isDeferred(planned),
       )?.unit;
       if (origin === undefined) return object;
-      const by = describeUnit(origin);
+      const by = describeUnitByKind(origin);
       const reason = `it fails unless ${by} has deleted the old object by then`;
       const nextStep = "Move it and correct the failure in separate commits";
       return markUnknown(object, { when: "unknown", cause: "fails-while-live", by }, reason, nextStep);

@@ -6,7 +6,7 @@
 import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
 import type { PredictedUnit } from "../../unit/types/public.ts";
 import { type PredictWithLiveSpec, withNote } from "./model.ts";
-import { describeUnit, type UnitOrder } from "./unitOrder.ts";
+import { describeUnitByKind, type UnitOrder } from "./unitOrder.ts";
 
 /** Returns the prediction of such a release with that spec; undefined for any other unit. */
 export async function predictUnappliedRelease(
@@ -28,6 +28,6 @@ export async function predictUnappliedRelease(
     !(["upgrade", "reinstall"].includes(prediction.decision?.action ?? "") || willUnitFail(prediction))
   )
     return undefined;
-  const note = `${describeUnit(run)} is planned with its spec in the cluster, since ${describeUnit(trigger.parent)} does not apply it now`;
+  const note = `${describeUnitByKind(run)} is planned with its spec in the cluster, since ${describeUnitByKind(trigger.parent)} does not apply it now`;
   return withNote(prediction, note);
 }

@@ -50,7 +50,7 @@ export function isRelease({ unit }: Plan): boolean {
 }
 
 /** Names a plan's unit, such as "Kustomization apps". */
-export function describeUnit({ unit }: Plan): string {
+export function describeUnitByKind({ unit }: Plan): string {
   return describeController(unit.deployer);
 }
 

@@ -23,17 +23,17 @@ export interface Baseline {
   /** The changed files as the head's indexes last saw them. */
   states: TextsByPath;
   /** Whether the kept renderings were made for a comparison with the cluster or with the base. */
-  renderedFor?: Reference;
+  renderedFor?: BaselineKind;
 }
 
 /** What the changes are compared with. */
-export type Reference = "cluster" | "base";
+export type BaselineKind = "cluster" | "base";
 
 /**
  * Drops the renderings that depend on the cluster when the reference changes: a rendering may contain values that it
  * looked up there.
  */
-export function renderFor(baseline: Baseline, reference: Reference): void {
+export function renderFor(baseline: Baseline, reference: BaselineKind): void {
   if ((baseline.renderedFor ?? reference) !== reference)
     for (const side of [baseline.head, baseline.base]) side.forgetRenderings(true);
   baseline.renderedFor = reference;
@@ -44,7 +44,7 @@ type OpenedBase = { readonly base: ChangeBase } & ({ readonly revision: Revision
 /**
  * Opens the merge base of HEAD and the branch that it will be merged into. Undefined if the repository has no commit.
  */
-export async function openBase(
+export async function openEditorBase(
   root: string,
   { settings, disk, catalog }: WorkspaceOptions,
 ): Promise<OpenedBase | undefined> {

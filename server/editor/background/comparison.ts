@@ -8,11 +8,11 @@ import { selectListedFiles } from "../../unit/plan/public.ts";
 import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
 import {
   type Baseline,
+  type BaselineKind,
   holdsFor,
   listBaseInputs,
-  openBase,
   openBaseline,
-  type Reference,
+  openEditorBase,
   renderFor,
 } from "./baseline.ts";
 import {
@@ -27,7 +27,7 @@ import {
 } from "./changedTexts.ts";
 import { type ClusterFailures, createClusterFailures } from "./clusterFailures.ts";
 import { addSupplements, findSupplements, hasCheckedObject, mayHideChange } from "./fallback.ts";
-import type { ChangesQueries, Comparison } from "./model.ts";
+import type { ChangesQueries, RepositoryComparison } from "./model.ts";
 import { markOldProblems } from "./oldProblems.ts";
 import { analyzeInSlices, classifyInSlices, yieldToTyping } from "./yielding.ts";
 
@@ -47,7 +47,7 @@ export interface ComparisonRequest {
 
 export interface ComparisonPlanner extends Pick<ChangesQueries, "planUnit"> {
   /** Undefined if Git has no commit to compare with. Calls must not overlap. */
-  plan(request: ComparisonRequest): Promise<Comparison | undefined>;
+  plan(request: ComparisonRequest): Promise<RepositoryComparison | undefined>;
   /**
    * Reads the base in advance, so that the first edit of a manifest need not wait for it. Must not overlap with `plan`.
    */
@@ -67,7 +67,7 @@ interface Sides {
 }
 
 interface Planned
-  extends Pick<Comparison, "plans" | "isSimulated" | "clusterProblem">,
+  extends Pick<RepositoryComparison, "plans" | "isSimulated" | "clusterProblem">,
     Pick<OwnershipService, "accountForFiles"> {
   planUnit(unitId: string, options: PlanOptions): Promise<readonly Plan[]>;
 }
@@ -81,13 +81,13 @@ const readsSimulatedReleases: PlanOptions = { readReleases: { onRead: () => unde
 export function createComparisonPlanner(root: string): ComparisonPlanner {
   let baseline: Baseline | undefined;
   let onDisk: { readonly base: ChangeBase; readonly revision: Revision; readonly unsavedNames: string } | undefined;
-  const predictions = new Map<Reference, { readonly cache: PredictionCache; readonly scope: string }>();
+  const predictions = new Map<BaselineKind, { readonly cache: PredictionCache; readonly scope: string }>();
   /** The reads that failed while the cached predictions were made. */
   let failures: ClusterFailures | undefined;
   /** Set while the cluster of these changed files is down, so that an edit does not wait for it again. */
   let outageScope: string | undefined;
   let patienceMs = firstPatienceMs;
-  let last: { readonly comparison: Comparison; readonly planUnit: Planned["planUnit"] } | undefined;
+  let last: { readonly comparison: RepositoryComparison; readonly planUnit: Planned["planUnit"] } | undefined;
   /** The functions that dispose of the last plan's services and stop its retries. */
   const cleanUps: (() => void)[] = [];
   let isLastValid = false;
@@ -106,9 +106,9 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     baseline?.base.forgetRenderings(isOnlyCluster);
   }
 
-  async function plan(request: ComparisonRequest): Promise<Comparison | undefined> {
+  async function plan(request: ComparisonRequest): Promise<RepositoryComparison | undefined> {
     const { options, openTexts } = request;
-    let empty: Comparison = { ref: "the base", isSimulated: false, changedFiles: [], plans: [] };
+    let empty: RepositoryComparison = { ref: "the base", isSimulated: false, changedFiles: [], plans: [] };
     try {
       const unsavedTexts = await findUnsavedTexts(new Map([...openTexts].filter(([file]) => isWithin(file, root))));
       const unsavedNames = [...unsavedTexts.keys()].join("\n");
@@ -119,7 +119,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
         unsavedNames === "" ||
         unsavedNames !== onDisk.unsavedNames
       ) {
-        const found = await openBase(root, options);
+        const found = await openEditorBase(root, options);
         onDisk?.revision.close();
         onDisk = undefined;
         if (found === undefined || "problem" in found)
@@ -170,7 +170,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     }
   }
 
-  async function planChanges(request: ComparisonRequest, sides: Sides): Promise<Comparison> {
+  async function planChanges(request: ComparisonRequest, sides: Sides): Promise<RepositoryComparison> {
     const { changedFiles, changedTexts, ref } = sides;
     const { head, texts } = sides.baseline;
     await head.files.refresh(changedFiles);
@@ -246,7 +246,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   }
 
   async function planAgainst(
-    reference: Reference,
+    reference: BaselineKind,
     { options, signal }: ComparisonRequest,
     sides: Sides,
   ): Promise<Planned> {
@@ -332,7 +332,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
         openFiles.map(toBase),
       );
       // The base was read from the working tree, so discard it if a file was saved meanwhile.
-      const current = await openBase(root, options);
+      const current = await openEditorBase(root, options);
       if (current === undefined || "problem" in current) return;
       current.revision.close();
       if (current.revision.commit === revision.commit && current.revision.changedFiles.length === 0)

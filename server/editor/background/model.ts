@@ -2,7 +2,7 @@
 import type { ChangedFile, Plan, PlanOptions } from "../../unit/types/public.ts";
 
 /** What the changes in one Git repository do. */
-export interface Comparison {
+export interface RepositoryComparison {
   /** The branch whose merge base with HEAD the changes start from. */
   readonly ref: string;
   /** Set if no live objects are available, so that the plans compare with what the base deploys. */
@@ -24,7 +24,7 @@ export interface Comparison {
 
 export interface Changes {
   /** One for each Git repository of the workspace. */
-  readonly comparisons: readonly Comparison[];
+  readonly comparisons: readonly RepositoryComparison[];
   /** Set while the comparisons are those of an earlier state of the files or the cluster. */
   readonly isOutdated: boolean;
 }

@@ -13,7 +13,7 @@ import { rankByUrgency } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import { type ComparisonPlanner, type ComparisonRequest, createComparisonPlanner } from "./comparison.ts";
 import type { LiveReads } from "./liveReads.ts";
-import type { Changes, ChangesQueries, Comparison } from "./model.ts";
+import type { Changes, ChangesQueries, RepositoryComparison } from "./model.ts";
 
 export interface ChangeTracker extends ChangesQueries {
   /**
@@ -88,7 +88,7 @@ export function createChangeTracker({
     markOutdated();
   }
 
-  async function planRepositories(signal: AbortSignal): Promise<readonly Comparison[]> {
+  async function planRepositories(signal: AbortSignal): Promise<readonly RepositoryComparison[]> {
     await preparing;
     // A plan that was cancelled while it waited must leave the flags in `due` set, or no further plan would start.
     if (signal.aborted) return [];
@@ -107,10 +107,10 @@ export function createChangeTracker({
       ...(loadCluster && { recovery: { loadCluster, onChange: () => invalidate("cluster") } }),
       signal,
     };
-    const comparisons: Comparison[] = [];
+    const comparisons: RepositoryComparison[] = [];
     for (const root of listRoots(options)) {
       const planner = getOrCompute(plannersByRoot, root, () => createComparisonPlanner(root));
-      const comparison = await planner.plan(request).catch((error: unknown): Comparison | undefined => {
+      const comparison = await planner.plan(request).catch((error: unknown): RepositoryComparison | undefined => {
         if (signal.aborted) return undefined;
         log?.("error", formatStackWithoutMessage(error));
         due.settings = true;
@@ -204,13 +204,13 @@ export function createChangeTracker({
   };
 }
 
-function hasChangedFiles({ changedFiles }: Comparison): boolean {
+function hasChangedFiles({ changedFiles }: RepositoryComparison): boolean {
   return changedFiles.length > 0;
 }
 
-function areSameComparisons(a: readonly Comparison[], b: readonly Comparison[]): boolean {
-  const describe = ({ plans: _, ...rest }: Comparison): string => JSON.stringify(rest);
-  const isSame = (one: Comparison, other: Comparison | undefined): boolean =>
+function areSameComparisons(a: readonly RepositoryComparison[], b: readonly RepositoryComparison[]): boolean {
+  const describe = ({ plans: _, ...rest }: RepositoryComparison): string => JSON.stringify(rest);
+  const isSame = (one: RepositoryComparison, other: RepositoryComparison | undefined): boolean =>
     other !== undefined &&
     describe(one) === describe(other) &&
     (one.plans === other.plans || one.plans.length + other.plans.length === 0);

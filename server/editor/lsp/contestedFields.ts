@@ -5,7 +5,7 @@
  * Invariant: the squiggle, the lens, the hover and the quick fixes of a field read one list, the file's findings.
  */
 
-import type { ContestedField, Offer } from "../../../shared/intents.ts";
+import type { FieldResolutions, Offer } from "../../../shared/intents.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewFocus } from "../../../shared/protocol/review.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
@@ -14,7 +14,7 @@ import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 
 /** A finding with its offers as proposed, before simulation. `getOffers` returns those that are still valid. */
-export type ContestedFinding = FileFinding & { readonly contested: ContestedField };
+export type ContestedFinding = FileFinding & { readonly contested: FieldResolutions };
 
 export interface ContestedFields {
   list(session: Session, uri: string): Promise<readonly ContestedFinding[]>;
@@ -82,7 +82,7 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
   return {
     getOffers,
     tryNow,
-    list: async (session, uri) => (await session.getDiagnostics(uri)).filter(isContested),
+    list: async (session, uri) => (await session.getDiagnostics(uri)).filter(isContestedFinding),
     tryLater(uri, findings) {
       clearTimeout(timersByUri.get(uri));
       timersByUri.delete(uri);
@@ -101,7 +101,7 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
   };
 }
 
-export function isContested(finding: FileFinding): finding is ContestedFinding {
+export function isContestedFinding(finding: FileFinding): finding is ContestedFinding {
   return finding.contested !== undefined;
 }
 

@@ -22,7 +22,7 @@ import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { toCodeLenses, toExportLenses } from "./codeLenses.ts";
-import { type ContestedFields, isContested } from "./contestedFields.ts";
+import { type ContestedFields, isContestedFinding } from "./contestedFields.ts";
 import { createConnectionLog } from "./log.ts";
 import { composeSquiggleMessage, toFieldLenses } from "./offers.ts";
 import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
@@ -109,7 +109,7 @@ export function createEditorResultPublisher(
       .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
     // An exception is reported by the lens above and by the diagnostics.
     const findings = client.isOwnExtension ? await session.getDiagnostics(uri).catch(() => []) : [];
-    const contested = findings.filter(isContested);
+    const contested = findings.filter(isContestedFinding);
     const document = documents.get(uri);
     if (document === undefined) return [];
     contestedFields.tryLater(uri, contested);

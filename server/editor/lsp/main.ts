@@ -17,7 +17,7 @@ process.on("uncaughtException", logUnexpectedError);
 process.on("unhandledRejection", logUnexpectedError);
 
 runLanguageServer(connection, {
-  loadCluster: async (log) => (await import("../../io/cluster/main.ts")).createCluster(log),
+  loadCluster: async (log) => (await import("../../io/cluster/main.ts")).createEditorCluster(log),
   now: Date.now,
 });
 connection.listen();

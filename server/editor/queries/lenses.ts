@@ -7,7 +7,7 @@ import { shiftRange } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { getToolProfile, startsNothing } from "../../repository/deployers/public.ts";
-import { listObjects } from "../../unit/analysis/public.ts";
+import { listObjectsOfFile } from "../../unit/analysis/public.ts";
 import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/public.ts";
 import { findDocumentAt, type OpenFile } from "../../unit/openFiles/public.ts";
 import {
@@ -68,7 +68,7 @@ function addUnitSteps<Lens extends LocatedLens>(
   if (lens === undefined) return [];
   const failingKeys = new Set(plan.objects.flatMap(({ action, object }) => (action === "fail" ? object : [])));
   if (build === undefined || failingKeys.size === 0) return [lens];
-  const failingObjects = listObjects(analysis, build.file).filter(({ summary }) => failingKeys.has(summary.key));
+  const failingObjects = listObjectsOfFile(analysis, build.file).filter(({ summary }) => failingKeys.has(summary.key));
   return [{ ...lens, steps: listConflictSteps(analysis, file, build, failingObjects) }];
 }
 

@@ -18,7 +18,7 @@ import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import type { ResolvedProjectConfig } from "../../io/files/public.ts";
-import { listObjects } from "../../unit/analysis/public.ts";
+import { listObjectsOfFile } from "../../unit/analysis/public.ts";
 import { listBuilds, locateObjectSource, type UnitBuild } from "../../unit/builds/public.ts";
 import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
 import { isComparedWithLive, type LocatedObject, type OpenFile } from "../../unit/openFiles/public.ts";
@@ -97,7 +97,9 @@ function chooseMenuObject(
   [plan]: readonly Plan[],
   objectAtCursor: LocatedObject | undefined,
 ): LocatedObject | undefined {
-  const comparedObjects = listObjects(analysis, file).filter(({ summary }) => isComparedWithLive(summary, file.role));
+  const comparedObjects = listObjectsOfFile(analysis, file).filter(({ summary }) =>
+    isComparedWithLive(summary, file.role),
+  );
   const undecidedKey = plan?.objects.find(needsApplierChoice)?.object;
   return comparedObjects.find(({ summary }) => summary.key === undecidedKey) ?? objectAtCursor ?? comparedObjects[0];
 }

@@ -6,7 +6,7 @@
 
 import { createSyntaxFinding, summarize } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject } from "../../unit/types/public.ts";
-import type { Comparison } from "../background/model.ts";
+import type { RepositoryComparison } from "../background/model.ts";
 import { describeClusterFailure } from "../queries/statusItem.ts";
 import type { Obstacle } from "./model.ts";
 
@@ -68,7 +68,10 @@ function shortenReason({ shortReason, reason }: Gap): string {
 }
 
 /** Reports each syntax error in a changed, saved file as a failure. An error in unsaved text may just be half typed. */
-export function reportSyntaxErrors(comparison: Comparison, isUnsaved: (file: string) => boolean): Comparison {
+export function reportSyntaxErrors(
+  comparison: RepositoryComparison,
+  isUnsaved: (file: string) => boolean,
+): RepositoryComparison {
   function reportIn(plan: Plan): Plan {
     const findings = plan.leftOut.flatMap(({ file, syntaxError }) => {
       if (syntaxError === undefined || isUnsaved(file) || !comparison.changedFiles.includes(file)) return [];

@@ -8,7 +8,7 @@ import type { Cluster, Log } from "./ports.ts";
 import { createSchemaDiskCache } from "./schemas/schemaFiles.ts";
 
 /** Creates the cluster client for the editor, using the on-disk schema cache from earlier runs. */
-export function createCluster(log?: Log): Cluster {
+export function createEditorCluster(log?: Log): Cluster {
   return createWith({ schemas: createSchemaDiskCache({ folder: findSchemaCacheFolder(), log }), log });
 }
 

@@ -11,11 +11,11 @@ import { createIndirectUnitDiscovery } from "./indirectUnits.ts";
 import type { UnitCatalog } from "./model.ts";
 import { createOnlyReleaseFinder } from "./onlyReleases.ts";
 import type { ChartClusterLookup, OpenFileUnitQueries } from "./renderings.ts";
-import { createUnitFinder, type OverlayChoice } from "./unitFinder.ts";
+import { createUnitFinder, type OverlaySelection } from "./unitFinder.ts";
 import { createUnitRenderer } from "./unitRenderer.ts";
 import { createUnindexedUnit } from "./units.ts";
 
-export interface CatalogOptions extends OverlayChoice, Pick<RenderContext, "sharedOutputs" | "sharedHelmRuns"> {
+export interface CatalogOptions extends OverlaySelection, Pick<RenderContext, "sharedOutputs" | "sharedHelmRuns"> {
   /** The environment used to find kubectl and helm. Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
   /** Finds remote charts and bases. Without it they are not checked. */

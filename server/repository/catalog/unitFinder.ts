@@ -27,7 +27,7 @@ import {
   withDeclaration,
 } from "./units.ts";
 
-export interface OverlayChoice {
+export interface OverlaySelection {
   /**
    * The folder of a kustomization that kubectl applies. If set, every file is treated as belonging to it, even if other
    * units use the file.
@@ -68,7 +68,7 @@ const nestingTooDeep = {
   nextStep: "Look for objects that apply each other's folders",
 };
 
-export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice): UnitFinder {
+export function createUnitFinder(files: WorkspaceFiles, { only }: OverlaySelection): UnitFinder {
   const boundUnits = new WeakMap<ApplyDeclaration, ApplyUnit>();
   let discoveredReleases: readonly DiscoveredRelease[] = [];
   const getCaches = memoize((_revision: object) => ({

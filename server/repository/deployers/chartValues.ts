@@ -144,12 +144,12 @@ export function toRemoteChart(
   return { source, declaredAt: { file, range: value, text: workspace.getFileText(declaringField) } };
 }
 
-export function toChartSource(repository: string, chart: string, version: string | undefined): RemoteSource {
+export function toRemoteChartSource(repository: string, chart: string, version: string | undefined): RemoteSource {
   return { kind: "chart", repository, chart, ...(version && { version }) };
 }
 
 /** Creates a chart source from an OCI URL whose last segment is the chart's name. */
 export function toOciChartSource(url: string, version: string | undefined): RemoteSource {
   const urlSegments = url.replace(/\/$/, "").split("/");
-  return toChartSource(urlSegments.slice(0, -1).join("/"), urlSegments.at(-1) ?? "", version);
+  return toRemoteChartSource(urlSegments.slice(0, -1).join("/"), urlSegments.at(-1) ?? "", version);
 }

@@ -98,7 +98,7 @@ export function isChange({ action }: Pick<ApplyStep, "action">): boolean {
   return ["create", "update", "replace", "delete", "fail"].includes(action);
 }
 
-export function isCertainFailure({ action, isUncertain }: ApplyStep): boolean {
+export function isCertainStepFailure({ action, isUncertain }: ApplyStep): boolean {
   return action === "fail" && !isUncertain;
 }
 

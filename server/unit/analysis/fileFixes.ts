@@ -18,7 +18,7 @@ import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 import type { FileAnalyzer } from "./analysis.ts";
-import { listObjects } from "./fileObjects.ts";
+import { listObjectsOfFile } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts";
 
 /** The maximum number of findings whose fixes are listed in one menu. */
@@ -148,7 +148,7 @@ export function describeFileForCommand(
   const isAppliedAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
   const cannotBeNamed =
     source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable);
-  const locatedObjects = cannotBeNamed ? [] : listObjects(analysis, file);
+  const locatedObjects = cannotBeNamed ? [] : listObjectsOfFile(analysis, file);
   const snapshots = locatedObjects.flatMap((object) => analysis.getSnapshot(object) ?? []);
   return source === undefined || snapshots.length === 0 || snapshots.length < locatedObjects.length
     ? undefined

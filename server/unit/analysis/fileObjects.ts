@@ -6,7 +6,7 @@ import type { FileFinding, ObjectFinding } from "../types/findings.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { locateDocumentFindings } from "./locations.ts";
 
-export function listObjects(analysis: FileAnalyzer, file: OpenFile): readonly LocatedObject[] {
+export function listObjectsOfFile(analysis: FileAnalyzer, file: OpenFile): readonly LocatedObject[] {
   return file.parts.flatMap((document) => analysis.listObjects(file, document));
 }
 

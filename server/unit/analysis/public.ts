@@ -18,5 +18,5 @@
 
 export type { FileAnalyzer } from "./analysis.ts";
 export { listFixesInRange } from "./fileFixes.ts";
-export { listObjects } from "./fileObjects.ts";
+export { listObjectsOfFile } from "./fileObjects.ts";
 export { locateDocumentFindings } from "./locations.ts";

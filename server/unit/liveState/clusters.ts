@@ -8,7 +8,7 @@ import { toSanitizedLine } from "../../../shared/util/text.ts";
 import type { Cluster, ClusterTarget, ConnectionDetails, TargetDescription } from "../../io/cluster/ports.ts";
 import { getTargetId, type SessionConfig } from "../openFiles/targets.ts";
 import type { SessionOptions } from "../types/session.ts";
-import { connectOffMessage, createConsent, type ResolvedTarget, untrustedMessage } from "./consent.ts";
+import { connectOffMessage, createConsent, type ResolvedTargetDescription, untrustedMessage } from "./consent.ts";
 
 /** The interval at which kubeconfigs are polled for changes. */
 const kubeconfigPollMs = 2_000;
@@ -19,7 +19,7 @@ export interface ClusterAccess {
   /** Returns undefined if the workspace is untrusted or cluster access is off. */
   loadAllowed(): Promise<Cluster> | undefined;
   /** Like `loadAllowed`, with what the kubeconfig says of a target; undefined also if it cannot resolve the target. */
-  openTarget(target: ClusterTarget): Promise<(ResolvedTarget & { readonly client: Cluster }) | undefined>;
+  openTarget(target: ClusterTarget): Promise<(ResolvedTargetDescription & { readonly client: Cluster }) | undefined>;
   /** Returns the cluster client only if it was already loaded. */
   getClientIfLoaded(): Promise<Cluster> | undefined;
   /** Resolves a target and reports whether access to it is allowed. */

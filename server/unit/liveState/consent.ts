@@ -14,7 +14,7 @@ export interface ClusterConsent {
   /** Describes the connection that a target needs, and whether the user allowed it. */
   describeConnection(
     target: ClusterTarget,
-    description: ResolvedTarget,
+    description: ResolvedTargetDescription,
   ): ConnectableContext & { readonly allowed: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
@@ -23,7 +23,7 @@ export interface ClusterConsent {
 }
 
 /** A target that was successfully resolved from a kubeconfig. */
-export type ResolvedTarget = Exclude<TargetDescription, { readonly problem: string }>;
+export type ResolvedTargetDescription = Exclude<TargetDescription, { readonly problem: string }>;
 
 export interface ConsentOptions {
   /** The approved connections; undefined if the editor has no connect UI, in which case `mode` alone decides. */
@@ -46,7 +46,10 @@ export function createConsent({
   let approvedIdentities = new Set(initialIdentities);
 
   /** Whether the kubeconfig or its credential plugin comes from the workspace. Mode `auto` does not cover those. */
-  function isFromWorkspace({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: ResolvedTarget): boolean {
+  function isFromWorkspace(
+    { chosenBy }: ClusterTarget,
+    { reach: { kubeconfigs, runs } }: ResolvedTargetDescription,
+  ): boolean {
     const files = [...kubeconfigs, ...(runs === undefined ? [] : [runs.program])];
     return (
       chosenBy?.of === "kubeconfig" ||

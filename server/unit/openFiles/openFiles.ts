@@ -122,7 +122,7 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
     listObjectKeys: () =>
       [...filesByUri.values()].flatMap((file) => [
         ...file.parts.flatMap(({ summary }) => summary?.objects.map(({ key }) => ({ target: file.target, key })) ?? []),
-        ...listDeployerObjects(file),
+        ...listDeployerKeys(file),
       ]),
   };
 }
@@ -134,7 +134,7 @@ const maxDeployerObjectsPerFile = 10;
  * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last
  * applied, and whether it is suspended.
  */
-export function listDeployerObjects({ target, deployers, unit }: OpenFile): readonly ClusterObjectKey[] {
+export function listDeployerKeys({ target, deployers, unit }: OpenFile): readonly ClusterObjectKey[] {
   const keys = deployers
     .slice(0, maxDeployerObjectsPerFile)
     .flatMap((deployer) => [getControllerKey(deployer), ...Object.values(getSettingsObjectKeys(deployer))]);

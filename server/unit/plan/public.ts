@@ -1,5 +1,6 @@
 /** What other groups may use of this folder: assembling, summarizing and wording plans. */
 
+export { redactSecrets } from "../../repository/masking/redactSource.ts";
 export {
   describeDataLoss,
   findDataLoss,
@@ -24,7 +25,6 @@ export { describeOtherClusters, isForOtherCluster, setAside } from "./otherClust
 export { createUnrenderedGap, planRenderProblems } from "./planBuild.ts";
 export { estimatedRemovalsNote } from "./planFile.ts";
 export { findOldErrors, markPreexisting, mayBePreexisting, noteOldErrors, splitPreexisting } from "./preexisting.ts";
-export { redactSecrets } from "./redactSource.ts";
 export { redactForCodeFrames } from "./redactValues.ts";
 export { isDecidedByComparison, runUnit } from "./runUnit.ts";
 export { applyScope, describeOutOfScope, listOutOfScope } from "./scope.ts";

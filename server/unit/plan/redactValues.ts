@@ -6,8 +6,8 @@ import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { kustomizationNames } from "../../io/files/public.ts";
+import { redactSecrets } from "../../repository/masking/redactSource.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
-import { redactSecrets } from "./redactSource.ts";
 
 type FindingRange = Pick<ObjectFinding<PlanFinding>, "range" | "object" | "code" | "causeValue">;
 

@@ -11,7 +11,7 @@ import {
   isOperated,
   listOffers,
   listReferences,
-  type Offer,
+  type OfferedObject,
   type Reference,
   type Target,
 } from "../../../shared/ownership/refusals/references.ts";
@@ -34,7 +34,7 @@ export function getReferentId({ kind, namespace, name }: Omit<Target, "pointer">
   return [kind, namespace, name].join("\n") as ReferentId;
 }
 
-export function satisfies({ parts }: Offer, { part }: Reference): boolean {
+export function satisfies({ parts }: OfferedObject, { part }: Reference): boolean {
   return part === undefined || parts === undefined || parts.names.includes(part.name);
 }
 
@@ -99,7 +99,7 @@ export async function readUnitLinks(
 function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[], isAtRest: boolean): ObjectLinks {
   const { planned, key, isKnown, locate } = object;
   const inNamespace = <T extends Target>(target: T): T => ({ ...target, namespace: target.namespace ?? key.namespace });
-  const readOffers = (value: Value | undefined): readonly Offer[] => listOffers(value ?? null).map(inNamespace);
+  const readOffers = (value: Value | undefined): readonly OfferedObject[] => listOffers(value ?? null).map(inNamespace);
   const isChanged = !isAtRest && planned.action !== "unchanged";
   const nothing = { references: [], offers: [], formerOffers: [], requestedNames: [] };
   if (planned.removal !== undefined) {
@@ -122,7 +122,7 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
   const liveObject = object.getLive();
   const writtenOffers = written.offers.map(inNamespace);
   const liveOffers = readOffers(liveObject);
-  const isMissingFrom = (offers: readonly Offer[], former: Offer): boolean => {
+  const isMissingFrom = (offers: readonly OfferedObject[], former: OfferedObject): boolean => {
     const offer = offers.find((candidate) => getReferentId(candidate) === getReferentId(former));
     const names = new Set(offer?.parts?.names ?? former.parts?.names);
     return offer === undefined || former.parts?.names.some((name) => !names.has(name)) === true;

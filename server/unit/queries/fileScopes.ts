@@ -1,7 +1,7 @@
 /** The plain file, overlays and releases that an open file belongs to. */
 
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { isOwnUnit, listBuilds } from "../builds/fileUnits.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { QueryContext } from "./context.ts";
@@ -14,7 +14,8 @@ import { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
 export function listScopes(context: QueryContext, file: OpenFile): readonly FixScope[] {
   const units = context.builds.listUnits(file);
   const builds = listBuilds(units, "applies", "candidate", "configures");
-  const isPlain = !units.some(isOwnUnit) && (builds.length === 0 || listObjects(context.analysis, file).length > 0);
+  const isPlain =
+    !units.some(isOwnUnit) && (builds.length === 0 || listObjectsOfFile(context.analysis, file).length > 0);
   return [...(isPlain ? [undefined] : []), ...builds].map((build) => ({ context, file, build }));
 }
 
@@ -51,7 +52,7 @@ export async function withWholeApply<T>(scope: FixScope, use: ScopeUser<T>): Pro
   const listing =
     build === undefined && file.deployers.length === 0 ? await context.builds.renderListing(file) : undefined;
   const hasOtherObjects =
-    listing !== undefined && listing.rendering.objects.length > listObjects(context.analysis, file).length;
+    listing !== undefined && listing.rendering.objects.length > listObjectsOfFile(context.analysis, file).length;
   return hasOtherObjects ? withRendering(context, file, listing, use) : withWholeUnit(scope, use);
 }
 

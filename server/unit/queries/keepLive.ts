@@ -23,7 +23,7 @@ import {
   simulateEdits,
   withLiveValue,
 } from "../../checks/fixes/public.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type FieldToKeep, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
@@ -43,13 +43,13 @@ export async function planKeepLiveRewrites(
   pathTexts: readonly string[],
 ): Promise<readonly FileRewrite[]> {
   // Use `findManualEdits` and not the findings: suppressing a finding does not make a manual edit safe to overwrite.
-  const editedObjects = listObjects(analysis, file).filter((object) => {
+  const editedObjects = listObjectsOfFile(analysis, file).filter((object) => {
     const snapshot = analysis.getSnapshot(object);
     return snapshot !== undefined && (pathTexts.length > 0 || findManualEdits(snapshot).length > 0);
   });
   await analysis.waitForHistory(file, editedObjects);
   const [targets, outcomes, matchedPaths]: [Target[], KeepLiveOutcome[], string[]] = [[], [], []];
-  for (const object of listObjects(analysis, file)) {
+  for (const object of listObjectsOfFile(analysis, file)) {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) continue;
     const { yamlDocument: document } = object;

@@ -4,7 +4,7 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { computeTextEdits } from "../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
-import type { TextsByPath } from "../builds/fixes/leave/candidate.ts";
+import type { CandidateTexts } from "../builds/fixes/leave/candidate.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileEdits } from "../types/fileEdits.ts";
 import type { QueryContext } from "./context.ts";
@@ -31,7 +31,10 @@ export async function findUnitToEdit(
 }
 
 /** The texts of the unit's open files that differ from what it was rendered with. */
-export function collectUnrenderedTexts({ sources }: QueryContext, { rendering: { files } }: RenderedUnit): TextsByPath {
+export function collectUnrenderedTexts(
+  { sources }: QueryContext,
+  { rendering: { files } }: RenderedUnit,
+): CandidateTexts {
   const sourceFiles = sources.openFiles.listAll().filter(({ rendered }) => rendered === undefined);
   return new Map(
     sourceFiles.flatMap(({ path = "", text }) => ((files.get(path) ?? text) === text ? [] : [[path, text] as const])),

@@ -9,7 +9,7 @@ import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model
 import { describeLiveSource } from "../../../shared/ownership/wording/words.ts";
 import { buildMigrationDiff, type LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import { raceAbort } from "../../io/async/public.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { usesEmbeddedManagedFields } from "../liveState/dumps.ts";
 import { type LiveAnswerWithObject, toSavedAnswer } from "../liveState/liveAnswers.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
@@ -37,7 +37,7 @@ export async function buildLiveObjectDocument(
   const position = typeof offsetOrId === "number" ? context.findObjectPositionAt(openFile, offsetOrId) : undefined;
   const appliedFile = builds.getBuild(openFile)?.file ?? openFile;
   const locatedObject =
-    position?.object ?? listObjects(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
+    position?.object ?? listObjectsOfFile(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
   if (locatedObject === undefined) return { problem: noObjectHereMessage };
   const { file, yamlDocument, objectIndex, summary } = locatedObject;
   const offset = position === undefined ? 0 : position.offset - yamlDocument.start;

@@ -4,7 +4,7 @@
  */
 
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/public.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
@@ -207,7 +207,7 @@ async function runDryRuns(
 ): Promise<ReadonlyMap<string, DryRunReport>> {
   const dryRunsByPosition = new Map<string, DryRunReport>();
   if (onDryRun === undefined) return dryRunsByPosition;
-  for (const object of listObjects(analysis, file)) {
+  for (const object of listObjectsOfFile(analysis, file)) {
     if (analysis.getSnapshot(object) === undefined) continue;
     const request = await verifications.propose(object);
     if (!("problem" in request)) onDryRun(request);

@@ -7,7 +7,7 @@ import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts
 import type { UnitChoice } from "../../../shared/protocol/review.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { findUnitProblem } from "../builds/fileUnits.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
@@ -75,7 +75,8 @@ async function planRemovalInUnit(
       whole.build === undefined
         ? object.yamlDocument === objectAtCursor?.yamlDocument && object.objectIndex === objectAtCursor.objectIndex
         : object.summary.id === objectAtCursor?.summary.id;
-    const objects = offset === undefined ? undefined : listObjects(context.analysis, whole.file).filter(isAtCursor);
+    const objects =
+      offset === undefined ? undefined : listObjectsOfFile(context.analysis, whole.file).filter(isAtCursor);
     const removal = await planUnitRemoval(whole, { ...options, objects });
     return { ...toOpenFileRemoval({ context, file, build: whole.build }, version, removal), unit: getUnitId(scope) };
   });

@@ -7,7 +7,7 @@
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readUntilNoNewObjects } from "../analysis/cascade.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { listCrdsOfVersionedObjects } from "../analysis/liveCrds.ts";
 import { listOtherUnitReads } from "../analysis/otherUnits.ts";
 import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
@@ -17,7 +17,7 @@ import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { fetchReleaseRevisions, listReleaseReads } from "../builds/preflight.ts";
 import { isComparedWithLive, maxBatchDocuments } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import { listDeployerObjects } from "../openFiles/openFiles.ts";
+import { listDeployerKeys } from "../openFiles/openFiles.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
 import type { OpenUnitPlacer } from "./placeOpenUnits.ts";
 import { fetchPodPolicies } from "./podPolicyReads.ts";
@@ -91,7 +91,7 @@ export function createPollScheduler(
   }
 
   const listOwnReadKeys = (file: OpenFile): readonly ObjectKey[] =>
-    [...listEagerlyReadObjects(file), ...listDeployerObjects(file)].map(({ key }) => key);
+    [...listEagerlyReadObjects(file), ...listDeployerKeys(file)].map(({ key }) => key);
 
   function startReads(file: OpenFile): boolean {
     const isFirstParse = file.parts.some(({ summary }) => summary === undefined);
@@ -134,7 +134,7 @@ export function createPollScheduler(
         },
       );
       // Which further objects the plan depends on is known only now.
-      const otherUnits = listOtherUnitReads(sources, file, listObjects(analysis, file));
+      const otherUnits = listOtherUnitReads(sources, file, listObjectsOfFile(analysis, file));
       const readKeys = listEagerlyReadObjects(file).map(({ key }) => key);
       file.relatedObjectKeys = [
         ...listReleaseReads(sources, builds, file),
@@ -168,7 +168,7 @@ export function createPollScheduler(
     const visibleObjects = visibleFiles.flatMap(listEagerReadKeys);
     live.watchOnly([
       ...visibleObjects,
-      ...visibleFiles.flatMap(listDeployerObjects),
+      ...visibleFiles.flatMap(listDeployerKeys),
       ...visibleFiles.flatMap(pruning.listPruneCandidates),
     ]);
     namespaces.watchOnly(visibleObjects);

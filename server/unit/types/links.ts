@@ -4,7 +4,7 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { Offer, Reference } from "../../../shared/ownership/refusals/references.ts";
+import type { OfferedObject, Reference } from "../../../shared/ownership/refusals/references.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 
@@ -20,9 +20,9 @@ export interface UnitLinks {
 export interface ObjectLinks {
   readonly references: readonly LinkedReference[];
   /** What exists once the object is applied. */
-  readonly offers: readonly Offer[];
+  readonly offers: readonly OfferedObject[];
   /** What exists now, if the apply takes any of it away. `site` is the field that changes, or the successor's name. */
-  readonly formerOffers: readonly (Offer & { readonly site: FieldSite })[];
+  readonly formerOffers: readonly (OfferedObject & { readonly site: FieldSite })[];
   /**
    * For an object that changes, see `listRequestedNames`. A replicated object lists its own name, since copies get it.
    */
@@ -35,7 +35,7 @@ export interface LinkedReference extends Reference {
   readonly site: FieldSite;
   readonly partSite: FieldSite | undefined;
   /** What the cluster has of a new reference's target. Absent if that was not asked, or cannot be seen. */
-  readonly live?: Offer | "absent";
+  readonly live?: OfferedObject | "absent";
 }
 
 /** Where a field is written. `text` is the whole file, for ignore comments and edits. It must never be printed. */

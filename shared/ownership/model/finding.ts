@@ -1,6 +1,6 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../apply/model.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import type { ContestedField } from "../../intents.ts";
+import type { FieldResolutions } from "../../intents.ts";
 import type { ObjectKey, Range } from "../../manifest/model.ts";
 import type { CommandEffect } from "./commandEffect.ts";
 
@@ -87,7 +87,7 @@ export interface FindingStatement {
    */
   readonly isFromResolutions?: true | undefined;
   /** Set for a finding about another manager's field. Its offers are not simulated yet. */
-  readonly contested?: ContestedField | undefined;
+  readonly contested?: FieldResolutions | undefined;
   /** The managers whose role is unknown or only guessed, where that may be why nothing is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
   /** The name of the overlay or Helm release whose apply the finding is about. */

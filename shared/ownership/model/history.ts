@@ -2,7 +2,7 @@
 
 import type { Value } from "../../fieldpath/value.ts";
 
-export interface Commit {
+export interface HistoryCommit {
   readonly id: string;
   /**
    * Milliseconds since the epoch. A rebase or an amendment keeps `authoredAt`, so the content may have been applied
@@ -24,7 +24,7 @@ export interface CommittedVersion {
 
 export interface CommitHistory {
   /** The commits that changed the file or the unit's inputs, newest first. */
-  readonly commits: readonly Commit[];
+  readonly commits: readonly HistoryCommit[];
   /** False in a shallow clone, and if older commits were left out. */
   readonly isComplete: boolean;
   /**

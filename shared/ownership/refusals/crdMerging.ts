@@ -40,7 +40,7 @@ export interface MergeStrategyChange extends CrdSchemaLocation {
 }
 
 /** Whether the object is a CRD. */
-export function isCrd({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
+export function isCrdType({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
   return kind === "CustomResourceDefinition" && apiVersion === "apiextensions.k8s.io/v1";
 }
 

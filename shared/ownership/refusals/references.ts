@@ -27,7 +27,7 @@ export interface Reference extends Target {
 }
 
 /** An object that exists because of a manifest: its own, or one that a controller makes from it. */
-export interface Offer extends Target {
+export interface OfferedObject extends Target {
   /** The keys, or the numbers and names of the ports. Undefined if any may exist. */
   readonly parts?: { readonly names: readonly string[]; readonly pointer: string } | undefined;
   /** Set if the object stays when nothing offers it any more. */
@@ -143,7 +143,7 @@ export function hasLinks({ apiVersion, kind }: { readonly apiVersion: string; re
 /** All that the functions below read of a manifest. It is much smaller than the manifest's parse. */
 export interface ManifestLinks {
   readonly references: readonly Reference[];
-  readonly offers: readonly Offer[];
+  readonly offers: readonly OfferedObject[];
   readonly requestedNames: readonly string[];
   readonly isReplicated: boolean;
 }
@@ -270,13 +270,13 @@ function isUnused(object: Value, pointer: string, reference: Value): boolean {
   );
 }
 
-export function listOffers(object: Value): readonly Offer[] {
+export function listOffers(object: Value): readonly OfferedObject[] {
   const kind = stringAt(object, "kind") ?? "";
   const toOffer = (
     offeredKind: string,
     paths: readonly string[],
-    facts: Omit<Offer, keyof Target>,
-  ): readonly Offer[] => {
+    facts: Omit<OfferedObject, keyof Target>,
+  ): readonly OfferedObject[] => {
     const [field] = paths.flatMap((path) => selectFields(object, path));
     const name = readName(field?.value);
     return field && name ? [{ kind: offeredKind, namespace: undefined, name, pointer: field.pointer, ...facts }] : [];
@@ -297,7 +297,7 @@ export function listOffers(object: Value): readonly Offer[] {
   ];
 }
 
-function readParts(object: Value): Offer["parts"] {
+function readParts(object: Value): OfferedObject["parts"] {
   const kind = stringAt(object, "apiVersion") === "v1" ? stringAt(object, "kind") : undefined;
   if (kind === "Service" && stringAt(object, "spec", "type") !== "ExternalName") {
     const ports = ["port", "name"].flatMap((field) =>
@@ -319,7 +319,7 @@ function hasMetadataKey(metadata: Value | undefined, pattern: RegExp): boolean {
 }
 
 /** The keys of the Secret that a controller makes from the object, if it lists them all. */
-function readMadeKeys(object: Value): Offer["parts"] {
+function readMadeKeys(object: Value): OfferedObject["parts"] {
   const has = (path: string): boolean => selectFields(object, path).length > 0;
   if (stringAt(object, "kind") === "SealedSecret") {
     const isPatch = [object, valueAt(object, "spec", "template")].some((one) =>
@@ -332,7 +332,7 @@ function readMadeKeys(object: Value): Offer["parts"] {
   return isOpen ? undefined : { names: names.map(String), pointer: "/spec/data" };
 }
 
-function readKeys(object: Value, paths: readonly string[]): Offer["parts"] {
+function readKeys(object: Value, paths: readonly string[]): OfferedObject["parts"] {
   const maps = paths.flatMap((path) => selectFields(object, path));
   const names = maps.flatMap(({ value }) => (isMap(value) ? [...value.keys()] : []));
   // An empty one is there for a controller to fill.

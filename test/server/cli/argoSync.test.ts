@@ -1,7 +1,7 @@
 /** The verdict of an Application, and what it means for each object, in the command line and the editor. */
 import { expect, test } from "vitest";
 import {
-  findComparisonError,
+  findComparisonFailure,
   listSkippedPatternWarnings,
 } from "../../../server/repository/deployers/argo/comparisonErrors.ts";
 import { runSync } from "../../../server/repository/deployers/argo/sync/syncDecision.ts";
@@ -453,7 +453,7 @@ test.each<[Json, string, Json, string | undefined]>([
     now: 0,
   };
   expect(
-    findComparisonError(deployerConfig, unit)?.decision?.reason ?? listSkippedPatternWarnings(deployerConfig)[0],
+    findComparisonFailure(deployerConfig, unit)?.decision?.reason ?? listSkippedPatternWarnings(deployerConfig)[0],
   ).toBe(reason);
 });
 

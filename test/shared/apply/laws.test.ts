@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { apply, type OwnedSetsByManager, update, type WriteOutcome } from "../../../shared/apply/updater.ts";
+import { apply, type OwnedSetsByManager, type UpdaterOutcome, update } from "../../../shared/apply/updater.ts";
 import {
   difference,
   emptySet,
@@ -33,7 +33,7 @@ interface State {
   readonly owners: OwnedSetsByManager;
 }
 
-function run({ object, owners }: State, step: Step): WriteOutcome {
+function run({ object, owners }: State, step: Step): UpdaterOutcome {
   const write = {
     live: object,
     object: value(step.object),

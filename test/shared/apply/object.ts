@@ -2,9 +2,9 @@
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type {
   ApplyOutcome,
-  ApplyRequest,
   ManagedFieldsEntry,
   ObjectWithManagedFields,
+  ServerSideApplyRequest,
 } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { getResetFields } from "../../../shared/apply/resetFields.ts";
@@ -45,7 +45,7 @@ export function live(plain: unknown, ...entries: readonly ManagedFieldsEntry[]):
 }
 
 /** An apply of a built-in kind as the API server of the bundled version would take it. */
-export function applying(config: unknown, rest: Partial<ApplyRequest> = {}): ApplyOutcome {
+export function applying(config: unknown, rest: Partial<ServerSideApplyRequest> = {}): ApplyOutcome {
   const object = value(config);
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind") ?? "";

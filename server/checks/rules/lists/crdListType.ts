@@ -1,5 +1,9 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { findMergeableAtomicLists, isCrd, listCrdVersions } from "../../../../shared/ownership/refusals/crdMerging.ts";
+import {
+  findMergeableAtomicLists,
+  isCrdType,
+  listCrdVersions,
+} from "../../../../shared/ownership/refusals/crdMerging.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
@@ -19,7 +23,7 @@ export const crdListType: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     const { object, live } = snapshot;
-    if (!isCrd(object) || live.state === "pending") return;
+    if (!isCrdType(object) || live.state === "pending") return;
     const liveVersions =
       live.state === "live" || live.state === "ownersUnknown" ? listCrdVersions(live.live.object) : [];
     for (const version of listCrdVersions(object.value)) {

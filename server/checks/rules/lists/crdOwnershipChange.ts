@@ -7,7 +7,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import {
   type CrdVersion,
   findMergeStrategyChanges,
-  isCrd,
+  isCrdType,
   listCrdVersions,
   type MergeStrategyChange,
 } from "../../../../shared/ownership/refusals/crdMerging.ts";
@@ -36,7 +36,7 @@ export const crdOwnershipChange: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
-    if (!isCrd(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask))
+    if (!isCrdType(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask))
       return;
     const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";

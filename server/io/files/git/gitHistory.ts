@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { findChangeBase } from "../../../../shared/changeBase.ts";
-import type { Commit, CommitHistory } from "../../../../shared/ownership/model/history.ts";
+import type { CommitHistory, HistoryCommit } from "../../../../shared/ownership/model/history.ts";
 import { createBatchQueue } from "../../async/batchQueue.ts";
 import { toSlashes } from "../findFiles.ts";
 import { decodeText } from "../textEncoding.ts";
@@ -68,7 +68,7 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
         mergeCheck ??= readMergeCheck(git);
         isMerged = await mergeCheck;
       }
-      const toCommit = ({ id, firstParent, authoredAt, committedAt }: ListedCommit): Commit => ({
+      const toCommit = ({ id, firstParent, authoredAt, committedAt }: ListedCommit): HistoryCommit => ({
         id,
         authoredAt,
         committedAt,

@@ -25,7 +25,7 @@ import {
 import { readApplicationAnnotation } from "./annotations.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
 import { listDiscardedFields } from "./sets/discardedFields.ts";
-import { parseYaml } from "./settings.ts";
+import { parseYamlSetting } from "./settings.ts";
 import { hasSyncOption, readAppSyncOptions, splitOptions } from "./sync/syncOptions.ts";
 import { isVersionAtLeast } from "./version.ts";
 
@@ -154,7 +154,7 @@ export function readCompareOptions(object: Value | undefined): readonly string[]
  * every status.
  */
 function listFieldsIgnoredByOptions(request: ApplyRequest): readonly FieldSelector[] {
-  const options = parseYaml(valueAt(request.settings, "data", "resource.compareoptions"));
+  const options = parseYamlSetting(valueAt(request.settings, "data", "resource.compareoptions"));
   const isBefore3 = isVersionAtLeast(request, 3, 0) === false;
   const isCrd = identifyObject(request).kind === "CustomResourceDefinition";
   const statusOption = valueAt(options, "ignoreResourceStatusField") ?? (isBefore3 ? "crd" : "all");
@@ -174,8 +174,8 @@ function listKnownTypeFields(request: ApplyRequest): NonNullable<ComparisonPolic
   const { group, kind } = identifyObject(request);
   const data = valueAt(request.settings, "data");
   const configured =
-    parseYaml(valueAt(data, `resource.customizations.knownTypeFields.${group}_${kind}`)) ??
-    valueAt(parseYaml(valueAt(data, "resource.customizations")), `${group}/${kind}`, "knownTypeFields");
+    parseYamlSetting(valueAt(data, `resource.customizations.knownTypeFields.${group}_${kind}`)) ??
+    valueAt(parseYamlSetting(valueAt(data, "resource.customizations")), `${group}/${kind}`, "knownTypeFields");
   const fields = listAt(configured).map(
     (entry) => [stringAt(entry, "field") ?? "", stringAt(entry, "type") ?? ""] as const,
   );

@@ -18,7 +18,7 @@ import { readAppSyncOptions } from "./sync/syncOptions.ts";
 import { block, type SyncOutcome } from "./sync/syncOutcome.ts";
 import { isVersionAtLeast } from "./version.ts";
 
-export function findComparisonError(config: DeployerConfig, unit: UnitSteps): SyncOutcome | undefined {
+export function findComparisonFailure(config: DeployerConfig, unit: UnitSteps): SyncOutcome | undefined {
   const [reason, advice] = findMissingFeature(config, unit) ?? [];
   if (reason === undefined) return findFailingObject(config, unit.steps) ?? findUnservedVersion(config, unit.steps);
   return {

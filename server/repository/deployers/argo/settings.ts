@@ -22,7 +22,7 @@ export function readResourceSettings(argoConfigMap: Value | undefined): ArgoCmRe
 const ignoreDifferencesPrefix = "resource.customizations.ignoreDifferences.";
 
 const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResourceSettings => {
-  const legacyCustomizations = asMap(parseYaml(data.get("resource.customizations")));
+  const legacyCustomizations = asMap(parseYamlSetting(data.get("resource.customizations")));
   const ruleYamlByGroupKind = new Map(
     [...legacyCustomizations].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]),
   );
@@ -35,18 +35,18 @@ const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResource
   }
   const ignoreDifferences = [...ruleYamlByGroupKind].flatMap(([groupKind, text]) => {
     const [kind = "", group = ""] = groupKind.split("/").reverse();
-    const rule = parseYaml(text);
+    const rule = parseYamlSetting(text);
     return isMap(rule) ? [new Map(rule).set("group", group).set("kind", kind)] : [];
   });
   return {
     ignoreDifferences,
-    exclusions: listAt(parseYaml(data.get("resource.exclusions"))),
-    inclusions: listAt(parseYaml(data.get("resource.inclusions"))),
+    exclusions: listAt(parseYamlSetting(data.get("resource.exclusions"))),
+    inclusions: listAt(parseYamlSetting(data.get("resource.inclusions"))),
     unreadableKey: [...data].find(([key, text]) => !isReadable(key, text))?.[0],
   };
 });
 
-export function parseYaml(text: Value | undefined): Value | undefined {
+export function parseYamlSetting(text: Value | undefined): Value | undefined {
   return typeof text !== "string" || text.length > 1_048_576 ? undefined : parseFirstYamlValue(text);
 }
 
@@ -61,7 +61,7 @@ function isReadable(key: string, text: Value): boolean {
   if (name === undefined || ["health", "actions", "useOpenLibs"].includes(type ?? "")) return true;
   if (type !== undefined && !["ignoreDifferences", "ignoreResourceUpdates", "knownTypeFields"].includes(type))
     return false;
-  const value = parseYaml(text);
+  const value = parseYamlSetting(text);
   const entries = name.endsWith("clusions") || type === "knownTypeFields" ? value : [value];
   const hasLists = (entry: Value | undefined): boolean =>
     listKeys.every((listKey) => isList(valueAt(entry, listKey) ?? []));

@@ -10,7 +10,7 @@ import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { ChartIdentity, Rendering } from "../../render/model.ts";
 import { readVersionField, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
-import { toChartSource, toOciChartSource, toRemoteChart } from "../chartValues.ts";
+import { toOciChartSource, toRemoteChart, toRemoteChartSource } from "../chartValues.ts";
 import { toControllerObject } from "../deployer.ts";
 import type { UnitDiscovery, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isKind, itemsAt, setFields } from "../locatedFields.ts";
@@ -257,7 +257,7 @@ async function resolveChartSpec(
     const url = stringAt(source?.value, "spec", "url") ?? refuseMissingSource(sourceRef);
     const version = fieldAt(spec, "version");
     const remote = toRemoteChart(
-      toChartSource(url, chart, readVersionField(version)),
+      toRemoteChartSource(url, chart, readVersionField(version)),
       version ?? chartField,
       workspace,
     );

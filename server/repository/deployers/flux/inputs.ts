@@ -10,7 +10,7 @@ import { resolveReference } from "./controller.ts";
 
 export const fluxInputs: InputHandling = {
   listValueSources,
-  disablesSubstitution,
+  disablesSubstitution: disablesFluxSubstitution,
   findArtifactSource,
   readArtifactCommit,
   mayKeepPackagedChart,
@@ -55,7 +55,7 @@ function listValueSources(spec: Value | undefined, namespace: string | undefined
  * Whether an object disables variable substitution with the `kustomize.toolkit.fluxcd.io/substitute` label or
  * annotation.
  */
-export function disablesSubstitution(object: Value): boolean {
+export function disablesFluxSubstitution(object: Value): boolean {
   return ["labels", "annotations"].some(
     (metadataField) =>
       stringAt(object, "metadata", metadataField, "kustomize.toolkit.fluxcd.io/substitute") === "disabled",

@@ -21,7 +21,7 @@ import {
   type UnitRun,
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
-import { type ApplyStep, type Fate, isCertainFailure, stopByFailure, type UnitSteps } from "../unitRun.ts";
+import { type ApplyStep, type Fate, isCertainStepFailure, stopByFailure, type UnitSteps } from "../unitRun.ts";
 import { leaveUnstarted } from "../unstartedUnit.ts";
 import { getKustomizationComparison } from "./comparison.ts";
 import {
@@ -111,7 +111,7 @@ function runKustomization({ decision }: DeployerConfig, { name, steps, failsToBu
   if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(name, decision);
   if (failsToBuild) return { decision, getFate: stopByFailure };
   const failedBatch = [0, 1, 2].find((batch) =>
-    steps.some((step) => isCertainFailure(step) && getBatch(step) === batch),
+    steps.some((step) => isCertainStepFailure(step) && getBatch(step) === batch),
   );
   function getFate(step: ApplyStep): Fate | undefined {
     if (failedBatch === undefined || (step.action !== "delete" && getBatch(step) < failedBatch)) return undefined;

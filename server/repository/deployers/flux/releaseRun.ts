@@ -8,7 +8,7 @@ import { deferredApply, describeDataLostByDeletion, reinstallsRelease } from "..
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";
 import {
   type ApplyStep,
-  isCertainFailure,
+  isCertainStepFailure,
   isChange,
   type StepFinding,
   stopByFailure,
@@ -19,7 +19,7 @@ import { leaveUnstarted } from "../unstartedUnit.ts";
 export function runRelease({ controller, decision }: DeployerConfig, unit: UnitSteps): UnitRun {
   if (decision?.cause === "unchanged") return correctDrift(decision, unit);
   if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(unit.name, decision);
-  const failures = unit.steps.filter(isCertainFailure);
+  const failures = unit.steps.filter(isCertainStepFailure);
   const findings = failures.length > 0 && uninstallsOnFailure(controller?.value) ? warnOfUninstall(unit) : [];
   // An uninstall comes before anything that can fail.
   if (decision?.action === "reinstall") return { decision, findings, getFate: () => undefined };

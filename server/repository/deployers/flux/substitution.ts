@@ -23,7 +23,7 @@ import { isSopsEncrypted } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
-import { disablesSubstitution, isDeletedOptionalSource } from "./inputs.ts";
+import { disablesFluxSubstitution, isDeletedOptionalSource } from "./inputs.ts";
 
 interface PostBuildVariables {
   /** The variables by name. The value is undefined if it comes from a Secret or is encrypted. */
@@ -47,7 +47,8 @@ export async function substituteVariables(
   workspace: UnitWorkspace,
 ): Promise<Rendering> {
   const postBuild = fieldAt(spec, "postBuild");
-  if (postBuild === undefined || rendering.objects.every(({ value }) => disablesSubstitution(value))) return rendering;
+  if (postBuild === undefined || rendering.objects.every(({ value }) => disablesFluxSubstitution(value)))
+    return rendering;
   refuseUnknownOptions(postBuild, "postBuild", ["substitute", "substituteFrom", "substituteStrategy"]);
   const variables = await loadVariables(postBuild, namespace, workspace);
   if (
@@ -57,7 +58,7 @@ export async function substituteVariables(
   )
     return rendering;
   const objects = rendering.objects.map((object) =>
-    disablesSubstitution(object.value) ? object : substituteInObject(object, variables),
+    disablesFluxSubstitution(object.value) ? object : substituteInObject(object, variables),
   );
   return { ...rendering, objects };
 }

@@ -12,9 +12,9 @@ import {
   findUnknownHelmValues,
   parseSetFlagKeys,
   readInlineValues,
-  toChartSource,
   toOciChartSource,
   toRemoteChart,
+  toRemoteChartSource,
 } from "../chartValues.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseLocatedObjects } from "../locatedFields.ts";
@@ -246,7 +246,7 @@ async function locateChart(
   const source =
     valueAt(repository, "oci") === true
       ? toOciChartSource(`oci://${url}/${name}`, pinnedVersion)
-      : toChartSource(url, name, pinnedVersion);
+      : toRemoteChartSource(url, name, pinnedVersion);
   return { chart: "", remote: toRemoteChart(source, versionField ?? chartField, workspace) };
 }
 

@@ -1,12 +1,12 @@
 /** Turns Helm's errors into messages about the user's files. */
 import path from "node:path";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
-import { maskSecretsInError } from "../maskError.ts";
+import { maskSecretsInError } from "../../masking/maskError.ts";
+import { listNonSecretChartTexts, listSecretValues } from "../../masking/secretValues.ts";
 import { type FileRange, RenderError, type RenderProblem } from "../model.ts";
 import { type Chart, findTemplate, type ScopedChartFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
-import { listNonSecretChartTexts, listSecretValues } from "./secretValues.ts";
 
 const maxMessageLength = 400;
 const maxErrorTextLength = 4_000;

@@ -1,5 +1,6 @@
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { maskSecretsInError } from "../maskError.ts";
+import { maskSecretsInError } from "../../masking/maskError.ts";
+import { listNonSecretObjectNames, listSecretTexts } from "../../masking/secretTexts.ts";
 import { RenderError, type RenderedObject } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
@@ -12,7 +13,6 @@ import { type KustomizeLayer, listKustomizeLayers } from "./layerModel.ts";
 import { countMergeableObjects } from "./mergedTrees.ts";
 import { locateByOriginAnnotation, locateObjectsByKindAndName } from "./origins.ts";
 import type { KustomizeOutput, KustomizeRunOptions } from "./runKustomize.ts";
-import { listNonSecretObjectNames, listSecretTexts } from "./secretTexts.ts";
 import { createSentinels } from "./sentinels.ts";
 import { reuseOrBuild } from "./sharedOutputs.ts";
 import { attachFieldSources } from "./sources.ts";

@@ -47,7 +47,7 @@ export interface KustomizeInputReader {
 }
 
 const maxInputFiles = 10_000;
-export const maxInputBytes: number = 32 * 1024 * 1024;
+export const maxKustomizeInputBytes: number = 32 * 1024 * 1024;
 const maxExpandedValues = 1_000_000;
 
 /** Creates the reader for one build. `findFetchedRoot` returns the checkout that a fetched file must stay inside. */
@@ -75,10 +75,10 @@ export async function createKustomizeInputReader(
     if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file, referrer));
     const content =
       unsavedText === undefined
-        ? await readRegularFile(file, maxInputBytes).catch(onReadError)
+        ? await readRegularFile(file, maxKustomizeInputBytes).catch(onReadError)
         : Buffer.from(unsavedText);
     totalBytes += content.length;
-    if (totalBytes > maxInputBytes || readCache.size > maxInputFiles)
+    if (totalBytes > maxKustomizeInputBytes || readCache.size > maxInputFiles)
       throwInputError("tooLarge", "the files of this kustomization are too many or too large", referrer ?? file);
     const text = unsavedText ?? decodeText(content);
     texts.set(file, text);

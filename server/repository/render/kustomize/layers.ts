@@ -15,7 +15,7 @@ import {
   createKustomizeInputReader,
   isFile,
   type KustomizeInputReader,
-  maxInputBytes,
+  maxKustomizeInputBytes,
   throwInputError,
   throwReadError,
 } from "./inputFiles.ts";
@@ -126,7 +126,7 @@ export async function readKustomizationTree(
       isLayer(child) ? child.size : child.content.length,
     );
     const size = childSizes.reduce((sum, childSize) => sum + childSize, layerOverheadBytes);
-    if (size > maxInputBytes)
+    if (size > maxKustomizeInputBytes)
       throw new RenderError("tooLarge", "this kustomization uses others too many times over", layer.file);
     const isIncomplete =
       layer.leftOut !== undefined ||

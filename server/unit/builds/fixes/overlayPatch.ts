@@ -30,7 +30,7 @@ import { kustomizationNames } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { toPatchTarget } from "../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
-import type { TextsByPath } from "./leave/candidate.ts";
+import type { CandidateTexts } from "./leave/candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
 import type { YamlLocation } from "./valuesLocation.ts";
 
@@ -45,7 +45,7 @@ interface LocatedYamlValue extends YamlLocation {
  * Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this
  * one.
  */
-export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPath): OverlayOrValuesEdit | undefined {
+export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateTexts): OverlayOrValuesEdit | undefined {
   const { build, object, snapshot, fixedObject, changes } = fix;
   const [firstChange] = changes;
   const overlay = findOverlayDocument(build, texts);
@@ -65,7 +65,7 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPat
 }
 
 /** Writes the changes as a patch, without checking whether something that runs later overrides it. */
-export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): PatchedFile | undefined {
+export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
   const overlay = findOverlayDocument(fix.build, texts);
   const patchHeader = buildPatchHeader(fix);
   if (overlay === undefined || patchHeader === undefined) return undefined;
@@ -78,7 +78,7 @@ export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): Patc
  * Writes the changes as a JSON patch, which runs last and merges nothing. It selects the object by its rendered name,
  * and so also serves objects whose written name is unknown, such as those of `helmCharts`.
  */
-export function writeOverlayJsonPatch(fix: OverlayChanges, texts: TextsByPath): PatchedFile | undefined {
+export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
   const overlay = findOverlayDocument(fix.build, texts);
   if (overlay === undefined) return undefined;
   const writtenName = stringAt(buildPatchHeader(fix), "metadata", "name");
@@ -96,7 +96,7 @@ export function toOverlayPatchTarget(overlay: Value, object: Value): { readonly 
 }
 
 /** Finds the unit's own kustomization. */
-export function findOverlayDocument(unit: RenderedUnit, texts: TextsByPath): LocatedYamlValue | undefined {
+export function findOverlayDocument(unit: RenderedUnit, texts: CandidateTexts): LocatedYamlValue | undefined {
   const file = kustomizationNames
     .map((name) => path.join(path.dirname(unit.path), name))
     .find((name) => texts.has(name));
@@ -108,7 +108,7 @@ function formatShortOverlayName(unit: RenderedUnit): string {
   return name.length > 24 ? `…${name.slice(-23)}` : name;
 }
 
-function readYamlDocuments(file: string, texts: TextsByPath): readonly LocatedYamlValue[] {
+function readYamlDocuments(file: string, texts: CandidateTexts): readonly LocatedYamlValue[] {
   return splitDocuments(texts.get(file) ?? "").map(({ start, text }) => ({
     file,
     offset: start,
@@ -178,7 +178,7 @@ function extendExistingPatch(
   fix: OverlayChanges,
   overlay: LocatedYamlValue,
   patchHeader: Value,
-  texts: TextsByPath,
+  texts: CandidateTexts,
 ): PatchedFile | undefined {
   const isForObject = ({ value }: LocatedYamlValue): boolean =>
     [["kind"], ["metadata", "name"]].every((keys) => stringAt(value, ...keys) === stringAt(patchHeader, ...keys));
@@ -193,7 +193,7 @@ function extendExistingPatch(
 }
 
 /** Lists the overlay's own patches that have no `target`. A patch with a `target` may select several objects. */
-function listMergePatches(overlay: LocatedYamlValue, texts: TextsByPath): readonly LocatedYamlValue[] {
+function listMergePatches(overlay: LocatedYamlValue, texts: CandidateTexts): readonly LocatedYamlValue[] {
   const folder = path.dirname(overlay.file);
   const patchListKeys = ["patchesStrategicMerge", "patches"];
   const isRemote = (entry: Value): boolean => /^https?:/.test(stringAt(entry, "path") ?? String(entry));
@@ -244,7 +244,7 @@ function addPatchToKustomization(
   fix: OverlayChanges,
   overlay: LocatedYamlValue,
   patchHeader: Value,
-  texts: TextsByPath,
+  texts: CandidateTexts,
 ): PatchedFile | undefined {
   const { changes, snapshot } = fix;
   const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
@@ -260,7 +260,7 @@ function addPatchToKustomization(
   return appendPatch(overlay, patchEntry, texts);
 }
 
-function appendPatch(overlay: LocatedYamlValue, patchEntry: object, texts: TextsByPath): PatchedFile | undefined {
+function appendPatch(overlay: LocatedYamlValue, patchEntry: object, texts: CandidateTexts): PatchedFile | undefined {
   const entryKeys = ["patches", listAt(overlay.value, "patches").length];
   const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
   return text === undefined ? undefined : { file: overlay.file, text };

@@ -16,15 +16,15 @@ import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../
 import { findDryRunOption, hasPendingEdit } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, resolveApplyPolicy } from "../../../repository/deployers/public.ts";
-import type { TextsByPath } from "./leave/candidate.ts";
+import type { CandidateTexts } from "./leave/candidate.ts";
 import { addToController, setInController } from "./leave/controllerEdits.ts";
 
 export interface ControllerFix {
   readonly id: "server-side-diff" | "ignore-difference";
   readonly title: string;
   /** The whole new text of each edited file, and the texts that the edit was made in. */
-  readonly texts: TextsByPath;
-  readonly textsBefore: TextsByPath;
+  readonly texts: CandidateTexts;
+  readonly textsBefore: CandidateTexts;
 }
 
 /** `earlierTexts` are edits that the result builds on. */
@@ -32,7 +32,7 @@ export async function listControllerFixes(
   knownUnit: RenderedUnit,
   snapshot: Snapshot,
   field: UnsettledField,
-  earlierTexts: TextsByPath,
+  earlierTexts: CandidateTexts,
 ): Promise<readonly ControllerFix[]> {
   if (findDeployer({ controller: knownUnit.deployer })?.listSettlingEdits === undefined) return [];
   // The known rendering may hold only some objects.
@@ -51,7 +51,7 @@ export async function listControllerFixes(
 
 const maxTrials = 4;
 
-type Proposal = Pick<ControllerFix, "id" | "title"> & { readonly candidates: readonly TextsByPath[] };
+type Proposal = Pick<ControllerFix, "id" | "title"> & { readonly candidates: readonly CandidateTexts[] };
 
 function listProposals(
   unit: RenderedUnit,

@@ -9,8 +9,8 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Consequence, SimulationFailure } from "../../../checks/resolutions/public.ts";
-import { listObjects } from "../../analysis/fileObjects.ts";
-import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
+import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
+import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
@@ -56,7 +56,7 @@ export async function readEditedObjects(
 function readPlainScope(
   { context, file, build }: FixScope,
   objects: readonly UnitObject[],
-  texts: TextsByPath,
+  texts: CandidateTexts,
 ): EditedObjects {
   const text = build === undefined ? texts.get(getPlanFileName(file)) : undefined;
   const snapshots = new Map<UnitObject, Snapshot>();
@@ -73,7 +73,7 @@ function readPlainScope(
 async function readRenderedScope(
   scope: FixScope,
   objects: readonly UnitObject[],
-  texts: TextsByPath,
+  texts: CandidateTexts,
 ): Promise<EditedObjects | SimulationFailure> {
   const { analysis, builds } = scope.context;
   const unit = await renderScope(scope, texts);
@@ -81,7 +81,7 @@ async function readRenderedScope(
     return { failure: "the edited files could not be rendered" };
   return builds.withTemporaryBuild(unit, undefined, async ({ file }): Promise<EditedObjects | SimulationFailure> => {
     await fetchPendingLiveObjects(scope.context, file);
-    const unmatched = new Set(listObjects(analysis, file));
+    const unmatched = new Set(listObjectsOfFile(analysis, file));
     const snapshots = new Map<UnitObject, Snapshot | "renamed">();
     for (const object of objects) {
       const counterpart = takeCounterpart(unmatched, object.planned.object);

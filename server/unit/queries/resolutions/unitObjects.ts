@@ -5,7 +5,7 @@ import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
 import type { Dispute, Proposal } from "../../../checks/resolutions/public.ts";
 import { findDispute, mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import { getObjectId } from "../../../repository/deployers/public.ts";
-import { listObjects } from "../../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { PlannedObject } from "../../types/plan.ts";
@@ -38,7 +38,10 @@ export interface Choice extends UnitDispute {
 export function listUnitObjects(scopes: readonly PlannedScope[]): readonly UnitObject[] {
   return scopes.flatMap(({ scope, objects }) => {
     const locatedById = new Map(
-      listObjects(scope.context.analysis, scope.file).map((located) => [getObjectId(located.summary.key), located]),
+      listObjectsOfFile(scope.context.analysis, scope.file).map((located) => [
+        getObjectId(located.summary.key),
+        located,
+      ]),
     );
     return objects.flatMap((planned) => {
       const located = planned.removal === undefined ? locatedById.get(getObjectId(planned.object)) : undefined;

@@ -12,7 +12,7 @@ import { buildLiveValueEdits } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import type { UnitBuild } from "../../builds/fileUnits.ts";
 import { isDerivedField, keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
-import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
+import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
@@ -43,8 +43,8 @@ export interface WrittenChoice extends Choice {
 }
 
 interface TextChange extends Omit<WrittenChoice, keyof UnitDispute> {
-  readonly texts: TextsByPath;
-  readonly textsBefore: TextsByPath;
+  readonly texts: CandidateTexts;
+  readonly textsBefore: CandidateTexts;
 }
 
 /** The result's files include `earlierFiles`, the edits that the choices build on. */
@@ -72,7 +72,7 @@ export async function writeChoices(
   return { files: [...filesByPath.values()], choices: writtenChoices };
 }
 
-async function writeChoice(choice: Choice, texts: TextsByPath): Promise<TextChange | SimulationFailure> {
+async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
   const { proposal, object } = choice;
   const { build } = object.scope;
   if (proposal.writes === undefined && proposal.leaving === undefined)
@@ -82,7 +82,7 @@ async function writeChoice(choice: Choice, texts: TextsByPath): Promise<TextChan
   return build === undefined ? editPlainFile(choice, texts) : writeByRendering(choice, build, texts);
 }
 
-function editPlainFile(choice: Choice, texts: TextsByPath): TextChange | SimulationFailure {
+function editPlainFile(choice: Choice, texts: CandidateTexts): TextChange | SimulationFailure {
   const { proposal, dispute, object } = choice;
   const { context, file } = object.scope;
   const path = getPlanFileName(file);
@@ -109,7 +109,7 @@ function editPlainFile(choice: Choice, texts: TextsByPath): TextChange | Simulat
 async function writeByRendering(
   choice: Choice,
   build: UnitBuild,
-  earlierTexts: TextsByPath,
+  earlierTexts: CandidateTexts,
 ): Promise<TextChange | SimulationFailure> {
   const { proposal, dispute, object } = choice;
   const { snapshot } = dispute;
@@ -135,7 +135,7 @@ async function writeByRendering(
   return { proposal, editText, hasSideEffects: true, texts, textsBefore };
 }
 
-async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Promise<TextChange | SimulationFailure> {
+async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): Promise<TextChange | SimulationFailure> {
   const { proposal, dispute, object } = choice;
   const { snapshot, field } = dispute;
   const unit = await findUnitToEdit(object.scope, snapshot);

@@ -7,18 +7,18 @@ import { simulateEdits } from "../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
-import { listObjects } from "../../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { UnitBuild } from "../../builds/fileUnits.ts";
 import { keepObjects } from "../../builds/fileUnits.ts";
 import { findCounterpart } from "../../builds/fixes/keep/keepLiveValues.ts";
-import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
+import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
 import type { FixScope } from "../leaveFields.ts";
 import { collectUnrenderedTexts, findUnitToEdit } from "../leaveFields.ts";
 
-export function listEditedTexts(files: readonly FileEdits[]): TextsByPath {
+export function listEditedTexts(files: readonly FileEdits[]): CandidateTexts {
   return new Map(files.map(({ path, text, edits }) => [path, applyEdits(text, edits)]));
 }
 
@@ -55,9 +55,9 @@ export function simulateEditedFile(
  * Renders the scope's objects from the edited texts. A plain manifest is rendered by its deployer, whose object may be
  * among the edits.
  */
-export async function renderScope(scope: FixScope, texts: TextsByPath): Promise<RenderedUnit | undefined> {
+export async function renderScope(scope: FixScope, texts: CandidateTexts): Promise<RenderedUnit | undefined> {
   const { context, file, build } = scope;
-  const [snapshot] = listObjects(context.analysis, file).flatMap((object) =>
+  const [snapshot] = listObjectsOfFile(context.analysis, file).flatMap((object) =>
     build ? [] : (context.analysis.getSnapshot(object) ?? []),
   );
   const unit = build ?? (snapshot && (await findUnitToEdit(scope, snapshot)));

@@ -1,4 +1,4 @@
-import { listObjects } from "../../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { QueryContext } from "../context.ts";
 
@@ -8,7 +8,7 @@ import type { QueryContext } from "../context.ts";
  */
 export async function fetchPendingLiveObjects({ analysis, sources }: QueryContext, file: OpenFile): Promise<void> {
   await analysis.waitForHistory(file);
-  const pendingObjects = listObjects(analysis, file).filter(
+  const pendingObjects = listObjectsOfFile(analysis, file).filter(
     (object) => analysis.getSnapshot(object)?.live.state === "pending",
   );
   if (pendingObjects.length === 0) return;

@@ -1,7 +1,7 @@
 /** Finds, by rendering, the edits for the unowned fields that deleting a line does not leave to their owner. */
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { removeChoice } from "../../../../shared/protocol/review.ts";
-import { keepsWritingField, type OwnedField } from "../../../checks/fixes/public.ts";
+import { type FieldToLeave, keepsWritingField } from "../../../checks/fixes/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -14,7 +14,7 @@ import { listEditedTexts } from "./editedTexts.ts";
 /** A row whose edit is not known yet. */
 export interface PendingField {
   readonly row: LocatedUnownedField;
-  readonly field: OwnedField;
+  readonly field: FieldToLeave;
   readonly snapshot: Snapshot;
   readonly file: OpenFile;
   readonly build: UnitBuild | undefined;

@@ -11,7 +11,7 @@ import { formatObjectKey, formatShortFieldPath } from "../../../../shared/owners
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { type OptionText, withApplyOptions, withCommands } from "../../../checks/resolutions/public.ts";
 import { checkSnapshot, deletionLosesData } from "../../../checks/rules/public.ts";
-import { listObjects } from "../../analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { summarizeOutcome } from "../../analysis/objectOutcome.ts";
 import { createSingleFileUnit } from "../../builds/fileUnits.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
@@ -122,7 +122,7 @@ function simulateApply(
   const { file, context } = scope;
   const { analysis } = context;
   const outcomesByKey = new Map<PlannedObject["object"], ObjectOutcome>();
-  const ofObjects = listObjects(analysis, file).flatMap((object) => {
+  const ofObjects = listObjectsOfFile(analysis, file).flatMap((object) => {
     const name = formatObjectKey(object.summary.key);
     if (analysis.getSnapshot(object) === undefined) {
       // A hook or an object without a name has no live object, but may be invalid.

@@ -7,7 +7,7 @@
 
 import { withoutLastApplied } from "../../../apply/lastApplied.ts";
 import { withoutManagedFields } from "../../../apply/liveObject.ts";
-import type { ApplyRequest } from "../../../apply/model.ts";
+import type { ServerSideApplyRequest } from "../../../apply/model.ts";
 import { predictApply } from "../../../apply/predictApply.ts";
 import { prepareApply } from "../../../apply/prepareApply.ts";
 import { apply } from "../../../apply/updater.ts";
@@ -211,7 +211,7 @@ function toApplyRequest(
   { snapshot: { kind }, policy: { manager } }: ComparisonInputs,
   config: Value,
   live: LiveObject,
-): ApplyRequest {
+): ServerSideApplyRequest {
   const { type, typeAt, resetFields } = kind;
   return { live, config, type, typeAt, resetFields, manager, force: true, subresource: "" };
 }

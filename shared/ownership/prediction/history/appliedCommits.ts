@@ -4,7 +4,7 @@
  */
 
 import type { Value } from "../../../fieldpath/value.ts";
-import type { Commit, CommitHistory, HistoryRequest } from "../../model/history.ts";
+import type { CommitHistory, HistoryCommit, HistoryRequest } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
 import { findLastWrite, fitsLastWrite, type LastWrite, readEntryTime } from "./lastWrite.ts";
@@ -118,18 +118,22 @@ function findByTime(search: Search): Candidates {
  * Whether a commit was certainly there to be deployed. Times have whole seconds, so one in the second of the write may
  * have followed it.
  */
-function precedesWrite({ isMerged, committedAt }: Commit, { earliest }: LastWrite): boolean {
+function precedesWrite({ isMerged, committedAt }: HistoryCommit, { earliest }: LastWrite): boolean {
   return isMerged && committedAt < earliest;
 }
 
 /** Leaves out the commits from before the object was added. */
-function selectSinceCreation(history: CommitHistory, commits: readonly Commit[]): readonly Commit[] {
+function selectSinceCreation(history: CommitHistory, commits: readonly HistoryCommit[]): readonly HistoryCommit[] {
   const absentIndex = commits.findIndex(({ id }) => history.findVersion(id)?.manifest === null);
   return absentIndex < 0 ? commits : commits.slice(0, absentIndex);
 }
 
 /** The commits that existed at the write, and the next one if it may record changes that were applied first. */
-function selectPlausibleCommits(snapshot: Snapshot, commits: readonly Commit[], write: LastWrite): readonly Commit[] {
+function selectPlausibleCommits(
+  snapshot: Snapshot,
+  commits: readonly HistoryCommit[],
+  write: LastWrite,
+): readonly HistoryCommit[] {
   const index = commits.findIndex((commit) => getCreationTime(commit) <= write.latest);
   const previous = commits[index];
   const next = commits[index - 1];
@@ -137,7 +141,7 @@ function selectPlausibleCommits(snapshot: Snapshot, commits: readonly Commit[], 
   return commits.slice(next !== undefined && mayRecordWrite(snapshot, next, previous, write) ? index - 1 : index);
 }
 
-function getCreationTime({ authoredAt, committedAt }: Commit): number {
+function getCreationTime({ authoredAt, committedAt }: HistoryCommit): number {
   return Math.min(authoredAt, committedAt);
 }
 
@@ -147,7 +151,7 @@ const maxCommitDelayMs = 24 * 60 * 60 * 1000;
  * A commit soon after a write may hold what it sent: if it is nearer to it than the commit before, or no later than the
  * others' writes.
  */
-function mayRecordWrite(snapshot: Snapshot, next: Commit, previous: Commit, write: LastWrite): boolean {
+function mayRecordWrite(snapshot: Snapshot, next: HistoryCommit, previous: HistoryCommit, write: LastWrite): boolean {
   const createdAt = getCreationTime(next);
   const delay = createdAt - write.latest;
   if (delay > maxCommitDelayMs) return false;
@@ -163,7 +167,7 @@ function mayRecordWrite(snapshot: Snapshot, next: Commit, previous: Commit, writ
  * Whether an object's first commit, which may be later than the write, is the first version that this deployer can have
  * applied.
  */
-function isFirstAppliedVersion(search: Search, commit: Commit, write: LastWrite): boolean {
+function isFirstAppliedVersion(search: Search, commit: HistoryCommit, write: LastWrite): boolean {
   const { snapshot, history, unreadOrigins } = search;
   if (write.by === "former" || !isFirstCommit(history, commit)) return false;
   // A repository that was imported or squashed long after the write may start with edits that were never applied.
@@ -178,7 +182,7 @@ function isFirstAppliedVersion(search: Search, commit: Commit, write: LastWrite)
   return removesLines === false;
 }
 
-function isFirstCommit(history: CommitHistory, commit: Commit): boolean {
+function isFirstCommit(history: CommitHistory, commit: HistoryCommit): boolean {
   const older = history.commits[history.commits.indexOf(commit) + 1];
   return older === undefined ? history.isComplete : history.findVersion(older.id)?.manifest === null;
 }

@@ -6,7 +6,7 @@
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
-import type { Commit, CommitHistory } from "../../model/history.ts";
+import type { CommitHistory, HistoryCommit } from "../../model/history.ts";
 import { mergeStringDataIntoData } from "../../model/secrets.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 
@@ -37,6 +37,6 @@ export function listRecentManifests(history: CommitHistory | undefined): readonl
 
 /** Whether `listRecentManifests` has several versions and no gap, so that it would show a recent edit. */
 export function showsRecentEdits(history: CommitHistory | undefined): boolean {
-  const isRead = ({ id }: Commit): boolean => history?.findVersion(id)?.manifest !== undefined;
+  const isRead = ({ id }: HistoryCommit): boolean => history?.findVersion(id)?.manifest !== undefined;
   return listRecentManifests(history).length > 1 && history?.commits.slice(0, recentCommitCount).every(isRead) === true;
 }

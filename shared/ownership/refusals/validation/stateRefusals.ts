@@ -5,11 +5,11 @@ import { stringAt, stringsAt } from "../../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { readLastAppliedObject } from "../../owners/owners.ts";
-import { isCrd, listCrdVersions } from "../crdMerging.ts";
+import { isCrdType, listCrdVersions } from "../crdMerging.ts";
 
 /** The versions that a CRD manifest drops although objects may still be stored at them. */
 export function findRemovedStoredVersions({ object, live, kind, applier }: Snapshot): readonly string[] {
-  if (!isCrd(object) || live.state !== "live" || (!applier.decided && !applier.ask)) return [];
+  if (!isCrdType(object) || live.state !== "live" || (!applier.decided && !applier.ask)) return [];
   const manifestVersions = listCrdVersions(object.value);
   if (
     manifestVersions.length === 0 ||

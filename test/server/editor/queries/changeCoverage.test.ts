@@ -1,10 +1,10 @@
 /** The view and the status item say what the plan of the user's changes does not cover. */
 import { expect, test } from "vitest";
-import type { Changes, Comparison } from "../../../../server/editor/background/model.ts";
+import type { Changes, RepositoryComparison } from "../../../../server/editor/background/model.ts";
 import { describeStandingStatus } from "../../../../server/editor/queries/changeStatus.ts";
 import { buildChangesTree } from "../../../../server/editor/views/changes/tree.ts";
 
-function createChanges(comparison: Partial<Comparison>): Changes {
+function createChanges(comparison: Partial<RepositoryComparison>): Changes {
   return {
     comparisons: [{ ref: "origin/main", isSimulated: false, changedFiles: [], plans: [], ...comparison }],
     isOutdated: false,

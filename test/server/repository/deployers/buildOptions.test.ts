@@ -1,6 +1,6 @@
 /** An Application whose kustomization has `helmCharts`, while the repository does not configure `--enable-helm`. */
 import { expect, test } from "vitest";
-import { findComparisonError } from "../../../../server/repository/deployers/argo/comparisonErrors.ts";
+import { findComparisonFailure } from "../../../../server/repository/deployers/argo/comparisonErrors.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 
 const unit = {
@@ -21,6 +21,6 @@ test.each([
   [{ "kustomize.buildOptions.v5.8.1": "--enable-helm" }, undefined],
   [undefined, undefined],
 ])("argocd-cm has %j", (data, severity) => {
-  const outcome = findComparisonError({ settings: data && fromPlainJson({ data }) }, unit);
+  const outcome = findComparisonFailure({ settings: data && fromPlainJson({ data }) }, unit);
   expect(outcome?.findings?.[0]?.rule.severity).toBe(severity);
 });

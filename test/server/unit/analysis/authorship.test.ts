@@ -11,7 +11,7 @@ import { stringify } from "yaml";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
 import { createWorkspaceFiles } from "../../../../server/io/files/files.ts";
 import { createCatalog } from "../../../../server/repository/catalog/catalog.ts";
-import { listObjects } from "../../../../server/unit/analysis/fileObjects.ts";
+import { listObjectsOfFile } from "../../../../server/unit/analysis/fileObjects.ts";
 import { createUnitSession } from "../../../../server/unit/session/session.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -141,7 +141,7 @@ function openFile(
   function readAuthorship() {
     const { analysis, builds, sources } = session.queryContext;
     const file = sources.openFiles.get(name) ?? expect.unreachable();
-    const [object = expect.unreachable()] = listObjects(analysis, builds.getBuild(file)?.file ?? file);
+    const [object = expect.unreachable()] = listObjectsOfFile(analysis, builds.getBuild(file)?.file ?? file);
     const snapshot = analysis.getSnapshot(object) ?? expect.unreachable();
     const rules = fieldPath("rules");
     const live = valueAtPath(getUpToDateLiveObject(snapshot.live), rules, snapshot.kind.type);

@@ -12,9 +12,9 @@ import {
   convertSetParameter,
   parseSetFlagKeys,
   readInlineValues,
-  toChartSource,
   toOciChartSource,
   toRemoteChart,
+  toRemoteChartSource,
 } from "../../chartValues.ts";
 import type { RenderingWithRelease, SourceFolder } from "../../discovery.ts";
 import { fieldAt, itemsAt, parseEmbeddedYaml } from "../../locatedFields.ts";
@@ -106,7 +106,7 @@ function locateChart(
   // A repoURL without a scheme is an OCI registry. A repoURL with oci:// includes the chart's name.
   const remoteSource = url.startsWith("oci://")
     ? toOciChartSource(url, version)
-    : toChartSource(url.includes("://") ? url : `oci://${url}`, chart, version);
+    : toRemoteChartSource(url.includes("://") ? url : `oci://${url}`, chart, version);
   return { chart: "", remote: toRemoteChart(remoteSource, revisionField, workspace) };
 }
 

@@ -33,7 +33,7 @@ import {
   detectSourceType,
   findRevisionField,
   isRegistrySource,
-  openSourceFolder,
+  openArgoSourceFolder,
   type SourceRenderRequest,
 } from "./source.ts";
 
@@ -118,7 +118,7 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
   const pathField = fieldAt(source, "path");
   if (!pathField?.value)
     throwFailureAt(pathField ?? source, "its source has no path or chart", 'Add one of them. The root is "."');
-  const folder = await openSourceFolder(source.value, String(pathField.value), pathField, workspace);
+  const folder = await openArgoSourceFolder(source.value, String(pathField.value), pathField, workspace);
   await refuseFileAsFolder(folder, pathField);
   const request = { ...originalRequest, source: await mergeArgocdSourceFiles(originalRequest, folder) };
   refuseSeveralTypes(request.source);

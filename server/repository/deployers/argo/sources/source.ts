@@ -46,7 +46,7 @@ export async function detectSourceType(
   return (await exists(path.join(folder, "Chart.yaml"))) ? "helm" : "directory";
 }
 
-export function openSourceFolder(
+export function openArgoSourceFolder(
   source: Value,
   sourcePath: string,
   errorLocation: LocatedValue,

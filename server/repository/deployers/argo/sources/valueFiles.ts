@@ -10,7 +10,7 @@ import type { SourceFolder, UnitWorkspace } from "../../discovery.ts";
 import { parsePathGlob } from "../../globs.ts";
 import { itemsAt, parseLocatedObjects } from "../../locatedFields.ts";
 import { isDefaultBranch, mayBeThisRepository } from "../../sourceFolders.ts";
-import { expandBuildVariables, listSources, openSourceFolder, type SourceRenderRequest } from "./source.ts";
+import { expandBuildVariables, listSources, openArgoSourceFolder, type SourceRenderRequest } from "./source.ts";
 
 const urlSchemePattern = /^[a-z][a-z0-9+.-]*:\/\//i;
 /** A `${NAME}` that is not part of Argo CD's build environment. */
@@ -120,7 +120,7 @@ export async function locateValuesFile(
     const file = await workspace.resolveRemote({ kind: "file", url: name }, entry);
     return { file, top: path.dirname(file), isFetched: true };
   }
-  const baseFolder = refSource === undefined ? folder : await openSourceFolder(refSource, "", entry, workspace);
+  const baseFolder = refSource === undefined ? folder : await openArgoSourceFolder(refSource, "", entry, workspace);
   if (baseFolder === undefined) return undefined;
   const isFetched = baseFolder.remote !== undefined;
   const file =

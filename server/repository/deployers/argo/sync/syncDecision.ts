@@ -13,12 +13,12 @@ import { looksPinned } from "../../sourceFolders.ts";
 import {
   type ApplyStep,
   type Fate,
-  isCertainFailure,
+  isCertainStepFailure,
   isChange,
   type StepFinding,
   type UnitSteps,
 } from "../../unitRun.ts";
-import { failsComparison, findComparisonError } from "../comparisonErrors.ts";
+import { failsComparison, findComparisonFailure } from "../comparisonErrors.ts";
 import { findApplicationRefusal, findObjectRefusal, findWindowRefusal } from "../project.ts";
 import { isRegistrySource, listSources } from "../sources/source.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
@@ -130,7 +130,7 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   const hasRefusedMember = certainRefusals.some(({ finding }) => finding.step?.role === "member");
   const outcome =
     findUnwatchedEdits(config, steps) ??
-    findComparisonError(config, unit) ??
+    findComparisonFailure(config, unit) ??
     (hasRefusedMember ? undefined : findReasonNotToSync(config, unit)) ??
     findClosedWindow(config, unit) ??
     findStuckSync(config, unit) ??
@@ -241,7 +241,7 @@ function findDryRunError(config: DeployerConfig, steps: readonly ApplyStep[]): S
   const skipsDryRun = (task: ApplyStep): boolean =>
     definedKinds.has(getGroupKind(task.object)) || hasOption(task, "SkipDryRunOnMissingResource=true");
   const step = steps.find(
-    (task) => isCertainFailure(task) && (task.facts?.isUnsendable || (task.isKindMissing && !skipsDryRun(task))),
+    (task) => isCertainStepFailure(task) && (task.facts?.isUnsendable || (task.isKindMissing && !skipsDryRun(task))),
   );
   return step && block("apply-error", `${formatObjectKey(step.object)} fails the dry run`);
 }
@@ -257,7 +257,7 @@ function runWaves(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
   const obstacles = [
     ...steps.filter(needsConfirmation),
-    ...steps.filter((step) => isCertainFailure(step) && isApplied(step)),
+    ...steps.filter((step) => isCertainStepFailure(step) && isApplied(step)),
   ];
   if (!isSyncCertain(config, steps) && !hasChangedNamespaceMetadata(config))
     return { decision: undefined, runs: () => true };

@@ -16,7 +16,7 @@ import { compareOptionsKey } from "../comparison.ts";
 import { findTrackingApplication } from "../tracking.ts";
 import { readList } from "./hooks.ts";
 import { findReasonNotExtra, hasOwner } from "./pruneOptions.ts";
-import { readAnnotations } from "./waves.ts";
+import { readStepAnnotations } from "./waves.ts";
 
 export function isSynced(step: ApplyStep): boolean {
   return step.role === "member" && step.facts?.state === "same" && !isTrackedByOther(step);
@@ -46,7 +46,7 @@ export function listExtraSteps(config: DeployerConfig, steps: readonly ApplyStep
     (step) =>
       (step.role === "removal" || (step.role === "hook" && wasMember(step))) &&
       !hasOwner(step.getLiveObject()) &&
-      !readList(readAnnotations(step), compareOptionsKey).includes("IgnoreExtraneous"),
+      !readList(readStepAnnotations(step), compareOptionsKey).includes("IgnoreExtraneous"),
   );
 }
 

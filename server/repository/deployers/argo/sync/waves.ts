@@ -27,7 +27,7 @@ export function assignWaves<Step extends WaveStep>(
 ): ReadonlyMap<Step, Wave> {
   const waves = new Map<Step, Wave>();
   for (const step of steps) {
-    const annotations = readAnnotations(step);
+    const annotations = readStepAnnotations(step);
     const phase = step.role === "hook" ? syncPhases.indexOf(findHookPhase(annotations) ?? "") : mainPhase;
     waves.set(step, { phase, number: readWaveNumber(annotations) });
   }
@@ -36,7 +36,7 @@ export function assignWaves<Step extends WaveStep>(
   const pruneNumbers = [...new Set(removals.map(getNumber))].sort((a, b) => a - b);
   const reversedNumbers = new Map(pruneNumbers.map((number, index) => [number, pruneNumbers.at(-1 - index) ?? number]));
   for (const step of removals) {
-    const isLast = prunesLast || readList(readAnnotations(step), syncOptionsKey).includes("PruneLast=true");
+    const isLast = prunesLast || readList(readStepAnnotations(step), syncOptionsKey).includes("PruneLast=true");
     waves.set(step, {
       phase: mainPhase,
       number: isLast ? Number.MAX_SAFE_INTEGER : (reversedNumbers.get(getNumber(step)) ?? 0),
@@ -86,7 +86,7 @@ function moveUpPrerequisites<Step extends WaveStep>(waves: Map<Step, Wave>): voi
 }
 
 /** The annotations of the manifest, or of the live object if the step prunes it. */
-export function readAnnotations({ role, facts, getLiveObject }: WaveStep): Value | undefined {
+export function readStepAnnotations({ role, facts, getLiveObject }: WaveStep): Value | undefined {
   return role === "removal" ? valueAt(getLiveObject(), "metadata", "annotations") : facts?.annotations;
 }
 

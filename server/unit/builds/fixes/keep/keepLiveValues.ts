@@ -30,7 +30,7 @@ import type { FileAnalyzer } from "../../../analysis/analysis.ts";
 import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { UnitBuild } from "../../builds.ts";
 import { computeSourceFileEdits } from "../inPlace.ts";
-import type { TextsByPath } from "../leave/candidate.ts";
+import type { CandidateTexts } from "../leave/candidate.ts";
 import { findSameObject, hasNewProblem, searchLeavingEdit } from "../leave/search.ts";
 import { writeOverlayJsonPatch, writeOverlayPatch } from "../overlayPatch.ts";
 import { type EditedText, listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
@@ -61,8 +61,8 @@ export interface KeptValues {
   /** One result for each field, in their order. */
   readonly results: readonly KeepResult[];
   /** The whole new text of each edited file. */
-  readonly texts: TextsByPath;
-  readonly textsBefore: TextsByPath;
+  readonly texts: CandidateTexts;
+  readonly textsBefore: CandidateTexts;
 }
 
 export interface KeepScope {
@@ -70,7 +70,7 @@ export interface KeepScope {
   readonly build: UnitBuild;
   readonly fileAt: (path: string, text: string) => OpenFile;
   /** Edits that the result builds on. */
-  readonly earlierTexts: TextsByPath;
+  readonly earlierTexts: CandidateTexts;
 }
 
 /** A change, with the object as the unit renders it so far and as it is to render it. */
@@ -81,7 +81,7 @@ interface PendingChange extends FieldToChange {
 }
 
 interface Candidate {
-  readonly texts: TextsByPath;
+  readonly texts: CandidateTexts;
   /**
    * Set if the field was not traced to the edited place. The edit is then accepted only if its side effects are
    * checksums.
@@ -105,7 +105,7 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
   // The build's own rendering may hold only some objects.
   let unit = await render(scope, new Map());
   const textsBefore = unit.rendering.files;
-  let texts: TextsByPath = new Map();
+  let texts: CandidateTexts = new Map();
 
   async function changeField(target: FieldToChange): Promise<KeepResult> {
     const { snapshot, objectIndex } = target;
@@ -142,7 +142,7 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
   return { results, texts, textsBefore };
 }
 
-function render({ build, earlierTexts }: KeepScope, ...edits: readonly TextsByPath[]): Promise<RenderedUnit> {
+function render({ build, earlierTexts }: KeepScope, ...edits: readonly CandidateTexts[]): Promise<RenderedUnit> {
   return build.renderEdited({
     texts: new Map([earlierTexts, ...edits].flatMap((texts) => [...texts])),
     trace: "fields",
@@ -153,7 +153,7 @@ function render({ build, earlierTexts }: KeepScope, ...edits: readonly TextsByPa
 async function searchEdit(
   scope: KeepScope,
   change: PendingChange,
-  texts: TextsByPath,
+  texts: CandidateTexts,
 ): Promise<VerifiedEdit | { readonly reason: string }> {
   const { build } = scope;
   const { unit, object, objectIndex, snapshot } = change;
@@ -215,7 +215,7 @@ function findReorderedList(
 async function listSideEffects(
   scope: KeepScope,
   change: PendingChange,
-  texts: TextsByPath,
+  texts: CandidateTexts,
   edit: Pick<VerifiedEdit, "texts" | "edited">,
 ): Promise<readonly string[]> {
   const { unit } = change;
@@ -229,7 +229,11 @@ async function listSideEffects(
 }
 
 /** Lists the edits in order of preference. Later ones cost more to find, or affect more than this field. */
-async function* listCandidates(scope: KeepScope, change: PendingChange, texts: TextsByPath): AsyncGenerator<Candidate> {
+async function* listCandidates(
+  scope: KeepScope,
+  change: PendingChange,
+  texts: CandidateTexts,
+): AsyncGenerator<Candidate> {
   const { unit, object, snapshot, field, fixedObject } = change;
   yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, false));
   if (unit.release !== undefined && !snapshot.object.hasMaskedValues)

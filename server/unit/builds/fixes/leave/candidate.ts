@@ -9,7 +9,7 @@ import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { ListAddition } from "../../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../../repository/render/public.ts";
 
-export type TextsByPath = ReadonlyMap<string, string>;
+export type CandidateTexts = ReadonlyMap<string, string>;
 
 /** A field to leave to its owner, in the complete rendering of its unit. */
 export interface RenderedField {
@@ -27,7 +27,7 @@ export interface CandidateEdit {
   /** The edit as an instruction: "set autoscaling.external: true in values.yaml". */
   readonly instruction: string;
   /** The whole new text of each edited file. */
-  readonly texts: TextsByPath;
+  readonly texts: CandidateTexts;
   /** An edited file that renders as before for the other units that use it. */
   readonly neutralFile?: string;
   /** What `texts` add to the deployer's object. */
@@ -45,10 +45,10 @@ export interface CandidateEdit {
 /** Adds the edit of one file to earlier edits; undefined if that edit cannot be made. */
 export function editFile(
   { rendering }: RenderedUnit,
-  texts: TextsByPath,
+  texts: CandidateTexts,
   file: string,
   edit: (text: string) => string | undefined,
-): TextsByPath | undefined {
+): CandidateTexts | undefined {
   const text = texts.get(file) ?? rendering.files.get(file);
   const editedText = text === undefined ? undefined : edit(text);
   return editedText === undefined || editedText === text ? undefined : new Map(texts).set(file, editedText);

@@ -10,7 +10,7 @@ import { detectNewline } from "../../../../../shared/manifest/writeValues.ts";
 import { isWithin } from "../../../../io/files/public.ts";
 import type { ChartSwitch, Release } from "../../../../repository/render/public.ts";
 import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
-import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
+import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
 /** Each switch costs one run of Helm. */
 const maxSwitches = 8;
@@ -75,11 +75,11 @@ function listSwitches({ unit, source, name }: RenderedField): readonly ChartSwit
 
 function setChartValue(
   { unit }: RenderedField,
-  texts: TextsByPath,
+  texts: CandidateTexts,
   { file, offset, keys: locationKeys }: YamlLocation,
   keys: readonly string[],
   value: boolean | string | null,
-): TextsByPath | undefined {
+): CandidateTexts | undefined {
   return editFile(unit, texts, file, (text) => setValueInYamlText(text, offset, [...locationKeys, ...keys], value));
 }
 

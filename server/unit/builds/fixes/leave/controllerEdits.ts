@@ -15,7 +15,7 @@ import {
 import { hasPendingEdit } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { type FieldHandover, findDeployer, type ListAddition } from "../../../../repository/deployers/public.ts";
-import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
+import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
 export function findFieldHandover({
   unit: { deployer },
@@ -66,7 +66,7 @@ export function addToController(
 export function setInController(
   unit: RenderedUnit,
   { keys, value }: { readonly keys: KeyPath; readonly value: Value },
-): readonly TextsByPath[] {
+): readonly CandidateTexts[] {
   return listControllerFiles(unit, new Map()).flatMap(
     (file) =>
       editFile(unit, new Map(), file, (text) => {
@@ -76,7 +76,7 @@ export function setInController(
   );
 }
 
-function listControllerFiles({ unit, rendering }: RenderedUnit, editedTexts: TextsByPath): readonly string[] {
+function listControllerFiles({ unit, rendering }: RenderedUnit, editedTexts: CandidateTexts): readonly string[] {
   return [...new Set([...editedTexts.keys(), unit.declaredAt.file, ...rendering.files.keys()])];
 }
 

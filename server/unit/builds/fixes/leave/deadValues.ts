@@ -9,7 +9,7 @@ import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../.
 import { isWithin } from "../../../../io/files/public.ts";
 import type { GivenValue } from "../../../../repository/render/public.ts";
 import type { YamlLocation } from "../valuesLocation.ts";
-import { editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
+import { type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
 /** Each file costs two runs of Helm. */
 const maxValuesFiles = 4;
@@ -19,9 +19,9 @@ const maxValuesFiles = 4;
  */
 export async function removeDeadValues(
   field: RenderedField,
-  texts: TextsByPath,
-  rendersTheSame: (texts: TextsByPath) => Promise<boolean>,
-): Promise<TextsByPath> {
+  texts: CandidateTexts,
+  rendersTheSame: (texts: CandidateTexts) => Promise<boolean>,
+): Promise<CandidateTexts> {
   const { unit } = field;
   let result = texts;
   for (const { file, offset, keys } of listValueLocations(field, texts).slice(0, maxValuesFiles)) {
@@ -47,7 +47,7 @@ export async function removeDeadValues(
 }
 
 /** Lists where the user's files set the field's value, the highest precedence first. */
-function listValueLocations({ unit, source }: RenderedField, texts: TextsByPath): readonly YamlLocation[] {
+function listValueLocations({ unit, source }: RenderedField, texts: CandidateTexts): readonly YamlLocation[] {
   const { release, rendering } = unit;
   const keys = source?.chartValue?.path;
   const probe = keys && rendering.probeValues?.();
@@ -74,7 +74,7 @@ function namesValue(template: string, keys: readonly string[]): boolean {
 }
 
 /** Undefined for a value that is not a key of its file's YAML, such as one inside a string. */
-function locateGivenValue(files: TextsByPath, { file, range, keys }: GivenValue): YamlLocation | undefined {
+function locateGivenValue(files: CandidateTexts, { file, range, keys }: GivenValue): YamlLocation | undefined {
   const yamlDocument = parseYamlDocumentAt(files.get(file) ?? "", range.start);
   if (yamlDocument?.root === undefined) return undefined;
   const keysInFile = [...findKeyPathAtOffset(yamlDocument.root, range.start - yamlDocument.start), ...keys.slice(-1)];

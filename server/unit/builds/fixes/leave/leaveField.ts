@@ -15,19 +15,19 @@ import { getOrCompute, memoize } from "../../../../../shared/util/collections.ts
 import { formatCount } from "../../../../../shared/util/text.ts";
 import {
   breaksObjectCreation,
+  type FieldToLeave,
   findResetPrevention,
   getInitialReplicas,
   keepsLiveValue,
   listSameFields,
   needsIgnoreRule,
-  type OwnedField,
   toWrittenPath,
   withoutManifestFields,
 } from "../../../../checks/fixes/public.ts";
 import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";
-import type { TextsByPath } from "./candidate.ts";
+import type { CandidateTexts } from "./candidate.ts";
 import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
 
 export interface FieldLeaving extends FoundEdit {
@@ -52,8 +52,8 @@ const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promis
 export async function leaveFieldToOwner(
   unit: RenderedUnit,
   snapshot: Snapshot,
-  field: OwnedField,
-  earlierTexts: TextsByPath,
+  field: FieldToLeave,
+  earlierTexts: CandidateTexts,
 ): Promise<LeavingResult> {
   const { path, managers } = field;
   const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
@@ -95,7 +95,7 @@ interface RemovalPrediction {
   readonly reasonToKeep?: string;
 }
 
-function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPrediction {
+function predictRemoval(snapshot: Snapshot, field: FieldToLeave): RemovalPrediction {
   const { applier, object } = snapshot;
   const withoutField = withoutManifestFields(snapshot, [toWrittenPath(snapshot, field.path)]);
   if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))

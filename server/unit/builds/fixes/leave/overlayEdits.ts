@@ -10,10 +10,10 @@ import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/m
 import { withoutFields } from "../../../../../shared/ownership/prediction/predict.ts";
 import { createRemovalPatch } from "../../../../repository/deployers/public.ts";
 import { findOverlayDocument, toOverlayPatchTarget, writeOverlayPatch } from "../overlayPatch.ts";
-import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
+import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
 export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
-  const toCandidates = (texts: TextsByPath | undefined, isPatch: boolean): readonly CandidateEdit[] => {
+  const toCandidates = (texts: CandidateTexts | undefined, isPatch: boolean): readonly CandidateEdit[] => {
     if (texts === undefined) return [];
     const fileNames = [...texts.keys()]
       .map((file) => path.basename(file))
@@ -40,7 +40,10 @@ export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[]
  * Removes the entry of `replicas` or the JSON patch operation that sets the field. It may run after a new patch, and
  * undo it.
  */
-function removeTransformerEntry({ unit, source, object }: RenderedField, texts: TextsByPath): TextsByPath | undefined {
+function removeTransformerEntry(
+  { unit, source, object }: RenderedField,
+  texts: CandidateTexts,
+): CandidateTexts | undefined {
   if (source === undefined || source.isDeclaration || source.isMerged || source.file === object.sources.get("")?.file)
     return undefined;
   const yamlDocument = parseYamlDocumentAt(unit.rendering.files.get(source.file) ?? "", source.value.start);
@@ -52,7 +55,7 @@ function removeTransformerEntry({ unit, source, object }: RenderedField, texts: 
   );
 }
 
-function removeFromManifest({ unit, object, snapshot, path: fieldPath }: RenderedField): TextsByPath | undefined {
+function removeFromManifest({ unit, object, snapshot, path: fieldPath }: RenderedField): CandidateTexts | undefined {
   const origin = object.sources.get("");
   if (origin === undefined || origin.isDeclaration || object.chartEntry !== undefined) return undefined;
   const { start } = origin.value;
@@ -62,7 +65,7 @@ function removeFromManifest({ unit, object, snapshot, path: fieldPath }: Rendere
   });
 }
 
-function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: RenderedField): TextsByPath | undefined {
+function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: RenderedField): CandidateTexts | undefined {
   const changes = [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];
   const fixedObject = withoutFields(object.value, [fieldPath], snapshot.kind.type);
   const patched = writeOverlayPatch({ build: unit, object, snapshot, fixedObject, changes }, unit.rendering.files);
@@ -72,7 +75,7 @@ function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: Render
 /**
  * Selects the object by its rendered name, for objects whose written name is unknown, such as those of `helmCharts`.
  */
-function addJsonPatch({ unit, object, keys }: RenderedField): TextsByPath | undefined {
+function addJsonPatch({ unit, object, keys }: RenderedField): CandidateTexts | undefined {
   const overlay = findOverlayDocument(unit, unit.rendering.files);
   if (overlay === undefined) return undefined;
   const patch = createRemovalPatch({ object: object.value, keys }, toOverlayPatchTarget(overlay.value, object.value));

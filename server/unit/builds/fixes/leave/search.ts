@@ -16,7 +16,7 @@ import { isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { resolveApplyPolicy } from "../../../../repository/deployers/public.ts";
 import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
-import type { CandidateEdit, RenderedField, TextsByPath } from "./candidate.ts";
+import type { CandidateEdit, CandidateTexts, RenderedField } from "./candidate.ts";
 import { listInstallOnlyEdits, listTemplateEdits, listValueEdits, listValueRemovals } from "./chartEdits.ts";
 import { addToController, findFieldHandover, hasAdditions, listControllerEdits } from "./controllerEdits.ts";
 import { removeDeadValues } from "./deadValues.ts";
@@ -33,7 +33,7 @@ export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path"> 
 
 export interface FoundEdit extends CandidateEdit {
   /** The texts that the edit was made in. */
-  readonly textsBefore: TextsByPath;
+  readonly textsBefore: CandidateTexts;
   /** The other units whose output the edit changes too. */
   readonly otherUnitNames: readonly string[];
 }
@@ -48,7 +48,7 @@ const textChangedReason = "the text has changed";
 export async function searchLeavingEdit(
   knownUnit: RenderedUnit,
   request: SearchRequest,
-  earlierTexts: TextsByPath,
+  earlierTexts: CandidateTexts,
 ): Promise<SearchResult> {
   // The known rendering may hold only some objects, and no source locations.
   const unit = {
@@ -107,7 +107,7 @@ async function withoutDeadValues(
   field: RenderedField,
   edit: FoundEdit,
   edited: RenderedUnit,
-  earlierTexts: TextsByPath,
+  earlierTexts: CandidateTexts,
 ): Promise<FoundEdit> {
   const listValues = ({ rendering }: RenderedUnit): Value => rendering.objects.map(({ value }) => value);
   const texts = await removeDeadValues(field, edit.texts, async (trialTexts) => {

@@ -2,10 +2,10 @@
  * Lists the values of a release that may end up in a Secret: those that a Secret's template refers to, and those whose
  * key suggests a secret.
  */
-import { parseJson } from "../../../../shared/fieldpath/json.ts";
-import { isList, isMap, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { getChartFileText } from "./chartFiles.ts";
-import type { HelmInputs } from "./model.ts";
+import { parseJson } from "../../../shared/fieldpath/json.ts";
+import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { getChartFileText } from "../render/helm/chartFiles.ts";
+import type { HelmInputs } from "../render/helm/model.ts";
 
 const secretNamePattern = /pass|secret|token|key|credential|auth|cert|dsn/i;
 

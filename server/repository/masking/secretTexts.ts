@@ -1,9 +1,9 @@
 /** The texts among a kustomization's inputs that may end up in a Secret. */
 
-import { isList, listAt, listScalarTexts, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
-import { hasSecretKind } from "../../../../shared/ownership/model/secrets.ts";
-import { type KustomizeLayer, listDocuments } from "./layerModel.ts";
+import { isList, listAt, listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { hasSecretKind } from "../../../shared/ownership/model/secrets.ts";
+import { type KustomizeLayer, listDocuments } from "../render/kustomize/layerModel.ts";
 
 const patchFieldNames = ["patches", "patchesStrategicMerge", "patchesJson6902"];
 
