@@ -106,8 +106,8 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
 export const allManagers = "all";
 
 /**
- * The `migrate --retire` command for these entries, without its inputs. A name that is unsafe on a command line is left
- * out.
+ * The `migrate --retire` command for these entries, without its inputs. It selects `all` if they have several managers,
+ * or if the name is unsafe on a command line.
  */
 export function composeRetireCommand(entries: readonly Pick<ManagedFieldsEntry, "manager">[]): string {
   const [manager = allManagers, otherManager] = new Set(entries.map((entry) => entry.manager));
