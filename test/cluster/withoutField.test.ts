@@ -21,8 +21,8 @@ const clientSide = (name: string): Write => ({
 const scaledLater: Write = { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" };
 
 test.each<[who: string, history: (name: string) => readonly Write[], said: string]>([
-  ["an-autoscaler", (name) => scaled(name, "replicas: 3"), "5 stays"],
-  ["an-autoscaler-after-a-client-side-apply", (name) => [clientSide(name), scaledLater], "5 stays"],
+  ["an-autoscaler", (name) => scaled(name, "replicas: 3"), "Remove the line to keep 5"],
+  ["an-autoscaler-after-a-client-side-apply", (name) => [clientSide(name), scaledLater], "Remove the line to keep 5"],
   [
     "an-edit",
     (name) => [
