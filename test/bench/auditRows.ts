@@ -4,7 +4,7 @@ import { createSemaphore } from "../../server/io/async/public.ts";
 import type { ClusterObject } from "../cluster/connect.ts";
 import type { TestServer } from "../cluster/server.ts";
 import type { Row } from "./figures.ts";
-import { deploymentText } from "./monorepo.ts";
+import { deploymentText } from "./inputs.ts";
 import { type Bench, cli, memoryRow, ratioRow } from "./plans.ts";
 
 const applicationCount = 4_000;

@@ -1,9 +1,6 @@
-/**
- * The benchmarks that need no cluster: the language server on files with saved live objects, and the command line on
- * many files.
- */
+/** The benchmarks that need no cluster: the language server on files with saved live objects. */
 
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -19,7 +16,7 @@ import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { baselineRow, percentile, type Row, readFlags, sampled, takeTurns } from "./figures.ts";
 import { deployment } from "./inputs.ts";
 import { getEnvironmentOf, getNodeFlagsOf } from "./nodeFlags.ts";
-import { builtPrograms } from "./render.ts";
+import { builtPrograms } from "./programs.ts";
 import { refreshViews, requestPreview } from "./views.ts";
 
 const warmUp = 100;
@@ -218,43 +215,6 @@ export async function overlay(): Promise<readonly Row[]> {
     }),
     ...compareTimes("diagnostics after a keystroke there", keyTimes, { p50: 10 }),
   ];
-}
-
-export function activation(): Row {
-  const script = join(import.meta.dirname, "activate.ts");
-  const runs = Array.from({ length: 9 }, () => Number(execFileSync(process.execPath, [script], { encoding: "utf8" })));
-  return sampled("client loaded and activated: CPU time", runs, "ms", { p50: 50 });
-}
-
-/** The command line on large repositories: its time must not grow faster than the number of files. */
-export function manyFiles(): readonly Row[] {
-  const [some, many] = [2_000, 20_000].map(checkFiles);
-  if (some === undefined || many === undefined) return [];
-  return [
-    sampled("command line, 20,000 files offline: CPU time", [many.seconds], "s", { p50: 60 }),
-    sampled("the same for each file, beside 2,000 files", [many.seconds / 10 / some.seconds], "times", { p50: 1.3 }),
-    sampled("the same: memory", [many.mebibytes], "MiB", { p50: 600 }),
-  ];
-}
-
-function checkFiles(count: number): { readonly seconds: number; readonly mebibytes: number } {
-  const folder = join(workspace, `files-${count}`);
-  mkdirSync(folder);
-  for (let index = 0; index < count; index++) writeFileSync(join(folder, `${index}.yaml`), deployment(`web-${index}`));
-  const told = 'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
-  const args = [
-    "--import",
-    told,
-    join(root, "dist", "cli.cjs"),
-    "check",
-    "-f",
-    folder,
-    "--live",
-    join(workspace, "live"),
-  ];
-  const { stderr } = spawnSync(process.execPath, args, { encoding: "utf8", maxBuffer: 64 * 1024 * 1024 });
-  const usage = JSON.parse(stderr.trimEnd().split("\n").at(-1) ?? "") as NodeJS.ResourceUsage;
-  return { seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6, mebibytes: usage.maxRSS / 1024 };
 }
 
 interface OpenDocument {

@@ -11,7 +11,7 @@ import { text } from "node:stream/consumers";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
 import { percentile, type Row } from "./figures.ts";
-import { deploymentText, monorepoFiles } from "./monorepo.ts";
+import { deploymentText } from "./inputs.ts";
 
 export const cli: readonly string[] = [process.execPath, path.join(import.meta.dirname, "..", "..", "dist", "cli.cjs")];
 
@@ -148,23 +148,4 @@ export async function deploymentRows({ write, time }: Bench): Promise<readonly R
     ratioRow("diff 500 changed Deployments / kubectl diff", diff, kubectlAll, 0.6),
     ratioRow("check one file / kubectl diff", one, kubectlOne, 3),
   ];
-}
-
-/** `withLarge`: also the repository of 2,000 overlays, which takes minutes. */
-export async function overlayRows({ write, time }: Bench, withLarge: boolean): Promise<readonly Row[]> {
-  const check = async (count: number): Promise<Timed> => {
-    write(monorepoFiles(`repository${count}`, count));
-    await time(`repository${count}`, ["git", "init"], /Initialized/);
-    return time(`repository${count}`, [...cli, "check", "-f", "apps", "-R"], new RegExp(`${6 * count} to create`));
-  };
-  const ours = await check(200);
-  const loop = await time(
-    "repository200",
-    ["sh", "-c", 'for overlay in apps/*/prod; do kubectl kustomize "$overlay"; done'],
-    /app199/,
-  );
-  const rows = [ratioRow("check 200 overlays / a loop of kubectl kustomize", ours.ms, loop.ms, 0.8)];
-  if (!withLarge) return rows;
-  const large = await check(2000);
-  return [...rows, ratioRow("check 2,000 overlays / 200", large.ms, ours.ms, 11), memoryRow(large, 800)];
 }

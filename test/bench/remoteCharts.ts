@@ -12,7 +12,7 @@ import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/
 import { serverHeapLimits } from "../../shared/messages.ts";
 import { startLspClient } from "../support/lspClient.ts";
 import { percentile, type Row } from "./figures.ts";
-import { deploymentText } from "./monorepo.ts";
+import { deploymentText } from "./inputs.ts";
 import { type Bench, cli, measureInTurns, memoryRow, ratioRow } from "./plans.ts";
 
 const releaseCount = 60;
@@ -114,7 +114,8 @@ async function editRows({ time, root, env }: Bench): Promise<readonly Row[]> {
     return performance.now() - start;
   }
 
-  const [printed, switched]: [number[], number[]] = [[], []];
+  const printed: number[] = [];
+  const switched: number[] = [];
   try {
     await client.open(uri, releaseText("release0"));
     await client.until(() => hasFinding("live 50"), Boolean, 60_000);

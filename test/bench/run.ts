@@ -5,21 +5,19 @@
  *
  * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`.
  * `--baseline FILE` is the `server.cjs` of an earlier commit, with which `editor`, `views` and `flux/editor` compare.
- * `cost` and `audit` take minutes, and run only with `--large` or `--only`.
+ * `audit` and `flux/large` take minutes, and run only with `--large` or `--only`.
  */
 
 import { spawnSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
 import { auditRows } from "./auditRows.ts";
 import { chartRows } from "./chartRows.ts";
-import { clusterRows, schemaRows } from "./cluster.ts";
-import { costRowsByPart } from "./costRows.ts";
 import { printTable, type Row, readFlags, writeJson } from "./figures.ts";
 import { fluxRows } from "./fluxRows.ts";
-import { activation, longFile, manyFiles, overlay, previewAndViews, smallFile, starts } from "./offline.ts";
-import { type Bench, deploymentRows, overlayRows, withBench } from "./plans.ts";
+import { longFile, overlay, previewAndViews, smallFile, starts } from "./offline.ts";
+import { type Bench, deploymentRows, withBench } from "./plans.ts";
+import { builtPrograms } from "./programs.ts";
 import { remoteChartRows } from "./remoteCharts.ts";
-import { builtPrograms, renderRows } from "./render.ts";
 
 type Rows = readonly Row[];
 
@@ -33,28 +31,18 @@ const { only, large = false, repository, charts } = readFlags();
 const requestedNames = only?.split(",");
 
 const groups: Readonly<Record<string, Group>> = {
-  schemas: { parts: [""], measure: schemaRows },
   editor: inParts({
     start: starts,
     keystroke: smallFile,
     long: longFile,
     base: overlay,
-    activation: () => [activation()],
   }),
-  files: inParts({ many: manyFiles, render: renderRows }),
   views: { parts: [""], measure: previewAndViews },
-  cluster: { parts: [""], measure: clusterRows },
-  plans: inParts({
-    deployments: () => onServer(deploymentRows),
-    overlays: () => onServer((bench) => overlayRows(bench, large)),
-  }),
+  deployments: { parts: [""], measure: () => onServer(deploymentRows) },
   flux: {
     parts: ["empty", "large", "deployed", "editor", "changed"],
     measure: (parts) => onServer((bench) => fluxRows(bench, parts)),
   },
-  cost: inParts(
-    Object.fromEntries(Object.entries(costRowsByPart).map(([part, measure]) => [part, () => onServer(measure)])),
-  ),
   audit: { parts: [""], measure: () => onServer(auditRows) },
   chart: { parts: [""], measure: () => onServer(chartRows) },
   releases: { parts: [""], measure: () => onServer(remoteChartRows) },
@@ -63,13 +51,14 @@ const groups: Readonly<Record<string, Group>> = {
 const hasNetwork = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ internal }) => !internal));
 process.exitCode = (repository ?? charts) !== undefined && hasNetwork ? runInNetworkNamespace() : await measureAll();
 
-function inParts(measureByPart: Readonly<Record<string, () => Promise<Rows | undefined> | Rows>>): Group {
+function inParts(measureByPart: Readonly<Record<string, () => Promise<Rows>>>): Group {
   return {
     parts: Object.keys(measureByPart),
     async measure(parts) {
-      const tables: (Rows | undefined)[] = [];
-      for (const part of parts) tables.push(await measureByPart[part]?.());
-      return tables.every((rows) => rows !== undefined) ? tables.flat() : undefined;
+      const rows: Row[] = [];
+      for (const [part, measure] of Object.entries(measureByPart))
+        if (parts.includes(part)) rows.push(...(await measure()));
+      return rows;
     },
   };
 }
@@ -79,7 +68,7 @@ async function onServer(measure: (bench: Bench) => Promise<Rows>): Promise<Rows 
 }
 
 function isRequested(group: string, part: string): boolean {
-  const isDefault = large || !["cost", "audit"].includes(group);
+  const isDefault = large || group !== "audit";
   return (
     requestedNames?.includes(`${group}/${part}`) ||
     ((requestedNames?.includes(group) ?? isDefault) && (large || part !== "large"))

@@ -1,5 +1,5 @@
 // Answers questions with Kubernetes' own Go code: one JSON line {"op","in"} on stdin, one line {"out"} on stdout, in order.
-// `oracle bench FILE…` measures its speed instead. The operations are those of test/conformance.
+// The operations are those of test/conformance.
 package main
 
 import (
@@ -50,10 +50,6 @@ var ops = map[string]func(in object) object{
 func main() {
 	// Silences what the libraries log about records that they can't decode.
 	klog.SetSlogLogger(slog.New(slog.DiscardHandler))
-	if len(os.Args) > 2 && os.Args[1] == "bench" {
-		bench(os.Args[2:])
-		return
-	}
 	in := bufio.NewReaderSize(os.Stdin, 1<<20)
 	out := bufio.NewWriterSize(os.Stdout, 1<<20)
 	for {
