@@ -9,8 +9,8 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { runCommandLine } from "../../server/cli/run.ts";
-import type { Cluster } from "../../server/io/cluster/ports.ts";
-import { fromPlainJson, listAt, stringAt } from "../../shared/fieldpath/value.ts";
+import type { Cluster, ClusterSurvey } from "../../server/io/cluster/ports.ts";
+import { fromPlainJson, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findBundledKind, listBundledKinds } from "../../shared/schema/bundled.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { folderWith } from "../support/folder.ts";
@@ -79,6 +79,7 @@ function createSavedCluster(savedText: string, now: number): Cluster {
   played.describeAs({ context: "prod" });
   return {
     ...played.cluster,
+    openSurvey: () => createSavedSurvey(objects),
     findKindByName: async (_target, name) => listBundledKinds().find(({ kind }) => kind.toLowerCase() === name),
     listReleaseRevisions: async (_target, { name }) =>
       objects.flatMap((object) => {
@@ -86,5 +87,28 @@ function createSavedCluster(savedText: string, now: number): Cluster {
         const isRevision = getLabel("owner") === "helm" && getLabel("name") === name;
         return isRevision ? { number: Number(getLabel("version")), status: getLabel("status") ?? "" } : [];
       }),
+  };
+}
+
+/** Serves the kinds of the saved objects, and lists their metadata for `audit`. */
+function createSavedSurvey(objects: readonly Value[]): ClusterSurvey {
+  const listObjectsOf = (kind: string): readonly Value[] =>
+    objects.filter((object) => stringAt(object, "kind") === kind);
+  const kinds = listBundledKinds()
+    .filter(({ kind }) => listObjectsOf(kind).length > 0)
+    .map(({ apiVersion, kind }) => ({
+      apiVersion,
+      kind,
+      namespaced: true,
+      resource: `${kind.toLowerCase()}s`,
+      verbs: ["get", "list", "patch"],
+    }));
+  const kindNamesByApiVersion = new Map<string, Set<string>>();
+  for (const { apiVersion, kind } of kinds)
+    kindNamesByApiVersion.set(apiVersion, (kindNamesByApiVersion.get(apiVersion) ?? new Set<string>()).add(kind));
+  return {
+    discover: async () => ({ kinds, kindNamesByApiVersion, undiscoveredVersions: [] }),
+    listMetadata: async ({ kind }, onPage) =>
+      onPage(listObjectsOf(kind.kind).map((object) => new Map([["metadata", valueAt(object, "metadata") ?? null]]))),
   };
 }
