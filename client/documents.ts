@@ -48,9 +48,11 @@ export async function holdsManifest(uris: readonly vscode.Uri[]): Promise<boolea
     const files = /\.(?:ya?ml|json)$/.test(uri.path)
       ? [uri]
       : await vscode.workspace.findFiles(pattern, undefined, maxFilesSampled);
-    for (const file of files)
-      if (/\/(?:kustomization|Chart)\.ya?ml$/.test(file.path) || couldBeManifest((await readTextIfExists(file)) ?? ""))
-        return true;
+    for (const file of files) {
+      if (/\/(?:kustomization|Chart)\.ya?ml$/.test(file.path)) return true;
+      const text = await readTextIfExists(file);
+      if (text !== undefined && couldBeManifest(text)) return true;
+    }
   }
   return false;
 }

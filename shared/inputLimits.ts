@@ -1,7 +1,7 @@
 /** Limits on the size of the files that are read from a workspace or a Git revision. */
 
 const kibibyte = 1024;
-const mebibyte = 1024 * kibibyte;
+export const mebibyte: number = 1024 * kibibyte;
 
 type ReadPurpose =
   | "manifestDetection"
@@ -19,7 +19,18 @@ type ReadPurpose =
   | "revision"
   | "chartDescription"
   | "neighbour"
-  | "openUnit";
+  | "openUnit"
+  | "commandLineInput"
+  | "savedObjects"
+  | "repositoryIndex"
+  | "crdIndex"
+  | "kustomizationIndex"
+  | "projectConfig"
+  | "migration"
+  | "commitStore"
+  | "committedArchive"
+  | "versionPin"
+  | "supportingFile";
 
 /** The most bytes that are read of one file, by the purpose of the read. */
 export const maxFileBytes: Readonly<Record<ReadPurpose, number>> = {
@@ -39,4 +50,17 @@ export const maxFileBytes: Readonly<Record<ReadPurpose, number>> = {
   chartDescription: mebibyte,
   neighbour: 128 * kibibyte,
   openUnit: 10 * mebibyte,
+  commandLineInput: 100 * mebibyte,
+  savedObjects: 100 * mebibyte,
+  // Exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps.
+  repositoryIndex: 32 * mebibyte,
+  crdIndex: 8 * mebibyte,
+  kustomizationIndex: mebibyte,
+  projectConfig: mebibyte,
+  migration: 10 * mebibyte,
+  commitStore: 16 * mebibyte,
+  committedArchive: 16 * mebibyte,
+  versionPin: 256 * kibibyte,
+  // A file that is only searched or outlined, such as a .gitignore, a workflow or a plugin's script.
+  supportingFile: mebibyte,
 };

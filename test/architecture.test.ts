@@ -190,6 +190,16 @@ test("rules reach source text only through writtenText.ts, which withholds Secre
   expect(rules.filter((file) => sourceAccess.test(readFileSync(path.join(root, file), "utf8")))).toEqual([]);
 });
 
+test("no failed read becomes an empty text", () => {
+  // `TextRead` of server/io/files/textReads.ts tells an absent file from an unreadable one.
+  const patterns = [/\bread\w*(?:Text|File)\w*\([^;\n]*\) \?\? ""/, /\.(?:catch\(|then\(\w+, )\(\w*\) => ""\)/];
+  const hasPattern = (file: string): boolean => {
+    const text = readFileSync(path.join(root, file), "utf8");
+    return patterns.some((pattern) => pattern.test(text));
+  };
+  expect(sources.filter(hasPattern)).toEqual([]);
+});
+
 test("there are no import cycles, type imports included", () => {
   const imports = new Map(
     sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]),

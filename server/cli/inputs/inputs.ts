@@ -6,6 +6,7 @@
 import { constants, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 import path from "node:path";
+import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { mapConcurrently } from "../../io/async/public.ts";
 import {
@@ -32,8 +33,8 @@ export interface InputReadResult {
 }
 
 /** The size limit of one input: larger than any manifest and most cluster dumps, yet small enough to hold in memory. */
-const maxMegabytes = 100;
-export const maxInputBytes: number = maxMegabytes * 1024 * 1024;
+export const maxInputBytes: number = maxFileBytes.commandLineInput;
+const maxMegabytes = maxInputBytes / mebibyte;
 /** The number of concurrent reads, which are I/O-bound. */
 const maxConcurrentReads = 16;
 

@@ -4,10 +4,11 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { hasIgnoreComment, predecessorCollision, removesObject } from "../../checks/rules/public.ts";
-import { readTextFile } from "../../io/files/public.ts";
+import { tryReadText } from "../../io/files/public.ts";
 import type { ObjectId } from "../../repository/deployers/public.ts";
 import { addSourceTexts, isUnitFailure, listFindings, losesData } from "../../unit/plan/public.ts";
 import type { LossRemedies, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
+import type { FormerTexts } from "../placement/unitEvidence.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { type Edit, listEdits, listSpecEdits } from "./edits.ts";
 import { type Cause, type CauseFinder, type ChangeSinceBase, createCauseFinder, isAt } from "./findCause.ts";
@@ -21,29 +22,38 @@ export function createCauseLocator(
 ): (run: PredictedUnit) => Promise<PredictedUnit> {
   const texts = new Map<string, string>();
   const causesByDeletedObject = new Map<ObjectId, Cause | undefined>();
+  const unreadableFiles = new Set<string>();
+  const getFormerTexts = memoize(selectComparableTexts);
   const getEditsSinceBase = memoize(listEditsSinceBase);
   const getRemedyFinder = memoize(async (sides: ChangeSinceBase): Promise<RemedyFinder> => {
-    const { revision, formerTexts } = sides;
-    return createRemedyFinder(
-      sides,
-      { root: revision.root, formerTexts, texts, edits: await getEditsSinceBase(sides) },
-      readText,
-    );
+    const formerTexts = await getFormerTexts(sides);
+    const edits = await getEditsSinceBase(sides);
+    return createRemedyFinder(sides, { root: sides.revision.root, formerTexts, texts, edits }, readText);
   });
 
+  /** Undefined if the file is absent or unreadable. `unreadableFiles` tells which. */
   async function readText(file: string): Promise<string | undefined> {
-    const text =
-      texts.get(file) ??
-      head.inputTexts.get(file) ??
-      (await readTextFile(file, maxFileBytes.causeSearch).catch(() => undefined));
-    if (text !== undefined) texts.set(file, text);
-    return text;
+    const knownText = texts.get(file) ?? head.inputTexts.get(file);
+    if (knownText !== undefined) {
+      texts.set(file, knownText);
+      return knownText;
+    }
+    const read = await tryReadText(file, maxFileBytes.causeSearch);
+    if (read.kind === "unreadable") unreadableFiles.add(file);
+    if (read.kind !== "text") return undefined;
+    texts.set(file, read.text);
+    return read.text;
   }
 
-  async function listEditsSinceBase({ formerTexts }: ChangeSinceBase): Promise<readonly Edit[]> {
-    const edits: (readonly Edit[])[] = [];
-    for (const [file, formerText] of formerTexts) edits.push(listEdits(file, formerText, await readText(file)));
-    return edits.flat();
+  /** Leaves out the files that cannot be read now. They would pass for deleted, and a remedy would write them anew. */
+  async function selectComparableTexts({ formerTexts }: ChangeSinceBase): Promise<FormerTexts> {
+    for (const file of formerTexts.keys()) await readText(file);
+    return new Map([...formerTexts].filter(([file]) => !unreadableFiles.has(file)));
+  }
+
+  async function listEditsSinceBase(sides: ChangeSinceBase): Promise<readonly Edit[]> {
+    const formerTexts = await getFormerTexts(sides);
+    return [...formerTexts].flatMap(([file, formerText]) => listEdits(file, formerText, texts.get(file)));
   }
 
   async function listEditsSinceSync({
@@ -135,7 +145,13 @@ export function createCauseLocator(
     });
     if (causeFiles.size === 0) return remediesByFinding.size === 0 ? run : { ...run, findings, objects };
     const newTexts = new Map<string, string>();
-    for (const file of causeFiles) newTexts.set(file, (await readText(file)) ?? "");
+    for (const file of causeFiles) {
+      const text = await readText(file);
+      // An offset in an unreadable file cannot be turned into a line, so no finding is moved.
+      if (unreadableFiles.has(file)) return run;
+      // A deleted file has no lines.
+      newTexts.set(file, text ?? "");
+    }
     // If a file was saved after planning, the plan's offsets no longer fit its text, so no finding is moved.
     if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text)))
       return run;

@@ -37,6 +37,11 @@ type ObjectChanges = Pick<ChangedFile, "gains" | "loses" | "edits">;
 /** One side of a file. `text` is undefined if it may not or cannot be read. */
 type FileSide = { readonly text: string | undefined } | undefined;
 
+/** Undefined if a side of the file cannot be read, so that any of its objects may have changed. */
+type ListObjectChanges = () => ObjectChanges | undefined;
+
+const noObjectChanges: ObjectChanges = { gains: [], loses: [], edits: [] };
+
 interface FileWithText {
   readonly entry: ChangedFile;
   readonly text: string | undefined;
@@ -68,7 +73,7 @@ export async function accountForFiles(
     findUncheckedParts(sides, plan, await changes.records.findVersions(plan.unit)),
   );
 
-  async function judgeByUnit(unit: ApplyUnit, file: string, listObjectChanges: () => ObjectChanges): Promise<Verdict> {
+  async function judgeByUnit(unit: ApplyUnit, file: string, listObjectChanges: ListObjectChanges): Promise<Verdict> {
     if (head.selections.get(unit.id)?.isUnused) return unread;
     const { id, source } = unit;
     if (!changes.affectedIds.has(id))
@@ -87,7 +92,7 @@ export async function accountForFiles(
   async function judgeByUnits(
     file: string,
     { readers, removedUnit }: FileReaders,
-    listObjectChanges: () => ObjectChanges,
+    listObjectChanges: ListObjectChanges,
   ): Promise<Verdict | undefined> {
     const verdicts = await flatMapUnits(readers, async (unit) => [await judgeByUnit(unit, file, listObjectChanges)]);
     const [verdict] = verdicts.toSorted((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
@@ -111,8 +116,7 @@ export async function accountForFiles(
     if (readers.length === 0 && removedUnit === undefined && !mayBeInput) return undefined;
     const [before, after] = await Promise.all([readSide(base, toMountPath(revision, file)), readSide(head, file)]);
     let objectChanges: ObjectChanges | undefined;
-    const listObjectChanges = (): ObjectChanges =>
-      (objectChanges ??= compareWrittenObjects(file, before?.text, after?.text));
+    const listObjectChanges: ListObjectChanges = () => (objectChanges ??= compareWrittenObjects(file, before, after));
     function judgeWithoutUnit(): Verdict | undefined {
       if (!mayBeInput || ![before, after].some((side) => side && couldBeDeploymentInput(name, side.text)))
         return undefined;
@@ -134,7 +138,7 @@ export async function accountForFiles(
     return {
       entry: {
         ...entry,
-        ...listObjectChanges(),
+        ...(listObjectChanges() ?? noObjectChanges),
         ...(cascade && { cascade }),
         ...(isAccepted && { status: "outOfScope" }),
       },
@@ -178,7 +182,7 @@ async function judgeByPlan(
   { head, revision }: Sides,
   plan: Plan,
   file: string,
-  listObjectChanges: () => ObjectChanges,
+  listObjectChanges: ListObjectChanges,
   findParts: (plan: Plan) => Promise<UncheckedParts>,
 ): Promise<Verdict> {
   const { fails, shownKeys, unreadChange, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } =
@@ -202,7 +206,9 @@ async function judgeByPlan(
   // match by substring, because a build can add a prefix or suffix.
   const isAmongShown = ({ kind, name }: ObjectKey): boolean =>
     shownKeys.some((key) => key.kind === kind && key.name.includes(name));
-  const changedKeys = Object.values(listObjectChanges()).flat();
+  const objectChanges = listObjectChanges();
+  if (objectChanges === undefined) return verdict;
+  const changedKeys = Object.values(objectChanges).flat();
   if (changedKeys.length > 0 && changedKeys.every(isAmongShown)) return { status: "shown" };
   const name = getRepositoryRelativeName(file, [revision.root]);
   const inputChange = plan.inputChanges?.find((change) => change.name === name);
@@ -263,11 +269,16 @@ async function readSide({ inputTexts }: UnitTree, file: string): Promise<FileSid
   return { text: await read().catch(() => undefined) };
 }
 
-function compareWrittenObjects(file: string, textBefore = "", textAfter = ""): ObjectChanges {
+function compareWrittenObjects(file: string, sideBefore: FileSide, sideAfter: FileSide): ObjectChanges | undefined {
+  if (path.extname(file) === ".tgz") return noObjectChanges;
+  const textBefore = sideBefore === undefined ? "" : sideBefore.text;
+  const textAfter = sideAfter === undefined ? "" : sideAfter.text;
+  if (textBefore === undefined || textAfter === undefined) return undefined;
+  if ([textBefore, textAfter].some((text) => isLfsPointer(text) || isLockedByGitCrypt(text))) return noObjectChanges;
   const read = (text: string) => (couldBeManifest(text) ? readWrittenObjects(text, file) : []);
-  const [gains, loses, edits]: [ObjectKey[], ObjectKey[], ObjectKey[]] = [[], [], []];
-  if ([textBefore, textAfter].some((text) => isLfsPointer(text) || isLockedByGitCrypt(text)))
-    return { gains, loses, edits };
+  const gains: ObjectKey[] = [];
+  const loses: ObjectKey[] = [];
+  const edits: ObjectKey[] = [];
   for (const [, { before, after }] of listDifferences(read(textBefore), read(textAfter))) {
     const version = after[0] ?? before[0];
     if (version !== undefined) (before.length === 0 ? gains : after.length === 0 ? loses : edits).push(version.key);

@@ -2,8 +2,10 @@
  * Follows changed files through the repository's indexes, in base and head, to the folders that they are part of.
  * Nothing is rendered.
  */
+
 import path from "node:path";
 import { listScalars } from "../../../shared/fieldpath/value.ts";
+import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
@@ -44,18 +46,38 @@ export interface FileClosure {
   hasFolder(): boolean;
 }
 
-/** Loads the texts of the working tree's YAML and JSON files, by path. */
-export type LoadTexts = () => Promise<ReadonlyMap<string, string>>;
+/** The working tree's YAML and JSON files, without those that no build may read. */
+interface RepositoryTexts {
+  readonly textsByFile: ReadonlyMap<string, string>;
+  /** Each of these may refer to any file or object. */
+  readonly unreadableFiles: readonly string[];
+}
+
+export type LoadTexts = () => Promise<RepositoryTexts>;
+
+/** Limits what is read besides the run's inputs. The files beyond it count as unreadable. */
+const maxLoadedBytes = 256 * mebibyte;
 
 export function createTextLoader({ head, revision: { root } }: Omit<Sides, "base">): LoadTexts {
-  async function loadTexts(): Promise<ReadonlyMap<string, string>> {
+  async function loadTexts(): Promise<RepositoryTexts> {
     const repository = await head.files.index.getRepository(path.join(root, ".git"));
-    const texts = new Map<string, string>();
+    const textsByFile = new Map<string, string>();
+    const unreadableFiles: string[] = [];
+    let remainingBytes = maxLoadedBytes;
     for (const name of await repository.listFiles()) {
       const file = path.join(root, name);
-      texts.set(file, head.inputTexts.get(file) ?? (await repository.readText(file)) ?? "");
+      const inputText = head.inputTexts.get(file);
+      if (inputText !== undefined) {
+        textsByFile.set(file, inputText);
+        continue;
+      }
+      const read = await repository.readText(file, Math.min(maxFileBytes.changeReach, remainingBytes));
+      if (read.kind === "unreadable") unreadableFiles.push(file);
+      if (read.kind !== "text") continue;
+      textsByFile.set(file, read.text);
+      remainingBytes -= read.text.length;
     }
-    return texts;
+    return { textsByFile, unreadableFiles };
   }
   let texts: ReturnType<LoadTexts> | undefined;
   return () => (texts ??= loadTexts());
@@ -81,14 +103,14 @@ export function createFileClosure(
   const coveredPaths = new Set<string>();
   let hasFolder = false;
   const getLinks = memoize(indexLinks);
-  const getChartDependencies = memoize(indexChartDependencies);
+  const getDependentLister = memoize(createDependentChartLister);
   const inBothSides = (file: string): readonly string[] => [file, toMountPath(revision, file)];
   const isFolder = async (file: string): Promise<boolean> => (await findStats(file))?.isDirectory() === true;
 
   async function listFilesAffectedThrough(target: string): Promise<readonly string[]> {
     const chartFile = path.join(target, "Chart.yaml");
     const isChart = !files.has(target) && (await Promise.all(inBothSides(chartFile).map(pathExists))).includes(true);
-    const dependentCharts = isChart ? getChartDependencies(await loadTexts()).get(target) : undefined;
+    const dependentCharts = isChart ? getDependentLister(await loadTexts())(target) : undefined;
     const links = (await getLinks(revision)).get(target);
     return [...(isChart ? [chartFile] : []), ...(dependentCharts ?? []), ...(links ?? []), ...listDependents(target)];
   }
@@ -141,13 +163,17 @@ export async function createPathLister(revision: Revision): Promise<(changedFile
   ];
 }
 
-function indexChartDependencies(texts: ReadonlyMap<string, string>): ReadonlyMap<string, readonly string[]> {
+/** Returns a function that lists the chart files that may name a folder as a dependency. An unreadable one always may. */
+function createDependentChartLister(texts: RepositoryTexts): (chartFolder: string) => readonly string[] {
+  const listsDependencies = (file: string): boolean =>
+    ["Chart.yaml", "requirements.yaml"].includes(path.basename(file));
   const chartsByDependency = new Map<string, string[]>();
-  for (const [file, text] of texts)
-    if (["Chart.yaml", "requirements.yaml"].includes(path.basename(file)))
+  for (const [file, text] of texts.textsByFile)
+    if (listsDependencies(file))
       for (const [, location = ""] of text.matchAll(/file:\/\/([^\s"',}]*)/g))
         getOrCompute(chartsByDependency, path.resolve(path.dirname(file), location), () => []).push(file);
-  return chartsByDependency;
+  const unreadableCharts = texts.unreadableFiles.filter(listsDependencies);
+  return (chartFolder) => [...(chartsByDependency.get(chartFolder) ?? []), ...unreadableCharts];
 }
 
 /** Lists the folders and files from which a unit is built. `root` is the root of the unit's own side. */

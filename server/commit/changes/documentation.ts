@@ -28,8 +28,8 @@ export async function findChangedDocumentation(sides: Sides): Promise<ReadonlySe
       hasUnreadFile = true;
     });
     for (const source of sources) {
-      const text = await readTextWithin(source, root).catch(() => undefined);
-      if (text === undefined || text.includes(".Files")) return true;
+      const read = await readTextWithin(source, root);
+      if (read.kind !== "text" || read.text.includes(".Files")) return true;
     }
     return hasUnreadFile;
   }

@@ -6,7 +6,7 @@
 import { basename } from "node:path";
 import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { type Revision, readTextWithin, toMountPath } from "../../io/files/public.ts";
+import { type Revision, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
 import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import type { InputChange, Plan } from "../../unit/types/public.ts";
 import { envNamePattern, readVariables } from "./textEntries.ts";
@@ -23,10 +23,12 @@ export async function listEncryptedChanges(revision: Revision, { gaps, texts }: 
     encryptedFiles.has(file) || (isEnvFile(file) && texts.files.includes(file));
   const changes: InputChange[] = [];
   for (const file of revision.changedFiles.filter(mayBeEncrypted).slice(0, maxFiles)) {
-    const [before, after] = await Promise.all([
-      readEncryptedValues(toMountPath(revision, file), revision.folder),
-      readEncryptedValues(file, revision.root),
-    ]);
+    const textBefore = toComparableText(await readTextWithin(toMountPath(revision, file), revision.folder));
+    const textAfter = toComparableText(await readTextWithin(file, revision.root));
+    // Without one side, all keys of the other would seem to be added or removed. The file is still listed as changed.
+    if (textBefore === undefined || textAfter === undefined) continue;
+    const before = readEncryptedValues(file, textBefore);
+    const after = readEncryptedValues(file, textAfter);
     // A file that git-crypt has locked shows no keys, and an env file may not be encrypted.
     if (after.size === 0) continue;
     const describe = (value: Value): string => (String(value).startsWith("ENC[") ? "(encrypted)" : "(hidden)");
@@ -52,12 +54,8 @@ function printKeys(values: ReadonlyMap<string, Value>, describe: (value: Value, 
     .join("");
 }
 
-/**
- * Reads the scalars of a file's encrypted documents by their dotted paths, without SOPS's own metadata. A missing file
- * has none.
- */
-async function readEncryptedValues(file: string, root: string): Promise<ReadonlyMap<string, Value>> {
-  const text = (await readTextWithin(file, root).catch(() => undefined)) ?? "";
+/** Reads the scalars of a file's encrypted documents by their dotted paths, without SOPS's own metadata. */
+function readEncryptedValues(file: string, text: string): ReadonlyMap<string, Value> {
   if (isEnvFile(file) && /^sops_mac=/m.test(text)) return new Map([...readVariables(text)].slice(0, maxValues));
   const documents = readDocumentsAsKubectl(text).documents.filter((document) => isMap(valueAt(document, "sops")));
   const values = new Map<string, Value>();

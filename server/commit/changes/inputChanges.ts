@@ -6,7 +6,7 @@
 import { basename, join } from "node:path";
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isWithin, kustomizationNames, readTextWithin, toMountPath } from "../../io/files/public.ts";
+import { isWithin, kustomizationNames, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
 import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/public.ts";
 import type { InputChange, Plan, PlannedObject } from "../../unit/types/public.ts";
@@ -93,10 +93,9 @@ async function outlineInput(
 ): Promise<Outline | undefined> {
   const { head, base, revision } = sides;
   const formerFile = toMountPath(revision, file);
-  const [textBefore = "", textAfter = ""] = await Promise.all([
-    readTextWithin(formerFile, revision.folder).catch(() => undefined),
-    readTextWithin(file, revision.root).catch(() => undefined),
-  ]);
+  const textBefore = toComparableText(await readTextWithin(formerFile, revision.folder));
+  const textAfter = toComparableText(await readTextWithin(file, revision.root));
+  if (textBefore === undefined || textAfter === undefined) return undefined;
   const role = (textAfter === "" ? base.files.getRole(formerFile) : head.files.getRole(file)).kind;
   // Jsonnet that a kustomization reads is a generator's data, and may be a Secret's value as a whole.
   if (role === "overlayInput" && jsonnetNamePattern.test(file)) return undefined;

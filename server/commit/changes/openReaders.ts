@@ -3,6 +3,7 @@
  * each may read. No file is ruled out by its name alone: a plugin may read a README. Only the head is searched, since a
  * reader that the change edits is affected anyway.
  */
+
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
@@ -11,7 +12,7 @@ import {
   findMatchingFiles,
   findStats,
   hasDocumentationName,
-  isNoFileError,
+  isUnusablePathError,
   isWithin,
   joinWithin,
   kustomizationNames,
@@ -58,11 +59,12 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
   /** Empty if there is no file that a build may read. Undefined if the read fails: the file may then name any path. */
   const readText = (file: string): Promise<string | undefined> =>
     getOrCompute(textsByFile, file, async () => {
-      try {
-        return head.inputTexts.get(file) ?? (await readTextWithin(file, root)) ?? "";
-      } catch (error) {
-        return isNoFileError(error) ? "" : undefined;
-      }
+      const inputText = head.inputTexts.get(file);
+      if (inputText !== undefined) return inputText;
+      const read = await readTextWithin(file, root);
+      if (read.kind === "text") return read.text;
+      // Any word of a script is tried as a path, also one that is too long to be a file's name.
+      return read.kind === "unreadable" && !isUnusablePathError(read.error) ? undefined : "";
     });
 
   const groupChanges = memoize(async (_: Revision) => {

@@ -5,6 +5,7 @@
  */
 
 import path from "node:path";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import {
@@ -34,7 +35,6 @@ const fileReferencePattern = /fileParameters|valueFiles|valuesFiles?/;
 /** The key of an Argo CD plugin, which holds a map. */
 const pluginPattern = /\bplugin["']?:[ \t]{0,99}[{&*#\r\n]/;
 const maxChangedFiles = 1_000;
-const maxWorkflowBytes = 1024 * 1024;
 
 export async function isOutOfReach(
   head: UnitTree,
@@ -76,7 +76,9 @@ export async function isOutOfReach(
   if ((await createReachSearch(head, revision, documentation).listReaders()).length > 0) return false;
   const otherNames = changedFiles.map(getName).filter((name) => !workflowPattern.test(name));
   const unbuiltFiles = new Set(index.listFilesNeedingRendering());
-  for (const [file, text] of await createTextLoader({ head, revision })()) {
+  const { textsByFile, unreadableFiles } = await createTextLoader({ head, revision })();
+  if (unreadableFiles.length > 0) return false;
+  for (const [file, text] of textsByFile) {
     const namesFiles =
       [...kustomizationNames, projectConfigName].includes(path.basename(file)) || fileReferencePattern.test(text);
     if (namesFiles && names.some((name) => text.includes(name))) return false;
@@ -103,7 +105,9 @@ async function isReadByItsPlace(file: string, revision: Revision): Promise<boole
     const stats = await findStats(side);
     if (stats?.isFile() === false) return true;
     const text =
-      stats && /\.ya?ml$/.test(file) ? await readTextFile(side, maxWorkflowBytes).catch(() => undefined) : "";
+      stats && /\.ya?ml$/.test(file)
+        ? await readTextFile(side, maxFileBytes.supportingFile).catch(() => undefined)
+        : "";
     if (text === undefined || couldBeManifest(text) || isLockedByGitCrypt(text)) return true;
   }
   const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => isWithin(folder, revision.root));

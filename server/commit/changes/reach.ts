@@ -11,12 +11,12 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import {
-  isNoFileError,
   isWithin,
   listFolderAndAncestors,
-  readTextFile,
+  toComparableText,
   toMountPath,
   toWorkingTreePath,
+  tryReadText,
 } from "../../io/files/public.ts";
 import { haveOtherSettings, listProvidingFiles } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, isGenerator, listValueSources, unitDiscoveries } from "../../repository/deployers/public.ts";
@@ -95,9 +95,9 @@ export async function findReach(
         objectNames.add(stringAt(value, "metadata", "name") ?? "");
     const names = [...objectNames, ...fileNames];
     const mayMention = (text: string): boolean => names.length > 50 || names.some((name) => text.includes(name));
-    await reached.add(
-      [...(await loadTexts())].flatMap(([file, text]) => (mayMention(text) && mentionsChange(text) ? file : [])),
-    );
+    const { textsByFile, unreadableFiles } = await loadTexts();
+    const mentions = [...textsByFile].filter(([, text]) => mayMention(text) && mentionsChange(text));
+    await reached.add([...mentions.map(([file]) => file), ...unreadableFiles]);
   }
 
   function addObjectNames(objects: readonly Value[]): boolean {
@@ -215,8 +215,6 @@ function mayHoldObjects(text: string | undefined): boolean {
 }
 
 /** Empty if the file does not exist, and undefined if it cannot be read. */
-function readText(file: string): Promise<string | undefined> {
-  return readTextFile(file, maxFileBytes.changeReach).catch((error: unknown) =>
-    isNoFileError(error) ? "" : undefined,
-  );
+async function readText(file: string): Promise<string | undefined> {
+  return toComparableText(await tryReadText(file, maxFileBytes.changeReach));
 }

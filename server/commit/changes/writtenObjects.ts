@@ -49,7 +49,9 @@ export async function listWrittenObjects(
 
   async function readText(file: string): Promise<string | undefined> {
     if (root === undefined || !isWithin(file, root) || remainingReads-- <= 0) return undefined;
-    return tree.inputTexts.get(file) ?? readTextWithin(file, root).catch(() => undefined);
+    if (tree.inputTexts.has(file)) return tree.inputTexts.get(file);
+    const read = await readTextWithin(file, root);
+    return read.kind === "text" ? read.text : undefined;
   }
 
   function readObjects(text: string, file: string): readonly WrittenObject[] {

@@ -12,6 +12,7 @@ import {
   getDisplayName,
   getErrorCode,
   isInputName,
+  isNoFileError,
   isWithin,
   projectConfigName,
   readTextFile,
@@ -50,9 +51,8 @@ export async function readTexts(
       totalLength += text.length;
       texts.set(file, text);
     } catch (error) {
-      const code = getErrorCode(error);
-      if (!["ENOENT", "ENOTDIR", "ENOTFILE"].includes(code))
-        throw new UnreadableInputError(`${path.basename(file)} cannot be read (${code})`);
+      if (!isNoFileError(error))
+        throw new UnreadableInputError(`${path.basename(file)} cannot be read (${getErrorCode(error)})`);
     }
   }
   for await (const _ of mapConcurrently(files, maxConcurrentReads, read));

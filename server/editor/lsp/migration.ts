@@ -1,6 +1,7 @@
 /** Plans the migration of many files to server-side apply for the editor, as diffs and a script. Loaded on demand. */
 
 import path from "node:path";
+import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
 import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } from "../../../shared/messages.ts";
 import { predictMigration } from "../../../shared/ownership/consequences/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -17,7 +18,7 @@ import {
   writeUndoScript,
 } from "../../commit/migrate/public.ts";
 import type { Log } from "../../io/cluster/ports.ts";
-import { getErrorCode, readTextFile } from "../../io/files/public.ts";
+import { getErrorCode, isMissingPathError, readTextFile } from "../../io/files/public.ts";
 import { listSentObjects } from "../../unit/plan/public.ts";
 import { explainNoLiveObject } from "../../unit/queries/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
@@ -29,7 +30,7 @@ type MigrationDiff = Extract<MigrateFilesResponse, { readonly states: unknown }>
 /** The maximum number of diffs. The text summary still covers all objects. */
 const maxDiffs = 100;
 /** The size limit for one input file, chosen to exceed any real manifest. */
-const maxManifestMebibytes = 10;
+const maxManifestMebibytes = maxFileBytes.migration / mebibyte;
 
 export async function migrateFiles(
   session: Session,
@@ -84,14 +85,14 @@ async function readManifests(
   const inputs: InputFileText[] = [];
   const gaps: string[] = [];
   for (const file of paths) {
-    const text = await readTextFile(file, maxManifestMebibytes * 1024 * 1024).catch((error: unknown) => {
+    const text = await readTextFile(file, maxFileBytes.migration).catch((error: unknown) => {
       const code = getErrorCode(error);
       const reason = code === "EFBIG" ? `it is larger than ${maxManifestMebibytes} MiB` : `it can't be read (${code})`;
       log("warn", `${file} is left out of the migration: ${reason}`);
-      if (code !== "ENOENT") gaps.push(`${path.relative(folder, file)} was left out: ${reason}`);
-      return "";
+      if (!isMissingPathError(error)) gaps.push(`${path.relative(folder, file)} was left out: ${reason}`);
+      return undefined;
     });
-    if (/apiVersion|resources|kustomize/.test(text))
+    if (text !== undefined && /apiVersion|resources|kustomize/.test(text))
       inputs.push({ name: path.relative(folder, file), path: file, text });
   }
   return { inputs, gaps };

@@ -1,7 +1,7 @@
 /** Runs Check Workspace, and runs it again when its files change. */
 
 import { createPredictionCache } from "../../commit/planner/public.ts";
-import { getErrorCode } from "../../io/files/public.ts";
+import { getErrorCode, isMissingPathError } from "../../io/files/public.ts";
 import { createFilesUnit } from "../../repository/deployers/public.ts";
 import { assemblePlan } from "../../unit/plan/public.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
@@ -64,7 +64,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
       } catch (error) {
         const unit = createFilesUnit([file], file);
         const reason = `${file} cannot be read (${getErrorCode(error)})`;
-        if (getErrorCode(error) !== "ENOENT" && (reuse?.onlyUnitId ?? unit.id) === unit.id)
+        if (!isMissingPathError(error) && (reuse?.onlyUnitId ?? unit.id) === unit.id)
           yield assemblePlan(unit, [{ gaps: [{ cause: "invalid-input", reason, ...unit.declaredAt }] }]);
       }
     }

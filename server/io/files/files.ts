@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
@@ -198,7 +199,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   const projectConfigs = createProjectConfigs(onUnread, () => getRepositoryRoots());
   const chartFiles = createParsedFileCache({
     parse: () => true,
-    maxBytes: 1024 * 1024,
+    maxBytes: maxFileBytes.chartDescription,
     maxTotalBytes: 64 * 1024 * 1024,
     onUnread,
   });

@@ -7,8 +7,8 @@ import path from "node:path";
 import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../../shared/manifest/glob.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { toAbsolutePath, toRelativePath } from "./paths.ts";
+import { getErrorCode } from "./readErrors.ts";
 import {
-  getErrorCode,
   limitExceededCode,
   listFolder,
   listPossiblePaths,

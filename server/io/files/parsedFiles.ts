@@ -3,11 +3,11 @@
 import { setImmediate } from "node:timers/promises";
 import { mapConcurrently } from "../async/mapConcurrently.ts";
 import { findMatchingFiles, type GlobScope, isInSearchScope, resolvesInside } from "./findFiles.ts";
+import { getErrorCode, isNoFileError, isUnusablePathError } from "./readErrors.ts";
 import { findInputRefusal, isConfined, isKnownToBeAllowed } from "./readPolicy.ts";
 import {
   allowsBlocking,
   type FileStats,
-  getErrorCode,
   isKnownToBeMissing,
   limitExceededCode,
   readTextFile,
@@ -74,9 +74,6 @@ export type GetUnsavedText = (file: string) => string | undefined;
 const maxConcurrentReads = 3;
 
 const maxBlockingMs = 5;
-
-/** Error codes that mean the file does not exist. */
-const missingFileCodes: ReadonlySet<string> = new Set(["ENOENT", "ENOTFILE", "ENOTDIR", "ELOOP", "ENAMETOOLONG"]);
 
 export function createParsedFileCache<T>({
   parse,
@@ -147,8 +144,8 @@ export function createParsedFileCache<T>({
       const knownParse = stats.size <= byteLimit ? findKnownParse(file, stats) : undefined;
       return knownParse ?? parseSavedFile(file, stats, await readTextFile(file, byteLimit, stats));
     } catch (error) {
+      if (isNoFileError(error) || isUnusablePathError(error)) return undefined;
       const code = getErrorCode(error);
-      if (missingFileCodes.has(code)) return undefined;
       // With a used-up budget, the file's own size is not the cause.
       onUnread(file, code === "EFBIG" && byteLimit < maxBytes ? limitExceededCode : code);
       if (createUnreadableValue === undefined) return undefined;

@@ -5,6 +5,7 @@
  */
 
 import path from "node:path";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { type Glob, parseGlob } from "../../../shared/manifest/glob.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import {
@@ -67,7 +68,7 @@ interface ProjectConfig extends ParsedPathRules {
   readonly text: string;
 }
 
-const maxBytes = 1024 * 1024;
+const maxBytes = maxFileBytes.projectConfig;
 const maxTotalBytes = 64 * 1024 * 1024;
 
 export function createProjectConfigs(

@@ -39,7 +39,7 @@ export { createHistoryReader, type GitHistory, type HistoryReader } from "./git/
 export { hasSameRepositoryName, isSameRepository } from "./git/gitUrls.ts";
 export { createIgnoreLookup } from "./git/ignoredFiles.ts";
 export { listMissingSubmodules, listSubmodules, mayBeMissingOnlyHere } from "./git/partialCheckout.ts";
-export { joinWithin, pathExists, readTextWithin } from "./git/repository.ts";
+export { joinWithin, pathExists } from "./git/repository.ts";
 export { listChangedNames, openRevision, type Revision, type UnreadableFile } from "./git/revision.ts";
 export { type AppliedFolder, findChartDeclarations } from "./index/appliedFolders.ts";
 export {
@@ -96,6 +96,7 @@ export {
   projectConfigName,
   type ResolvedProjectConfig,
 } from "./projectConfig.ts";
+export { getErrorCode, isMissingPathError, isNoFileError, isUnusablePathError } from "./readErrors.ts";
 export {
   confineReads,
   findConfinedRoot,
@@ -113,8 +114,6 @@ export {
   allowsBlocking,
   type DirectoryEntry,
   findStats,
-  getErrorCode,
-  isNoFileError,
   limitExceededCode,
   listFolder,
   pathExistsSync,
@@ -128,3 +127,4 @@ export { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "./rele
 export type { SavedLiveObject } from "./savedObjects.ts";
 export { withTemporaryFolder, writeFiles } from "./temporaryFolder.ts";
 export { decodeText, encodeLikeOriginal } from "./textEncoding.ts";
+export { readTextWithin, toComparableText, tryReadText } from "./textReads.ts";

@@ -16,7 +16,8 @@ import type { IsIgnored } from "./git/ignoredFiles.ts";
 import type { FindCrlfHandling } from "./git/lineEnds.ts";
 import { findMountedPath, findUnchangedDiskPath, findWorkingTree } from "./mounts.ts";
 import { toRelativePath } from "./paths.ts";
-import { findStats, getErrorCode, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
+import { isMissingPathError } from "./readErrors.ts";
+import { findStats, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
 
 /** How a deployer gets its files from Git. */
 export interface GitSource {
@@ -68,6 +69,15 @@ interface Confinement extends ConfinedRepository {
    */
   readonly plainPaths: Set<string>;
 }
+
+interface ConfinedFile {
+  readonly confinement: Confinement;
+  /** The file's path in the working tree. */
+  readonly diskPath: string;
+}
+
+/** Whether Git ignores a path, which is relative to the scope's root. */
+type IgnoreTest = (name: string) => Promise<boolean>;
 
 /** Also matches the spellings that Windows and case-insensitive disks resolve to `.git`. */
 const gitFolderPattern = /(?:^|[\\/])(?:\.git[. ]{0,99}|git~1)(?:$|[\\/:])/i;
@@ -129,36 +139,75 @@ export function isKnownToBeAllowed(file: string): boolean {
 
 /** Says why a build may not read a path; undefined if it may. Rejects if the disk cannot tell where the path leads. */
 export async function findReadRefusal(file: string, scope: ReadScope): Promise<ReadRefusal | undefined> {
-  const { root, gitSource } = scope;
-  const confinement = findConfinement(root);
-  const isInConfinedRoot = confinement?.root === findWorkingTree(root) && isWithin(file, root);
-  const diskPath = isInConfinedRoot ? findUnchangedDiskPath(file) : undefined;
-  if (diskPath !== undefined && confinement !== undefined && isPlainPath(confinement, diskPath)) return undefined;
+  const cause = await findRefusalCause(file, scope);
+  return cause === undefined ? undefined : describeRefusal(cause, file, scope);
+}
+
+/** The rules of the policy, in the order in which they apply. */
+async function findRefusalCause(file: string, scope: ReadScope): Promise<ReadRefusal["cause"] | undefined> {
+  const { root } = scope;
+  const confined = findConfinedFile(file, root);
+  if (confined !== undefined && isPlainPath(confined.confinement, confined.diskPath)) return undefined;
+
+  // A path outside of the root is not even resolved: for a network path, Windows would send the user's credentials.
   const realRoot = await resolveRealPath(root).catch(() => root);
-  const refuse = (cause: ReadRefusal["cause"]): Promise<ReadRefusal> => describeRefusal(cause, file, scope);
-  // Such a path is not even resolved: for a network path, Windows would send the user's credentials.
-  if (!isWithin(file, root) && !isWithin(file, realRoot)) return refuse("outside");
+  if (!isWithin(file, root) && !isWithin(file, realRoot)) return "outside";
+
+  // `name` is the path as it is written, and `realName` is where its links lead.
   const realPath = await resolveEvenIfMissing(file);
   const name = toRelativePath(root, file);
-  const realName = realPath === file && realRoot === root ? name : path.relative(realRoot, realPath);
-  if (gitFolderPattern.test(name) || gitFolderPattern.test(realName)) return refuse("git");
-  const isIgnored = confinement?.isIgnored ?? gitSource?.isIgnored;
-  const isNameIgnored = (relative: string): Promise<boolean> => isIgnoredIn(root, relative, isIgnored);
-  if (!isWithin(realPath, realRoot)) return refuse((await isNameIgnored(name)) ? "ignored" : "link");
-  const isRealNameIgnored = await isNameIgnored(realName);
-  if (!isRealNameIgnored && name === realName && diskPath !== undefined) confinement?.plainPaths.add(diskPath);
-  if (!isRealNameIgnored || !(await findStats(realPath))) return undefined;
+  const realName = toRelativePath(realRoot, realPath);
+  if (gitFolderPattern.test(name) || gitFolderPattern.test(realName)) return "git";
 
-  if (scope.isUserSupplied && name === realName) return undefined;
-  const segments = realName.split(path.sep);
-  if (scope.isChartArchive && segments.at(-2) === "charts" && realName.endsWith(".tgz")) return undefined;
-  // Helm unpacks into charts/NAME, and kustomize into charts/NAME-VERSION/NAME. A pull request cannot supply an ignored
-  // Chart.yaml.
-  for (const length of segments.flatMap((segment, index) => (segment === "charts" ? [index + 2, index + 3] : []))) {
-    const chartFile = path.join(...segments.slice(0, length), "Chart.yaml");
-    if ((await isNameIgnored(chartFile)) && (await findStats(path.join(realRoot, chartFile)))) return undefined;
+  const isIgnored = createIgnoreTest(scope);
+  if (!isWithin(realPath, realRoot)) return (await isIgnored(name)) ? "ignored" : "link";
+
+  const passesNoLink = name === realName;
+  if (!(await isIgnored(realName))) {
+    if (passesNoLink) confined?.confinement.plainPaths.add(confined.diskPath);
+    return undefined;
   }
-  return refuse("ignored");
+
+  // Git ignores the file, so it is refused, with these exceptions. A missing file is left to the read, which says so.
+  if ((await findStats(realPath)) === undefined) return undefined;
+  if (scope.isUserSupplied && passesNoLink) return undefined;
+  if (scope.isChartArchive && isDependencyArchive(realName)) return undefined;
+  if (await isInDownloadedChart(realName, realRoot, isIgnored)) return undefined;
+  return "ignored";
+}
+
+/** Finds a file in the working tree, if `root` is a confined repository, or a revision of it that shares the file. */
+function findConfinedFile(file: string, root: string): ConfinedFile | undefined {
+  const confinement = findConfinement(root);
+  if (confinement === undefined || confinement.root !== findWorkingTree(root)) return undefined;
+  if (!isWithin(file, root)) return undefined;
+  const diskPath = findUnchangedDiskPath(file);
+  return diskPath === undefined ? undefined : { confinement, diskPath };
+}
+
+/** No file counts as ignored unless the repository is confined or the deployer gets its files from Git. */
+function createIgnoreTest({ root, gitSource }: ReadScope): IgnoreTest {
+  const lookup = findConfinement(root)?.isIgnored ?? gitSource?.isIgnored;
+  return (name) => isIgnoredIn(root, name, lookup);
+}
+
+/** Whether a file is named as `helm dependency build` names its downloads. */
+function isDependencyArchive(name: string): boolean {
+  return path.basename(path.dirname(name)) === "charts" && name.endsWith(".tgz");
+}
+
+/** Whether a file lies in an unpacked download. Its mark is an ignored Chart.yaml, which no pull request can supply. */
+async function isInDownloadedChart(name: string, realRoot: string, isIgnored: IgnoreTest): Promise<boolean> {
+  const segments = name.split(path.sep);
+  for (const [index, segment] of segments.entries()) {
+    if (segment !== "charts") continue;
+    // Helm unpacks into charts/NAME, and kustomize into charts/NAME-VERSION/NAME.
+    for (const chartFolder of [segments.slice(0, index + 2), segments.slice(0, index + 3)]) {
+      const chartFile = path.join(...chartFolder, "Chart.yaml");
+      if ((await isIgnored(chartFile)) && (await findStats(path.join(realRoot, chartFile)))) return true;
+    }
+  }
+  return false;
 }
 
 /** Whether the deployer's copy of the repository is known to lack a file that the working tree has. */
@@ -194,32 +243,33 @@ async function isIgnoredIn(root: string, name: string, isIgnored: IsIgnored | un
  * Resolves the links in a path that may not exist: an unsaved file, or a link whose target only another machine has.
  */
 async function resolveEvenIfMissing(file: string, linkCount = 0): Promise<string> {
-  let missingPath = file;
-  for (
-    let [candidate, previous] = [file, ""];
-    candidate !== previous;
-    [candidate, previous] = [path.dirname(candidate), candidate]
-  ) {
-    // After any other error, such as a real path that is too long, opening the file may still succeed.
-    const realPath = await resolveRealPath(candidate).catch((error: unknown) =>
-      ["ENOENT", "ENOTDIR"].includes(getErrorCode(error)) ? undefined : Promise.reject(error),
-    );
-    if (realPath === undefined) missingPath = candidate;
-    else if (candidate === file) return realPath;
-    else {
-      const target =
-        linkCount < maxDanglingLinks
-          ? await withDiskTimeout(() => readlink(missingPath)).catch(() => undefined)
-          : undefined;
-      const resolvedPath = path.resolve(
-        realPath,
-        target ?? path.basename(missingPath),
-        path.relative(missingPath, file),
-      );
-      return target === undefined ? resolvedPath : resolveEvenIfMissing(resolvedPath, linkCount + 1);
-    }
+  const realPath = await resolveIfExists(file);
+  if (realPath !== undefined) return realPath;
+  for (let missingPath = file; missingPath !== path.dirname(missingPath); missingPath = path.dirname(missingPath)) {
+    const realFolder = await resolveIfExists(path.dirname(missingPath));
+    if (realFolder === undefined) continue;
+    // `missingPath` is the first part of the path that leads nowhere. It may be a dangling link.
+    const rest = path.relative(missingPath, file);
+    const target = linkCount < maxDanglingLinks ? await findLinkTarget(missingPath) : undefined;
+    if (target === undefined) return path.resolve(realFolder, path.basename(missingPath), rest);
+    return resolveEvenIfMissing(path.resolve(realFolder, target, rest), linkCount + 1);
   }
   return file;
+}
+
+async function resolveIfExists(file: string): Promise<string | undefined> {
+  try {
+    return await resolveRealPath(file);
+  } catch (error) {
+    if (isMissingPathError(error)) return undefined;
+    // After any other error, such as a real path that is too long, opening the file may still succeed.
+    throw error;
+  }
+}
+
+/** Undefined if the path is no link. */
+function findLinkTarget(file: string): Promise<string | undefined> {
+  return withDiskTimeout(() => readlink(file)).catch(() => undefined);
 }
 
 async function describeRefusal(cause: ReadRefusal["cause"], file: string, scope: ReadScope): Promise<ReadRefusal> {
@@ -234,9 +284,8 @@ async function describeRefusal(cause: ReadRefusal["cause"], file: string, scope:
       cause === "link" ? "Replace the link with a file in the repository" : "Move the file into the repository";
     return { cause, effect, message: `${path.basename(file)} lies outside of the repository`, nextStep };
   }
-  const [consequence, alternative] = effect
-    ? [`${gitSource?.tool} does not get it`, "remove the reference"]
-    : ["it is not read when revisions are compared", "check without --base and --changed-since"];
+  const consequence = effect ? `${gitSource?.tool} does not get it` : "it is not read when revisions are compared";
+  const alternative = effect ? "remove the reference" : "check without --base and --changed-since";
   return {
     cause,
     effect,

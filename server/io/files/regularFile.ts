@@ -14,6 +14,7 @@ import { findDiskMemo, findRememberedText, rememberText } from "./diskMemo.ts";
 import { createErrorWithCode, maxSyncReadBytes, readFileAsync, readFileSync, readSmallTextSync } from "./fileCalls.ts";
 import { findMountedPath, findUnchangedDiskPath, type MountedPath, toMountPath } from "./mounts.ts";
 import { joinName, toAbsolutePath } from "./paths.ts";
+import { getErrorCode } from "./readErrors.ts";
 import { decodeText } from "./textEncoding.ts";
 
 export type FileStats = Pick<Stats, "size" | "mtimeMs" | "isFile" | "isDirectory" | "isFIFO">;
@@ -303,13 +304,4 @@ export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
     timer = setTimeout(() => setImmediate(onTimeout), diskTimeoutMs);
   });
   return Promise.race([operation, timeout]).finally(() => clearTimeout(timer));
-}
-
-export function getErrorCode(error: unknown): string {
-  return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : "error";
-}
-
-/** Whether a read failed only because there is no file at the path. After any other error, the content is unknown. */
-export function isNoFileError(error: unknown): boolean {
-  return ["ENOENT", "ENOTDIR", "ENOTFILE", "ENAMETOOLONG"].includes(getErrorCode(error));
 }

@@ -4,6 +4,7 @@
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
@@ -43,7 +44,7 @@ interface SavedDocument {
 }
 
 /** Size limits for saved files, whose text stays in memory. A dump of a large cluster is about 50 MB. */
-const maxBytes = 100 * 1024 * 1024;
+const maxBytes = maxFileBytes.savedObjects;
 const maxTotalBytes = 200 * 1024 * 1024;
 
 export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): SavedLiveObjectIndex {

@@ -4,7 +4,7 @@
  */
 import { promisify } from "node:util";
 import { gunzip, gzipSync } from "node:zlib";
-import { getErrorCode } from "../files/regularFile.ts";
+import { getErrorCode } from "../files/readErrors.ts";
 
 export interface ArchiveLimits {
   /** The maximum size of the unpacked archive. */

@@ -48,7 +48,9 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
     utimes(path.join(entriesFolder, entryName), new Date(), new Date()).catch(() => undefined);
 
   async function readCachedSource(address: SourceAddress): Promise<CachedSource | undefined> {
-    const text = await readRegularFile(getAddressRefFile(address), 4096).then(String, () => "");
+    const text = await readRegularFile(getAddressRefFile(address), 4096).then(String, () => undefined);
+    // An unreadable entry is a miss, so the source counts as not fetched.
+    if (text === undefined) return undefined;
     const [, entry, name = "", resolved = "", fetchedAt] =
       /^(\w+-\d+)\/(\w[\w.-]*) (\S+) (\d{1,15})\n$/.exec(text) ?? [];
     if (entry === undefined) return undefined;

@@ -1,8 +1,9 @@
 /**
  * Downloads one file over HTTPS. A redirect to another origin is checked against the mirrors and allowed hosts again.
  */
+
+import { getErrorCode } from "../files/readErrors.ts";
 import { readStream } from "../files/readStream.ts";
-import { getErrorCode } from "../files/regularFile.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import { parseSourceAddress, type SourceAddress } from "./address.ts";
 import { FetchError, HostNotAllowedError, networkAdvice, vendorSourceAdvice } from "./fetchError.ts";

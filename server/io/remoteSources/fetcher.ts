@@ -1,5 +1,7 @@
 /** Types, limits and helpers shared by the chart, Git and file fetchers. */
+
 import { createHash } from "node:crypto";
+import { mebibyte } from "../../../shared/inputLimits.ts";
 import { type ProgramOptions, type ProgramResult, runProgram } from "../files/programs/runProgram.ts";
 import type { ArchiveLimits } from "./archive.ts";
 import { FetchError, networkAdvice, vendorSourceAdvice } from "./fetchError.ts";
@@ -13,8 +15,6 @@ export interface FetchLimits {
   /** The timeout of one download. */
   readonly maxMs: number;
 }
-
-const mebibyte = 2 ** 20;
 
 export const defaultFetchLimits: FetchLimits = {
   chart: { maxBytes: 100 * mebibyte, maxFiles: 10_000 },

@@ -5,7 +5,7 @@ import { raceAbort } from "../async/orAborted.ts";
 import { createSemaphore } from "../async/semaphore.ts";
 import { LRUCache } from "../caching/lruCache.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
-import { getErrorCode } from "../files/regularFile.ts";
+import { getErrorCode } from "../files/readErrors.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import {
   describeAddress,

@@ -34,6 +34,10 @@ export async function confirmFailures(
   const { refusal, leftOut } = rendering;
   if (![refusal, ...(leftOut ?? [])].some((problem) => problem?.failure !== undefined)) return rendering;
   const files = new Map(rendering.files);
+  async function readSavedText(file: string): Promise<string | undefined> {
+    const read = await readTextWithin(file, root);
+    return read.kind === "text" ? read.text : undefined;
+  }
   async function confirm(problem: RenderProblem): Promise<RenderProblem> {
     const { failure, file } = problem;
     if (failure === undefined) return problem;
@@ -48,7 +52,7 @@ export async function confirmFailures(
       missingPath !== undefined &&
       (hasPlaceholder(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
     if (isSourceUncertain || isPathUncertain || rendering.staleSources !== undefined) return withoutCertainty(problem);
-    const text = files.get(file) ?? open?.get(file) ?? (await readTextWithin(file, root).catch(() => undefined));
+    const text = files.get(file) ?? open?.get(file) ?? (await readSavedText(file));
     if (text === undefined) return problem;
     files.set(file, text);
     const name = path.basename(missingPath ?? "");

@@ -13,7 +13,7 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { findReadRefusal, findStats, isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
+import { findStats, isWithin, readTextWithin, toComparableText, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
 import { createReleaseUnit, findChartFile, findChartFolder } from "../deployers/helm/discovery.ts";
 import { findReleaseStorageNamespace } from "../deployers/registry.ts";
@@ -62,21 +62,25 @@ export function createOnlyReleaseFinder(
   const findRoot = (file: string): string | undefined =>
     files.getWorkspaceScope().repositoryRoots.find((root) => isWithin(file, root));
 
-  async function readChartFile(file: string): Promise<string> {
-    const root = findRoot(file);
-    if (root === undefined || (await findReadRefusal(file, { root, isOptional: true })) !== undefined) return "";
-    return readTextFile(file, maxFileBytes.chartDescription).catch(() => "");
-  }
-
-  async function describeChart({ chart, remote, name }: ReleaseRequest): Promise<ChartDescription> {
-    if (remote !== undefined || findChartFile(chart) === chart) return { name, dependencyNames: [], hasLabel: false };
-    const [metadata] = readDocumentsAsKubectl(await readChartFile(findChartFile(chart))).documents;
+  /** Undefined if Chart.yaml cannot be read. The folder's name is no substitute: it may be another chart's name. */
+  async function describeChart({ chart, remote, name }: ReleaseRequest): Promise<ChartDescription | undefined> {
+    const chartFile = findChartFile(chart);
+    const root = findRoot(chartFile);
+    if (remote !== undefined || chartFile === chart || root === undefined)
+      return { name, dependencyNames: [], hasLabel: false };
+    const readChartFile = async (file: string): Promise<string | undefined> =>
+      toComparableText(await readTextWithin(file, root, maxFileBytes.chartDescription));
+    const chartText = await readChartFile(chartFile);
+    if (chartText === undefined) return undefined;
+    const [metadata] = readDocumentsAsKubectl(chartText).documents;
+    const helpers = await readChartFile(path.join(chart, "templates", "_helpers.tpl"));
     return {
       name: stringAt(metadata, "name") ?? name,
       dependencyNames: listAt(metadata, "dependencies").flatMap(
         (entry) => stringAt(entry, "alias") ?? stringAt(entry, "name") ?? [],
       ),
-      hasLabel: (await readChartFile(path.join(chart, "templates", "_helpers.tpl"))).includes(chartLabelKey),
+      // Unreadable helpers may write the label, so a release without it may be another chart's.
+      hasLabel: helpers === undefined || helpers.includes(chartLabelKey),
     };
   }
 
@@ -125,6 +129,7 @@ export function createOnlyReleaseFinder(
     const releases = (await getChartTargets()?.listReleases(unit)) ?? [];
     if (releases.length === 0) return undefined;
     const chart = await describeChart(request);
+    if (chart === undefined) return undefined;
     const [release, rival] = await listCandidates(request, chart, releases, context);
     if (release === undefined || rival !== undefined) return undefined;
     // If the release also has the label of a chart that is not one of this chart's dependencies, it belongs to a parent

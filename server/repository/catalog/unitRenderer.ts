@@ -237,7 +237,9 @@ export function createUnitRenderer(
       if (builtObject !== undefined) recordSourceTexts(builtObject.object, parentRendering, texts);
       return renderFromDeployerObject(builtObject?.locate());
     }
-    const text = context.open?.get(file) ?? (await createWorkspace(unit).readText(file, repository.top)) ?? "";
+    const writtenText = context.open?.get(file) ?? (await createWorkspace(unit).readText(file, repository.top));
+    // A failed read has thrown, so without a text the file does not exist and declares nothing.
+    const text = writtenText ?? "";
     texts.set(file, text);
     const object = writtenDeclaration.isLive
       ? locateClusterOnlyObject(writtenDeclaration, text)

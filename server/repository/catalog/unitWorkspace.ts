@@ -7,8 +7,8 @@ import {
   countLevelsToCommonFolder,
   findReadRefusal,
   type GitSource,
-  getErrorCode,
   isLackedByDeployer,
+  isNoFileError,
   isWithin,
   kustomizationNames,
   pathExists,
@@ -93,7 +93,7 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     const text =
       open.get(file) ??
       (await readTextFile(file, maxBytesPerUnit - bytesRead).catch((error: unknown) =>
-        ["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error)) ? undefined : throwReadError(file, error),
+        isNoFileError(error) ? undefined : throwReadError(file, error),
       ));
     if (text === undefined) return undefined;
     bytesRead += text.length;
@@ -120,7 +120,9 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
       if (distance > nearestDistance) break;
       if (files.index.isFragment(file)) return undefined;
       // An object that the unit refers to need not come from Git: the user may have applied it.
-      const text = texts.get(file) ?? (await readText(file, { root: repository.top })) ?? "";
+      const text = texts.get(file) ?? (await readText(file, { root: repository.top }));
+      // The file was deleted after it was indexed. A failed read has thrown.
+      if (text === undefined) continue;
       matchingObjects.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
       if (matchingObjects.length > 0) nearestDistance = distance;
     }

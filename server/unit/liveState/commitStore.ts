@@ -3,6 +3,7 @@
  * gets an answer, even if only "unreadable", so a loop that reads until nothing is missing terminates.
  */
 
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import type { CommitHistory, CommittedVersion, HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { GraphInput } from "../../io/caching/graph.ts";
@@ -208,7 +209,7 @@ async function addVersions(
   return { ...reading, objectsByCommit };
 }
 
-const maxSavedFileBytes = 16 * 1024 * 1024;
+const maxSavedFileBytes = maxFileBytes.commitStore;
 
 async function findSaveTime(
   texts: ReadonlyMap<string, string>,

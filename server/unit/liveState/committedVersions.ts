@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import path from "node:path";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { CommittedVersion } from "../../../shared/ownership/model/history.ts";
 import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
@@ -148,7 +149,7 @@ async function usesOnlyCommittedInputs(
   return true;
 }
 
-const maxArchiveBytes = 16 * 1024 * 1024;
+const maxArchiveBytes = maxFileBytes.committedArchive;
 
 async function isSameOnDisk(file: string, committedText: string | undefined): Promise<boolean> {
   const bytes = await readRegularFile(file, maxArchiveBytes).catch(() => undefined);

@@ -131,6 +131,10 @@ test.each<[string, Files]>([
     "a submodule that is not checked out",
     { ...infrastructure("../vendor/base"), ".gitmodules": '[submodule "v"]\n\tpath = vendor\n' },
   ],
+  ...[".gitignore", ".gitmodules"].map((name): [string, Files] => [
+    `a missing file beside a ${name} that is too large to read`,
+    { ...infrastructure("local/made.yaml"), [name]: "# padding\n".repeat(120_000) },
+  ]),
   ["a sparse checkout", { ...infrastructure("../other"), ".git/info/sparse-checkout": "/apps\n" }],
   [
     "a source at a tag",

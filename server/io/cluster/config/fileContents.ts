@@ -6,7 +6,8 @@
 
 import { type BigIntStats, readFileSync, statSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { allowsBlocking, getErrorCode, readRegularFile } from "../../files/regularFile.ts";
+import { getErrorCode, isMissingPathError } from "../../files/readErrors.ts";
+import { allowsBlocking, readRegularFile } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import type { ValueOrErrorMessage } from "../model.ts";
 
@@ -51,8 +52,7 @@ export function readTextSync(file: string): ValueOrErrorMessage<string | undefin
     if (!stats.isFile() && !stats.isDirectory()) return { problem: "ENOTFILE" };
     return stats.size > maxBytes ? { problem: "EFBIG" } : { value: decodeText(readFileSync(file)) };
   } catch (error) {
-    const code = getErrorCode(error);
-    return code === "ENOENT" || code === "ENOTDIR" ? { value: undefined } : { problem: code };
+    return isMissingPathError(error) ? { value: undefined } : { problem: getErrorCode(error) };
   }
 }
 

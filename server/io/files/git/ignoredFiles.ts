@@ -2,7 +2,9 @@
  * Asks Git which files it ignores, once for each repository and submodule in which a file is looked up. A tracked file
  * is never ignored.
  */
+
 import path from "node:path";
+import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import { type Mount, toMountPath } from "../mounts.ts";
@@ -72,7 +74,9 @@ async function listFormerRules(base: BaseRevision, repository: string): Promise<
   // The last matching rule wins, so the deeper files come later.
   for (const folder of [...folders].sort()) {
     const file = toMountPath(base, path.join(folder, ".gitignore"));
-    const text = (await findStats(file)) ? await readRegularFile(file, 1024 * 1024).then(String, () => "*") : "";
+    const text = (await findStats(file))
+      ? await readRegularFile(file, maxFileBytes.supportingFile).then(String, () => "*")
+      : "";
     const prefix = toSlashes(folder.slice(repository.length)).replace(/[*?[\\]/g, "\\$&");
     for (const line of text.split("\n").map((untrimmed) => untrimmed.replace(/^\ufeff/, "").trimEnd())) {
       const [negation, pattern] = line.startsWith("!") ? ["!", line.slice(1)] : ["", line];

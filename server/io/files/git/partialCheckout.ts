@@ -1,28 +1,39 @@
 /** Tells whether a missing file may exist where the repository is deployed from. */
+
 import path from "node:path";
 import { findGlobLimitError, parseGlob } from "../../../../shared/manifest/glob.ts";
 import { isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import { listFolder } from "../regularFile.ts";
-import { joinWithin, pathExists, readTextWithin } from "./repository.ts";
+import { readTextWithin } from "../textReads.ts";
+import { joinWithin, pathExists } from "./repository.ts";
+
+interface Submodules {
+  /** The root, and the submodules that are checked out. */
+  readonly repositories: ReadonlySet<string>;
+  readonly missingFolders: readonly string[];
+  /** False if a `.gitmodules` cannot be read. */
+  readonly isComplete: boolean;
+}
 
 const maxIgnorePatterns = 2_000;
 const maxSubmodules = 200;
 
 /**
  * Whether a path is in a submodule that is not checked out, may be left out by a sparse checkout, or is ignored by Git.
+ * Also true if a file that would tell cannot be read, since the missing path is then no certain failure.
  */
 export async function mayBeMissingOnlyHere(missingPath: string, root: string): Promise<boolean> {
   if (!isWithin(missingPath, root)) return false;
   if (await pathExists(path.join(root, ".git/info/sparse-checkout"))) return true;
-  if ((await listMissingSubmodules(root)).some((submodule) => isWithin(missingPath, submodule))) return true;
-  for (const folder of listFolderAndAncestors(path.dirname(missingPath)).filter((ancestor) => isWithin(ancestor, root)))
-    if (
-      mayBeIgnored(
-        toSlashes(path.relative(folder, missingPath)),
-        await readTextOrEmpty(path.join(folder, ".gitignore"), root),
-      )
-    )
-      return true;
+  const { missingFolders, isComplete } = await listSubmodules(root);
+  if (!isComplete || missingFolders.some((submodule) => isWithin(missingPath, submodule))) return true;
+  const folders = listFolderAndAncestors(path.dirname(missingPath)).filter((ancestor) => isWithin(ancestor, root));
+  for (const folder of folders) {
+    const gitignore = await readTextWithin(path.join(folder, ".gitignore"), root);
+    if (gitignore.kind === "absent") continue;
+    if (gitignore.kind !== "text") return true;
+    if (mayBeIgnored(toSlashes(path.relative(folder, missingPath)), gitignore.text)) return true;
+  }
   return false;
 }
 
@@ -34,26 +45,22 @@ export async function listMissingSubmodules(root: string): Promise<readonly stri
   return (await listSubmodules(root)).missingFolders;
 }
 
-/** `repositories` are the root and the submodules that are checked out. */
-export async function listSubmodules(
-  root: string,
-): Promise<{ repositories: ReadonlySet<string>; missingFolders: readonly string[] }> {
+export async function listSubmodules(root: string): Promise<Submodules> {
   const repositories = new Set([root]);
-  const missingFolders = [] as string[];
+  const missingFolders: string[] = [];
+  let isComplete = true;
   for (const repository of repositories) {
-    const gitmodules = await readTextOrEmpty(path.join(repository, ".gitmodules"), root);
-    for (const [, name = ""] of gitmodules.matchAll(/^[ \t]*path[ \t]*=(.*)/gm)) {
+    const gitmodules = await readTextWithin(path.join(repository, ".gitmodules"), root);
+    if (gitmodules.kind === "unreadable") isComplete = false;
+    if (gitmodules.kind !== "text") continue;
+    for (const [, name = ""] of gitmodules.text.matchAll(/^[ \t]*path[ \t]*=(.*)/gm)) {
       const folder = joinWithin(repository, name.trim().replaceAll('"', ""));
       const isCheckedOut = repositories.size <= maxSubmodules && (await listFolder(folder).catch(() => [])).length > 0;
       if (isCheckedOut) repositories.add(folder);
       else missingFolders.push(folder);
     }
   }
-  return { repositories, missingFolders };
-}
-
-async function readTextOrEmpty(file: string, root: string): Promise<string> {
-  return (await readTextWithin(file, root).catch(() => undefined)) ?? "";
+  return { repositories, missingFolders, isComplete };
 }
 
 /** Negated patterns are not applied, so the answer errs towards "ignored". */

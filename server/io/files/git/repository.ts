@@ -4,15 +4,14 @@
  */
 
 import path from "node:path";
+import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import type { Repository } from "../index/declarations.ts";
-import { findReadRefusal } from "../readPolicy.ts";
-import { findStats, readRegularFile, readTextFile } from "../regularFile.ts";
+import { findStats, readRegularFile } from "../regularFile.ts";
+import { readTextWithin } from "../textReads.ts";
 
 type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
-
-const maxBytes = 1024 * 1024;
 
 /**
  * Creates a function that finds a file's repository. Results are cached, so create a new finder when the disk changes.
@@ -53,7 +52,7 @@ export function createRepositoryFinder(
       },
       listFiles: () => listNames("**/*.{yaml,yml,json}"),
       listAllFiles: () => listNames("**/*"),
-      readText: (file) => readTextWithin(file, repositoryRoot).catch(() => undefined),
+      readText: (file, maxBytes) => readTextWithin(file, repositoryRoot, maxBytes),
     };
   }
 
@@ -77,26 +76,24 @@ export function createRepositoryFinder(
 
 /**
  * Reads the remote URLs from the Git config. In a worktree or submodule, `.git` is a file that points to the folder
- * with the config.
+ * with the config. If the config cannot be read, the remotes are unknown, as they are without a `.git`.
  */
 async function readRemotes(
   repositoryRoot: string,
   allowedRoots: readonly string[] | undefined,
 ): Promise<readonly string[]> {
-  const readGitFile = async (folder: string, name: string): Promise<string> => {
+  const readGitFile = async (folder: string, name: string): Promise<string | undefined> => {
     const isAllowed =
       !toSlashes(path.relative(repositoryRoot, folder)).startsWith("//") &&
       (allowedRoots?.some((root) => isWithin(folder, root)) ?? true);
-    return isAllowed ? readRegularFile(path.join(folder, name), maxBytes).then(String, () => "") : "";
+    if (!isAllowed) return undefined;
+    return readRegularFile(path.join(folder, name), maxFileBytes.supportingFile).then(String, () => undefined);
   };
-  const gitFolder = path.resolve(
-    repositoryRoot,
-    /^gitdir: (.*)/.exec(await readGitFile(repositoryRoot, ".git"))?.[1]?.trim() ?? ".git",
-  );
-  const config = await readGitFile(
-    path.resolve(gitFolder, (await readGitFile(gitFolder, "commondir")).trim()),
-    "config",
-  );
+  const linkedFolder = (await readGitFile(repositoryRoot, ".git"))?.match(/^gitdir: (.*)/)?.[1];
+  const gitFolder = path.resolve(repositoryRoot, linkedFolder?.trim() ?? ".git");
+  const commonFolder = await readGitFile(gitFolder, "commondir");
+  const config = await readGitFile(path.resolve(gitFolder, commonFolder?.trim() ?? "."), "config");
+  if (config === undefined) return [];
   const sections = config.split(/^[ \t]*\[/m).filter((section) => !section.startsWith("submodule"));
   const urls = sections.flatMap((section) =>
     [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()),
@@ -113,9 +110,4 @@ export function joinWithin(folder: string, relative: string): string {
 
 export function pathExists(file: string): Promise<boolean> {
   return findStats(file).then(Boolean);
-}
-
-/** Reads a file's text. Returns undefined if a build in `root` may not read it, and rejects if it cannot be read. */
-export async function readTextWithin(file: string, root: string): Promise<string | undefined> {
-  return (await findReadRefusal(file, { root })) ? undefined : readTextFile(file, maxBytes);
 }

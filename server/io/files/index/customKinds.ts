@@ -17,6 +17,7 @@ import {
   type ValueMap,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { copyText, splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../../../shared/schema/fromCrd.ts";
@@ -175,7 +176,7 @@ interface CrdFileScan {
 }
 
 /** The size limit per file. CRD bundles shipped by operators reach about 5 MB. */
-const maxBytes = 8 * 1024 * 1024;
+const maxBytes = maxFileBytes.crdIndex;
 const maxTotalBytes = 512 * 1024 * 1024;
 const maxFiles = 10_000;
 const crdKind = "CustomResourceDefinition";

@@ -6,6 +6,7 @@
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
+import type { TextRead } from "../textReads.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 
 /** Reads one deployer's objects for the repository index. */
@@ -103,8 +104,8 @@ export interface Repository {
   listFiles(): Promise<readonly string[]>;
   /** Like `listFiles`, for files of any name. */
   listAllFiles(): Promise<readonly string[]>;
-  /** Reads a file's text; undefined if the file is unreadable or resolves to a path outside the repository. */
-  readText(file: string): Promise<string | undefined>;
+  /** Reads a file that a build may read. An unsaved text stands in for the file. */
+  readText(file: string, maxBytes?: number): Promise<TextRead>;
   /** Finds deployer objects of a kind, unrendered, ordered by proximity to the given file. */
   findObjects(kind: string, name?: string): readonly Value[];
   /** Returns each value that the repository's files give to a `DeployerSetting`. */

@@ -6,6 +6,7 @@
 
 import path from "node:path";
 import { isBlank, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { collectReachable, getOrCompute, groupBy } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../caching/lruCache.ts";
@@ -93,7 +94,7 @@ interface ParsedKustomization extends KustomizationSummary {
 
 const maxAncestorFolders = 12;
 const maxFiles = 50_000;
-const maxBytes = 1024 * 1024;
+const maxBytes = maxFileBytes.kustomizationIndex;
 const maxTotalBytes = 64 * 1024 * 1024;
 
 /** While `isDiskUnchanged`, the repository is not searched again. */

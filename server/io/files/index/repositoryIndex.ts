@@ -5,6 +5,7 @@
 
 import path from "node:path";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { createNameDeduplicator, getOrCompute, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createIgnoreLookup } from "../git/ignoredFiles.ts";
@@ -73,10 +74,6 @@ export interface RepositoryIndexOptions {
   readonly getUnsavedText?: GetUnsavedText;
 }
 
-/**
- * The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps.
- */
-const maxBytes = 32 * 1024 * 1024;
 const maxTotalBytes = 512 * 1024 * 1024;
 const maxFiles = 50_000;
 const maxDeclarations = 20_000;
@@ -98,7 +95,7 @@ export function createRepositoryIndex({
 }: RepositoryIndexOptions): RepositoryIndex {
   const parsedFiles = createParsedFileCache({
     parse: (text, file) => indexFile(text, file, getDeclarationReaders()),
-    maxBytes,
+    maxBytes: maxFileBytes.repositoryIndex,
     maxTotalBytes,
     onUnread,
     getUnsavedText,
@@ -152,7 +149,10 @@ export function createRepositoryIndex({
       settings.flatMap((setting) =>
         setting.name === name && isWithin(setting.file, repository.top) ? setting.value : [],
       );
-    const readText: Repository["readText"] = async (name) => getUnsavedText?.(name) ?? repository.readText(name);
+    const readText: Repository["readText"] = async (name, maxBytes) => {
+      const text = getUnsavedText?.(name);
+      return text === undefined ? repository.readText(name, maxBytes) : { kind: "text", text };
+    };
     return { ...repository, folder: path.dirname(file), findObjects, findSetting, readText };
   }
 

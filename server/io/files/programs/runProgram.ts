@@ -1,7 +1,7 @@
 /** Runs a program without a terminal, within limits of time and output. Stopping it also stops its descendants. */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { onExit } from "../../process/exitHandlers.ts";
-import { getErrorCode } from "../regularFile.ts";
+import { getErrorCode } from "../readErrors.ts";
 import { findSystemProgram, toSpawnCommand } from "./spawnCommand.ts";
 
 export interface ProgramOptions {

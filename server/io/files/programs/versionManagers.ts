@@ -3,8 +3,10 @@
  * workspace:
  * a workspace's pinned version is read as text, and only chooses among the versions that the user has installed.
  */
+
 import { readdir } from "node:fs/promises";
 import path from "node:path";
+import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { readRegularFile } from "../regularFile.ts";
 import { findProgramOutsideRoots } from "./findProgram.ts";
 import { hasSucceeded, runProgram } from "./runProgram.ts";
@@ -87,7 +89,9 @@ async function listFolders(parent: string): Promise<readonly string[]> {
  */
 async function findPinnedVersion(folder: string, name: string): Promise<string | undefined> {
   for (const file of versionPinFileNames) {
-    const text = await readRegularFile(path.join(folder, file), 256 * 1024).then(String, () => "");
+    const text = await readRegularFile(path.join(folder, file), maxFileBytes.versionPin).then(String, () => undefined);
+    // The search passes folders that belong to other users, so an unreadable file pins nothing.
+    if (text === undefined) continue;
     for (const line of text.split("\n")) {
       const [tool, version = ""] = line.split(/[\s"'=,{}[\]]/).filter((word) => word !== "" && word !== "version");
       if (tool?.split(/[:/]/).at(-1) === name && /^(?:v?\d|latest$)/.test(version)) return version.replace(/^v/, "");

@@ -125,9 +125,10 @@ async function readChartNameAndVersion(
   const text = await workspace
     .readText(path.join(folder, "Chart.yaml"), workspace.repository.top)
     .catch(() => undefined);
-  const [name, version] = ["name", "version"].map((key) =>
-    stringAt(readDocumentsAsKubectl(text ?? "").documents[0], key),
-  );
+  if (text === undefined) return undefined;
+  const [metadata] = readDocumentsAsKubectl(text).documents;
+  const name = stringAt(metadata, "name");
+  const version = stringAt(metadata, "version");
   return name === undefined || version === undefined ? undefined : { name, version };
 }
 

@@ -34,14 +34,14 @@ export function createIgnoreMatcher(
   workspace: UnitWorkspace,
 ): (file: string) => Promise<boolean> {
   const rulesByFolder = new Map<string, Promise<readonly IgnoreRule[]>>();
+  async function readOwnRules(folder: string): Promise<readonly IgnoreRule[]> {
+    const text = await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot);
+    return text === undefined ? [] : parseRules(text, folder, errorLocation);
+  }
   const loadRules = (folder: string): Promise<readonly IgnoreRule[]> =>
     getOrCompute(rulesByFolder, folder, async () => [
       ...(folder === sourceRoot || folder === path.dirname(folder) ? [] : await loadRules(path.dirname(folder))),
-      ...parseRules(
-        (await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot)) ?? "",
-        folder,
-        errorLocation,
-      ),
+      ...(await readOwnRules(folder)),
     ]);
   const defaultRules = parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation);
   const specRules = parseRules(specIgnore, sourceRoot, errorLocation);

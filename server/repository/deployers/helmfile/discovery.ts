@@ -91,8 +91,10 @@ function isBase(file: string, { findSetting }: Repository): boolean {
 
 /** Returns the documents of a base; null stands for one that is missing or a template. */
 async function readBase(file: string, repository: Repository): Promise<readonly Value[]> {
-  const text = await repository.readText(file);
-  if (text === undefined || (text.includes("{{") && file.endsWith(".gotmpl"))) return [null];
+  const read = await repository.readText(file);
+  if (read.kind !== "text") return [null];
+  const { text } = read;
+  if (text.includes("{{") && file.endsWith(".gotmpl")) return [null];
   const { documents } = readDocumentsAsKubectl(text);
   return documents.length === 0 && /^\w/m.test(text) ? [null] : documents;
 }

@@ -77,10 +77,10 @@ export function renderCrdFiles(root: KustomizeLayer, tracesSchemas: boolean): re
 
 /** Whether a file contains only CRDs. */
 export function containsOnlyCrds(documents: readonly LocatedValue[]): boolean {
-  return documents.length > 0 && documents.every(({ value }) => isCrd(value));
+  return documents.length > 0 && documents.every(({ value }) => hasCrdKind(value));
 }
 
-function isCrd(object: Value): boolean {
+function hasCrdKind(object: Value): boolean {
   return stringAt(object, "kind") === "CustomResourceDefinition";
 }
 
@@ -100,7 +100,7 @@ function mayTargetCrds({ fields, inputs }: KustomizeLayer): boolean {
     listAt(replacement, "targets"),
   );
   return (
-    documents.some(isCrd) ||
+    documents.some(hasCrdKind) ||
     inlinePatches.some((text) => typeof text === "string" && text.includes("CustomResourceDefinition")) ||
     patchEntries.some((entry) => isMap(valueAt(entry, "target")) && mayMatchCrd(valueAt(entry, "target"))) ||
     targets.some((target) => mayMatchCrd(valueAt(target, "select")))
@@ -198,7 +198,7 @@ function toTransformedObject(document: LocatedValue, tracesSchemas: boolean): Tr
   const duplicateKeys = listDuplicateKeys(document);
   const problem = duplicateKeys.find(({ isRefused }) => isRefused)?.problem;
   if (!isKnownDocument(document) || (duplicateKeys.length > 0 && problem === undefined)) throw needsKustomizeError;
-  const skipsSchemas = !tracesSchemas && isCrd(document.value);
+  const skipsSchemas = !tracesSchemas && hasCrdKind(document.value);
   if (skipsSchemas) releaseSchemaTreesOnce(document);
   const sources = mapFieldSourcesAsWritten(document, skipsSchemas ? "openAPIV3Schema" : undefined);
   const locateInSchema = (pointer: string): FieldSource | undefined => locatePointer(document, pointer);
@@ -297,7 +297,7 @@ function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, o
 }
 
 function setImage(object: TransformedObject, entry: LocatedValue): void {
-  if (isCrd(object.value)) return;
+  if (hasCrdKind(object.value)) return;
   const fields = getFields(entry);
   const [name = "", newName = "", newTag = "", digest = ""] = ["name", "newName", "newTag", "digest"].map((key) =>
     stringAt(entry.value, key),

@@ -12,6 +12,7 @@ import {
   findReadRefusal,
   findStats,
   getErrorCode,
+  isMissingPathError,
   isWithin,
   readRegularFile,
   resolveRealPath,
@@ -175,7 +176,7 @@ export function throwInputError(
 const maxQuotedLength = 200;
 
 export function throwReadError(error: unknown, referrer: LocatedValue | undefined, file: string): never {
-  const failure = isMissingFileError(error) ? { missingPath: file } : undefined;
+  const failure = isMissingPathError(error) ? { missingPath: file } : undefined;
   // An entry that is indented too far continues the one above it, giving "a.yaml - b.yaml". Quote the whole entry then,
   // since its base name would hide the mistake.
   const entry = typeof referrer?.value === "string" ? referrer.value : "";
@@ -183,14 +184,10 @@ export function throwReadError(error: unknown, referrer: LocatedValue | undefine
   throwInputError("broken", `${name} ${describeReadError(error)}`, referrer ?? file, failure);
 }
 
-function isMissingFileError(error: unknown): boolean {
-  return ["ENOENT", "ENOTDIR"].includes(getErrorCode(error));
-}
-
 /** Describes a read error, as a phrase that follows the file name. */
 export function describeReadError(error: unknown): string {
   const code = getErrorCode(error);
-  if (isMissingFileError(error)) return "is not there";
+  if (isMissingPathError(error)) return "is not there";
   return code === "EFBIG" ? "is too large" : `cannot be read (${code})`;
 }
 

@@ -225,6 +225,13 @@ describe("a changed file", () => {
       expect(stdout).not.toContain("empty plan");
     });
 
+    test("shows no key as added if the Secret's former text is too large to read", async () => {
+      const large = { ...before, "apps/secret.yaml": secret("a") + "# padding\n".repeat(120_000) };
+      const comment = await prepare(large, { "apps/secret.yaml": secret("b") }).getComment();
+      expect(comment).toContain("apps/secret.yaml (changed");
+      expect(comment).not.toContain("stringData.word");
+    });
+
     test("is out of scope although another file's change is shown", async () => {
       const { describe } = prepare(before, { "apps/secret.yaml": secret("b"), "apps/a.yaml": settings("b") });
       expect(await describe("-o json --out-of-scope encrypted")).toEqual([

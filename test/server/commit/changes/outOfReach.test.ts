@@ -3,7 +3,7 @@ import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import * as affectedUnits from "../../../../server/commit/changes/affectedUnits.ts";
-import * as files from "../../../../server/io/files/public.ts";
+import * as regularFile from "../../../../server/io/files/regularFile.ts";
 import { configMap, deployerObject } from "../../../support/catalog.ts";
 import { cli } from "../../../support/cli.ts";
 import { repositoryWith } from "../../../support/repository.ts";
@@ -21,7 +21,7 @@ const applicationWith = (source: string): Tree => ({
   ),
 });
 
-async function review(tree: Tree, change: Tree, flags = "--changed-since HEAD", link?: string) {
+async function review(tree: Tree, change: Tree, flags = "-f . --changed-since HEAD", link?: string) {
   const { root, write, commit } = repositoryWith({
     "web/settings.yaml": configMap("settings"),
     "web/notes.md": "old\n",
@@ -34,8 +34,15 @@ async function review(tree: Tree, change: Tree, flags = "--changed-since HEAD", 
   }
   for (const [name, text] of Object.entries(change)) write(name, text);
   const findAffectedUnits = vi.spyOn(affectedUnits, "findAffectedUnits");
-  const { stdout, stderr, code } = await cli(`check -R -f . ${flags}`, { cwd: root, cluster: {} });
+  const { stdout, stderr, code } = await cli(`check -R ${flags}`, { cwd: root, cluster: {} });
   return { stdout, stderr, code, isCompared: findAffectedUnits.mock.calls.length > 0 };
+}
+
+function failReads(name: string, code: string): void {
+  const { readTextFile } = regularFile;
+  vi.spyOn(regularFile, "readTextFile").mockImplementation((file, ...rest) =>
+    file.endsWith(name) ? Promise.reject(Object.assign(new Error(code), { code })) : readTextFile(file, ...rest),
+  );
 }
 
 const notes = { "web/notes.md": "new\n" };
@@ -142,23 +149,37 @@ test("a document that a link leads to is compared", async () => {
 });
 
 test("the problems of unaffected units are still found with --base alone", async () => {
-  expect((await review({}, notes, "--base HEAD")).isCompared).toBe(true);
+  expect((await review({}, notes, "-f . --base HEAD")).isCompared).toBe(true);
 });
 
 test.for([
   ["EIO", true],
   ["EFBIG", true],
   ["ENOENT", false],
+  ["ENAMETOOLONG", false],
 ] as const)(
   "if reading a plugin's script ends in %s, a change elsewhere is compared: %s",
   async ([code, isCompared]) => {
-    const { readTextWithin } = files;
-    vi.spyOn(files, "readTextWithin").mockImplementation((file, root) =>
-      file.endsWith("render.sh")
-        ? Promise.reject(Object.assign(new Error(code), { code }))
-        : readTextWithin(file, root),
-    );
+    failReads("render.sh", code);
     const tree = { ...applicationWith("plugin: {name: render}"), "web/render.sh": "cat settings.yaml\n" };
     expect(await review(tree, status)).toMatchObject({ isCompared });
+  },
+);
+
+test("a document is compared if a large file outside of the inputs names it", async () => {
+  const application = applicationWith("helm: {fileParameters: [{name: notes, path: notes.md}]}")["argo/web.yaml"];
+  const tree = { "argo/web.yaml": `${application}\n${"# padding\n".repeat(120_000)}` };
+  expect((await review(tree, notes, "-f web --changed-since HEAD")).isCompared).toBe(true);
+});
+
+test.for([
+  ["EIO", true],
+  ["ENOENT", false],
+] as const)(
+  "if reading a file outside of the inputs ends in %s, a document is compared: %s",
+  async ([code, isCompared]) => {
+    failReads("other.json", code);
+    const outcome = await review({ "argo/other.json": "{}" }, notes, "-f web --changed-since HEAD");
+    expect(outcome).toMatchObject({ isCompared });
   },
 );

@@ -4,7 +4,8 @@ import path from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { findMatchingFiles } from "../../../../server/io/files/findFiles.ts";
 import { openRevision, type Revision } from "../../../../server/io/files/git/revision.ts";
-import { getErrorCode, readRegularFile, resolveRealPath } from "../../../../server/io/files/regularFile.ts";
+import { getErrorCode } from "../../../../server/io/files/readErrors.ts";
+import { readRegularFile, resolveRealPath } from "../../../../server/io/files/regularFile.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 
 const request = { roots: [], env: process.env };

@@ -54,11 +54,12 @@ const store: Member = { release: "store", labels: label("shop") };
 async function check(
   members: readonly Member[],
   inputs = "-R -f shop",
+  files: Readonly<Record<string, string>> = {},
 ): Promise<{ readonly code: number; readonly said: string }> {
   const output: string[] = [];
   const print = (text: string): void => void output.push(text);
   const code = await runCommandLine(`check ${inputs} --live live`.split(" "), {
-    cwd: folderWith(withLive(members)).root,
+    cwd: folderWith({ ...withLive(members), ...files }).root,
     variables: { PATH: pathWithHelm() },
     isStdoutTerminal: false,
     stdout: print,
@@ -92,6 +93,12 @@ test.each<[string, readonly Member[]]>([
 ])("no release is chosen if %s", async (_, members) =>
   expect((await check(members)).said).toContain("no release of this chart is known"),
 );
+
+test("a release without a chart label is not chosen if the chart's helpers are too large to read", async () => {
+  const helpers = { "shop/templates/_helpers.tpl": "\n".repeat(1_200_000) };
+  const { said } = await check([{ release: "store" }], "-R -f shop", helpers);
+  expect(said).toContain("no release of this chart is known");
+});
 
 test("a namespace narrows the choice", async () =>
   expect((await check([store, { ...store, namespace: "dev" }], "-R -f shop -n dev")).said).toContain(

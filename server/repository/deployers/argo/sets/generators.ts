@@ -251,10 +251,11 @@ async function generateFromGit(
   if (isDirectoryGenerator) return matchedPaths.map((folder) => addPathParameters(null, folder));
   const parameterSets: TemplateData[] = [];
   for (const file of matchedPaths) {
-    const text = budget.remaining < 0 ? undefined : await repository.readText(path.join(repository.top, file));
-    if (text === undefined) return unknownParameterSets;
-    budget.remaining -= text.length;
-    const content = parseFirstYamlValue(text);
+    if (budget.remaining < 0) return unknownParameterSets;
+    const read = await repository.readText(path.join(repository.top, file));
+    if (read.kind !== "text") return unknownParameterSets;
+    budget.remaining -= read.text.length;
+    const content = parseFirstYamlValue(read.text);
     if (content === undefined) return unknownParameterSets;
     for (const item of isList(content) ? content : [content])
       parameterSets.push(addPathParameters(item, path.posix.dirname(file), path.posix.basename(file)));

@@ -156,8 +156,10 @@ async function mergeArgocdSourceFiles(
     `.argocd-source-${stringAt(application.value, "metadata", "name")}.yaml`,
   ]) {
     const file = path.join(folder, name);
-    const [patch] =
-      path.basename(file) === name ? parseLocatedObjects(file, (await workspace.readText(file, top)) ?? "") : [];
+    if (path.basename(file) !== name) continue;
+    const text = await workspace.readText(file, top);
+    if (text === undefined) continue;
+    const [patch] = parseLocatedObjects(file, text);
     if (patch !== undefined) mergedSource = mergeLocatedValues(mergedSource, patch);
   }
   return mergedSource;
