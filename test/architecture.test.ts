@@ -19,9 +19,10 @@ const belowFrontEnds = [
 const ownershipLayers = ["model", "owners", "wording", "prediction", "refusals", "consequences"].map(
   (name) => `shared/ownership/${name}/`,
 );
-const belowOwnership = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "manifest"].map(
+const belowMasking = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "manifest"].map(
   (name) => `shared/${name}/`,
 );
+const belowOwnership = [...belowMasking, "shared/masking/"];
 
 /**
  * The import rules as data (the table of ARCHITECTURE.md). A module may always import itself. An entry that ends in `/`
@@ -37,6 +38,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/clientside/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/apply/"],
   "shared/yaml/": ["shared/util/", "shared/fieldpath/"],
   "shared/manifest/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
+  "shared/masking/": belowMasking,
   ...Object.fromEntries(
     ownershipLayers.map((layer, index) => [
       layer,

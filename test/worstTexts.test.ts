@@ -11,7 +11,7 @@ import { expect, test } from "vitest";
 import { escapeMarkdown, formatCode } from "../server/checks/printers/markdown.ts";
 import { countColumns, sanitizeLine } from "../server/cli/terminal/printable.ts";
 import { findUnparsableValues } from "../shared/apply/goValues.ts";
-import { maskSecret } from "../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../shared/masking/maskSecret.ts";
 import { findMostSimilarName } from "../shared/ownership/wording/nearestName.ts";
 import { findBundledType } from "../shared/schema/bundled.ts";
 import type { SchemaType } from "../shared/schema/model.ts";

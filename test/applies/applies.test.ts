@@ -10,7 +10,7 @@ import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { maskSecret } from "../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../shared/masking/maskSecret.ts";
 import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 import { inferApplier } from "../../shared/ownership/owners/appliers/inferApplier.ts";
 import { predict } from "../../shared/ownership/prediction/predict.ts";

@@ -11,11 +11,11 @@ import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { maskSecret } from "../../shared/masking/maskSecret.ts";
 import {
   conflictsOnlyWithMigratedEntries,
   type ServerSideMigration,
 } from "../../shared/ownership/consequences/migration.ts";
-import { maskSecret } from "../../shared/ownership/model/secrets.ts";
 import { folderWith } from "../support/folder.ts";
 import { isShortRun } from "../support/shortRun.ts";
 import { migrationFor } from "./ask.ts";

@@ -7,8 +7,8 @@ import { decodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { fromPlainJson, isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+import { maskSecret } from "../../shared/masking/maskSecret.ts";
 import type { ObjectState } from "../../shared/ownership/consequences/stateAfter.ts";
-import { maskSecret } from "../../shared/ownership/model/secrets.ts";
 import type { Manifest } from "./manifest.ts";
 
 export interface FieldComparison {

@@ -19,7 +19,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "remoteSources/public.ts",
   ],
   checks: ["fixes/public.ts", "hovers/public.ts", "printers/public.ts", "resolutions/public.ts", "rules/public.ts"],
-  repository: ["catalog/public.ts", "deployers/public.ts", "masking/redactSource.ts", "render/public.ts"],
+  repository: ["catalog/public.ts", "deployers/public.ts", "render/public.ts"],
   unit: [
     "analysis/public.ts",
     "builds/public.ts",

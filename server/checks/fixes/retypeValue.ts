@@ -1,6 +1,6 @@
 import { scalarAt } from "../../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
-import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
+import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import { resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { typeAtPath } from "../../../shared/typed/atPath.ts";
 import type { FixProvider } from "./fix.ts";

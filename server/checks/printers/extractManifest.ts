@@ -14,7 +14,7 @@ import {
 } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, mapChildren, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
-import { renameStringDataToData } from "../../../shared/ownership/model/secrets.ts";
+import { renameStringDataToData } from "../../../shared/masking/maskSecret.ts";
 import { describeMergeStrategy } from "../../../shared/ownership/owners/owners.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";

@@ -4,7 +4,7 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { renameStringDataToData } from "../../../shared/ownership/model/secrets.ts";
+import { renameStringDataToData } from "../../../shared/masking/maskSecret.ts";
 import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { describeMergeStrategy } from "../../../shared/ownership/owners/owners.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";

@@ -5,13 +5,13 @@ import { comparePathElements, type FieldPath } from "../../../shared/fieldpath/p
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
-import { convertMaskedStringData, describeMaskTokens } from "../../../shared/ownership/model/secrets.ts";
+import { describeCiphertext } from "../../../shared/masking/ciphertext.ts";
+import { convertMaskedStringData, describeMaskTokens } from "../../../shared/masking/maskSecret.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getChildValue, listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { formatCount, replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
-import { describeCiphertext } from "./ciphertext.ts";
 import { isTooLargeToPrint } from "./liveObject.ts";
 
 /** The part of a plan's `BeforeAfterStates` that is printed. Secrets must already be masked. */

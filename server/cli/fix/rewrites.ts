@@ -5,9 +5,10 @@ import { isDeepStrictEqual } from "node:util";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
+import { redactSecrets } from "../../../shared/masking/redactSource.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
 import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
-import { redactForCodeFrames, redactSecrets } from "../../unit/plan/public.ts";
+import { redactForCodeFrames } from "../../unit/plan/public.ts";
 import type { FileRewrite, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
 import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 

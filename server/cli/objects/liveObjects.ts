@@ -8,7 +8,7 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { matchesLabelSelector } from "../../../shared/manifest/labelSelector.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { describeLiveSource, formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";

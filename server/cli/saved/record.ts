@@ -3,7 +3,7 @@
  * left out.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts";
 import type { Cluster, ClusterTarget } from "../../io/cluster/ports.ts";

@@ -2,7 +2,7 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
-import { describeMaskTokens } from "../../../shared/ownership/model/secrets.ts";
+import { describeMaskTokens } from "../../../shared/masking/maskSecret.ts";
 import { describeWriteMethod, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { Manager, OwnerChange, WatchedValueChange } from "./attribution.ts";

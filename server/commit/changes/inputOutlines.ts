@@ -1,8 +1,8 @@
 /** Prints a changed input that no rendering shows, for a diff. Invariant: whatever may end up in a Secret is hidden. */
 import { isList, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import { redactSecrets } from "../../../shared/masking/redactSource.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { printBeforeAndAfter } from "../../checks/printers/public.ts";
-import { redactSecrets } from "../../unit/plan/public.ts";
 import type { InputChange } from "../../unit/types/public.ts";
 import { readJsonnetFields } from "./jsonnetFields.ts";
 import type { ObjectDifference } from "./objectVersions.ts";

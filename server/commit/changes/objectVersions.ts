@@ -11,7 +11,7 @@ import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -19,9 +19,9 @@ import {
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { predictStoredObject } from "../../../shared/ownership/consequences/comparison/storedObject.ts";
 import { isExternalSecret } from "../../../shared/ownership/consequences/externalSecrets.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";

@@ -2,7 +2,7 @@
 
 import { isList, listAt, listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { hasSecretKind } from "../../../shared/ownership/model/secrets.ts";
+import { hasSecretKind } from "../../../shared/masking/maskSecret.ts";
 import { type KustomizeLayer, listDocuments } from "../render/kustomize/layerModel.ts";
 
 const patchFieldNames = ["patches", "patchesStrategicMerge", "patchesJson6902"];

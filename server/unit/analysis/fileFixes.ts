@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
-import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
+import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";

@@ -4,7 +4,7 @@
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster, ClusterKind, ClusterTarget, HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";

@@ -2,7 +2,7 @@
 
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { updateOwnershipHistory } from "../../../shared/ownership/owners/ownershipChanges.ts";
 import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";

@@ -10,7 +10,7 @@ import type { ManifestDocument, ManifestObject } from "../../../shared/manifest/
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { readPrintedDocument } from "../../../shared/manifest/printedDocument.ts";
-import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/model/secrets.ts";
+import { maskSecret, mentionsSecretKind } from "../../../shared/masking/maskSecret.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { readManifestLinks } from "../../../shared/ownership/refusals/references.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";

@@ -1,6 +1,5 @@
 /** What other groups may use of this folder: assembling, summarizing and wording plans. */
 
-export { redactSecrets } from "../../repository/masking/redactSource.ts";
 export {
   describeDataLoss,
   findDataLoss,

@@ -5,8 +5,8 @@
 import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { redactSecrets } from "../../../shared/masking/redactSource.ts";
 import { kustomizationNames } from "../../io/files/public.ts";
-import { redactSecrets } from "../../repository/masking/redactSource.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 
 type FindingRange = Pick<ObjectFinding<PlanFinding>, "range" | "object" | "code" | "causeValue">;

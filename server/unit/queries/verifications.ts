@@ -6,8 +6,8 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import type { PlannedDryRun } from "../../../shared/messages.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
 import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getSentObject } from "../../../shared/ownership/prediction/sentObject.ts";
 import { type DryRunVerification, verifyPrediction } from "../../../shared/ownership/prediction/verification.ts";

@@ -2,7 +2,7 @@
 import { splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { evaluateTrees, parseDocumentTrees } from "../../../shared/manifest/documents.ts";
-import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { explainWrite } from "../../checks/printers/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";

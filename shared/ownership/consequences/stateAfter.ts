@@ -2,8 +2,8 @@
 
 import { predictUpdate } from "../../apply/predictUpdate.ts";
 import type { Value } from "../../fieldpath/value.ts";
+import { convertMaskedStringData } from "../../masking/maskSecret.ts";
 import { withDefaults } from "../model/defaults.ts";
-import { convertMaskedStringData } from "../model/secrets.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
 import { getUpdateManager } from "../prediction/clientSideApply.ts";
 import { getEntryFate } from "../prediction/fields/leftovers.ts";

@@ -9,6 +9,7 @@ import { compareQuantities, isSameQuantity } from "../../apply/quantity.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
+import { readMaskedByteLength } from "../../masking/maskSecret.ts";
 import { isBase64SchemaField } from "../../schema/base64Fields.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -16,7 +17,6 @@ import { getFieldType, getListItemType, resolveSchemaType } from "../../schema/r
 import { typeAtPath } from "../../typed/atPath.ts";
 import { groupItemsByPathElement } from "../../typed/listItem.ts";
 import { type DefaultsContext, withDefaults } from "./defaults.ts";
-import { readMaskedByteLength } from "./secrets.ts";
 
 /** Explains how two equivalent values differ in notation. Returns undefined if they are identical or not equivalent. */
 export function findNotationDifferences(

@@ -21,8 +21,8 @@ import {
   size,
 } from "../../fieldpath/set.ts";
 import type { ConfigurableRole } from "../../manifest/pathRules.ts";
+import { mergeStringDataIntoData } from "../../masking/maskSecret.ts";
 import { getOrCompute, memoize } from "../../util/collections.ts";
-import { mergeStringDataIntoData } from "../model/secrets.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, OwnershipChange, Snapshot } from "../model/snapshot.ts";
 import {
   findConfiguredRole,

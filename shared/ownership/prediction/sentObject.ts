@@ -22,6 +22,7 @@ import {
   leaves,
 } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { convertMaskedStringData } from "../../masking/maskSecret.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
@@ -32,7 +33,6 @@ import { memoize } from "../../util/collections.ts";
 import type { ApplyPolicy } from "../model/applyPolicy.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../model/defaults.ts";
 import { removeFieldsAt, withIgnoredFieldsFromLive } from "../model/ignoredFields.ts";
-import { convertMaskedStringData } from "../model/secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
 import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../owners/deployers.ts";
 import { findAppliersManagedFieldsEntry } from "../owners/owners.ts";

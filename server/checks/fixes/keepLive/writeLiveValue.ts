@@ -21,7 +21,7 @@ import {
   withValueAtKeyPath,
 } from "../../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits, type FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
-import { describeMaskTokens } from "../../../../shared/ownership/model/secrets.ts";
+import { describeMaskTokens } from "../../../../shared/masking/maskSecret.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";

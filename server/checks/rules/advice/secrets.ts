@@ -6,11 +6,7 @@ import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import {
-  hasSecretKind,
-  mergeStringDataIntoData,
-  readMaskedByteLength,
-} from "../../../../shared/ownership/model/secrets.ts";
+import { hasSecretKind, mergeStringDataIntoData, readMaskedByteLength } from "../../../../shared/masking/maskSecret.ts";
 import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
   findKnownManager,

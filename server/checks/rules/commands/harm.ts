@@ -6,9 +6,9 @@
 
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { mergeStringDataIntoData } from "../../../../shared/masking/maskSecret.ts";
 import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/model/commandEffect.ts";
 import type { DataEvidence } from "../../../../shared/ownership/model/data.ts";
-import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
 import {
   type DecidedApplier,
   getUpToDateLiveObject,

@@ -3,7 +3,7 @@ import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElem
 import { hasAtOrBelow, iteratePaths, recursiveDifference } from "../../../../shared/fieldpath/set.ts";
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow, nameContainsPlaceholder } from "../../../../shared/manifest/placeholders.ts";
-import { convertMaskedStringData } from "../../../../shared/ownership/model/secrets.ts";
+import { convertMaskedStringData } from "../../../../shared/masking/maskSecret.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isDeployerMetadata } from "../../../../shared/ownership/owners/deployers.ts";
 import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";

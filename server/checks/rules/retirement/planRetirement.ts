@@ -28,7 +28,7 @@ import {
   recursiveDifference,
   union,
 } from "../../../../shared/fieldpath/set.ts";
-import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
+import { mergeStringDataIntoData } from "../../../../shared/masking/maskSecret.ts";
 import {
   type DecidedApplier,
   isSimulated,

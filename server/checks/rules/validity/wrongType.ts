@@ -1,7 +1,7 @@
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../../../shared/manifest/kubectlValues.ts";
-import { hasSecretValues, readWrittenScalar } from "../../../../shared/manifest/writtenText.ts";
+import { hasSecretValues, readWrittenScalar } from "../../../../shared/masking/writtenText.ts";
 import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {

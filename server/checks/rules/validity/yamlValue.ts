@@ -1,5 +1,5 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { listAmbiguousYamlScalars } from "../../../../shared/manifest/writtenText.ts";
+import { listAmbiguousYamlScalars } from "../../../../shared/masking/writtenText.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 

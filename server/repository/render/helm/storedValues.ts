@@ -9,7 +9,7 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, listScalars, mergeValues, type Value } from "../../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
-import { hasSecretKind } from "../../../../shared/ownership/model/secrets.ts";
+import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
 import type { StoredRelease } from "../../../io/cluster/ports.ts";
 import type { Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";

@@ -4,6 +4,7 @@
  */
 import { normalizeAsGoClientSends } from "../../../apply/asStored.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { convertMaskedStringData } from "../../../masking/maskSecret.ts";
 import { findBundledKind, findBundledType } from "../../../schema/bundled.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { resolveSchemaType } from "../../../schema/resolve.ts";
@@ -12,7 +13,6 @@ import { listValidationErrors } from "../../../typed/validate.ts";
 import type { ComparisonPolicy } from "../../model/comparison.ts";
 import type { FieldSelector } from "../../model/fieldSelector.ts";
 import { removeFieldsAt, selectPaths } from "../../model/ignoredFields.ts";
-import { convertMaskedStringData } from "../../model/secrets.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { dropUndeclaredFields } from "../predictWrite.ts";
 

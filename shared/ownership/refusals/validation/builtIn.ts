@@ -7,9 +7,9 @@
 import { parseJson } from "../../../fieldpath/json.ts";
 import { quoteAsGo } from "../../../fieldpath/printPath.ts";
 import { isMap, type ValueMap } from "../../../fieldpath/value.ts";
+import { isInvalidBase64 } from "../../../masking/maskSecret.ts";
 import { isBase64SchemaField } from "../../../schema/base64Fields.ts";
 import { getRuleTextsByField, recordedValidationRules } from "../../model/recordedValidation.ts";
-import { isInvalidBase64 } from "../../model/secrets.ts";
 import { conditionalValidatorsByStruct } from "./conditionalFields.ts";
 import { unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
 import { validateFieldFormats } from "./formats.ts";

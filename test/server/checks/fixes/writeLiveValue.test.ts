@@ -11,7 +11,7 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { parseDocument } from "../../../../shared/manifest/parseDocument.ts";
-import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../../shared/masking/maskSecret.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { withLiveObject } from "../../../support/changeFields.ts";

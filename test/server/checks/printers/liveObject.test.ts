@@ -13,7 +13,7 @@ import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import type { ManifestObject } from "../../../../shared/manifest/model.ts";
-import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../../shared/masking/maskSecret.ts";
 import { decodeLiveObject, type LiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { describeMergeStrategy, findFieldOwners } from "../../../../shared/ownership/owners/owners.ts";

@@ -3,7 +3,7 @@ import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "../../../../serv
 import { hashWithProcessKey } from "../../../../server/io/files/processDigest.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { createKeyedItemElement, equalPaths, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../../shared/masking/maskSecret.ts";
 import { kindOf } from "../../../support/snapshots.ts";
 
 function print(

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../../shared/masking/maskSecret.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { checkDiagnostics, checkFix, checkFixAll } from "../../../support/check.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fromPlainJson, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
+import { maskSecret } from "../../../../shared/masking/maskSecret.ts";
 import {
   describeRemovals,
   findPossibleHelm3ReplicaResets,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { redactSecrets } from "../../../server/repository/masking/redactSource.ts";
+import { redactSecrets } from "../../../shared/masking/redactSource.ts";
 
 test("a Secret keeps its keys, name and deployer annotations, and all offsets", () => {
   const text = `# hunter2

@@ -1,9 +1,9 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
-import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
-import { parseJson, printJson } from "../../../../shared/fieldpath/json.ts";
-import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { maskSecret, readMaskedByteLength } from "../../../../shared/ownership/model/secrets.ts";
+import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
+import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { maskSecret, readMaskedByteLength } from "../../../shared/masking/maskSecret.ts";
 
 const digest = (bytes: Uint8Array): string => createHmac("sha256", "key of this process").update(bytes).digest("hex");
 

@@ -6,9 +6,9 @@
  * Invariant: only a Secret's names and identifying metadata stay readable, however it is nested or mistyped. Anything
  * not known to be public is masked.
  */
-import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
-import { parseJson, printJson } from "../../fieldpath/json.ts";
-import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
+import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
+import { parseJson, printJson } from "../fieldpath/json.ts";
+import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import {
   childAt,
   createFieldSet,
@@ -17,7 +17,7 @@ import {
   iteratePaths,
   recursiveDifference,
   union,
-} from "../../fieldpath/set.ts";
+} from "../fieldpath/set.ts";
 import {
   isList,
   isMap,
@@ -27,9 +27,9 @@ import {
   type ValueMap,
   valueAt,
   withEntry,
-} from "../../fieldpath/value.ts";
-import { type MapNode, resolveAlias } from "../../yaml/node.ts";
-import { decodeBase64Bytes } from "../../yaml/resolveScalar.ts";
+} from "../fieldpath/value.ts";
+import { type MapNode, resolveAlias } from "../yaml/node.ts";
+import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
 
 /** Hashes bytes with a secret key and returns printable text. The key must not outlive the process. */
 export type KeyedHashFunction = (bytes: Uint8Array) => string;

@@ -4,12 +4,12 @@
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
+import { scalarAt } from "../manifest/locate.ts";
+import type { ManifestObject } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { resolveSchemaType } from "../schema/resolve.ts";
 import { listValueChildren } from "../typed/atPath.ts";
 import { resolveAlias, type YamlNode } from "../yaml/node.ts";
-import { scalarAt } from "./locate.ts";
-import type { ManifestObject } from "./model.ts";
 
 /** Whether the object is or embeds a Secret, so that messages must not quote its values. */
 export function hasSecretValues({ kind, hasMaskedValues }: ManifestObject): boolean {

@@ -1,6 +1,6 @@
 /** Shortens ciphertext in diffs. It can fill a screen, and tells a reader only whether it has changed. */
-import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
+import type { Value } from "../fieldpath/value.ts";
 
 /** The fields that hold only ciphertext, in SealedSecrets and similar kinds. */
 const ciphertextPaths: readonly FieldPath[] = [fieldPath("spec", "encryptedData"), fieldPath("spec", "encryptedItems")];

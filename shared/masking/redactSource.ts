@@ -1,10 +1,10 @@
-import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import type { Range } from "../../../shared/manifest/model.ts";
-import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/model/secrets.ts";
-import { resolveAlias, type YamlNode } from "../../../shared/yaml/node.ts";
+import { equalValues } from "../fieldpath/compare.ts";
+import { isList, isMap, type Value } from "../fieldpath/value.ts";
+import { splitDocuments } from "../manifest/documents.ts";
+import type { Range } from "../manifest/model.ts";
+import { parseDocument } from "../manifest/parseDocument.ts";
+import { resolveAlias, type YamlNode } from "../yaml/node.ts";
+import { maskSecret, mentionsSecretKind } from "./maskSecret.ts";
 
 export function redactSecrets(text: string): string {
   const documents = splitDocuments(text).map((document) => document.text);
