@@ -202,6 +202,15 @@ test("no failed read becomes an empty text", () => {
   expect(sources.filter(hasPattern)).toEqual([]);
 });
 
+test("only shared/masking spells a mask token or what is shown in place of a secret", () => {
+  const pattern = /u0001hidden|["`]\(hidden[),]|\[hidden\]|•••|"•"/;
+  const readCode = (file: string): string =>
+    readFileSync(path.join(root, file), "utf8").replace(/^\s*(?:\/\/|\/?\*).*$/gm, "");
+  const spelling = sources.filter((file) => pattern.test(readCode(file)));
+  expect(spelling).toContain("shared/masking/tokens.ts");
+  expect(spelling.filter((file) => !file.startsWith("shared/masking/"))).toEqual([]);
+});
+
 test("there are no import cycles, type imports included", () => {
   const imports = new Map(
     sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]),

@@ -1,38 +1,36 @@
 /**
- * Masks Secret values before other code sees them. Each value becomes a token that reveals only its length; equal bytes
- * give equal tokens, so comparisons still work. The API server treats base64 with line breaks as a different string, so
- * its token ends with a line break. This module also converts `stringData` to `data`, as the server and some deployers
- * do.
+ * This folder decides what is secret and how it is hidden. Other code only calls it. This file has the first step.
+ *
+ * Objects are masked as they enter, from a file, a rendering, Git or a cluster, so predictions, rules and printers
+ * never hold a Secret value:
+ * - `maskSecret` replaces each value with a token of `tokens.ts`: its length and a keyed hash. The key is random and
+ *   stays in the process (`server/io/files/processDigest.ts`). `save` writes tokens without a hash.
+ * - `requests.ts` does the same for a patch that the user gives, and for the answer to a dry run.
+ * - `storedValues.ts` hides the values of Helm's last release that a chart now renders outside a Secret.
+ * - A token is printed as "(hidden, 7 bytes)". `objectDiffs.ts` adds "changed" in a diff, and shortens ciphertext.
+ *
+ * Text cannot be masked as it enters, since edits and tools need it whole. It is redacted where it leaves:
+ * - `writtenText.ts`: what a rule may quote of a manifest.
+ * - `redactSource.ts`: a manifest's text, with dots for whatever `maskSecret` would mask.
+ * - `codeFrames.ts`: the lines around a finding. Any value of a chart may be secret, so only the finding's is shown.
+ * - `rewriteDiffs.ts`: the diff of a file that `fix` or `resolve` edits.
+ * - `outlines.ts`: the diff of an input that was not rendered, such as values, an env file or a SOPS file.
+ * - `toolErrors.ts`: the error of a tool. `helmErrors.ts` and `kustomizeErrors.ts` say which inputs are secret.
+ * - `pluginOutput.ts`: what a kubeconfig's credential plugin prints.
+ *
+ * Two guards lie elsewhere: `describeSecretFailure` in `server/io/cluster` drops the server's text if a request for a
+ * Secret fails, and `shared/manifest/writeValues.ts` refuses to write a token into a file.
+ * `test/server/secretValues.test.ts` plants values and searches the outputs for them.
+ *
  * Invariant: only a Secret's names and identifying metadata stay readable, however it is nested or mistyped. Anything
  * not known to be public is masked.
  */
+
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
-import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
-import {
-  childAt,
-  createFieldSet,
-  type FieldSet,
-  fieldSetFromPaths,
-  iteratePaths,
-  recursiveDifference,
-  union,
-} from "../fieldpath/set.ts";
-import {
-  isList,
-  isMap,
-  mapItems,
-  mapValues,
-  type Value,
-  type ValueMap,
-  valueAt,
-  withEntry,
-} from "../fieldpath/value.ts";
+import { isList, isMap, mapItems, mapValues, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { type MapNode, resolveAlias } from "../yaml/node.ts";
-import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
-
-/** Hashes bytes with a secret key and returns printable text. The key must not outlive the process. */
-export type KeyedHashFunction = (bytes: Uint8Array) => string;
+import { type KeyedHashFunction, maskBase64, maskText } from "./tokens.ts";
 
 /**
  * Masks all Secrets in a value, including those in lists, custom resources and last-applied annotations, and those with
@@ -60,6 +58,11 @@ export function mentionsSecretKind({ entries }: MapNode): boolean {
       isSecretKind(valueNode.text)
     );
   });
+}
+
+/** Like `mentionsSecretKind`, for a document whose syntax tree is not at hand. */
+export function hasSecretKindLine(documentText: string): boolean {
+  return /^["']?kind["']?[ \t]*:[ \t]*["']?secrets?\b/im.test(documentText);
 }
 
 function isSecretKind(kind: Value | undefined): boolean {
@@ -98,17 +101,6 @@ const publicAnnotationValuePattern = /^[\w./:,=@ -]{0,100}$/;
 
 /** A valid Secret key. Anything else may be a misplaced secret value. */
 const secretKeyPattern = /^[\w.-]{1,253}$/;
-
-/** The byte length of the Secret value that a mask token replaces; undefined if the text is not a mask token. */
-export function readMaskedByteLength(text: string): number | undefined {
-  return text.startsWith(maskTokenPrefix) ? Number.parseInt(text.slice(maskTokenPrefix.length), 10) : undefined;
-}
-
-/** Whether a string, masked or not, is invalid base64. Placeholders that a tool may substitute are exempt. */
-export function isInvalidBase64(text: string): boolean {
-  if (readMaskedByteLength(text) !== undefined) return text.endsWith(invalidBase64Suffix);
-  return decodeBase64Bytes(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
-}
 
 /** Masks the Secrets nested anywhere in a value. Returns the same instance if there are none. */
 function maskNestedSecrets(value: Value, digest: KeyedHashFunction, inSecretGenerator: boolean): Value {
@@ -236,72 +228,6 @@ function maskAnnotation(name: string, text: Value, digest: KeyedHashFunction): V
   const isPublic =
     typeof text === "string" && publicAnnotationValuePattern.test(text) && publicAnnotationDomains.test(name);
   return isPublic ? text : maskValue(text, (secretText) => maskText(secretText, digest));
-}
-
-function maskText(text: string, digest: KeyedHashFunction): string {
-  return createMaskToken(utf8Encoder.encode(text), digest);
-}
-
-/** Invalid base64 is masked as plain text, with a suffix that flags it. */
-function maskBase64(text: string, digest: KeyedHashFunction): string {
-  const bytes = decodeBase64Bytes(text);
-  if (bytes === undefined) return `${maskText(text, digest)}${isInvalidBase64(text) ? invalidBase64Suffix : ""}`;
-  return `${createMaskToken(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
-}
-
-function createMaskToken(bytes: Uint8Array, digest: KeyedHashFunction): string {
-  return `${maskTokenPrefix}${bytes.length}:${digest(bytes)}`;
-}
-
-/** Every runtime has it, but `shared` is compiled without their types. */
-declare const TextEncoder: new () => { encode(text: string): Uint8Array };
-const utf8Encoder = new TextEncoder();
-
-const maskTokenPrefix = "\u0001hidden:";
-
-const invalidBase64Suffix = "!";
-
-/** Replaces each mask token in a string with a description. A last-applied annotation has tokens inside its JSON. */
-export function describeMaskTokens(text: string, describeByteCount: (bytes: number) => string): string {
-  return text.includes("hidden:")
-    ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount)))
-    : text;
-}
-
-const maskTokenPattern = new RegExp(
-  `(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${invalidBase64Suffix}|\\\\n|\\n)?`,
-  "g",
-);
-
-/** Renames `stringData` to `data` in a field set. */
-export function renameStringDataToData(set: FieldSet): FieldSet {
-  const stringDataFields = childAt(set, field("stringData"));
-  if (stringDataFields === undefined) return set;
-  const dataPaths = [...iteratePaths(stringDataFields)].map((path): FieldPath => [...fieldPath("data"), ...path]);
-  return union(recursiveDifference(set, createFieldSet(fieldPath("stringData"))), fieldSetFromPaths(dataPaths));
-}
-
-/** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
-export function mergeStringDataIntoData(object: Value): Value {
-  if (!isMap(object) || object.get("kind") !== "Secret") return object;
-  const data = object.get("data");
-  const stringDataMap = object.get("stringData");
-  if (!isMap(stringDataMap)) return object;
-  return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
-}
-
-/** Converts `stringData` to `data` only if its values are masked, because tokens need no base64 encoding. */
-export function convertMaskedStringData(object: Value): Value {
-  const stringDataMap = valueAt(object, "stringData");
-  const isFullyMasked =
-    isMap(stringDataMap) &&
-    [...stringDataMap.values()].every(
-      (value) => !value || (typeof value === "string" && readMaskedByteLength(value) !== undefined),
-    );
-  const convertedObject = isFullyMasked ? mergeStringDataIntoData(object) : object;
-  return convertedObject === object || !isMap(convertedObject)
-    ? object
-    : withEntry(convertedObject, "stringData", undefined);
 }
 
 /**

@@ -1,3 +1,4 @@
+/** Redacts the Secrets in a manifest's text. Invariant: every character keeps its offset. */
 import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { splitDocuments } from "../manifest/documents.ts";

@@ -8,8 +8,8 @@ import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { type KeepResult, keepLiveValues } from "../../server/unit/builds/fixes/keep/keepLiveValues.ts";
 import { createUnitSession } from "../../server/unit/session/session.ts";
 import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { mergeStringDataIntoData } from "../../shared/masking/maskSecret.ts";
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../shared/ownership/model/stringData.ts";
 import { folderWith } from "./folder.ts";
 
 export interface UnitChange {

@@ -2,6 +2,7 @@ import { lastAppliedAnnotation, lastAppliedPath } from "../../../shared/apply/la
 import { has } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt } from "../../../shared/fieldpath/value.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import { includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/owners/managers.ts";
@@ -97,9 +98,7 @@ function canBeForcedSafely(snapshot: Snapshot): boolean {
 
 function describeReplacedValue({ object }: Snapshot, { live, sent }: FieldConflict): readonly string[] {
   const isScalar = live !== undefined && sent !== undefined && !isList(live) && !isMap(live);
-  return isScalar && !object.hasMaskedValues && object.kind !== "Secret"
-    ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`]
-    : [];
+  return isScalar && !hasSecretValues(object) ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`] : [];
 }
 
 function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldConflict[] {

@@ -19,6 +19,7 @@ import {
   union,
 } from "../../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { predictWrite, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import {
@@ -42,7 +43,6 @@ import { compare } from "../../../shared/typed/compare.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { composeDiff } from "./diffDocuments.ts";
-import { describeMaskedSecrets } from "./liveObject.ts";
 
 /** The predicted result of a write (apply, patch or replace) to a live object. */
 export interface WriteExplanation {

@@ -14,16 +14,12 @@ import {
 } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, mapChildren, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
-import { renameStringDataToData } from "../../../shared/masking/maskSecret.ts";
+import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
+import { renameStringDataToData } from "../../../shared/ownership/model/stringData.ts";
 import { describeMergeStrategy } from "../../../shared/ownership/owners/owners.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import {
-  describeMaskedSecrets,
-  isTooLargeToPrint,
-  type LiveObjectWithSchema,
-  orderKeysForDisplay,
-} from "./liveObject.ts";
+import { isTooLargeToPrint, type LiveObjectWithSchema, orderKeysForDisplay } from "./liveObject.ts";
 
 const clientSideOnlyFields = createFieldSet(
   fieldPath("metadata", "annotations"),

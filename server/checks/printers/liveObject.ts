@@ -12,7 +12,7 @@ import { createFieldSet, isEmpty } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, mapChildren, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
-import { describeMaskTokens } from "../../../shared/masking/maskSecret.ts";
+import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
 import { type FieldDefault, findServerDefault } from "../../../shared/ownership/model/defaults.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
@@ -22,7 +22,7 @@ import { describeRole } from "../../../shared/ownership/owners/roles.ts";
 import { describeLiveSource, describeWriteMethod } from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
-import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 import { toStoredEntries } from "./fieldOwners.ts";
@@ -245,16 +245,6 @@ function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readon
   return new Map(
     [...firstKeys, ...middleKeys, ...lastKeys].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])),
   );
-}
-
-/** Replaces masked Secret values with readable placeholders, recursively. */
-export function replaceMaskedSecretValues(value: Value): Value {
-  return typeof value === "string" ? describeMaskedSecrets(value) : mapChildren(value, replaceMaskedSecretValues);
-}
-
-/** Replaces each masked value in a string with a readable placeholder. */
-export function describeMaskedSecrets(text: string): string {
-  return describeMaskTokens(text, (bytes) => `(hidden, ${formatCount(bytes, "byte")})`);
 }
 
 /** Appends the comments, aligned in one column except on longer lines. */

@@ -7,12 +7,7 @@ export { extractManifestOfManager, listExtractableManagers } from "./extractMani
 export { listFieldOwners, type OwnedField, toStoredEntries } from "./fieldOwners.ts";
 export { limitInformationFindings } from "./foldFindings.ts";
 export { escapeInvisibleCharacters } from "./invisible.ts";
-export {
-  isTooLargeToPrint,
-  type LiveObjectWithSchema,
-  printLiveObjectWithOwners,
-  replaceMaskedSecretValues,
-} from "./liveObject.ts";
+export { isTooLargeToPrint, type LiveObjectWithSchema, printLiveObjectWithOwners } from "./liveObject.ts";
 export { escapeMarkdown } from "./markdown.ts";
 export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";
 export { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";

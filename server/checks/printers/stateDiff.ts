@@ -5,11 +5,11 @@ import { comparePathElements, type FieldPath } from "../../../shared/fieldpath/p
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
-import { describeCiphertext } from "../../../shared/masking/ciphertext.ts";
-import { convertMaskedStringData, describeMaskTokens } from "../../../shared/masking/maskSecret.ts";
+import { describeSecretsInDiff } from "../../../shared/masking/objectDiffs.ts";
+import { convertMaskedStringData } from "../../../shared/ownership/model/stringData.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getChildValue, listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
-import { formatCount, replaceUnsafeCharacters } from "../../../shared/util/text.ts";
+import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 import { isTooLargeToPrint } from "./liveObject.ts";
@@ -101,10 +101,7 @@ function sortKeysRecursively(value: Value): Value {
 
 type TypedValue = Pick<MapFieldOrListItem, "value" | "type">;
 
-/**
- * Replaces masked Secret values, ciphertext and unknown values with placeholders. A Secret value that differs from
- * `previousValue` is labelled as changed, since its length alone may not show that.
- */
+/** Replaces masked Secret values, ciphertext and unknown values with placeholders. */
 function redact(
   { value, type }: TypedValue,
   path: FieldPath,
@@ -122,13 +119,7 @@ function redact(
   // text around the variables shows what was edited.
   const hasVariables = [previousValue, value].every((text) => typeof text === "string" && text.includes("${"));
   if (isUnknown(path) && !(hasVariables && previousValue !== value)) return "(known after apply)";
-  if (typeof value !== "string") return value;
-  // Ignore a trailing line break in a mask token: it only records how the base64 text was wrapped.
-  const isChanged = typeof previousValue === "string" && previousValue.trimEnd() !== value.trimEnd();
-  return describeMaskTokens(
-    describeCiphertext(value, previousValue, path),
-    (bytes) => `(hidden, ${formatCount(bytes, "byte")}${isChanged ? ", changed" : ""})`,
-  );
+  return typeof value === "string" ? describeSecretsInDiff(value, previousValue, path) : value;
 }
 
 function printObjectYaml(

@@ -5,10 +5,9 @@ import { isDeepStrictEqual } from "node:util";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
-import { redactSecrets } from "../../../shared/masking/redactSource.ts";
+import { createDiffLineRedactor } from "../../../shared/masking/rewriteDiffs.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
 import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
-import { redactForCodeFrames } from "../../unit/plan/public.ts";
 import type { FileRewrite, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
 import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 
@@ -67,60 +66,17 @@ export function printFileRewrite(
     content: string,
     otherContent: string,
     sideFindings: readonly ObjectFinding<PlanFinding>[],
-  ): DiffSide => {
-    const redactedLines = redactForCodeFrames(file, content, sideFindings).split(/\r?\n/);
-    // A Secret's value may happen to be a part of a public text.
-    const linesWithoutSecrets = (/\bkind["']?: *["']?Secret\b/.test(content) ? redactSecrets(content) : content).split(
-      /\r?\n/,
-    );
-    const otherLines = new Set(otherContent.split(/\r?\n/));
-    return {
-      name,
-      text: content,
-      show(line, originalLine) {
-        const isShowable = !otherLines.has(originalLine) && linesWithoutSecrets[line]?.trim() === originalLine.trim();
-        const publicLine = isShowable ? showPublicValues(originalLine, otherContent, publicTexts) : undefined;
-        if (publicLine !== undefined && (publicLine === originalLine || redactedLines[line] !== originalLine))
-          return publicLine;
-        return redactedLines[line]?.trim() ? redactedLines[line] : originalLine.replace(/\S.*/s, "•••");
-      },
-    };
-  };
+  ): DiffSide => ({
+    name,
+    text: content,
+    show: createDiffLineRedactor({ file, content, otherContent }, sideFindings, publicTexts),
+  });
   const shiftedFindings = findings.flatMap((finding) => shiftFindingByEdits(finding, edits));
   return printUnifiedDiff(
     toDiffSide(text, editedText, findings),
     toDiffSide(editedText, text, shiftedFindings),
     useColor,
   );
-}
-
-/**
- * A line of YAML with its keys and those values that are a public text, or a part of one such as an image's tag. Other
- * values and a comment are hidden. Undefined if that hides its only value. `otherContent` is the other side of the
- * diff.
- */
-function showPublicValues(line: string, otherContent: string, publicTexts: readonly string[]): string | undefined {
-  const isPublic = (text: string): boolean => {
-    const value = text.trim().replace(/^["']|["']$|^[|>][+-]?$/g, "");
-    return publicTexts.some((publicText) => publicText.includes(value) || JSON.stringify(publicText).includes(value));
-  };
-  const [prefix = ""] = /^ *(?:- )?(?:"?[\w./-]+"?:(?: +|$))?/.exec(line) ?? [];
-  const rest = line.slice(prefix.length);
-  if (isPublic(rest)) return line;
-  const commentStart = rest.search(/(?:^| )#/);
-  const value = commentStart < 0 ? rest : rest.slice(0, commentStart);
-  const comment = commentStart < 0 ? "" : " # •••";
-  if (isPublic(value)) return prefix === "" && value === "" ? undefined : `${prefix}${value}`.trimEnd() + comment;
-  if (!/^[[{]/.test(value)) return undefined;
-  let previousOffset = 0;
-  // A quoted text may hold anything that looks like a key or a separator, so it is one token.
-  const flowText = value.replace(/"(?:[^"\\]|\\.)*"?|'[^']*'?|[^\s,[\]{}]+/g, (token: string, offset: number) => {
-    const isKey = /^[\w./-]+:$/.test(token) && /[{,] ?$/.test(value.slice(Math.max(0, offset - 2), offset));
-    const isUnchanged = otherContent.includes(value.slice(previousOffset, offset + token.length + 1));
-    previousOffset = offset;
-    return isKey || (isPublic(token) && !isUnchanged) ? token : "•••";
-  });
-  return prefix + flowText + comment;
 }
 
 /** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */

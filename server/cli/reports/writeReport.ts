@@ -2,11 +2,8 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import {
-  describeChangedFields,
-  replaceMaskedSecretValues,
-  type WriteExplanation,
-} from "../../checks/printers/public.ts";
+import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
+import { describeChangedFields, type WriteExplanation } from "../../checks/printers/public.ts";
 import type { ExplainedWrite } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";

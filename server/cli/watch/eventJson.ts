@@ -1,11 +1,13 @@
 /** Prints a watch event as one line of JSON. The keys are documented in docs/troubleshooting-applies.md. */
+
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { isCollection, mapChildren, type Value } from "../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toJsonManager } from "../reports/jsonReport.ts";
-import { describeSecretValues, describeWatchEvent } from "./eventText.ts";
+import { describeWatchEvent } from "./eventText.ts";
 import type { WatchEvent } from "./objectEvents.ts";
 
 export function printWatchEventJson(event: WatchEvent, object: ObjectKey, time: string): string {
@@ -51,10 +53,5 @@ function listDetails(event: WatchEvent): object {
 }
 
 function printMember(key: string, value: Value | undefined): string {
-  return value === undefined ? "" : `,"${key}":${printJson(withoutMasks(value))}`;
-}
-
-function withoutMasks(value: Value): Value {
-  if (isCollection(value)) return mapChildren(value, withoutMasks);
-  return typeof value === "string" ? describeSecretValues(value) : value;
+  return value === undefined ? "" : `,"${key}":${printJson(replaceMaskedSecretValues(value))}`;
 }

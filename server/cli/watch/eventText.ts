@@ -1,10 +1,11 @@
 /** Words a watch event as one line. Managers have their exact names, as in `blame`. */
+
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
-import { describeMaskTokens } from "../../../shared/masking/maskSecret.ts";
+import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { describeWriteMethod, formatShortValue } from "../../../shared/ownership/wording/words.ts";
-import { formatCount, formatList } from "../../../shared/util/text.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { Manager, OwnerChange, WatchedValueChange } from "./attribution.ts";
 import type { Fight } from "./fights.ts";
 import type { WatchEvent } from "./objectEvents.ts";
@@ -27,11 +28,6 @@ export function describeWatchEvent(event: WatchEvent | FoldedStatus): string {
     case "created":
       return `the object was created again, with the fields of ${formatManagers(event.managers) || "unknown"}`;
   }
-}
-
-/** Replaces the masks of Secret values by their lengths, also inside a last-applied annotation. */
-export function describeSecretValues(text: string): string {
-  return describeMaskTokens(text, (bytes) => `(hidden, ${formatCount(bytes, "byte")})`);
 }
 
 const maxValueLength = 80;
@@ -57,8 +53,8 @@ const maxPrintedLength = 4 * 1024 * 1024;
 function printValue(value: Value | undefined): string {
   if (value === undefined) return "(none)";
   const isTextWithMasks = typeof value === "string" && value.startsWith("{");
-  const text = formatShortValue(isTextWithMasks ? describeSecretValues(value) : value, maxPrintedLength);
-  return isCollection(value) ? describeSecretValues(text) : text;
+  const text = formatShortValue(isTextWithMasks ? describeMaskedSecrets(value) : value, maxPrintedLength);
+  return isCollection(value) ? describeMaskedSecrets(text) : text;
 }
 
 function describeWriter({ after, by, takenFrom }: WatchedValueChange): string {

@@ -3,8 +3,8 @@
  */
 import path from "node:path";
 import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { kustomizationNames } from "../../io/files/public.ts";
 import { isProjectKind } from "../../repository/deployers/public.ts";
 import type { PlanFinding } from "../../unit/types/public.ts";
 import type { Edit } from "./edits.ts";

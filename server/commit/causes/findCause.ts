@@ -1,8 +1,10 @@
 /** Chooses, among the edits that can reach a unit, the one that causes a finding. */
+
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { mayBeSecretEdit } from "../../../shared/masking/codeFrames.ts";
 import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
 import { removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -103,8 +105,7 @@ export async function createCauseFinder(
     const isRemoval = before !== undefined && after === undefined;
     const removed = isRemoval ? nameRemovedEntry(edit) : undefined;
     const note = removed && `${removed} was removed next to this line`;
-    const isIdentity = !isRemoval && /^(?:name|namespace|path|releaseName|targetNamespace)$/.test(keys.at(-1) ?? "");
-    const mayBeSecret = !isIdentity || keys.some((key) => /values|helm/.test(key));
+    const mayBeSecret = mayBeSecretEdit(keys, isRemoval);
     if (range !== undefined) return { file, range, note, removed, edit, mayBeSecret };
     if (!isDeleted(file)) return undefined;
     const referrer = findHeaviest(allEdits, (other) =>

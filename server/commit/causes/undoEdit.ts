@@ -3,7 +3,8 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listScalarTexts, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { isWithin, kustomizationNames, pathExistsSync } from "../../io/files/public.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import { isWithin, pathExistsSync } from "../../io/files/public.ts";
 import type { FileChanges } from "../../unit/types/public.ts";
 import type { FormerTexts } from "../placement/unitEvidence.ts";
 import { type Edit, listEdits, parseDocuments } from "./edits.ts";

@@ -9,12 +9,12 @@ import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import {
   findStats,
   isWithin,
   joinWithin,
-  kustomizationNames,
   listDeclaredPaths,
   listFolderAndAncestors,
   pathExists,

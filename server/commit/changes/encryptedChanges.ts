@@ -6,6 +6,7 @@
 import { basename } from "node:path";
 import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { outlineEncryptedValues } from "../../../shared/masking/outlines.ts";
 import { type Revision, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
 import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import type { InputChange, Plan } from "../../unit/types/public.ts";
@@ -14,7 +15,6 @@ import { envNamePattern, readVariables } from "./textEntries.ts";
 const maxFiles = 50;
 const maxValues = 2_000;
 
-/** No value is shown, since one that SOPS has left readable may be a secret all the same. */
 export async function listEncryptedChanges(revision: Revision, { gaps, texts }: Plan): Promise<readonly InputChange[]> {
   const encryptedFiles = new Set(gaps.flatMap(({ cause, file }) => (cause === "encrypted" ? file : [])));
   // A generator's encrypted env file leaves no gap: its object is rendered with the ciphertext, and under another name
@@ -31,27 +31,14 @@ export async function listEncryptedChanges(revision: Revision, { gaps, texts }: 
     const after = readEncryptedValues(file, textAfter);
     // A file that git-crypt has locked shows no keys, and an env file may not be encrypted.
     if (after.size === 0) continue;
-    const describe = (value: Value): string => (String(value).startsWith("ENC[") ? "(encrypted)" : "(hidden)");
-    const describeNew = (value: Value, key: string): string =>
-      !before.has(key) || before.get(key) === value
-        ? describe(value)
-        : describe(value) === "(hidden)"
-          ? "(hidden, changed)"
-          : "(changed)";
     const name = getRepositoryRelativeName(file, [revision.root]);
-    changes.push({ name, before: printKeys(before, describe), after: printKeys(after, describeNew) });
+    changes.push({ name, ...outlineEncryptedValues(before, after) });
   }
   return changes;
 }
 
 function isEnvFile(file: string): boolean {
   return envNamePattern.test(basename(file));
-}
-
-function printKeys(values: ReadonlyMap<string, Value>, describe: (value: Value, key: string) => string): string {
-  return Array.from(values, ([key, value]) => `${key}: ${describe(value, key)}\n`)
-    .sort()
-    .join("");
 }
 
 /** Reads the scalars of a file's encrypted documents by their dotted paths, without SOPS's own metadata. */

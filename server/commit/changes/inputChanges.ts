@@ -5,25 +5,22 @@
 
 import { basename, join } from "node:path";
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import {
+  type Outline,
+  outlineKustomization,
+  outlineTemplate,
+  outlineValues,
+} from "../../../shared/masking/outlines.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isWithin, kustomizationNames, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
+import { isWithin, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
 import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/public.ts";
 import type { InputChange, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { BuildRecords } from "./buildRecords.ts";
 import { listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 import { listEncryptedChanges } from "./encryptedChanges.ts";
-import {
-  isEncrypted,
-  type Outline,
-  outlineDefinitions,
-  outlineJsonnet,
-  outlineKustomization,
-  outlineObjects,
-  outlineTemplate,
-  outlineValues,
-  outlineVariables,
-} from "./inputOutlines.ts";
+import { isEncrypted, outlineDefinitions, outlineJsonnet, outlineObjects, outlineVariables } from "./inputOutlines.ts";
 import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
 import { envNamePattern } from "./textEntries.ts";
 

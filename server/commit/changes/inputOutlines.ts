@@ -1,99 +1,28 @@
-/** Prints a changed input that no rendering shows, for a diff. Invariant: whatever may end up in a Secret is hidden. */
-import { isList, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
-import { redactSecrets } from "../../../shared/masking/redactSource.ts";
+/** Reads env files, chart helpers, Jsonnet and objects for a diff. `shared/masking` decides which values it shows. */
+
+import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { type Outline, outlineJsonnetFields, outlineKeys } from "../../../shared/masking/outlines.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { printBeforeAndAfter } from "../../checks/printers/public.ts";
-import type { InputChange } from "../../unit/types/public.ts";
 import { readJsonnetFields } from "./jsonnetFields.ts";
 import type { ObjectDifference } from "./objectVersions.ts";
 import { readDefinitions, readVariables } from "./textEntries.ts";
 
-export type Outline = Omit<InputChange, "name">;
-type Scalars = ReadonlyMap<string, Value>;
-
-const maxValues = 10_000;
-const maxTemplateLength = 256 * 1024;
-/** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
-const publicKeyPattern =
-  /(?:^|[.[])(?:version|(?:app|chart|default)Version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)(?:\]\.value)?$/;
-/** Further keys whose values are shown: those that identify an object or a patch, and a kustomization's settings. */
-const structuralKeyPattern =
-  /^(?:\[\d+\]\.)?(?:apiVersion|kind|metadata\.name(?:space)?|namespace|name(?:Prefix|Suffix)|op|path)$|^(?:images|replicas|patches)\[[^\]]*\]\.(?:name|newName|newTag|digest|count|path)$/;
-/** The lists whose items are printed by name instead of by index. These names are never secret. */
-const namedListPattern = /^(?:dependencies|helmCharts|helm\.parameters|images|replicas)$|(?:^|\.)(?:env|containers)$/;
-const pathListKeys = ["resources", "bases", "components"];
-/** A path, or an address without credentials. */
-const publicPathPattern = /^[\w.:/-]{1,300}(?:\?ref=[\w./-]{1,100})?$/;
-
-/** Prints the scalars of both sides as lines of "key: value". */
-export function outlineValues(
-  documentsBefore: readonly Value[],
-  documentsAfter: readonly Value[],
-  isStructural: boolean,
-): Outline {
-  const hasPublicKey = (key: string): boolean =>
-    publicKeyPattern.test(key) || (isStructural && structuralKeyPattern.test(key));
-  return outlineScalars(listScalars(documentsBefore), listScalars(documentsAfter), hasPublicKey);
-}
-
 /** Names the variables of an env file, and shows none of their values. */
 export function outlineVariables(before: string, after: string): Outline {
-  return outlineScalars(readVariables(before), readVariables(after), () => false);
+  return outlineKeys(readVariables(before), readVariables(after));
 }
 
 /** Names the templates that a chart's helper file defines. Any of them may be included in a Secret. */
 export function outlineDefinitions(before: string, after: string): Outline {
-  return outlineScalars(readDefinitions(before), readDefinitions(after), () => false);
+  return outlineKeys(readDefinitions(before), readDefinitions(after));
 }
 
-/**
- * Prints the fields of Jsonnet like values. A function can put any field into a Secret, so a file that mentions one
- * shows only keys.
- */
+/** Prints the fields of Jsonnet like values. Undefined if a side cannot be read. */
 export function outlineJsonnet(textBefore: string, textAfter: string): Outline | undefined {
   const before = readJsonnetFields(textBefore);
   const after = readJsonnetFields(textAfter);
-  const mayHoldSecret = /secret/i.test(textBefore + textAfter);
-  return before && after && outlineScalars(before, after, (key) => !mayHoldSecret && publicKeyPattern.test(key));
-}
-
-function outlineScalars(before: Scalars, after: Scalars, hasPublicKey: (key: string) => boolean): Outline {
-  // A key that only moved is no change, so both sides list the keys that they share in the new order.
-  const sharedKeys = [...after.keys()].filter((key) => before.has(key));
-  const print = (scalars: Scalars, order = sharedKeys.values()): string =>
-    Array.from(scalars.keys(), (writtenKey) => {
-      const key = before.has(writtenKey) && after.has(writtenKey) ? (order.next().value ?? writtenKey) : writtenKey;
-      const value = scalars.get(key);
-      const isPublic =
-        typeof value === "boolean" ||
-        (hasPublicKey(key) && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
-      const isChanged = scalars === after && before.has(key) && before.get(key) !== value;
-      return `${key}: ${isPublic ? value : isChanged ? "(hidden, changed)" : "(hidden)"}\n`;
-    }).join("");
-  return { before: print(before), after: print(after) };
-}
-
-/** `isRelevant` selects the entries of `resources` and similar lists. They are printed without their indexes. */
-export function outlineKustomization(
-  before: Value | undefined,
-  after: Value | undefined,
-  isRelevant: (entry: string) => boolean,
-): Outline {
-  const listEntries = (kustomization: Value | undefined, key: string): readonly string[] =>
-    listAt(kustomization, key).map(String).filter(isRelevant);
-  const printEntries = (kustomization: Value | undefined): string =>
-    pathListKeys
-      .flatMap((key) =>
-        listEntries(kustomization, key).map((entry) => {
-          const placeholder = listEntries(before, key).includes(entry) ? "(hidden)" : "(hidden, changed)";
-          return `${key}: ${publicPathPattern.test(entry) ? entry : placeholder}\n`;
-        }),
-      )
-      .join("");
-  const listSettings = (kustomization: Value | undefined): readonly Value[] =>
-    isMap(kustomization) ? [pathListKeys.reduce((rest, key) => withEntry(rest, key, undefined), kustomization)] : [];
-  const settings = outlineValues(listSettings(before), listSettings(after), true);
-  return { before: printEntries(before) + settings.before, after: printEntries(after) + settings.after };
+  return before && after && outlineJsonnetFields(before, after, textBefore + textAfter);
 }
 
 /** Prints objects as they are written. Their Secret values are masked already. */
@@ -108,40 +37,6 @@ export function outlineObjects(differences: readonly ObjectDifference[]): Outlin
   return { before: join("before"), after: join("after") };
 }
 
-/** A template is shown as it is written, but only if its text proves that it renders no Secret. */
-export function outlineTemplate(before: string, after: string): Outline {
-  function isPublic(text: string): boolean {
-    if (text.length > maxTemplateLength) return false;
-    const kindLines = text.match(/^kind:.*/gm) ?? [];
-    return (
-      text === "" ||
-      (kindLines.length > 0 && kindLines.every((line) => /^kind: \w+\r?$/.test(line)) && redactSecrets(text) === text)
-    );
-  }
-  if (isPublic(before) && isPublic(after)) return { before, after };
-  return { before: before && "(hidden)\n", after: after && (before === "" ? "(hidden)\n" : "(hidden, changed)\n") };
-}
-
 export function isEncrypted(document: Value): boolean {
   return isMap(valueAt(document, "sops"));
-}
-
-/** Lists the scalars by their dotted paths. */
-function listScalars(documents: readonly Value[]): Scalars {
-  const scalars = new Map<string, Value>();
-  let visitCount = 0;
-  function visit(value: Value, path: string): void {
-    if (++visitCount > maxValues) return;
-    // An empty map or list can override a default.
-    if (path !== "" && (isMap(value) ? value.size === 0 : isList(value) && value.length === 0))
-      scalars.set(path, isMap(value) ? "{}" : "[]");
-    else if (isMap(value)) for (const [key, child] of value) visit(child, path === "" ? key : `${path}.${key}`);
-    else if (isList(value)) {
-      const names = namedListPattern.test(path) ? value.map((item) => stringAt(item, "name")) : [];
-      const areUnique = new Set(names).size === value.length;
-      for (const [index, item] of value.entries()) visit(item, `${path}[${(areUnique && names[index]) || index}]`);
-    } else scalars.set(path, value);
-  }
-  for (const [index, document] of documents.entries()) visit(document, index === 0 ? "" : `[${index}]`);
-  return scalars;
 }

@@ -11,7 +11,7 @@ import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
-import { maskSecret } from "../../../shared/masking/maskSecret.ts";
+import { hasSecretKindLine, maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -138,8 +138,7 @@ export function readWrittenObjects(text: string, file: string): readonly ObjectV
   const documentTexts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
   return documentTexts.flatMap((documentText) => {
     if (documentText.length > maxDocumentLength) return [];
-    // A document with two `kind` keys is masked if either says Secret.
-    const isSecret = /^["']?kind["']?[ \t]*:[ \t]*["']?secrets?\b/im.test(documentText);
+    const isSecret = hasSecretKindLine(documentText);
     return readDocumentsAsKubectl(documentText)
       .documents.map((value) => toVersion(value, file, isSecret))
       .filter(

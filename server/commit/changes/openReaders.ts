@@ -6,6 +6,7 @@
 
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import {
   type ApplyDeclaration,
@@ -15,7 +16,6 @@ import {
   isUnusablePathError,
   isWithin,
   joinWithin,
-  kustomizationNames,
   listDeclaredPaths,
   listFolderAndAncestors,
   pathExists,

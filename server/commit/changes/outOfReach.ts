@@ -8,12 +8,12 @@ import path from "node:path";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import {
   findStats,
   hasDocumentationName,
   hasHiddenInputName,
   isWithin,
-  kustomizationNames,
   listFolderAndAncestors,
   pathExists,
   projectConfigName,

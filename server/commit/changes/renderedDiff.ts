@@ -3,8 +3,8 @@
 import { normalizeAsServerStores } from "../../../shared/apply/asStored.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
-import { convertMaskedStringData } from "../../../shared/masking/maskSecret.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
+import { convertMaskedStringData } from "../../../shared/ownership/model/stringData.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import type { PlannedObject } from "../../unit/types/public.ts";

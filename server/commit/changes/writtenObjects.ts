@@ -14,8 +14,9 @@ import {
   valueAt,
 } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
-import { isWithin, kustomizationNames, listFolderAndAncestors, readTextWithin } from "../../io/files/public.ts";
+import { isWithin, listFolderAndAncestors, readTextWithin } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";

@@ -7,9 +7,10 @@ import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { quoteShellPath } from "../../../shared/util/shellQuoting.ts";
-import { kustomizationNames, listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
+import { listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
 import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../repository/catalog/public.ts";
 import {
   type ApplyUnit,

@@ -4,7 +4,8 @@
  */
 
 import path from "node:path";
-import { kustomizationNames, projectConfigName } from "../../io/files/public.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import { projectConfigName } from "../../io/files/public.ts";
 import { createKeptParents, type Workspace } from "../../repository/catalog/public.ts";
 import { getToolProfile } from "../../repository/deployers/public.ts";
 import type { TextsByPath } from "./changedTexts.ts";

@@ -7,6 +7,7 @@ import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
 import {
@@ -17,12 +18,7 @@ import {
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
-import {
-  isTooLargeToPrint,
-  listFieldOwners,
-  type OwnedField,
-  replaceMaskedSecretValues,
-} from "../../checks/printers/public.ts";
+import { isTooLargeToPrint, listFieldOwners, type OwnedField } from "../../checks/printers/public.ts";
 import { makeIdsUnique, toFileLocation } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import { createNote } from "./unitTree.ts";

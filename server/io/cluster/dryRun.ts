@@ -3,9 +3,10 @@
  * Invariant: it is sent only after the server confirms dry-run support and our permission, because a server that
  * ignores the parameter would store the object.
  */
+
+import type { DryRunOutcome } from "../../../shared/apply/dryRunOutcome.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fromPlainJson, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { DryRunOutcome } from "../../../shared/ownership/model/snapshot.ts";
 import { toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import { type ApiAnswer, abortedFailure, type RequestFailure } from "./model.ts";

@@ -1,9 +1,10 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
 
+import type { DryRunOutcome } from "../../../shared/apply/dryRunOutcome.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease, ReleaseRevision } from "../../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
-import type { DryRunOutcome, LiveLookupResult, LiveSource } from "../../../shared/ownership/model/snapshot.ts";
+import type { LiveLookupResult, LiveSource } from "../../../shared/ownership/model/snapshot.ts";
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { StoredRelease } from "../files/releaseSecret.ts";

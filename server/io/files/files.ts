@@ -3,6 +3,7 @@
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
@@ -18,7 +19,7 @@ import {
 import { type AppliedFolder, createAppliedFolderFinder, findChartDeclarations } from "./index/appliedFolders.ts";
 import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./index/customKinds.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader } from "./index/declarations.ts";
-import { createKustomizationIndex, kustomizationNames } from "./index/kustomization.ts";
+import { createKustomizationIndex } from "./index/kustomization.ts";
 import { createRepositoryIndex, type RepositoryIndex } from "./index/repositoryIndex.ts";
 import { explainUndeployedFile } from "./index/undeployedFiles.ts";
 import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./index/unindexedPaths.ts";

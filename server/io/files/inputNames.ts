@@ -1,6 +1,6 @@
 /** Decides by its name whether a file that is found in a folder is an input. */
 import path from "node:path";
-import { kustomizationNames } from "./index/kustomization.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 
 /** The extensions that are looked for in folders, as kubectl does. */
 export const manifestExtensions: readonly string[] = [".yaml", ".yml", ".json"];

@@ -68,7 +68,6 @@ export {
   searchObjectNames,
 } from "./index/indexedFile.ts";
 export type { InnerOverlay } from "./index/innerOverlays.ts";
-export { kustomizationNames } from "./index/kustomization.ts";
 export { expandableClassKind, generatedSourceKind } from "./index/providedNames.ts";
 export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex.ts";
 export type { UnindexedPath } from "./index/unindexedPaths.ts";

@@ -1,6 +1,7 @@
 /** Finds the files from which a ConfigMap or Secret may come, by the index alone. */
 import path from "node:path";
-import { generatedSourceKind, kustomizationNames, type RepositoryIndex } from "../../io/files/public.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import { generatedSourceKind, type RepositoryIndex } from "../../io/files/public.ts";
 
 /** Lists the files that may hold, patch or generate a ConfigMap or Secret. */
 export function listProvidingFiles(

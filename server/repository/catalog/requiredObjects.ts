@@ -4,13 +4,9 @@
  */
 import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import {
-  formatKindAndName,
-  generatedSourceKind,
-  kustomizationNames,
-  type RepositoryIndex,
-} from "../../io/files/public.ts";
+import { formatKindAndName, generatedSourceKind, type RepositoryIndex } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
 import { findDeployer } from "../deployers/registry.ts";

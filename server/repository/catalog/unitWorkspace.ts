@@ -3,6 +3,7 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import {
   countLevelsToCommonFolder,
   findReadRefusal,
@@ -10,7 +11,6 @@ import {
   isLackedByDeployer,
   isNoFileError,
   isWithin,
-  kustomizationNames,
   pathExists,
   type ReadScope,
   readTextFile,

@@ -1,6 +1,7 @@
 /** Finds and lists the folder that a deployer's Git source names. */
 
 import path from "node:path";
+import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import {
   type GitSource,
@@ -8,7 +9,6 @@ import {
   isSameRepository,
   isWithin,
   joinWithin,
-  kustomizationNames,
   listFolder,
   listMissingSubmodules,
   pathExists,

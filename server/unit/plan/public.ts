@@ -24,7 +24,6 @@ export { describeOtherClusters, isForOtherCluster, setAside } from "./otherClust
 export { createUnrenderedGap, planRenderProblems } from "./planBuild.ts";
 export { estimatedRemovalsNote } from "./planFile.ts";
 export { findOldErrors, markPreexisting, mayBePreexisting, noteOldErrors, splitPreexisting } from "./preexisting.ts";
-export { redactForCodeFrames } from "./redactValues.ts";
 export { isDecidedByComparison, runUnit } from "./runUnit.ts";
 export { applyScope, describeOutOfScope, listOutOfScope } from "./scope.ts";
 export { createDuplicateCreationCheck } from "./sharedCreations.ts";

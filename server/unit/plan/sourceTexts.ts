@@ -4,9 +4,9 @@
  */
 
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { redactForCodeFrames } from "../../../shared/masking/codeFrames.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import type { PlannedObject, SourceTexts } from "../types/plan.ts";
-import { redactForCodeFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
   const listFileFindings = (file: string) =>

@@ -3,12 +3,11 @@
  * Invariant: a result is shown only while the text, live object and applier are unchanged.
  */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { maskSecret } from "../../../shared/masking/maskSecret.ts";
+import { maskEchoedSecrets } from "../../../shared/masking/requests.ts";
 import type { PlannedDryRun } from "../../../shared/messages.ts";
-import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { DecidedApplier, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getSentObject } from "../../../shared/ownership/prediction/sentObject.ts";
 import { type DryRunVerification, verifyPrediction } from "../../../shared/ownership/prediction/verification.ts";
 import {
@@ -133,7 +132,10 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
       const isUnreachable = response.state !== "denied" && response.state !== "off";
       return { ...createFailedDryRunReport(response.message), ...(isUnreachable && { unreachable: true }) };
     }
-    const verification = verifyPrediction(snapshot, maskEchoedSecrets(response.outcome, sentObject));
+    const verification = verifyPrediction(
+      snapshot,
+      maskEchoedSecrets(response.outcome, sentObject, hashWithProcessKey),
+    );
     const { outcome, answer } = verification;
     dryRunFacts.set(object, liveAnswer, collectFacts(verification));
     const accepted = answer.kind === "accepted";
@@ -216,18 +218,4 @@ function explainWhyNoDryRun({ applier, live, object, definesKind }: Snapshot): s
   if (applier.with !== "server-side")
     return `${applier.manager} applies it client-side: a dry run of a server-side apply would not predict its result`;
   return containsPlaceholder(object) ? "It has placeholders that are filled in before it is applied" : undefined;
-}
-
-/** Masks Secret values that the server echoes in its response. */
-function maskEchoedSecrets(outcome: DryRunOutcome, sentObject: Value): DryRunOutcome {
-  const hasSecrets = maskSecret(sentObject, hashWithProcessKey) !== sentObject;
-  if (outcome.kind === "accepted") {
-    const warnings = (outcome.warnings ?? []).map((warning) =>
-      hasSecrets ? "(hidden, since it may quote a Secret value)" : warning,
-    );
-    return { kind: "accepted", object: maskSecret(outcome.object, hashWithProcessKey), warnings };
-  }
-  if (!hasSecrets || outcome.code === 409) return outcome;
-  const fields = [...new Set(outcome.causes.map(({ field }) => field))].join(", ");
-  return { ...outcome, message: `HTTP ${outcome.code}${fields === "" ? "" : `: ${fields}`}`, causes: [] };
 }

@@ -16,7 +16,6 @@ import { compareUtf8Strings } from "../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { createFieldSet, fieldSetFromPaths, has, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
-import { mergeStringDataIntoData } from "../../masking/maskSecret.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { compare } from "../../typed/compare.ts";
@@ -26,6 +25,7 @@ import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
 import { withDefaults } from "../model/defaults.ts";
 import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../model/stringData.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { forcesConflicts, getForceConflictsOption } from "../owners/managers.ts";
 import {

@@ -33,7 +33,6 @@ import { utf8Length } from "../../fieldpath/json.ts";
 import { fieldPath } from "../../fieldpath/pathElement.ts";
 import { createFieldSet, emptySet, union } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
-import { convertMaskedStringData } from "../../masking/maskSecret.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import { deducedType } from "../../schema/deduced.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -42,6 +41,7 @@ import { typeAtPath } from "../../typed/atPath.ts";
 import { printValidationProblems, validate } from "../../typed/validate.ts";
 import { withDefaults } from "../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
+import { convertMaskedStringData } from "../model/stringData.ts";
 import { findImmutableChangeInUpdate } from "../refusals/validation/immutable.ts";
 
 /** A request to the API server. */

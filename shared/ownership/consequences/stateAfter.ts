@@ -2,9 +2,9 @@
 
 import { predictUpdate } from "../../apply/predictUpdate.ts";
 import type { Value } from "../../fieldpath/value.ts";
-import { convertMaskedStringData } from "../../masking/maskSecret.ts";
 import { withDefaults } from "../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
+import { convertMaskedStringData } from "../model/stringData.ts";
 import { getUpdateManager } from "../prediction/clientSideApply.ts";
 import { getEntryFate } from "../prediction/fields/leftovers.ts";
 import { predict } from "../prediction/predict.ts";

@@ -9,7 +9,7 @@ import { compareQuantities, isSameQuantity } from "../../apply/quantity.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
-import { readMaskedByteLength } from "../../masking/maskSecret.ts";
+import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { isBase64SchemaField } from "../../schema/base64Fields.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";

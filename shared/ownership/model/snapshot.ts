@@ -379,24 +379,6 @@ export type Applier =
 
 export type DecidedApplier = Extract<Applier, { readonly decided: true }>;
 
-/** What the server answered to the dry run of an apply. */
-export type DryRunOutcome =
-  /** The object as it would be stored. */
-  | { readonly kind: "accepted"; readonly object: Value; readonly warnings?: readonly string[] }
-  /** `causes`: for a conflict, the fields and their managers as the server reports them. */
-  | {
-      readonly kind: "refused";
-      readonly code: number;
-      readonly message: string;
-      readonly causes: readonly StatusCause[];
-    };
-
-/** One entry of `details.causes` in the server's error response. */
-export interface StatusCause {
-  readonly message: string;
-  readonly field: string;
-}
-
 /** The live object, with or without managedFields; undefined if it is unavailable or may be out of date. */
 export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined {
   return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined)

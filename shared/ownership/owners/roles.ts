@@ -21,9 +21,9 @@ import {
   size,
 } from "../../fieldpath/set.ts";
 import type { ConfigurableRole } from "../../manifest/pathRules.ts";
-import { mergeStringDataIntoData } from "../../masking/maskSecret.ts";
 import { getOrCompute, memoize } from "../../util/collections.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, OwnershipChange, Snapshot } from "../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../model/stringData.ts";
 import {
   findConfiguredRole,
   findKnownManager,

@@ -22,7 +22,6 @@ import {
   leaves,
 } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
-import { convertMaskedStringData } from "../../masking/maskSecret.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
@@ -34,6 +33,7 @@ import type { ApplyPolicy } from "../model/applyPolicy.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../model/defaults.ts";
 import { removeFieldsAt, withIgnoredFieldsFromLive } from "../model/ignoredFields.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
+import { convertMaskedStringData } from "../model/stringData.ts";
 import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../owners/deployers.ts";
 import { findAppliersManagedFieldsEntry } from "../owners/owners.ts";
 import { listHelmReleaseMetadata } from "../owners/releaseOwnership.ts";

@@ -3,6 +3,7 @@
  * Invariant: metadata set by the write itself (resourceVersion, uid, generation, timestamps) is never a difference.
  */
 import { formatConflictCause } from "../../apply/conflictText.ts";
+import type { DryRunOutcome, StatusCause } from "../../apply/dryRunOutcome.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "../../apply/model.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
@@ -14,7 +15,7 @@ import { compare } from "../../typed/compare.ts";
 import { formatList } from "../../util/text.ts";
 import { findScalarNotationDifference } from "../model/compareValues.ts";
 import { withDefaults } from "../model/defaults.ts";
-import { type DryRunOutcome, decodeLiveObject, type Snapshot, type StatusCause } from "../model/snapshot.ts";
+import { decodeLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { diffOwnership } from "../owners/ownershipChanges.ts";
 import { formatShortValue } from "../wording/words.ts";
 import { serverSetMetadataFields } from "./fields/exportLeftovers.ts";

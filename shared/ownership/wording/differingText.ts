@@ -4,7 +4,7 @@
  */
 import type { Value } from "../../fieldpath/value.ts";
 import { computeSpanningEdit } from "../../manifest/applyEdits.ts";
-import { readMaskedByteLength } from "../../masking/maskSecret.ts";
+import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { formatShortValue } from "./words.ts";
 
 /** Strings up to this length are shown whole. */

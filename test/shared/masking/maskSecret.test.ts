@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { maskSecret, readMaskedByteLength } from "../../../shared/masking/maskSecret.ts";
+import { maskSecret } from "../../../shared/masking/maskSecret.ts";
+import { readMaskedByteLength } from "../../../shared/masking/tokens.ts";
 
 const digest = (bytes: Uint8Array): string => createHmac("sha256", "key of this process").update(bytes).digest("hex");
 

@@ -9,12 +9,14 @@ import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
-import { isTruthy, someString, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isTruthy, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { describeMaskTokens, mergeStringDataIntoData } from "../../../../shared/masking/maskSecret.ts";
+import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
+import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import { findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import { compareLiveValueWithDefault } from "../../../../shared/ownership/model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { isDeployerMetadata } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
@@ -230,9 +232,8 @@ function toLiveField(
 
 /** Why a value is never written, even on request. */
 function findObstacle({ object, kind }: Snapshot, { path, live }: LiveField): string | undefined {
-  const mayBeSecret =
-    (object.kind === "Secret" || object.hasMaskedValues) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
-  if (mayBeSecret || someString(live, (text) => describeMaskTokens(text, () => "") !== text))
+  const mayBeSecret = hasSecretValues(object) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
+  if (mayBeSecret || containsMaskToken(live))
     return "the values of a Secret are never written to files. Copy it yourself";
   if (hasPlaceholderAtOrBelow(object, path, kind.type))
     return "the file has a placeholder there. Change the value that fills it in";

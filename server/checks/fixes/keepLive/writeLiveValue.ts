@@ -2,6 +2,7 @@
  * Sets or removes one field of a manifest, as text or as a value, also where the manifest lacks the field's parents.
  * Invariant: no value of a Secret is written.
  */
+
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import {
   type FieldPath,
@@ -9,7 +10,7 @@ import {
   isAtOrBelow,
   serializePathElement,
 } from "../../../../shared/fieldpath/pathElement.ts";
-import { asMap, isList, someString, type Value } from "../../../../shared/fieldpath/value.ts";
+import { asMap, isList, type Value } from "../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { nestValues } from "../../../../shared/manifest/missingParents.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
@@ -21,7 +22,7 @@ import {
   withValueAtKeyPath,
 } from "../../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits, type FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
-import { describeMaskTokens } from "../../../../shared/masking/maskSecret.ts";
+import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -76,7 +77,7 @@ function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): 
 }
 
 export function holdsMaskedValue({ live }: FieldChange): boolean {
-  return live !== undefined && someString(live, (text) => describeMaskTokens(text, () => "") !== text);
+  return live !== undefined && containsMaskToken(live);
 }
 
 /** A new list item goes to its position in `liveObject`, and otherwise to the end. */

@@ -12,9 +12,9 @@ import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/p
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../../shared/fieldpath/set.ts";
 import { hasChildren, isMap, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { renameStringDataToData } from "../../../../shared/masking/maskSecret.ts";
 import { findServerDefault, withDefaults } from "../../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { renameStringDataToData } from "../../../../shared/ownership/model/stringData.ts";
 import { mayApplyManifests, writesWholeObjects } from "../../../../shared/ownership/owners/managers.ts";
 import {
   describeMergeStrategy,

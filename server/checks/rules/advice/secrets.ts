@@ -6,8 +6,10 @@ import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { hasSecretKind, mergeStringDataIntoData, readMaskedByteLength } from "../../../../shared/masking/maskSecret.ts";
+import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
+import { readMaskedByteLength } from "../../../../shared/masking/tokens.ts";
 import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import {
   findKnownManager,
   hasManagerTrait,

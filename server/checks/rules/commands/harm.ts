@@ -6,7 +6,6 @@
 
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { mergeStringDataIntoData } from "../../../../shared/masking/maskSecret.ts";
 import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/model/commandEffect.ts";
 import type { DataEvidence } from "../../../../shared/ownership/model/data.ts";
 import {
@@ -14,6 +13,7 @@ import {
   getUpToDateLiveObject,
   type Snapshot,
 } from "../../../../shared/ownership/model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";

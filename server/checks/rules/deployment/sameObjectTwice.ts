@@ -3,8 +3,8 @@ import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElem
 import { hasAtOrBelow, iteratePaths, recursiveDifference } from "../../../../shared/fieldpath/set.ts";
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow, nameContainsPlaceholder } from "../../../../shared/manifest/placeholders.ts";
-import { convertMaskedStringData } from "../../../../shared/masking/maskSecret.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { convertMaskedStringData } from "../../../../shared/ownership/model/stringData.ts";
 import { isDeployerMetadata } from "../../../../shared/ownership/owners/deployers.ts";
 import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";
 import { findImmutableFieldChanges } from "../../../../shared/ownership/refusals/validation/immutable.ts";

@@ -4,10 +4,10 @@ import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElem
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { mergeStringDataIntoData } from "../../../../shared/masking/maskSecret.ts";
 import { areControllers } from "../../../../shared/ownership/consequences/controllers.ts";
 import type { Advice } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";

@@ -7,7 +7,6 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
-import { mergeStringDataIntoData } from "../../../../shared/masking/maskSecret.ts";
 import {
   findOwningExternalSecret,
   findReplacedSecretName,
@@ -17,6 +16,7 @@ import {
   takesOverSecret,
 } from "../../../../shared/ownership/consequences/externalSecrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
 import { externalSecretManagerPrefix } from "../../../../shared/ownership/owners/managerTable.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";

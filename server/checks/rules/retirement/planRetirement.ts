@@ -28,13 +28,13 @@ import {
   recursiveDifference,
   union,
 } from "../../../../shared/fieldpath/set.ts";
-import { mergeStringDataIntoData } from "../../../../shared/masking/maskSecret.ts";
 import {
   type DecidedApplier,
   isSimulated,
   type LiveObject,
   type Snapshot,
 } from "../../../../shared/ownership/model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { isMetadataAddedByManager } from "../../../../shared/ownership/owners/deployers.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../../shared/ownership/owners/roles.ts";
 import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";

@@ -8,6 +8,7 @@ import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { parseJson, printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { redactCredentials } from "../../../../shared/masking/pluginOutput.ts";
 import { createBackoff } from "../../async/backoff.ts";
 import { findProgram } from "../../files/programs/findProgram.ts";
 import { runProgram } from "../../files/programs/runProgram.ts";
@@ -182,14 +183,7 @@ function parseExecCredential(text: string, apiVersion: string): ValueOrErrorMess
  * secrets.
  */
 function redactAndTruncateOutput(text: string): string {
-  const line = stripVTControlCharacters(text)
-    .replace(/\p{Cc}+/gu, " ")
-    .replace(
-      /(\bbearer\s+|\bauthorization["']?:\s*["']?basic\s+|(?:token|secret|password|assertion|\bcode|(?:api|access)[_-]?key)["']?\s*[:=]\s*["']?)[^\s"']+/gi,
-      "$1[hidden]",
-    )
-    .replace(/[A-Za-z0-9+=_-][A-Za-z0-9+=_.-]{39,}/g, "[hidden]")
-    .trim();
+  const line = redactCredentials(stripVTControlCharacters(text).replace(/\p{Cc}+/gu, " ")).trim();
   return line.length <= maxShownCharacters ? line : `… ${line.slice(-maxShownCharacters)}`;
 }
 

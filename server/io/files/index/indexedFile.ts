@@ -3,12 +3,12 @@ import path from "node:path";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { copyText, splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
+import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import { createNameDeduplicator } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../caching/lruCache.ts";
 import { findWorkingTree } from "../mounts.ts";
 import type { ApplyDeclarationReader, DeployerSetting } from "./declarations.ts";
-import { kustomizationNames } from "./kustomization.ts";
 import { findProvidedNames } from "./providedNames.ts";
 
 export interface IndexedFile {

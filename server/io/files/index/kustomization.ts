@@ -8,6 +8,7 @@ import path from "node:path";
 import { isBlank, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
+import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
 import { collectReachable, getOrCompute, groupBy } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../caching/lruCache.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
@@ -20,8 +21,6 @@ import {
   type KustomizationGraph,
   type KustomizationSummary,
 } from "./innerOverlays.ts";
-
-export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 export interface KustomizationIndex {
   /**

@@ -6,6 +6,7 @@
 import path from "node:path";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../../shared/inputLimits.ts";
+import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
 import { createNameDeduplicator, getOrCompute, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createIgnoreLookup } from "../git/ignoredFiles.ts";
@@ -15,7 +16,7 @@ import { omitIgnored } from "../readPolicy.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "../regularFile.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader, DeployerSetting, Repository } from "./declarations.ts";
 import { type IndexedFile, type IndexedObject, indexFile } from "./indexedFile.ts";
-import { type KustomizationIndex, kustomizationNames } from "./kustomization.ts";
+import type { KustomizationIndex } from "./kustomization.ts";
 
 export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   /** Rescans all files, or only `changedFiles`. Returns true if the declarations may have changed. */

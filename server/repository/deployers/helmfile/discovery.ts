@@ -5,7 +5,8 @@
 import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
-import { type DeclaredApply, kustomizationNames, type Repository, toSlashes } from "../../../io/files/public.ts";
+import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
+import { type DeclaredApply, type Repository, toSlashes } from "../../../io/files/public.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { renderRelease } from "./release.ts";
 import { expandReleasePlaceholders, findLocalChart, helmfileBuildAdvice } from "./state.ts";

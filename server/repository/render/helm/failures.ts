@@ -1,8 +1,8 @@
 /** Turns Helm's errors into messages about the user's files. */
+
 import path from "node:path";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
-import { maskSecretsInError } from "../../masking/maskError.ts";
-import { listNonSecretChartTexts, listSecretValues } from "../../masking/secretValues.ts";
+import { maskHelmError } from "../../../../shared/masking/helmErrors.ts";
 import { type FileRange, RenderError, type RenderProblem } from "../model.ts";
 import { type Chart, findTemplate, type ScopedChartFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
@@ -45,10 +45,9 @@ export function explainHelmFailure(
     .replace(/dependency\d+\.tgz/g, "a dependency")
     .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
     .trim();
-  const message = maskSecretsInError(
+  const message = maskErrorOfRelease(
     text.length > maxErrorTextLength ? text.slice(0, text.lastIndexOf(" ", maxErrorTextLength) + 1) : text,
-    listSecretValues(inputs),
-    listNonSecretChartTexts(inputs),
+    inputs,
   );
   if (message === "") return { message: "helm failed without a message" };
   const excerpt =
@@ -92,4 +91,14 @@ function locateHelmFailure(stderr: string, { chart, layers }: HelmInputs): FileR
   const lines = createLineIndex(getChartFileText(template.file));
   const start = lines.offsetAt({ line: template.line - 1, column: 0 });
   return { file: template.file.file, range: { start, end: start + lines.lineText(template.line - 1).length } };
+}
+
+function maskErrorOfRelease(message: string, { chart, templates, layers, release }: HelmInputs): string {
+  const metadataFiles = [...chart.files].filter(([name]) => name.endsWith("Chart.yaml"));
+  return maskHelmError(message, {
+    templates: new Map([...templates].map(([name, file]) => [name, getChartFileText(file)])),
+    metadata: new Map(metadataFiles.map(([name, file]) => [name, getChartFileText(file)])),
+    layers,
+    flags: release.flags,
+  });
 }

@@ -6,11 +6,9 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, listScalars, mergeValues, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isMap, mergeValues, type Value } from "../../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
-import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
-import type { StoredRelease } from "../../../io/cluster/ports.ts";
+import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
 import type { Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
@@ -72,19 +70,7 @@ function createLayer(name: string, values: Value): ValuesLayer {
   return { name, content, file: "", text: "", documents: () => parseChartYamlFile(file) };
 }
 
-/** Shorter values are not treated as secret, since they match other text by chance. */
-const minSecretLength = 4;
-/**
- * The limit on the characters searched for stored values. Beyond it, every text that the last release did not show
- * counts as secret.
- */
-const maxSearchedCharacters = 1_000_000_000;
-
-/**
- * Replaces a rendered field with a placeholder if it would reveal a stored value that the last release had only in
- * Secrets, or did not render at all. Map entries whose keys would reveal one become one placeholder entry, so that the
- * object does not count as unchanged.
- */
+/** Hides the fields that would reveal a secret stored value, and marks them as unknown. */
 export function maskSecretStoredValues(
   objects: readonly ObjectWithUnknownInputs[],
   layers: readonly ValuesLayer[],
@@ -92,79 +78,14 @@ export function maskSecretStoredValues(
   const lastRelease = layers.find(({ storedRelease }) => storedRelease !== undefined)?.storedRelease;
   if (lastRelease === undefined) return objects;
   const lastObjects = parseHelmOutput(lastRelease.manifest).objects.map(({ locatedValue }) => locatedValue.value);
-  const publicValues = lastObjects.flatMap((object) => (hasSecretKind(object) ? [] : listScalarTexts(object)));
-  const revealsSecret = createRevealsSecretPredicate(lastRelease, publicValues);
-  const isSecretKey = createRevealsSecretPredicate(lastRelease, [
-    ...publicValues,
-    ...lastObjects.flatMap(listNestedMapKeys),
-  ]);
+  const maskObject = createStoredValueMask(lastRelease.values?.supplied ?? null, lastObjects, unknownValuePlaceholder);
   return objects.map((object) => {
-    const hiddenPointers: string[] = [];
-    const incompletePointers: string[] = [];
-    function hideSecrets(value: Value, pointer: string): Value {
-      if (isMap(value)) {
-        const shownEntries = [...value].filter(([key]) => !isSecretKey(key));
-        const map = new Map(
-          shownEntries.map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]),
-        );
-        if (map.size === value.size) return map;
-        incompletePointers.push(pointer);
-        hiddenPointers.push(appendToPointer(pointer, unknownValuePlaceholder));
-        return map.set(unknownValuePlaceholder, unknownValuePlaceholder);
-      }
-      if (isList(value)) return value.map((item, index) => hideSecrets(item, `${pointer}/${index}`));
-      if (!listScalarTexts(value).some(revealsSecret)) return value;
-      hiddenPointers.push(pointer);
-      return unknownValuePlaceholder;
-    }
-    const value = hasSecretKind(object.value) ? object.value : hideSecrets(object.value, "");
+    const { value, hiddenPointers, incompletePointers } = maskObject(object.value);
     const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: incompletePointers };
     return hiddenPointers.length === 0
       ? object
       : { ...object, value, unknownInputs: [...(object.unknownInputs ?? []), input] };
   });
-}
-
-/**
- * Creates a test for whether a text reveals a stored value that the last release did not show. `shownTexts`: the texts
- * that anyone who may read its objects can see.
- */
-function createRevealsSecretPredicate(
-  { values }: StoredRelease,
-  shownTexts: readonly string[],
-): (text: string) => boolean {
-  const publicTexts = new Set(shownTexts);
-  const joinedPublicTexts = [...publicTexts].join("\n");
-  // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
-  const encodedForms = listScalarTexts(values?.supplied ?? null).flatMap((text) =>
-    text.length < minSecretLength
-      ? []
-      : [...text.split("\n"), JSON.stringify(text).slice(1, -1), Buffer.from(text).toString("base64")],
-  );
-  const candidates = [...new Set(encodedForms.map((form) => form.trim()))].filter(
-    (form) => form.length >= minSecretLength && !publicTexts.has(form),
-  );
-  let searchedCharacters = 0;
-  const isOverLimit = (text: string): boolean => {
-    searchedCharacters += text.length;
-    return searchedCharacters > maxSearchedCharacters;
-  };
-  return (text) =>
-    !publicTexts.has(text) &&
-    candidates.some(
-      (candidate) =>
-        isOverLimit(text) ||
-        (text.includes(candidate) && (isOverLimit(joinedPublicTexts) || !joinedPublicTexts.includes(candidate))),
-    );
-}
-
-function listScalarTexts(value: Value): readonly string[] {
-  return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
-}
-
-function listNestedMapKeys(value: Value): readonly string[] {
-  if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listNestedMapKeys(child)]);
-  return isList(value) ? value.flatMap(listNestedMapKeys) : [];
 }
 
 /**

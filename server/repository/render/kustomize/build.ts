@@ -1,6 +1,5 @@
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { maskSecretsInError } from "../../masking/maskError.ts";
-import { listNonSecretObjectNames, listSecretTexts } from "../../masking/secretTexts.ts";
+import { maskKustomizeError } from "../../../../shared/masking/kustomizeErrors.ts";
 import { RenderError, type RenderedObject } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
@@ -9,7 +8,7 @@ import { explainCertainFailure } from "./certainFailures.ts";
 import { collectFieldsUsedInSelectors, createSanitizedTree, type KustomizeFiles } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
 import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
-import { type KustomizeLayer, listKustomizeLayers } from "./layerModel.ts";
+import { type KustomizeLayer, listDocuments, listKustomizeLayers } from "./layerModel.ts";
 import { countMergeableObjects } from "./mergedTrees.ts";
 import { locateByOriginAnnotation, locateObjectsByKindAndName } from "./origins.ts";
 import type { KustomizeOutput, KustomizeRunOptions } from "./runKustomize.ts";
@@ -85,8 +84,8 @@ export function createKustomizeBuild(
       if (root.isComponent && !plainOutput.isToolUnavailable)
         throw new RenderError("failed", "no kustomization uses this component", root.file);
       const { problem, shortProblem } = "problem" in perFileOutput ? perFileOutput : plainOutput;
-      const secrets = plainOutput.isToolUnavailable ? [] : listSecretTexts(layers);
-      const maskedError = maskSecretsInError(problem, secrets, listNonSecretObjectNames(layers));
+      const layerInputs = layers.map((layer) => ({ ...layer, resources: listDocuments(layer.resources) }));
+      const maskedError = maskKustomizeError(problem, plainOutput.isToolUnavailable ? [] : layerInputs);
       const code = plainOutput.isToolUnavailable ? "kubectl" : "failed";
       const message = restoreFileNames(maskedError, layers, repositoryRoot);
       const { refusal } = new RenderError(code, message, root.file, { shortMessage: shortProblem });

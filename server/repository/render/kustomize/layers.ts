@@ -6,7 +6,8 @@
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, stringAt } from "../../../../shared/fieldpath/value.ts";
-import { isLackedByDeployer, isWithin, kustomizationNames, statPath } from "../../../io/files/public.ts";
+import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
+import { isLackedByDeployer, isWithin, statPath } from "../../../io/files/public.ts";
 import { getFields, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
 import { refusePlugin, replaceGenerator } from "./generators.ts";

@@ -15,6 +15,7 @@ import {
 } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { findExtraItems } from "../../../../shared/manifest/entryEdits.ts";
+import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import {
   type KeyPath,
@@ -26,7 +27,6 @@ import {
 import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../../shared/typed/atPath.ts";
 import { fitFieldIntoTitle } from "../../../checks/fixes/public.ts";
-import { kustomizationNames } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { toPatchTarget } from "../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";

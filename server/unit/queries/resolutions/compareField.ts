@@ -7,11 +7,13 @@ import { sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
+import { replaceMaskedSecretValues } from "../../../../shared/masking/tokens.ts";
+import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { FieldComparison, ReviewFocus } from "../../../../shared/protocol/review.ts";
 import { replaceUnsafeCharacters, toSanitizedLine } from "../../../../shared/util/text.ts";
-import { isTooLargeToPrint, replaceMaskedSecretValues } from "../../../checks/printers/public.ts";
+import { isTooLargeToPrint } from "../../../checks/printers/public.ts";
 import type { Dispute } from "../../../checks/resolutions/public.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { QueryContext } from "../context.ts";
@@ -52,7 +54,7 @@ export async function compareField(
 /** Prints the last applied value. Undefined for a Secret, since its older text may not be masked. */
 function printBase({ snapshot, field: { path }, authorship }: Dispute): string | undefined {
   const { object } = snapshot;
-  if (authorship.changedBy === "unknown" || object.kind === "Secret" || object.hasMaskedValues) return undefined;
+  if (authorship.changedBy === "unknown" || hasSecretValues(object)) return undefined;
   const { proven } = findFieldBase(snapshot, path);
   return (
     proven && printVersion(`Base: last applied, by ${proven.evidence}`, [{ path, value: proven.value ?? undefined }])

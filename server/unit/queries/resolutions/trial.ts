@@ -8,6 +8,7 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { equalPaths, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
+import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
@@ -227,6 +228,6 @@ function isHeldByOthers({ live, applier }: Snapshot, path: FieldPath): boolean {
 }
 
 function listPublicTexts({ dispute: { snapshot, field }, proposal: { writes = [] } }: Choice): readonly string[] {
-  if (snapshot.object.kind === "Secret" || snapshot.object.hasMaskedValues) return [];
+  if (hasSecretValues(snapshot.object)) return [];
   return [field.sent, ...writes.map(({ value }) => value)].flatMap(listScalarTexts);
 }

@@ -4,7 +4,6 @@
  */
 import { normalizeAsGoClientSends } from "../../../apply/asStored.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
-import { convertMaskedStringData } from "../../../masking/maskSecret.ts";
 import { findBundledKind, findBundledType } from "../../../schema/bundled.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { resolveSchemaType } from "../../../schema/resolve.ts";
@@ -14,6 +13,7 @@ import type { ComparisonPolicy } from "../../model/comparison.ts";
 import type { FieldSelector } from "../../model/fieldSelector.ts";
 import { removeFieldsAt, selectPaths } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { convertMaskedStringData } from "../../model/stringData.ts";
 import { dropUndeclaredFields } from "../predictWrite.ts";
 
 /** Whether client-go has a Go type for the kind. CRDs and APIServices are built in, but their types live elsewhere. */

@@ -20,10 +20,10 @@ import {
   union,
 } from "../../../fieldpath/set.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
-import { mergeStringDataIntoData, renameStringDataToData } from "../../../masking/maskSecret.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import { groupBy } from "../../../util/collections.ts";
 import type { KindInfo, LiveObject, ManagerNameSettings } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData, renameStringDataToData } from "../../model/stringData.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "../deployers.ts";
 import {
   findConfiguredRole,

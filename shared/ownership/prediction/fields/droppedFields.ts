@@ -12,7 +12,6 @@ import { printPath } from "../../../fieldpath/printPath.ts";
 import { hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
-import { mergeStringDataIntoData } from "../../../masking/maskSecret.ts";
 import { hasSecretValues } from "../../../masking/writtenText.ts";
 import { resolveSchemaType } from "../../../schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
@@ -21,6 +20,7 @@ import { pluralize } from "../../../util/text.ts";
 import { compareLiveValueWithDefault, type FieldDefault, findServerDefault } from "../../model/defaults.ts";
 import { isSameData } from "../../model/sameData.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { isEntryAdoptedByApplier } from "../../owners/deployers.ts";
 import { writesWholeObjects } from "../../owners/managers.ts";
 import {

@@ -11,12 +11,12 @@ import { endsInMergeKey, type FieldPath, field } from "../../../fieldpath/pathEl
 import { printPath } from "../../../fieldpath/printPath.ts";
 import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "../../../fieldpath/set.ts";
 import { isCollection, isList, type Value } from "../../../fieldpath/value.ts";
-import { mergeStringDataIntoData } from "../../../masking/maskSecret.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../../model/defaults.ts";
 import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import type { DecidedApplier, LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import {
   isBookkeepingField,
   isDeployerMetadata,

@@ -5,10 +5,10 @@
 
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
-import { mergeStringDataIntoData } from "../../../masking/maskSecret.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import type { CommitHistory, HistoryCommit } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
 
 /** An edit is often committed before it is applied, so the last commit alone would not show it. */
 const recentCommitCount = 4;

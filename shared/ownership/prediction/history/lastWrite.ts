@@ -9,13 +9,13 @@ import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { has, iteratePaths, leaves } from "../../../fieldpath/set.ts";
 import { hasChildren, isMap, stringAt, type Value } from "../../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
-import { mergeStringDataIntoData } from "../../../masking/maskSecret.ts";
 import { typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../util/collections.ts";
 import { findFirstDifference, isGoZeroValue } from "../../model/compareValues.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
 import { findIgnoredField } from "../../model/ignoredFields.ts";
 import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { isDeployerMetadata } from "../../owners/deployers.ts";
 import {
   computeAppliedLeafFields,

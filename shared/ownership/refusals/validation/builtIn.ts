@@ -7,7 +7,7 @@
 import { parseJson } from "../../../fieldpath/json.ts";
 import { quoteAsGo } from "../../../fieldpath/printPath.ts";
 import { isMap, type ValueMap } from "../../../fieldpath/value.ts";
-import { isInvalidBase64 } from "../../../masking/maskSecret.ts";
+import { isInvalidBase64 } from "../../../masking/tokens.ts";
 import { isBase64SchemaField } from "../../../schema/base64Fields.ts";
 import { getRuleTextsByField, recordedValidationRules } from "../../model/recordedValidation.ts";
 import { conditionalValidatorsByStruct } from "./conditionalFields.ts";

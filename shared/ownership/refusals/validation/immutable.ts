@@ -12,7 +12,6 @@ import { printPath } from "../../../fieldpath/printPath.ts";
 import { has, iteratePaths } from "../../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
-import { convertMaskedStringData } from "../../../masking/maskSecret.ts";
 import { isBuiltInKind } from "../../../schema/bundled.ts";
 import { getGoSerializationRules } from "../../../schema/goFields.ts";
 import data from "../../../schema/immutable.json" with { type: "json" };
@@ -31,6 +30,7 @@ import {
 import { type DefaultsContext, withDefaults } from "../../model/defaults.ts";
 import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { convertMaskedStringData } from "../../model/stringData.ts";
 import { findAtomicAncestor } from "../../owners/owners.ts";
 import {
   findDroppedFields,

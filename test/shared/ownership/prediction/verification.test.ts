@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { DryRunOutcome } from "../../../../shared/apply/dryRunOutcome.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import type { DryRunOutcome } from "../../../../shared/ownership/model/snapshot.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { describeDryRunDifference, verifyPrediction } from "../../../../shared/ownership/prediction/verification.ts";
 import { applier, documentsOf, objectOf, savedLive, snapshot } from "../../../support/snapshots.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { redactForCodeFrames } from "../../../server/unit/plan/redactValues.ts";
+import { redactForCodeFrames } from "../../../shared/masking/codeFrames.ts";
 
 const head = (kind: string): string => `apiVersion: example.test/v1\nkind: ${kind}\nmetadata: {name: web}\n`;
 

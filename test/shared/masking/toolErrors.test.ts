@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { maskSecretsInError } from "../../../../server/repository/masking/maskError.ts";
+import { maskSecretsInError } from "../../../shared/masking/toolErrors.ts";
 
 test.each([
   ["with punctuation", "p@s$w0!d-9x", "p@s$w0!d-9x"],

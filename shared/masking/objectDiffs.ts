@@ -1,6 +1,11 @@
-/** Shortens ciphertext in diffs. It can fill a screen, and tells a reader only whether it has changed. */
+/**
+ * Words the Secret values and the ciphertext in the diff of an object. Ciphertext can fill a screen, and tells a reader
+ * only whether it has changed.
+ */
+
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
+import { describeHiddenValue, replaceMaskTokens } from "./tokens.ts";
 
 /** The fields that hold only ciphertext, in SealedSecrets and similar kinds. */
 const ciphertextPaths: readonly FieldPath[] = [fieldPath("spec", "encryptedData"), fieldPath("spec", "encryptedItems")];
@@ -13,10 +18,22 @@ const ciphertextPattern =
   /\b(?:ENC|EJ)\[[\w+/=,:]{16,}\]|\bvault:v\d{1,9}:[\w+/=]{16,}|\{cipher\}[\w+/=]{16,}|-----BEGIN (?:AGE ENCRYPTED FILE|PGP MESSAGE)-----[\w\s+/=:.]+-----END [A-Z ]{1,20}-----|(?<![\w+/])Ag[A-D][A-Za-z\d+/]{700,}={0,2}/g;
 
 /**
+ * Replaces the mask tokens and the ciphertext in a field's text with placeholders. A Secret value that differs from
+ * `previousValue` is labelled as changed, since its length alone may not show that.
+ */
+export function describeSecretsInDiff(text: string, previousValue: Value | undefined, path: FieldPath): string {
+  // Ignore a trailing line break in a mask token: it only records how the base64 text was wrapped.
+  const isChanged = typeof previousValue === "string" && previousValue.trimEnd() !== text.trimEnd();
+  return replaceMaskTokens(describeCiphertext(text, previousValue, path), (bytes) =>
+    describeHiddenValue(bytes, isChanged),
+  );
+}
+
+/**
  * Replaces each ciphertext by "(encrypted)", or by "(changed)" if `previousValue`, the same field before the write, had
  * another.
  */
-export function describeCiphertext(text: string, previousValue: Value | undefined, path: FieldPath): string {
+function describeCiphertext(text: string, previousValue: Value | undefined, path: FieldPath): string {
   const describe = (isSame: boolean): string => (isSame || previousValue === undefined ? "(encrypted)" : "(changed)");
   // An empty value or a placeholder that was never sealed is a mistake that a reviewer should see.
   if (ciphertextPaths.some((parent) => isAtOrBelow(path, parent)) && /^[A-Za-z\d+/\s]{32,}={0,2}\n?$/.test(text))

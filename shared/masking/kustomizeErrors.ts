@@ -1,19 +1,36 @@
-/** The texts among a kustomization's inputs that may end up in a Secret. */
+/** Hides in kustomize's errors the inputs of a kustomization that may end up in a Secret. */
 
-import { isList, listAt, listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { hasSecretKind } from "../../../shared/masking/maskSecret.ts";
-import { type KustomizeLayer, listDocuments } from "../render/kustomize/layerModel.ts";
+import { isList, listAt, listScalarTexts, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../manifest/kubectlValues.ts";
+import { hasSecretKind } from "./maskSecret.ts";
+import { maskSecretsInError } from "./toolErrors.ts";
 
 const patchFieldNames = ["patches", "patchesStrategicMerge", "patchesJson6902"];
 
-export function listSecretTexts(layers: readonly KustomizeLayer[]): readonly string[] {
+interface Parsed {
+  readonly value: Value;
+}
+
+/** What one kustomization reads. */
+interface LayerInputs {
+  readonly fields: ReadonlyMap<string, Parsed>;
+  /** The documents of its manifest files. */
+  readonly resources: readonly Parsed[];
+  /** Patches, generator sources and other inputs, keyed by the path as written. */
+  readonly inputs: ReadonlyMap<string, { readonly text: string; readonly documents: readonly Parsed[] }>;
+}
+
+export function maskKustomizeError(message: string, layers: readonly LayerInputs[]): string {
+  return maskSecretsInError(message, listSecretTexts(layers), listNonSecretObjectNames(layers));
+}
+
+function listSecretTexts(layers: readonly LayerInputs[]): readonly string[] {
   return layers.flatMap(({ fields, resources, inputs }) => {
-    const secrets = listDocuments(resources).flatMap(({ value }) => (hasSecretKind(value) ? [value] : []));
+    const secrets = resources.flatMap(({ value }) => (hasSecretKind(value) ? [value] : []));
     const inlinePatches = patchFieldNames
       .flatMap((fieldName) => listScalarTexts(fields.get(fieldName)?.value))
       .flatMap((text) => readDocumentsAsKubectl(text).documents);
-    const patches = [...inlinePatches, ...listDocuments(inputs.values()).map(({ value }) => value)];
+    const patches = [...inlinePatches, ...listInputDocuments(inputs).map(({ value }) => value)];
     const generators = listAt(fields.get("secretGenerator")?.value ?? null);
     const generatorFiles = generators.flatMap((generator) =>
       ["files", "envs", "env"].flatMap((key) => listScalarTexts(valueAt(generator, key))),
@@ -27,10 +44,14 @@ export function listSecretTexts(layers: readonly KustomizeLayer[]): readonly str
 }
 
 /** The names by which kustomize's errors refer to objects. */
-export function listNonSecretObjectNames(layers: readonly KustomizeLayer[]): readonly string[] {
-  const objects = layers.flatMap(({ resources, inputs }) => listDocuments([...resources, ...inputs.values()]));
+function listNonSecretObjectNames(layers: readonly LayerInputs[]): readonly string[] {
+  const objects = layers.flatMap(({ resources, inputs }) => [...resources, ...listInputDocuments(inputs)]);
   const namePaths = [["kind"], ["metadata", "name"], ["metadata", "namespace"]];
   return objects.flatMap(({ value }) => namePaths.flatMap((keys) => stringAt(value, ...keys) ?? []));
+}
+
+function listInputDocuments(inputs: LayerInputs["inputs"]): readonly Parsed[] {
+  return [...inputs.values()].flatMap(({ documents }) => documents);
 }
 
 /**

@@ -2,14 +2,21 @@
  * Redacts chart values for code frames. Any value may end up in a Secret, so only those that findings refer to are
  * shown, both in values files and inside other documents. Invariant: every character keeps its offset.
  */
-import path from "node:path";
-import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { redactSecrets } from "../../../shared/masking/redactSource.ts";
-import { kustomizationNames } from "../../io/files/public.ts";
-import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 
-type FindingRange = Pick<ObjectFinding<PlanFinding>, "range" | "object" | "code" | "causeValue">;
+import { splitDocuments } from "../manifest/documents.ts";
+import { kustomizationNames } from "../manifest/kustomizationNames.ts";
+import type { Range } from "../manifest/model.ts";
+import { parseDocument } from "../manifest/parseDocument.ts";
+import { redactSecrets } from "./redactSource.ts";
+
+/** What redaction needs to know of a finding. */
+export interface FindingRange {
+  readonly range: Range;
+  readonly object: { readonly kind: string };
+  readonly code: string;
+  /** Set for a deletion that is located at the chart value that causes it. */
+  readonly causeValue?: "set" | "empty" | undefined;
+}
 
 /** The text of a file as code frames may show it, given the findings in it. */
 export function redactForCodeFrames(file: string, text: string, findings: readonly FindingRange[]): string {
@@ -24,7 +31,7 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
     // A document that does not parse may be anything, and values may hold templates.
     const mayBeValues =
       kind === "other" || kind === "broken" || (kind === "template" && !/[\\/]templates[\\/]/.test(file));
-    const isValuesFile = mayBeValues && !kustomizationNames.includes(path.basename(file));
+    const isValuesFile = mayBeValues && !kustomizationNames.includes(getFileName(file));
     const configuresOtherObjects = documentFindings.some(
       ({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind),
     );
@@ -36,6 +43,20 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
   });
   // Hide the userinfo part of URLs, which may be a token.
   return documents.join("").replace(/(?<=:\/\/)[^\s/]+(?=@)/g, (user) => "•".repeat(user.length));
+}
+
+/** In a POSIX path, a backslash is part of a name. */
+function getFileName(file: string): string {
+  return file.split(file.startsWith("/") ? "/" : /[\\/]/).at(-1) ?? file;
+}
+
+/**
+ * Whether the line of an edit at these keys may hold a secret. Only the name or path that identifies something is known
+ * not to, and a removal is located at a neighbouring line.
+ */
+export function mayBeSecretEdit(keys: readonly string[], isRemoval: boolean): boolean {
+  const isIdentity = !isRemoval && /^(?:name|namespace|path|releaseName|targetNamespace)$/.test(keys.at(-1) ?? "");
+  return !isIdentity || keys.some((key) => /values|helm/.test(key));
 }
 
 /**

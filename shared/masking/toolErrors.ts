@@ -2,6 +2,7 @@
  * Hides Secret values in the error of a rendering tool. Such errors quote their input, and end up in logs and pull
  * request comments.
  */
+import { encodeBase64 } from "../util/encoding.ts";
 
 const mask = "•••";
 
@@ -78,7 +79,7 @@ function listQuotedForms(line: string): readonly string[] {
       /[<>&]/g,
       (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
     );
-    const encodedText = text.length < minMaskedLength ? [] : [Buffer.from(text).toString("base64")];
+    const encodedText = text.length < minMaskedLength ? [] : [encodeBase64(text)];
     return [
       ...new Set(
         [text, escapedText, htmlEscapedText, ...encodedText].flatMap((form) => [form, form.replace(/\s+/g, " ")]),

@@ -1,18 +1,35 @@
 /**
- * Lists the values of a release that may end up in a Secret: those that a Secret's template refers to, and those whose
- * key suggests a secret.
+ * Hides in Helm's errors the values of a release that may end up in a Secret: those that a Secret's template refers to,
+ * and those whose key suggests a secret.
  */
-import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getChartFileText } from "../render/helm/chartFiles.ts";
-import type { HelmInputs } from "../render/helm/model.ts";
+
+import { parseJson } from "../fieldpath/json.ts";
+import { isList, isMap, stringAt, type Value } from "../fieldpath/value.ts";
+import { maskSecretsInError } from "./toolErrors.ts";
 
 const secretNamePattern = /pass|secret|token|key|credential|auth|cert|dsn/i;
 
-export function listSecretValues({ templates, layers, release }: HelmInputs): readonly string[] {
-  const secretTemplates = [...templates.values()]
-    .map(getChartFileText)
-    .filter((text) => /\bkind: *["']?Secret\b/.test(text));
+interface ChartInputs {
+  /** The texts of the templates, by name. */
+  readonly templates: ReadonlyMap<string, string>;
+  /** The texts of the Chart.yaml files, by name. */
+  readonly metadata: ReadonlyMap<string, string>;
+  /** The charts' defaults and the values files. */
+  readonly layers: readonly {
+    readonly scope?: { readonly isReadOnly?: boolean | undefined } | undefined;
+    documents(): readonly { readonly value: Value }[];
+  }[];
+  /** `--set` and its variants. */
+  readonly flags: readonly string[];
+}
+
+export function maskHelmError(message: string, inputs: ChartInputs): string {
+  const publicTexts = [...inputs.metadata, ...inputs.templates].flat();
+  return maskSecretsInError(message, listSecretValues(inputs), publicTexts);
+}
+
+function listSecretValues({ templates, layers, flags }: ChartInputs): readonly string[] {
+  const secretTemplates = [...templates.values()].filter((text) => /\bkind: *["']?Secret\b/.test(text));
   // Only the last key of a reference counts, so that `.Values.db.password` does not make `db.host` secret.
   const keysInSecretTemplates = new Set(secretTemplates.flatMap((text) => text.match(/(?<=\.)\w+(?![\w.])/g) ?? []));
   const isSecretName = (name: string): boolean => secretNamePattern.test(name) || keysInSecretTemplates.has(name);
@@ -29,7 +46,7 @@ export function listSecretValues({ templates, layers, release }: HelmInputs): re
   const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
   return [
     ...editableLayers.flatMap((layer) => layer.documents().flatMap(({ value }) => collectSecretScalars(value, false))),
-    ...release.flags.flatMap((flag) => listSecretsInFlag(flag, (path) => path.split(/\W/).some(isSecretName))),
+    ...flags.flatMap((flag) => listSecretsInFlag(flag, (path) => path.split(/\W/).some(isSecretName))),
   ];
 }
 
@@ -59,10 +76,4 @@ function splitAssignment(text: string): readonly [name: string, value?: string] 
 /** Decodes the string literals of a text that need not be valid JSON as a whole. */
 function listJsonStrings(text: string): readonly string[] {
   return (text.match(/"(?:[^"\\]|\\.)*"?/g) ?? []).flatMap((literal) => stringAt(parseJson(literal).value) ?? []);
-}
-
-/** Lists the non-secret texts that Helm's errors may quote: Chart.yaml, and the names and texts of the templates. */
-export function listNonSecretChartTexts({ chart, templates }: HelmInputs): readonly string[] {
-  const metadata = [...chart.files].filter(([name]) => name.endsWith("Chart.yaml"));
-  return [...metadata, ...templates].flatMap(([name, file]) => [name, getChartFileText(file)]);
 }

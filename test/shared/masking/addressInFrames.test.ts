@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { redactForCodeFrames } from "../../../../server/unit/plan/redactValues.ts";
+import { redactForCodeFrames } from "../../../shared/masking/codeFrames.ts";
 
 test("a code frame hides the user part of an address, and keeps its offsets", () => {
   const text = "resources:\n- https://PLANTED@a.test/x@v1\n- https://u:PL@NTED@a.test\n- oci://a.test/x@sha256:0\n";

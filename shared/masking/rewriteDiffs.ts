@@ -1,0 +1,56 @@
+/** Redacts the diff of an edited file like a code frame, but shows the values that the edit is known to write. */
+import { type FindingRange, redactForCodeFrames } from "./codeFrames.ts";
+import { redactSecrets } from "./redactSource.ts";
+
+/**
+ * Creates a function that gives each line of `content` as a diff may show it. `otherContent` is the other side of the
+ * diff. A changed line is also shown if its value is part of one of the `publicTexts`.
+ */
+export function createDiffLineRedactor(
+  { file, content, otherContent }: Readonly<Record<"file" | "content" | "otherContent", string>>,
+  findings: readonly FindingRange[],
+  publicTexts: readonly string[],
+): (line: number, originalLine: string) => string {
+  const redactedLines = redactForCodeFrames(file, content, findings).split(/\r?\n/);
+  // A Secret's value may happen to be a part of a public text.
+  const linesWithoutSecrets = (/\bkind["']?: *["']?Secret\b/.test(content) ? redactSecrets(content) : content).split(
+    /\r?\n/,
+  );
+  const otherLines = new Set(otherContent.split(/\r?\n/));
+  return (line, originalLine) => {
+    const isShowable = !otherLines.has(originalLine) && linesWithoutSecrets[line]?.trim() === originalLine.trim();
+    const publicLine = isShowable ? showPublicValues(originalLine, otherContent, publicTexts) : undefined;
+    if (publicLine !== undefined && (publicLine === originalLine || redactedLines[line] !== originalLine))
+      return publicLine;
+    return redactedLines[line]?.trim() ? redactedLines[line] : originalLine.replace(/\S.*/s, "•••");
+  };
+}
+
+/**
+ * A line of YAML with its keys and those values that are a public text, or a part of one such as an image's tag. Other
+ * values and a comment are hidden. Undefined if that hides its only value. `otherContent` is the other side of the
+ * diff.
+ */
+function showPublicValues(line: string, otherContent: string, publicTexts: readonly string[]): string | undefined {
+  const isPublic = (text: string): boolean => {
+    const value = text.trim().replace(/^["']|["']$|^[|>][+-]?$/g, "");
+    return publicTexts.some((publicText) => publicText.includes(value) || JSON.stringify(publicText).includes(value));
+  };
+  const [prefix = ""] = /^ *(?:- )?(?:"?[\w./-]+"?:(?: +|$))?/.exec(line) ?? [];
+  const rest = line.slice(prefix.length);
+  if (isPublic(rest)) return line;
+  const commentStart = rest.search(/(?:^| )#/);
+  const value = commentStart < 0 ? rest : rest.slice(0, commentStart);
+  const comment = commentStart < 0 ? "" : " # •••";
+  if (isPublic(value)) return prefix === "" && value === "" ? undefined : `${prefix}${value}`.trimEnd() + comment;
+  if (!/^[[{]/.test(value)) return undefined;
+  let previousOffset = 0;
+  // A quoted text may hold anything that looks like a key or a separator, so it is one token.
+  const flowText = value.replace(/"(?:[^"\\]|\\.)*"?|'[^']*'?|[^\s,[\]{}]+/g, (token: string, offset: number) => {
+    const isKey = /^[\w./-]+:$/.test(token) && /[{,] ?$/.test(value.slice(Math.max(0, offset - 2), offset));
+    const isUnchanged = otherContent.includes(value.slice(previousOffset, offset + token.length + 1));
+    previousOffset = offset;
+    return isKey || (isPublic(token) && !isUnchanged) ? token : "•••";
+  });
+  return prefix + flowText + comment;
+}

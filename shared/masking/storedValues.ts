@@ -1,0 +1,99 @@
+/** Hides the values that Helm has stored with a release, where a new rendering would reveal them. */
+import { appendToPointer } from "../fieldpath/jsonPointer.ts";
+import { isList, isMap, listScalars, type Value } from "../fieldpath/value.ts";
+import { encodeBase64 } from "../util/encoding.ts";
+import { hasSecretKind } from "./maskSecret.ts";
+
+/** Shorter values are not treated as secret, since they match other text by chance. */
+const minSecretLength = 4;
+
+/**
+ * The limit on the characters searched for stored values. Beyond it, every text that the last release did not show
+ * counts as secret.
+ */
+const maxSearchedCharacters = 1_000_000_000;
+
+interface MaskedObject {
+  readonly value: Value;
+  /** The JSON pointers of the placeholders. */
+  readonly hiddenPointers: readonly string[];
+  /** The JSON pointers of the maps that lost entries. */
+  readonly incompletePointers: readonly string[];
+}
+
+/**
+ * Creates a function that replaces a rendered field with `placeholder` if it would reveal a stored value that the last
+ * release had only in Secrets, or did not render at all. Map entries whose keys would reveal one become one placeholder
+ * entry, so that the object does not count as unchanged.
+ */
+export function createStoredValueMask(
+  storedValues: Value,
+  lastObjects: readonly Value[],
+  placeholder: string,
+): (object: Value) => MaskedObject {
+  const publicValues = lastObjects.flatMap((object) => (hasSecretKind(object) ? [] : listScalarTexts(object)));
+  const revealsSecret = createRevealsSecretPredicate(storedValues, publicValues);
+  const isSecretKey = createRevealsSecretPredicate(storedValues, [
+    ...publicValues,
+    ...lastObjects.flatMap(listNestedMapKeys),
+  ]);
+  return (object) => {
+    const hiddenPointers: string[] = [];
+    const incompletePointers: string[] = [];
+    function hideSecrets(value: Value, pointer: string): Value {
+      if (isMap(value)) {
+        const shownEntries = [...value].filter(([key]) => !isSecretKey(key));
+        const map = new Map(
+          shownEntries.map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]),
+        );
+        if (map.size === value.size) return map;
+        incompletePointers.push(pointer);
+        hiddenPointers.push(appendToPointer(pointer, placeholder));
+        return map.set(placeholder, placeholder);
+      }
+      if (isList(value)) return value.map((item, index) => hideSecrets(item, `${pointer}/${index}`));
+      if (!listScalarTexts(value).some(revealsSecret)) return value;
+      hiddenPointers.push(pointer);
+      return placeholder;
+    }
+    const value = hasSecretKind(object) ? object : hideSecrets(object, "");
+    return { value, hiddenPointers, incompletePointers };
+  };
+}
+
+/**
+ * Creates a test for whether a text reveals a stored value that the last release did not show. `shownTexts`: the texts
+ * that anyone who may read its objects can see.
+ */
+function createRevealsSecretPredicate(storedValues: Value, shownTexts: readonly string[]): (text: string) => boolean {
+  const publicTexts = new Set(shownTexts);
+  const joinedPublicTexts = [...publicTexts].join("\n");
+  // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
+  const encodedForms = listScalarTexts(storedValues).flatMap((text) =>
+    text.length < minSecretLength ? [] : [...text.split("\n"), JSON.stringify(text).slice(1, -1), encodeBase64(text)],
+  );
+  const candidates = [...new Set(encodedForms.map((form) => form.trim()))].filter(
+    (form) => form.length >= minSecretLength && !publicTexts.has(form),
+  );
+  let searchedCharacters = 0;
+  const isOverLimit = (text: string): boolean => {
+    searchedCharacters += text.length;
+    return searchedCharacters > maxSearchedCharacters;
+  };
+  return (text) =>
+    !publicTexts.has(text) &&
+    candidates.some(
+      (candidate) =>
+        isOverLimit(text) ||
+        (text.includes(candidate) && (isOverLimit(joinedPublicTexts) || !joinedPublicTexts.includes(candidate))),
+    );
+}
+
+function listScalarTexts(value: Value): readonly string[] {
+  return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
+}
+
+function listNestedMapKeys(value: Value): readonly string[] {
+  if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listNestedMapKeys(child)]);
+  return isList(value) ? value.flatMap(listNestedMapKeys) : [];
+}

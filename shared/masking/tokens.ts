@@ -1,0 +1,73 @@
+/**
+ * The token that stands for a Secret value, and the words for it. A token reveals only the value's length. Equal bytes
+ * give equal tokens, so comparisons still work. The API server treats base64 with line breaks as a different string, so
+ * its token ends with a line break.
+ */
+import { mapChildren, someString, type Value } from "../fieldpath/value.ts";
+import { encodeUtf8 } from "../util/encoding.ts";
+import { formatCount } from "../util/text.ts";
+import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
+
+/** Hashes bytes with a secret key and returns printable text. The key must not outlive the process. */
+export type KeyedHashFunction = (bytes: Uint8Array) => string;
+
+const maskTokenPrefix = "\u0001hidden:";
+
+const invalidBase64Suffix = "!";
+
+const maskTokenPattern = new RegExp(
+  `(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${invalidBase64Suffix}|\\\\n|\\n)?`,
+  "g",
+);
+
+export function maskText(text: string, digest: KeyedHashFunction): string {
+  return createMaskToken(encodeUtf8(text), digest);
+}
+
+/** Invalid base64 is masked as plain text, with a suffix that flags it. */
+export function maskBase64(text: string, digest: KeyedHashFunction): string {
+  const bytes = decodeBase64Bytes(text);
+  if (bytes === undefined) return `${maskText(text, digest)}${isInvalidBase64(text) ? invalidBase64Suffix : ""}`;
+  return `${createMaskToken(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
+}
+
+function createMaskToken(bytes: Uint8Array, digest: KeyedHashFunction): string {
+  return `${maskTokenPrefix}${bytes.length}:${digest(bytes)}`;
+}
+
+/** The byte length of the Secret value that a mask token replaces; undefined if the text is not a mask token. */
+export function readMaskedByteLength(text: string): number | undefined {
+  return text.startsWith(maskTokenPrefix) ? Number.parseInt(text.slice(maskTokenPrefix.length), 10) : undefined;
+}
+
+/** Whether a string, masked or not, is invalid base64. Placeholders that a tool may substitute are exempt. */
+export function isInvalidBase64(text: string): boolean {
+  if (readMaskedByteLength(text) !== undefined) return text.endsWith(invalidBase64Suffix);
+  return decodeBase64Bytes(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
+}
+
+/** A text can have tokens anywhere: a last-applied annotation has them inside its JSON. */
+export function replaceMaskTokens(text: string, describeByteCount: (bytes: number) => string): string {
+  return text.includes("hidden:")
+    ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount)))
+    : text;
+}
+
+export function containsMaskToken(value: Value): boolean {
+  return someString(value, (text) => replaceMaskTokens(text, () => "") !== text);
+}
+
+/** What the user sees in place of a Secret value. */
+export function describeHiddenValue(byteCount: number, isChanged = false): string {
+  return `(hidden, ${formatCount(byteCount, "byte")}${isChanged ? ", changed" : ""})`;
+}
+
+/** Replaces each token in a string with a readable placeholder. */
+export function describeMaskedSecrets(text: string): string {
+  return replaceMaskTokens(text, describeHiddenValue);
+}
+
+/** Replaces each token in a value with a readable placeholder, recursively. */
+export function replaceMaskedSecretValues(value: Value): Value {
+  return typeof value === "string" ? describeMaskedSecrets(value) : mapChildren(value, replaceMaskedSecretValues);
+}

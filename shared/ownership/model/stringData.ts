@@ -1,0 +1,44 @@
+/** Converts a Secret's `stringData` to `data`, as the server and some deployers do. */
+import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
+import {
+  childAt,
+  createFieldSet,
+  type FieldSet,
+  fieldSetFromPaths,
+  iteratePaths,
+  recursiveDifference,
+  union,
+} from "../../fieldpath/set.ts";
+import { isMap, type Value, valueAt, withEntry } from "../../fieldpath/value.ts";
+import { readMaskedByteLength } from "../../masking/tokens.ts";
+
+/** Renames `stringData` to `data` in a field set. */
+export function renameStringDataToData(set: FieldSet): FieldSet {
+  const stringDataFields = childAt(set, field("stringData"));
+  if (stringDataFields === undefined) return set;
+  const dataPaths = [...iteratePaths(stringDataFields)].map((path): FieldPath => [...fieldPath("data"), ...path]);
+  return union(recursiveDifference(set, createFieldSet(fieldPath("stringData"))), fieldSetFromPaths(dataPaths));
+}
+
+/** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
+export function mergeStringDataIntoData(object: Value): Value {
+  if (!isMap(object) || object.get("kind") !== "Secret") return object;
+  const data = object.get("data");
+  const stringDataMap = object.get("stringData");
+  if (!isMap(stringDataMap)) return object;
+  return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
+}
+
+/** Converts `stringData` to `data` only if its values are masked, because tokens need no base64 encoding. */
+export function convertMaskedStringData(object: Value): Value {
+  const stringDataMap = valueAt(object, "stringData");
+  const isFullyMasked =
+    isMap(stringDataMap) &&
+    [...stringDataMap.values()].every(
+      (value) => !value || (typeof value === "string" && readMaskedByteLength(value) !== undefined),
+    );
+  const convertedObject = isFullyMasked ? mergeStringDataIntoData(object) : object;
+  return convertedObject === object || !isMap(convertedObject)
+    ? object
+    : withEntry(convertedObject, "stringData", undefined);
+}
