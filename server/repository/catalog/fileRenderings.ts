@@ -56,9 +56,8 @@ export function createOpenFileUnitQueries(
     const outerUnits = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
     const replacingUnits: ApplyUnit[] = [];
     const innerUnits: RenderedInnerUnit[] = [];
-    for (const inner of outerUnits.length > maxCandidateUnits
-      ? []
-      : findInnerUnits(files, file, outerUnits).slice(-maxCandidateUnits)) {
+    const candidateInnerUnits = outerUnits.length > maxCandidateUnits ? [] : findInnerUnits(files, file, outerUnits);
+    for (const inner of candidateInnerUnits.slice(-maxCandidateUnits)) {
       const verdict = await judgeInnerUnit(inner, async (unit) => (await render(unit, openTexts)).rendering);
       if (verdict === true) replacingUnits.push(inner.unit);
       if (typeof verdict === "boolean") continue;
@@ -82,9 +81,8 @@ export function createOpenFileUnitQueries(
     const unitsUsingFile = finder.findAllUnitsUsing(file);
     const kubectlUnits = files
       .listAppliedFolders(file)
-      .flatMap(({ folder, declaration }) =>
-        declaration ? [] : createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots),
-      );
+      .filter(({ declaration }) => declaration === undefined)
+      .map(({ folder }) => createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots));
     const allUnits = uniqueById([...unitsUsingFile, ...kubectlUnits]);
     const getOverlayPath = createOverlayPathLookup(allUnits);
     const folders = [...new Set(allUnits.flatMap((unit) => getOverlayPath(unit) ?? []))].sort();
@@ -151,8 +149,8 @@ export function createOpenFileUnitQueries(
       const keys = findDeployer({ controller })?.ignoreList?.keys;
       return keys !== undefined && listAt(controller?.value, ...keys).length > 0;
     };
-    // The file is shown as belonging to its last configured release. The earlier releases count as units that it
-    // configures.
+    // If several configured releases use the file, `chooseUnit` takes the last one as the file's own unit. The earlier
+    // ones are returned here, so that they are checked too.
     const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
     const listedReleases = files.listRemoteReleasesIn(file).slice(0, maxListedReleases);
     const listedUnits = listedReleases.map((entry) => createConfiguredUnit(entry, files));
@@ -232,9 +230,12 @@ function createOverlayPathLookup(units: readonly ApplyUnit[]): (unit: ApplyUnit)
 }
 
 function listOverlayPaths(unit: ApplyUnit): readonly string[] {
-  return listUnitAndAncestors(unit).flatMap(({ source, declaration }) =>
-    [source.kind === "kustomization" ? source.folder : [], declaration?.file ?? []].flat(),
-  );
+  const paths: string[] = [];
+  for (const { source, declaration } of listUnitAndAncestors(unit)) {
+    if (source.kind === "kustomization") paths.push(source.folder);
+    if (declaration !== undefined) paths.push(declaration.file);
+  }
+  return paths;
 }
 
 /**

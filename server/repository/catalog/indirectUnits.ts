@@ -54,8 +54,8 @@ export function createIndirectUnitDiscovery(
 ): IndirectUnitDiscovery {
   const { index } = files;
   /**
-   * The inputs of the last build search, to detect when it is stale: the index's search count and the texts that the
-   * builds read.
+   * The inputs of the last `discoverUnitsByRendering`, to detect when its result is stale: the index's scan count and
+   * the texts that the builds read.
    */
   let lastSearch: { readonly indexSearchCount: number; readonly texts: ReadonlyMap<string, string> } | undefined;
   let unitsFromBuilds: readonly ApplyUnit[] = [];
@@ -95,7 +95,8 @@ export function createIndirectUnitDiscovery(
   function publishToIndex(units: readonly ApplyUnit[]): void {
     const ids = new Set(units.map(({ id }) => id));
     const replacedDeclarations = new Set(units.flatMap((unit) => findWrittenDeclaration(unit) ?? []));
-    // Keep the instances of a replaced declaration that other overlays build unchanged.
+    // Several overlays may build one declaration. Publishing hides the written declaration, so also publish the units
+    // of the overlays that leave it unchanged.
     const unchangedUnits = [...replacedDeclarations]
       .flatMap((declaration) => (declaration.isIncomplete ? [] : finder.findUnitsOfDeclaration(declaration)))
       .filter(({ id }) => !ids.has(id));
@@ -156,11 +157,9 @@ export function createIndirectUnitDiscovery(
         discoveredUnits.push(...units);
       if (previousCount < discoveredUnits.length) publishToIndex([...discoveredUnits, ...unitsFromCluster]);
     }
-    [unitsFromBuilds, unfetchedSourceByUnit, lastSearch] = [
-      discoveredUnits,
-      missingSourceByUnit,
-      { indexSearchCount: searches, texts },
-    ];
+    unitsFromBuilds = discoveredUnits;
+    unfetchedSourceByUnit = missingSourceByUnit;
+    lastSearch = { indexSearchCount: searches, texts };
   }
 
   /**
@@ -234,12 +233,12 @@ export function createIndirectUnitDiscovery(
       // If the cluster lists no such objects, use the saved live objects that a generator owns instead.
       const isGenerated = (object: Value): boolean =>
         stringAt(object, "kind") === kind && listAt(object, "metadata", "ownerReferences").length > 0;
-      for (const object of listedObjects.length > 0
-        ? listedObjects
-        : files.findSavedMentioning(apiVersion).filter(isGenerated)) {
+      const liveObjects =
+        listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(apiVersion).filter(isGenerated);
+      for (const object of liveObjects) {
         const template = templates.find((candidate) => isInstanceOf(object, candidate));
         const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));
-        // An object that its generator certainly no longer makes is planned as a deletion.
+        // A live object that its generator certainly no longer generates gets no unit: it is planned as a deletion.
         const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
         const isNew = !isDropped && !declaredNames.has(`${kind} ${stringAt(object, "metadata", "name")}`);
         const declaration =

@@ -1,6 +1,6 @@
 /**
- * Overlays that others include, and the evidence by which the editor and the command line take one for a unit of its
- * own.
+ * Decides whether an overlay that other overlays include is also applied on its own, and so is a separate unit. The
+ * editor and the command line share this decision.
  */
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -18,8 +18,9 @@ export interface InnerUnit extends InnerOverlay {
 }
 
 /**
- * Lists the included overlays that may also apply a file, given the units that use it. As with any overlay, a deployer
- * or an `overlay` in `.field-ownership.yaml` rules them out.
+ * Lists the overlays that other overlays include and that may also apply `file` on their own. `units` are the units
+ * that use the file. An overlay is ruled out if a deployer applies the file or the overlay, or if `overlay` in
+ * `.field-ownership.yaml` chooses another one.
  */
 export function findInnerUnits(files: WorkspaceFiles, file: string, units: readonly ApplyUnit[]): readonly InnerUnit[] {
   if (units.length === 0 || units.some((unit) => !getToolProfile(unit).isAssumed)) return [];
@@ -37,7 +38,9 @@ export function findInnerUnits(files: WorkspaceFiles, file: string, units: reado
     return {
       ...overlay,
       unit,
-      includers: includers.flatMap((includer) => (includer.folder === folder ? [] : createUnit(includer.folder))),
+      includers: includers
+        .filter((includer) => includer.folder !== folder)
+        .map((includer) => createUnit(includer.folder)),
     };
   });
 }

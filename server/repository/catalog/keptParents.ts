@@ -1,7 +1,7 @@
 /**
- * Keeps the renderings of units that declare others while the user types. A root's build reads much of the repository,
- * and every unit below it needs that build. A rendering is checked against the open texts each time it is used, so no
- * edit has to be announced.
+ * Caches the renderings of parent units, whose objects declare other units, while the user types. A root unit's build
+ * reads much of the repository, and every unit below it needs that build. A cached rendering is validated against the
+ * open texts on each use, so callers need not report edits.
  */
 import { hasSameElements } from "../../io/caching/graph.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
@@ -15,7 +15,7 @@ type TextsByPath = ReadonlyMap<string, string>;
 
 export interface KeptParents {
   /**
-   * Returns the unit's last rendering if it holds for these texts and these renderings of its ancestors. Otherwise
+   * Returns the unit's cached rendering if it is still valid for these open texts and ancestor renderings. Otherwise
    * calls `render`.
    */
   reuse(

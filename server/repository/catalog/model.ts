@@ -16,7 +16,7 @@ import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
 export type ListLiveObjects = (file: string, resource: ListableCustomResource) => Promise<readonly Value[]>;
 
 export interface UnitRenderContext extends RenderContext {
-  /** Keeps the parents' renderings beyond one run. */
+  /** Caches the renderings of parent units across runs. */
   readonly parents?: KeptParents | undefined;
   /**
    * Set while a unit is built only to supply a ConfigMap or Secret to another unit. It then reads its own inputs as
@@ -42,7 +42,7 @@ export interface UnitCatalog {
    * chart's name.
    */
   findOnlyRelease(request: ReleaseRequest, context: UnitRenderContext): Promise<HelmRelease | undefined>;
-  /** Returns one unavailable unit for each path at which the index stopped at a limit. */
+  /** Returns one unavailable unit for each path that could not be indexed, for example because of a size limit. */
   findUnindexedUnits(): readonly ApplyUnit[];
   /**
    * The units that take a file as input, narrowed by `.field-ownership.yaml`; none for a manifest that kubectl applies

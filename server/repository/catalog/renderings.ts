@@ -82,9 +82,9 @@ export interface RenderedUnit {
    * found.
    */
   readonly referencedObjects?: ReadonlyMap<string, Value | undefined>;
-  /** The files that its deployer reads itself, also where a chart's folder holds them. */
+  /** The files that the deployer reads itself rather than through Helm or kustomize, even those in a chart's folder. */
   readonly deployerInputs?: ReadonlySet<string>;
-  /** What is wrong with the deployer object, judged by the whole rendering. */
+  /** Findings about the deployer object that need the whole rendering, such as an ignore rule that matches nothing. */
   readonly deployerFindings?: readonly UnitFindingDraft[];
   /** Set if a source is a tag or commit of this repository, which edits in the working tree do not change. */
   readonly isPinned?: true;

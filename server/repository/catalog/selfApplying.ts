@@ -21,8 +21,8 @@ interface SelfApplyingResult {
 export interface SelfApplyingSearch extends Pick<UnitCatalog, "findChildUnits"> {
   render(unit: ApplyUnit, trace?: "objects"): Promise<RenderedUnit>;
   /**
-   * Lists what the deployer objects of a rendering declare. Unlike the IDs of their units, that does not depend on
-   * traced fields.
+   * Reads the declarations of a rendering's deployer objects. Unlike `findChildUnits`, this works on a rendering
+   * without field tracing, which is cheaper.
    */
   readDeclarations(rendering: Rendering): Promise<readonly ApplyDeclaration[]>;
 }

@@ -112,10 +112,9 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlaySelecti
     const chosenUnits = chosenOverlay ? allUnits.filter((unit) => matchesOverlay(unit, chosenOverlay)) : [];
     // Prefer the chosen overlay, then units with a deployer: a file that a deployer applies is not also applied with
     // kubectl.
-    return (
-      [chosenUnits, allUnits.filter((unit) => !getToolProfile(unit).isAssumed)].find(({ length }) => length > 0) ??
-      allUnits
-    );
+    if (chosenUnits.length > 0) return chosenUnits;
+    const deployedUnits = allUnits.filter((unit) => !getToolProfile(unit).isAssumed);
+    return deployedUnits.length > 0 ? deployedUnits : allUnits;
   }
 
   function findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[] {
@@ -143,16 +142,15 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlaySelecti
     findUnitsUsing: (file) =>
       getOrCompute(getCaches(files.getRevisionToken()).users, file, () => {
         const units = computeUnitsUsing(file, true);
-        const unreleasedCharts = units.length > 0 ? [] : findChartWithoutRelease(file, files);
+        if (units.length > 0) return units;
+        const unreleasedCharts = findChartWithoutRelease(file, files);
         // A kustomization that inflates a chart is indexed under its Chart.yaml.
         const inflatingUnits = unreleasedCharts.flatMap(({ declaredAt }) =>
           files.index.isFragment(declaredAt.file) ? computeUnitsUsing(declaredAt.file, true) : [],
         );
         const hasRelease = unreleasedCharts.some(({ declaredAt }) => findReleasesUsing(declaredAt.file).length > 0);
-        return (
-          [units, inflatingUnits].find(({ length }) => length > 0) ??
-          (hasRelease ? [createUnusedValuesUnit(file, getRepositoryRoots())] : unreleasedCharts)
-        );
+        if (inflatingUnits.length > 0) return inflatingUnits;
+        return hasRelease ? [createUnusedValuesUnit(file, getRepositoryRoots())] : unreleasedCharts;
       }),
     findAllUnitsUsing: (file) =>
       getOrCompute(getCaches(files.getRevisionToken()).allUsers, file, () => computeUnitsUsing(file, false)),

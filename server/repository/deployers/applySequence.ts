@@ -1,4 +1,4 @@
-/** The order in which a tool handles the objects of one apply, as far as one object can be in the way of another. */
+/** The order in which a tool applies and deletes the objects of one unit, where one object can block another. */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
@@ -48,7 +48,7 @@ export function createHelmSequence(steps: readonly SequenceStep[]): ApplySequenc
         getWeight(later) - getWeight(step) ||
         Number(later.object.name > step.object.name);
       if (step.role !== "hook" || !["Job", "Pod"].includes(step.object.kind) || order <= 0) return undefined;
-      // Never advise making a claim a hook: Helm deletes a hook before each run, which would delete the claim's data.
+      // Never advise making a PersistentVolumeClaim a hook: Helm deletes a hook before each run, and the data with it.
       if (later.object.kind === "PersistentVolumeClaim") return `Run this hook in post-${operation}`;
       const weight = `${hookAnnotation}-weight: "${getWeight(step) - 1}"`;
       if (getPhase(later) === getPhase(step)) return `Give the ${later.object.kind} ${weight}`;

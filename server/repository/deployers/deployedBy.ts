@@ -155,8 +155,8 @@ export function readLiveController(
 }
 
 /**
- * Whether a live object with another path is still this one: the repository defines no other of its name, and only the
- * path differs.
+ * Whether an Application has only moved to another source path, so that `liveController` is still the same object. That
+ * is assumed if the repository defines no other of its name, and both have the same repositories and destination.
  */
 function isMoved(controller: DeployerObject, liveController: Value): boolean {
   const isOnlyDefinition = controller.sameName.size === 1 && !controller.isBuiltRepeatedly;
@@ -164,16 +164,14 @@ function isMoved(controller: DeployerObject, liveController: Value): boolean {
 }
 
 /**
- * Lists the deployer objects above a unit that share their name with another, so that their live object tells the
- * clusters apart.
+ * Lists the deployer objects of a unit's ancestors whose name is defined more than once in the repository, as for
+ * several clusters. The live object of that name shows which definition this cluster runs.
  */
 export function listNamesakeAncestors(unit: ApplyUnit | undefined): readonly DeployerObject[] {
   const parent = unit?.parent;
   if (parent === undefined) return [];
-  return [
-    ...(parent.deployer && parent.deployer.sameName.size > 1 ? [parent.deployer] : []),
-    ...listNamesakeAncestors(parent),
-  ];
+  const outerNamesakes = listNamesakeAncestors(parent);
+  return parent.deployer && parent.deployer.sameName.size > 1 ? [parent.deployer, ...outerNamesakes] : outerNamesakes;
 }
 
 /**

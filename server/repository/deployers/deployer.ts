@@ -49,7 +49,9 @@ export interface Deployer {
    * called for each prediction, with the spec that the cluster stores.
    */
   readonly decidesByComparison?: true;
-  /** The decide stage: finds where the live controller object will not follow the commit. */
+  /**
+   * Compares with the last sync, to find the changes of the commit that the live controller object will not pick up.
+   */
   compareWithLastSync?(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts>;
   /** Set if the tool can answer a change of the controller object with an uninstall. */
   readonly mayReinstall?: true;
@@ -97,7 +99,10 @@ export interface Deployer {
   readonly ignoreList?: IgnoreList;
   /** Returns the edits of a controller object that leave a field of one of its objects to another manager. */
   handOverField?(controller: Value, field: FieldOfObject): FieldHandover;
-  /** Returns the edits of a controller object that end a lasting difference in these fields of one of its objects. */
+  /**
+   * Returns the edits of a controller object that stop it from permanently reporting these fields of `object` as out of
+   * sync.
+   */
   listSettlingEdits?(controller: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits;
   readonly migrationAdvice: MigrationAdvice;
 }
@@ -148,7 +153,10 @@ export interface DecisionRequest {
   readonly chart?: ChartIdentity | undefined;
 }
 
-/** What a deployer starts for a unit. After `nothing` and `blocked`, the unit's plan is that of a later apply. */
+/**
+ * What a deployer starts for a unit. If the action is `nothing` or `blocked`, the unit's plan shows what a later apply
+ * would do.
+ */
 export interface UnitDecision {
   readonly action: "nothing" | "blocked" | "upgrade" | "reinstall" | "sync";
   /** Callers switch on this, never on the text of `reason`. */
@@ -186,7 +194,7 @@ export interface UnitDecision {
   readonly nextStep?: string;
   /** Set if the next release, now or later, begins by uninstalling the last one. */
   readonly uninstall?: ReleaseUninstall;
-  /** Set if the same commit causes the decision, and the deployer may apply the commit before it sees that. */
+  /** Set if this commit suspends the unit, and the deployer may apply the commit before it sees the suspension. */
   readonly isRacy?: boolean;
   /** Set if the chart's templates are in this repository, where they can change while its version does not. */
   readonly isChartEditable?: boolean;
@@ -209,7 +217,7 @@ export interface UnitDecision {
 export interface UnitRun {
   /** Undefined if the deployer simply applies, or if its decision cannot be known. */
   readonly decision: UnitDecision | undefined;
-  /** Undefined if the step simply happens now. */
+  /** Whether and when a step happens. Undefined if it happens now, as predicted. */
   getFate(step: ApplyStep): Fate | undefined;
   /** What happens to each hook that was predicted as a new object, if it runs. */
   readonly hookActions?: ReadonlyMap<ApplyStep, HookRun["action"]>;
@@ -218,7 +226,10 @@ export interface UnitRun {
 }
 
 export interface UnitOrdering {
-  /** Set if the unit can wait for no other. It acts on each commit by itself, and retries what fails. */
+  /**
+   * Set if the unit cannot depend on other units, as with an Argo CD Application. It applies each commit on its own,
+   * and retries what fails.
+   */
   readonly isIndependent?: true;
   /** The controller objects that must be ready first. */
   readonly dependencies: readonly ObjectKey[];

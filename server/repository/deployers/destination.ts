@@ -1,6 +1,4 @@
-/**
- * The types of the target stage: which cluster a unit deploys to, and whether that is the one that it is compared with.
- */
+/** Types that say which cluster a unit deploys to, and whether that is the cluster being checked. */
 
 /** A cluster that a deployer's object names, other than the one in which the deployer runs. */
 export interface Destination {
@@ -12,7 +10,10 @@ export interface Destination {
   readonly description: string;
 }
 
-/** Where a unit runs. A unit without a placement is compared, since it may be a first install. */
+/**
+ * Whether a unit runs in the cluster being checked. A unit without a placement is checked, since this may be its first
+ * install.
+ */
 export type Placement = { readonly runsHere: true } | OtherCluster;
 
 export interface OtherCluster {

@@ -27,7 +27,10 @@ export interface FieldHandover {
   readonly ignore?: readonly ListAddition[];
 }
 
-/** The edits of a deployer's object that stop it from seeing a difference. Neither changes what is applied. */
+/**
+ * The edits of a deployer's object that stop it from reporting an object as out of sync. They do not change what is
+ * applied.
+ */
 export interface SettlingEdits {
   /** Makes the deployer compare by a dry run. */
   readonly dryRun?: { readonly keys: KeyPath; readonly value: Value };
@@ -42,18 +45,20 @@ export function toPatchTarget(object: Value): PatchTarget {
 }
 
 /**
- * Builds an entry of kustomize's `patches` that removes the field. It fails the build if a list has another item at the
- * same index.
+ * Builds an entry of kustomize's `patches` that removes the field. For each named list item on the way, a `test`
+ * operation checks the name, so that the build fails after a reordering instead of removing another item's field.
  */
 export function createRemovalPatch(
   { object, keys }: FieldOfObject,
   target: PatchTarget = toPatchTarget(object),
 ): Value {
-  const tests = keys.flatMap((key, depth) => {
+  const tests: Value[] = [];
+  for (const [depth, key] of keys.entries()) {
+    if (typeof key !== "number") continue;
     const nameKeys = [...keys.slice(0, depth + 1), "name"];
-    const name = typeof key === "number" ? valueAtKeyPath(object, nameKeys) : undefined;
-    return name === undefined ? [] : [createPatchOperation("test", nameKeys, name)];
-  });
+    const name = valueAtKeyPath(object, nameKeys);
+    if (name !== undefined) tests.push(createPatchOperation("test", nameKeys, name));
+  }
   return fromPlainJson({
     target,
     patch: printYaml([...tests, createPatchOperation("remove", keys)], { indent: 2, indentSeq: true }),

@@ -40,9 +40,13 @@ export function matchesArgoGlob(glob: string, text: string, stopsAtSlashes = fal
       pattern += `[${negation ? "^" : ""}${(isRange ? members.split("-") : [members]).map(escapeText).join("-")}]`;
     else if (token === "**") pattern += ".*";
     else if (token === "*" || token === "?") pattern += token === "*" ? `${anyCharacter}*` : anyCharacter;
-    else if (token === "{" || (token === "}" && depth > 0))
-      [pattern, depth] = token === "{" ? [`${pattern}(`, depth + 1] : [`${pattern})`, depth - 1];
-    else pattern += token === "," && depth > 0 ? "|" : escapeText(token.slice(-1));
+    else if (token === "{") {
+      pattern += "(";
+      depth++;
+    } else if (token === "}" && depth > 0) {
+      pattern += ")";
+      depth--;
+    } else pattern += token === "," && depth > 0 ? "|" : escapeText(token.slice(-1));
   }
   return matchesGoRegexp(`^${pattern}${")".repeat(depth)}$`, text);
 }

@@ -13,7 +13,7 @@ export async function findDeployersHelm(
   if (stringAt(controller.value, "kind") === "HelmRelease") {
     const key = getControllerKey(controller);
     const status = valueAt(key && (await read(key)), "status");
-    // helm-controller 1.5 brought both Helm 4 and the inventory.
+    // Only helm-controller 1.5 and later write `status.inventory`, and that version also moved to Helm 4.
     if (valueAt(status, "inventory") !== undefined) return { tool: "Flux", major: 4 };
     return stringAt(listAt(status, "history")[0], "status") === "deployed" ? { tool: "Flux", major: 3 } : undefined;
   }

@@ -70,14 +70,16 @@ export function checkIgnoreEntries(
       .flatMap((request) => findCorrection(list, entry, request) ?? [])
       .sort((a, b) => a.keys.length - b.keys.length);
     const { file, value } = locateValue(written);
-    // A template or patch gives its entries to many units, and each needs only some of them.
+    // An ApplicationSet, chart or patch gives the same entries to many units, so an entry that matches nothing in this
+    // unit may be meant for another.
     const isShared =
       controller.generatedBy ||
       controller.isBuiltRepeatedly ||
       parent?.source.kind === "chart" ||
       file !== declaredAt.file;
     if (isShared && !intended?.isAlwaysWrong) return [];
-    const [group, kind = ""] = ["group", "kind"].map((key) => stringAt(entry, ...list.targetKeys, key));
+    const group = stringAt(entry, ...list.targetKeys, "group");
+    const kind = stringAt(entry, ...list.targetKeys, "kind") ?? "";
     // A chart may render a custom kind only for a cluster that serves it.
     if (!intended && source.kind === "chart" && findBundledKind(group ? `${group}/v1` : "v1", kind) === undefined)
       return [];

@@ -80,7 +80,9 @@ export function hasNonZeroValue(value: Value | undefined): boolean {
 export function dropZeroValues(value: Value | undefined): Value {
   if (value === undefined || !hasNonZeroValue(value)) return null;
   if (!isMap(value)) return isList(value) ? value.map(dropZeroValues) : value;
-  return new Map([...value].flatMap(([key, child]) => (hasNonZeroValue(child) ? [[key, dropZeroValues(child)]] : [])));
+  const result = new Map<string, Value>();
+  for (const [key, child] of value) if (hasNonZeroValue(child)) result.set(key, dropZeroValues(child));
+  return result;
 }
 
 /** An edit that a deployer makes to a rendered object. */

@@ -1,7 +1,7 @@
 /**
- * The IDs of an object. Each is a branded string with one constructor, so that no map is searched with the wrong one.
- * Two more build on later groups: `ClusterObjectId` adds the cluster, and `ViewObjectId` is the form that the editor's
- * views exchange.
+ * The IDs of an object. Each is a branded string with one constructor, so that no map is searched with the wrong kind
+ * of ID. Higher layers define two more: `ClusterObjectId` adds the cluster, and `ViewObjectId` is the form that the
+ * editor's views exchange.
  */
 
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";

@@ -18,20 +18,21 @@ export interface TrackingUnit {
   readonly managers: readonly string[];
 }
 
-/** The units that the object's tracking metadata names, if their tool has an entry in it and is not `ownTool`. */
+/**
+ * Lists the units that the object's tracking metadata names, for each tool other than `ownTool` that has a
+ * managedFields entry.
+ */
 export function listTrackingUnits(live: LiveObject, ownTool: Deployer | undefined): readonly TrackingUnit[] {
   const managers = new Set(
-    live.managedFields.flatMap(({ manager, subresource }) => (subresource === "" ? manager : [])),
+    live.managedFields.filter(({ subresource }) => subresource === "").map(({ manager }) => manager),
   );
   return [...groupBy(managers, findTool)].flatMap(([deployer, toolManagers]) => {
     // Every tool that embeds Helm writes Helm's release annotations. If the applier is such a tool, they name its own
     // release, not another unit.
     const isOwnRelease = deployer === helmCliDeployer && isHelmManager(ownTool?.manager ?? "");
-    const owner =
-      deployer === undefined || deployer === ownTool || isOwnRelease
-        ? undefined
-        : deployer.findTrackingOwner(live.object, {});
-    return deployer === undefined || owner === undefined ? [] : { deployer, owner, managers: toolManagers };
+    if (deployer === undefined || deployer === ownTool || isOwnRelease) return [];
+    const owner = deployer.findTrackingOwner(live.object, {});
+    return owner === undefined ? [] : { deployer, owner, managers: toolManagers };
   });
 }
 
@@ -116,9 +117,8 @@ export function isStillUpgrading(answer: LiveLookupResult, release: TrackingOwne
     return hasFluxEntry && findLastWriteTime(fluxHelmRelease, member) >= findLastWriteTime(helmCliDeployer, member);
   }
   const helmRelease = answer.live.object;
-  const [releaseName, targetNamespace] = ["releaseName", "targetNamespace"].map((key) =>
-    stringAt(helmRelease, "spec", key),
-  );
+  const releaseName = stringAt(helmRelease, "spec", "releaseName");
+  const targetNamespace = stringAt(helmRelease, "spec", "targetNamespace");
   const name = composeReleaseName(stringAt(helmRelease, "metadata", "name") ?? "", releaseName, targetNamespace);
   return name === release.name && valueAt(helmRelease, "spec", "suspend") !== true;
 }

@@ -22,11 +22,16 @@ export interface ToolProfile {
   readonly prunesOnRequest?: true;
   /** What the tool calls every run. Absent if that is an apply, or the install or upgrade of a release. */
   readonly operation?: "Sync";
-  /** Set if the tool starts no run, and so no hook, while all other objects are unchanged. */
+  /** Set if the tool starts no sync, and so runs no hook, while all objects other than hooks are unchanged. */
   readonly restsWhileUnchanged?: true;
-  /** Whether an object is a hook that the tool runs itself, from any source, and keeps out of its inventory. */
+  /**
+   * Whether an object is a hook that the tool runs during a sync, in a chart or not, and keeps out of its inventory.
+   */
   isSyncHook?(object: Value): boolean;
-  /** The tool's own order within one run. Absent if that is Helm's for a release, and otherwise none. */
+  /**
+   * Creates the tool's apply order within one run. If absent, a release follows Helm's order, and other units have
+   * none.
+   */
   createSequence?(config: DeployerConfig, steps: readonly SequenceStep[]): ApplySequence;
   readonly folders: FolderHandling;
   readonly charts: ChartHandling;

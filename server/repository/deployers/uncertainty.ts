@@ -20,7 +20,8 @@ export function refuseUnknownOptions(
   label: string,
   knownOptions: readonly string[],
 ): void {
-  for (const [name, option] of options === undefined ? [] : getFields(options)) {
+  if (options === undefined) return;
+  for (const [name, option] of getFields(options)) {
     if (!knownOptions.includes(name) && hasNonZeroValue(option.value))
       throwRenderErrorAt(
         option,

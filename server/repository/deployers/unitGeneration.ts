@@ -17,7 +17,7 @@ export interface UnitGeneration {
     readonly plural: string;
     readonly usualNamespace: string;
   };
-  /** The user's way to see what a generator makes. */
+  /** The command with which the user can see what a generator generates. */
   readonly previewCommand: string;
   isGenerator(object: Value): boolean;
   /** Whether a live controller object certainly deploys from this repository, to its own cluster. */
@@ -39,6 +39,9 @@ export interface UnitGeneration {
 export interface UngeneratedObjects {
   readonly certainlyDropped: readonly Value[];
   readonly possible: readonly Value[];
-  /** Set if the possible deletions are likely enough to be planned: a sentence that says what could prevent them. */
+  /**
+   * A sentence that says why the `possible` deletions are uncertain. Set only if they are likely enough to appear in
+   * the plan.
+   */
   readonly doubt?: string;
 }

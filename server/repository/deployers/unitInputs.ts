@@ -18,6 +18,9 @@ export interface InputHandling {
   findArtifactSource(controller: Controller): ObjectKey | undefined;
   /** Returns the commit from which a live source has made its artifact. */
   readArtifactCommit(liveSource: Value | undefined): string | undefined;
-  /** Whether a release can be upgraded with its last chart although its source has the commit. */
+  /**
+   * Whether the release may be upgraded with its previously packaged chart, although its source already has the new
+   * commit.
+   */
   mayKeepPackagedChart(controller: Controller, liveSpec: Value): boolean;
 }

@@ -1,7 +1,10 @@
 import { deferredApply } from "../../checks/rules/public.ts";
 import type { UnitDecision, UnitRun } from "./deployer.ts";
 
-/** The run of a unit that does not start, so that every change waits. Its finding is a warning if somebody must act. */
+/**
+ * Returns the run of a unit that does not start, in which every change is deferred. Its finding is a warning if the
+ * unit is blocked until the user acts.
+ */
 export function leaveUnstarted(name: string, decision: UnitDecision): UnitRun {
   const { action, cause, reason, nextStep: advice, isRacy } = decision;
   const severity = action === "blocked" && cause !== "waiting" ? ({ severity: "warning" } as const) : {};

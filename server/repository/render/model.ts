@@ -42,8 +42,8 @@ export interface Rendering {
    */
   readonly assumesHelmEnabled?: true;
   /**
-   * The kinds and names of the sync hooks that are new or edited. Known only against a simulated base, since no hook is
-   * compared.
+   * The kinds and names of the Argo CD hooks that are new or edited. Set only when comparing with a base revision,
+   * since Argo CD does not compare hooks with live objects.
    */
   readonly editedHooks?: readonly string[];
   /**
@@ -102,9 +102,9 @@ export interface OversizedRelease {
 /** `file` and `range` locate the reference. */
 export interface RequiredObject extends FileRange {
   readonly key: ObjectKey;
-  /** What may create the object all the same, as a clause. */
+  /** A clause that says what may still create the object, such as "secrets.yaml is applied first". */
   readonly doubt: string | undefined;
-  /** The units above this one that delete the object if they applied it earlier. */
+  /** The ancestor units that have pruning on, and so delete the object if they applied it earlier. */
   readonly pruners: readonly Pick<ObjectKey, "name" | "namespace">[];
 }
 
@@ -245,7 +245,7 @@ export interface RenderProblem {
   readonly failure?: CertainFailure;
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
   readonly message: string;
-  /** Stands for `message` in a summary, if that quotes a tool's error: "helm fails". */
+  /** A short replacement for `message` in summaries, such as "helm fails". Set if `message` quotes a tool's error. */
   readonly shortMessage?: string;
   /** The file at which the refusal is reported: the kustomization, or a file that it references. */
   readonly file: string;
@@ -264,7 +264,7 @@ export interface RenderProblem {
 export type FileRange = Pick<RenderProblem, "file" | "range">;
 
 export interface CertainFailure {
-  /** Stands for the problem's message in the finding. */
+  /** The text for the finding, in place of the problem's message. */
   readonly detail?: string;
   /** The input is sound, but the chart refuses it because of what it looks up in the cluster. */
   readonly isGuard?: true;
@@ -273,7 +273,7 @@ export interface CertainFailure {
    * first.
    */
   readonly missingKind?: Pick<ObjectKey, "apiVersion" | "kind"> & { readonly isInChartCrds: boolean };
-  /** The file or folder whose absence is the cause. `confirmFailures` checks that not only this checkout lacks it. */
+  /** The missing file or folder that causes the failure. `confirmFailures` checks that the deployer lacks it too. */
   readonly missingPath?: string;
   /** The chart that fails, for a deployer that renders it only if it starts an upgrade. */
   readonly chart?: ChartIdentity;
@@ -310,13 +310,13 @@ export class RenderError extends Error {
   }
 }
 
-/** What tells one release of a chart from the next. */
+/** The properties of a chart and its values that Flux compares with the last release to decide whether to upgrade. */
 export interface ChartIdentity {
   readonly name: string;
   readonly version: string;
   /**
-   * What the deployer appends to the version: the source's revision, something that stays while the spec does, or
-   * something unknown.
+   * What Flux appends to the chart's version. `revision`: the source's revision, which changes with each commit.
+   * `stable`: a suffix that changes only with the spec. `unknown`: it depends on a separate HelmChart object.
    */
   readonly versionSuffix: "revision" | "stable" | "unknown" | undefined;
   readonly valuesDigest: string | undefined;

@@ -122,7 +122,10 @@ function findCreatedNamespace(config: DeployerConfig): string | undefined {
   return createsNamespace ? stringAt(config.controller?.value, "spec", "destination", "namespace") : undefined;
 }
 
-/** The sync options of the live object, unless the running version is known to ignore its Replace and Force. */
+/**
+ * The live object's sync options. Empty if Argo CD is known to be older than 3.3: those versions read Replace and Force
+ * only from the manifest.
+ */
 function readLiveSyncOptions(request: ApplyRequest): readonly string[] {
   return isVersionAtLeast(request, 3, 3) === false ? [] : readObjectSyncOptions(request.live?.object);
 }
@@ -230,8 +233,8 @@ function findRoleBindingRecreation(request: ApplyRequest, method: ApplyMethod): 
   const { group, kind } = identifyObject(request);
   if (group !== "rbac.authorization.k8s.io" || !kind.endsWith("RoleBinding")) return undefined;
   if (method === "client-side") return { because: "Argo CD does that for bindings" };
-  const [option, lastMinor] =
-    method === "replace" ? (["Replace=true", 3] as const) : (["ServerSideApply=true", 4] as const);
+  const option = method === "replace" ? "Replace=true" : "ServerSideApply=true";
+  const lastMinor = method === "replace" ? 3 : 4;
   const isLaterVersion = isVersionAtLeast(request, 3, lastMinor + 1);
   if (isLaterVersion !== undefined) return isLaterVersion ? undefined : { because: "Argo CD does that for bindings" };
   return {

@@ -85,9 +85,8 @@ export function usesServerSideDiff(config: DeployerConfig): boolean {
 function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedState"] {
   const { controller, liveController, live } = request;
   if (liveController === undefined || live === undefined) return undefined;
-  const [rules = null, liveRules = null] = [controller?.value, liveController].map((value) =>
-    valueAt(value, "spec", "ignoreDifferences"),
-  );
+  const rules = valueAt(controller?.value, "spec", "ignoreDifferences") ?? null;
+  const liveRules = valueAt(liveController, "spec", "ignoreDifferences") ?? null;
   const liveMethod = chooseMethod({
     ...request,
     controller: toControllerObject(liveController),
@@ -162,14 +161,14 @@ function listFieldsIgnoredByOptions(request: ApplyRequest): readonly FieldSelect
     statusOption === "crd" ? !isCrd : ["none", "off", "false", false].some((value) => value === statusOption);
   const ignoresRules =
     valueAt(options, "ignoreAggregatedRoles") === true && isMap(valueAt(request.manifest, "aggregationRule"));
-  return [
-    ...(comparesStatus ? [] : [["status"]]),
-    ...(ignoresRules ? [["rules"]] : []),
-    ...(isBefore3 && isCrd && statusOption === "crd" ? [["spec", "preserveUnknownFields"]] : []),
-  ];
+  const fields: FieldSelector[] = [];
+  if (!comparesStatus) fields.push(["status"]);
+  if (ignoresRules) fields.push(["rules"]);
+  if (isBefore3 && isCrd && statusOption === "crd") fields.push(["spec", "preserveUnknownFields"]);
+  return fields;
 }
 
-/** The `knownTypeFields` of argocd-cm for the object's kind. A type that has no schema here gets the empty name. */
+/** The `knownTypeFields` of argocd-cm for the object's kind. `typeName` is empty for a type with no bundled schema. */
 function listKnownTypeFields(request: ApplyRequest): NonNullable<ComparisonPolicy["typedFields"]> {
   const { group, kind } = identifyObject(request);
   const data = valueAt(request.settings, "data");
@@ -180,11 +179,10 @@ function listKnownTypeFields(request: ApplyRequest): NonNullable<ComparisonPolic
     (entry) => [stringAt(entry, "field") ?? "", stringAt(entry, "type") ?? ""] as const,
   );
   const isRollout = group === "argoproj.io" && kind === "Rollout";
-  return (
-    fields.length === 0 && isRollout
-      ? [["spec.template.spec", "core/v1/PodSpec"] as const]
-      : fields.slice(0, maxKnownTypeFields)
-  ).map(([field, type]) => ({ keys: field.split("."), typeName: toSchemaTypeName(type) }));
+  if (fields.length === 0 && isRollout) fields.push(["spec.template.spec", "core/v1/PodSpec"]);
+  return fields
+    .slice(0, maxKnownTypeFields)
+    .map(([field, type]) => ({ keys: field.split("."), typeName: toSchemaTypeName(type) }));
 }
 
 const maxKnownTypeFields = 50;

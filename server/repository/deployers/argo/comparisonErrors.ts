@@ -36,7 +36,7 @@ function findMissingFeature(
   unit: UnitSteps,
 ): readonly [reason: string, advice: string] | undefined {
   const { controller, settings, liveController } = config;
-  // A plugin that Argo CD selects by discovery has its own flags.
+  // Skip a source that Argo CD renders with an auto-discovered plugin: argocd-cm's build options do not apply to it.
   if (settings === undefined || stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
   if (unit.assumesHelmEnabled && !enablesHelmInCluster(settings))
     return [

@@ -42,7 +42,8 @@ export const applicationDiscovery: UnitDiscovery = {
     for (const application of applications)
       declarations.push(...(await declareApplication(application, repository, value)));
     const name = stringAt(value, "metadata", "name") ?? "";
-    // The set becomes a unit of its own, whose rendering fails at the cause.
+    // A rejected ApplicationSet becomes a unit of its own, so that `render` can report the error at the field that
+    // causes it.
     if (rejection !== undefined)
       return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing" }];
     if (gap === undefined) return declarations;

@@ -17,19 +17,15 @@ export function handOverFromApplication(application: Value, { object, keys }: Fi
   if (isInList && findBundledKind(apiVersion, target.kind) === undefined) return {};
   const rule = createIgnoreRule(object, [keys]);
   const optionKeys = ["spec", "syncPolicy", "syncOptions"];
-  return {
-    ignore: [
-      { keys: ["spec", "ignoreDifferences"], item: rule },
-      ...(stringsAt(application, ...optionKeys).includes(respectOption)
-        ? []
-        : [{ keys: optionKeys, item: respectOption }]),
-    ],
-  };
+  const ignore = [{ keys: ["spec", "ignoreDifferences"], item: rule }];
+  if (!stringsAt(application, ...optionKeys).includes(respectOption))
+    ignore.push({ keys: optionKeys, item: respectOption });
+  return { ignore };
 }
 
 /**
- * An entry of ignoreDifferences. A field in a list gets the path that `selectItems` returns, or else one by the items'
- * names.
+ * Creates an `ignoreDifferences` entry for these fields. A field inside a list gets the jq path that `selectItems`
+ * returns, or else one that selects the items by name. All other fields get JSON pointers.
  */
 export function createIgnoreRule(
   object: Value,

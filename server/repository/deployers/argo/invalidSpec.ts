@@ -37,8 +37,9 @@ export function refuseIncompleteSource(source: LocatedValue): void {
 
 /** Counterpart in Go: `GetRefSources`. */
 export function refuseInvalidRefs(sources: readonly LocatedValue[]): void {
+  if (sources.length <= 1) return;
   const names = new Set<string>();
-  for (const field of sources.length > 1 ? sources.flatMap((source) => fieldAt(source, "ref") ?? []) : []) {
+  for (const field of sources.flatMap((source) => fieldAt(source, "ref") ?? [])) {
     const name = String(field.value ?? "");
     if (name === "" || /\{\{|\$\{/.test(name)) continue;
     if (/[^\w-]/.test(name))

@@ -81,7 +81,8 @@ function mayBeLocal(source: Value, { remoteUrls }: Repository): boolean {
 function listSourcePaths(source: Value): readonly string[] {
   const names = [...stringsAt(source, "helm", "valueFiles"), ...stringsAt(source, "kustomize", "components")];
   const sourcePath = stringAt(source, "path");
-  return [...(sourcePath ? [sourcePath] : []), ...resolveInSource(source, names)];
+  const paths = resolveInSource(source, names);
+  return sourcePath ? [sourcePath, ...paths] : paths;
 }
 
 /** A name is relative to the source's path, unless it starts at the root of a repository, as `$values/` does. */
@@ -95,9 +96,9 @@ function resolveInSource(source: Value, names: readonly string[]): readonly stri
 }
 
 function listPathsAt(value: Value, ...keys: readonly string[]): readonly string[] {
-  return listAt(value, ...keys).flatMap((entry) =>
-    valueAt(entry, "exclude") === true ? [] : (stringAt(entry, "path") ?? []),
-  );
+  return listAt(value, ...keys)
+    .filter((entry) => valueAt(entry, "exclude") !== true)
+    .flatMap((entry) => stringAt(entry, "path") ?? []);
 }
 
 /** Lists the values of a key at any depth, since generators nest and may bring their own template. */

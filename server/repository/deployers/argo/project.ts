@@ -23,7 +23,7 @@ export interface ProjectRefusal {
    */
   readonly blocksSync: boolean;
   readonly finding: StepFinding;
-  /** Says why objects may be pruned all the same. */
+  /** Why objects may still be pruned despite the refusal. */
   readonly race?: string | undefined;
 }
 
@@ -65,9 +65,8 @@ export function findObjectRefusal(config: DeployerConfig, step: ApplyStep): Proj
   if (isNamespaced === undefined) return undefined;
   const refusal = checkProject(config, (project) => {
     const scope = isNamespaced ? "namespace" : "cluster";
-    const [allowed, denied] = ["Whitelist", "Blacklist"].map((list) =>
-      valueAt(project, "spec", `${scope}Resource${list}`),
-    );
+    const allowed = valueAt(project, "spec", `${scope}ResourceWhitelist`);
+    const denied = valueAt(project, "spec", `${scope}ResourceBlacklist`);
     const subject = formatObjectKey(object);
     if (isList(denied) && denied.some((entry) => matchesKind(entry, step, "denied")))
       return { subject, field: `${scope}ResourceBlacklist` };
@@ -182,7 +181,9 @@ function checkNamespace(project: Value, application: Value, namespace: string): 
   };
   let isAllowed = false;
   for (const entry of listAt(project, "spec", "destinations")) {
-    const [name = "", server = "", pattern = ""] = ["name", "server", "namespace"].map((key) => stringAt(entry, key));
+    const name = stringAt(entry, "name") ?? "";
+    const server = stringAt(entry, "server") ?? "";
+    const pattern = stringAt(entry, "namespace") ?? "";
     const matchesServer = matchesPattern(server, "https://kubernetes.default.svc");
     // A Secret may give the local cluster another name.
     const matchesName = matchesPattern(name, "in-cluster") || (server === "" && !name.startsWith("!"));
@@ -208,7 +209,7 @@ function normalizeUrl(url: string): string {
   return address.replace(/\.git$/, "");
 }
 
-/** Matches a glob that `!` negates. One that cannot be evaluated allows the text. */
+/** Matches a glob, which a leading `!` negates. A glob that cannot be evaluated counts as a match. */
 function matchesPattern(pattern: string, text: string): boolean {
   const matches = matchesArgoGlob(pattern.replace(/^!/, ""), text);
   return matches === undefined || matches !== pattern.startsWith("!");

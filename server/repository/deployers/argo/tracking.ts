@@ -113,9 +113,8 @@ function findApplicationLabel(
   { controller, settings }: DeployerConfig,
 ): readonly [string, string] | undefined {
   if (readTrackingMethod(settings) === "annotation") return undefined;
-  for (const key of settings === undefined
-    ? [chartTrackingLabel, defaultTrackingLabel]
-    : [readTrackingLabelKey(settings)]) {
+  const keys = settings === undefined ? [chartTrackingLabel, defaultTrackingLabel] : [readTrackingLabelKey(settings)];
+  for (const key of keys) {
     const value = stringAt(liveObject, "metadata", "labels", key);
     if (value !== undefined && controller !== undefined && isSameTrackingOwner(parseInstanceName(value), controller))
       return [key, value];

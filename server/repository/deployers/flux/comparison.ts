@@ -14,7 +14,7 @@ export function getKustomizationComparison(request: ApplyRequest): ComparisonPol
   return request.controller && compareByDryRun(request, fluxManager, ["spec", "ignore"], "will keep correcting drift");
 }
 
-/** A HelmRelease looks at its objects only with drift detection. */
+/** Undefined unless drift detection is on for the object: without it, helm-controller never compares live objects. */
 export function getHelmReleaseComparison(request: ApplyRequest): ComparisonPolicy | undefined {
   const { controller, manifest, live } = request;
   const mode = stringAt(controller?.value, "spec", "driftDetection", "mode");

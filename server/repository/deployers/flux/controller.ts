@@ -25,9 +25,8 @@ export function hasLabelOrAnnotation(key: string, value: string, ...objects: rea
 }
 
 export function readOwnerLabels(group: string, liveObject: Value | undefined): TrackingOwner | undefined {
-  const [name, namespace] = ["name", "namespace"].map((key) =>
-    stringAt(liveObject, "metadata", "labels", `${group}/${key}`),
-  );
+  const name = stringAt(liveObject, "metadata", "labels", `${group}/name`);
+  const namespace = stringAt(liveObject, "metadata", "labels", `${group}/namespace`);
   return name === undefined ? undefined : { name, namespace };
 }
 
@@ -50,7 +49,8 @@ export function getPauseReason({ decision }: ApplyRequest): ApplyPolicy["pauseRe
 }
 
 /**
- * Lists the objects that `spec.dependsOn` names. One with a `readyExpr` is left out, since that may replace the check.
+ * Lists the objects that `spec.dependsOn` names. A dependency with a `readyExpr` is left out, since the expression may
+ * replace Flux's usual readiness check.
  */
 export function readDependencies(controller: ControllerObject): readonly ObjectKey[] {
   const references = listAt(controller.value, "spec", "dependsOn").filter(
@@ -67,7 +67,8 @@ export function listRequiredSources(
   // With `kubeConfig`, the sources and the applied objects are in different clusters.
   if (namespace === undefined || isMap(valueAt(value, "spec", "kubeConfig"))) return [];
   return listAt(value, ...listKeys).flatMap((reference, index) => {
-    const [kind = "", name = ""] = ["kind", "name"].map((key) => stringAt(reference, key));
+    const kind = stringAt(reference, "kind") ?? "";
+    const name = stringAt(reference, "name") ?? "";
     const isRequired = ["ConfigMap", "Secret"].includes(kind) && valueAt(reference, "optional") !== true;
     return isRequired && /^[\w.-]+ [\w-]+$/.test(`${name} ${namespace}`)
       ? { key: { apiVersion: "v1", kind, namespace, name }, listKeys, index }

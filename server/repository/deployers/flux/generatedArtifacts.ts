@@ -72,7 +72,8 @@ function matchArtifactName(template: string, name: string): PlaceholderExpander 
 }
 
 function parseCopyOperation(copy: Value, expandPlaceholders: PlaceholderExpander): CopyOperation {
-  const [source = "", target = ""] = ["from", "to"].map((key) => expandPlaceholders(stringAt(copy, key) ?? ""));
+  const source = expandPlaceholders(stringAt(copy, "from") ?? "");
+  const target = expandPlaceholders(stringAt(copy, "to") ?? "");
   const [alias = "", ...pathSegments] = source.slice(1).split("/");
   const copiesContentsOnly = pathSegments.at(-1) === "**";
   const sourcePath = toFolderPath((copiesContentsOnly ? pathSegments.slice(0, -1) : pathSegments).join("/"));

@@ -54,7 +54,8 @@ export const fluxHelmRelease: Deployer = {
   decide: decideRelease,
   mayReinstall: true,
   findReleaseStorageNamespace,
-  // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
+  // Only two of the helm command's checks apply: Flux unlocks a pending release itself, always passes all its values,
+  // and has its own policy for `crds/`.
   preflight(request) {
     const { value, namespace } = request.release.deployer ?? {};
     return [
@@ -88,7 +89,9 @@ export const fluxHelmRelease: Deployer = {
   },
 };
 
-/** The labels name the HelmRelease's namespace, which is the default for its release Secrets. */
+/**
+ * Reads the HelmRelease's namespace from an object's owner labels. By default, Flux stores the release Secrets there.
+ */
 function findReleaseStorageNamespace(liveObject: Value): string | undefined {
   return stringAt(liveObject, "metadata", "labels", `${apiGroup}/namespace`);
 }

@@ -35,7 +35,9 @@ function matchesTarget(rule: Value, key: string, text: string): boolean | undefi
   return pattern === "" || matchesGoRegexp(`^(?:${pattern})$`, text);
 }
 
-/** `keys` lead to the rules in the controller object. */
+/**
+ * Selects the fields that the ignore rules exclude from the object. `keys` is the rules' path in the controller object.
+ */
 export function selectIgnoredFields(request: ApplyRequest, ...keys: readonly string[]): IgnoredFields {
   const rules = listAt(request.controller?.value, ...keys);
   const candidateRules = rules

@@ -46,7 +46,8 @@ function mayKeepPackagedChart({ value }: ControllerObject, liveSpec: Value): boo
 
 function listValueSources(spec: Value | undefined, namespace: string | undefined): readonly ObjectKey[] {
   return [...listAt(spec, "valuesFrom"), ...listAt(spec, "postBuild", "substituteFrom")].map((reference) => {
-    const [kind = "", name = ""] = ["kind", "name"].map((key) => stringAt(reference, key));
+    const kind = stringAt(reference, "kind") ?? "";
+    const name = stringAt(reference, "name") ?? "";
     return { apiVersion: "v1", kind, namespace, name };
   });
 }

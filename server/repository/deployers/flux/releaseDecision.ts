@@ -24,7 +24,10 @@ export function decideRelease(request: DecisionRequest): UnitDecision | undefine
     : decision;
 }
 
-/** source-controller packages a chart again only if its name, its version or its HelmChart changes. */
+/**
+ * Whether Flux reuses the packaged chart of the last release. source-controller packages a chart again only if its
+ * name, its version or its HelmChart changes.
+ */
 function reusesChart(manifest: Value, live: Value, chart: DecisionRequest["chart"]): boolean {
   const lastRelease = findLatestSnapshot(live);
   const chartSpec = valueAt(manifest, "spec", "chart");
@@ -48,11 +51,13 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
   if (name === undefined || namespace === undefined || !stringAt(live, "status", "storageNamespace")) return undefined;
   const readOption = (option: string): string | undefined =>
     stringAt(readSpecAfterApply(manifest, live, option)) || undefined;
-  const [ownName = "", ownNamespace] = ["name", "namespace"].map((key) => stringAt(live, "metadata", key));
+  const ownName = stringAt(live, "metadata", "name") ?? "";
+  const ownNamespace = stringAt(live, "metadata", "namespace");
   const chartSpec = valueAt(manifest, "spec", "chart", "spec");
   const writtenChartName =
     stringAt(chartSpec, "sourceRef", "kind") === "HelmRepository" ? stringAt(chartSpec, "chart") : undefined;
-  // A chart in an OCI repository may have a name that differs from its address, so an unchanged address proves nothing.
+  // A chart's name in an OCI repository may differ from the `chart` field. So the field is compared with the last
+  // release's chart name only if the field has changed.
   const isChartMoved = writtenChartName !== stringAt(live, "spec", "chart", "spec", "chart");
   const upgradesInPlace = stringAt(manifest, "spec", "upgrade", "chartNameChangeStrategy") === "InPlaceUpdate";
   const newNamespace = readOption("targetNamespace") ?? ownNamespace;
@@ -126,9 +131,9 @@ function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["cha
   const forcedAt = stringAt(manifest, "metadata", "annotations", "reconcile.fluxcd.io/forceAt");
   if (forcedAt !== undefined && forcedAt !== stringAt(live, "status", "lastHandledForceAt")) return undefined;
   if (valueAt(live, "status", "observedGeneration") !== valueAt(live, "metadata", "generation")) return undefined;
-  // A different digest proves nothing, because Go may print the same values differently.
+  // A different digest does not prove that the values changed, because Go may print the same values differently.
   if (chart.valuesDigest === undefined || chart.valuesDigest !== lastDigest) {
-    // Encrypted values and variables differ from the live ones even if they have not changed.
+    // Without a digest, some values are encrypted or hold variables. They differ from the live ones even if unchanged.
     if (differs("values")) return chart.valuesDigest === undefined ? undefined : upgradeBecause("the values change");
     if (
       [manifest, live].some((object) => listAt(object, "spec", "valuesFrom").length > 0) ||

@@ -40,9 +40,11 @@ async function readValuesReference(
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
   refuseUnknownOptions(reference, "valuesFrom", ["kind", "name", "valuesKey", "targetPath", "optional", "literal"]);
-  const [kind, name = "", valuesKey = "values.yaml", targetPath] = ["kind", "name", "valuesKey", "targetPath"].map(
-    (field) => stringAt(reference.value, field) || undefined,
-  );
+  const readOption = (key: string): string | undefined => stringAt(reference.value, key) || undefined;
+  const kind = readOption("kind");
+  const name = readOption("name") ?? "";
+  const valuesKey = readOption("valuesKey") ?? "values.yaml";
+  const targetPath = readOption("targetPath");
   const unknownValues = [
     {
       unknown: `values from the ${kind} ${name}`,

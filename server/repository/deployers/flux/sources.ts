@@ -29,7 +29,8 @@ export async function findLocalFolder(
   repository: Repository,
 ): Promise<string | undefined> {
   const { reference, path: sourcePath } = traceArtifactPath({ reference: sourceRef, path: pathInSource }, repository);
-  const [kind = "GitRepository", name = ""] = [stringAt(reference, "kind"), stringAt(reference, "name")];
+  const kind = stringAt(reference, "kind") ?? "GitRepository";
+  const name = stringAt(reference, "name") ?? "";
   const url = stringAt(repository.findObjects(kind, name)[0], "spec", "url");
   if (kind === "GitRepository")
     return mayBeThisRepository(url, listOwnRepositoryUrls(repository)) ? repository.resolvePath(sourcePath) : undefined;
@@ -57,10 +58,9 @@ export function findFluxSourceObject(
   namespace: string | undefined,
   workspace: UnitWorkspace,
 ): Promise<LocatedValue | undefined> {
-  const [kind = "", name = "", ownNamespace = namespace] = ["kind", "name", "namespace"].map((key) =>
-    stringAt(reference?.value, key),
-  );
-  return workspace.findObject(kind, name, ownNamespace);
+  const kind = stringAt(reference?.value, "kind") ?? "";
+  const name = stringAt(reference?.value, "name") ?? "";
+  return workspace.findObject(kind, name, stringAt(reference?.value, "namespace") ?? namespace);
 }
 
 /**
@@ -104,9 +104,8 @@ export async function openSourceFolder(
   );
   const overlapsSourcePath = (include: Value): boolean => {
     const includeTarget = stringAt(include, "toPath") ?? stringAt(include, "repository", "name") ?? "";
-    const [includeFolder = "", sourceFolder = ""] = [includeTarget, sourcePath].map((folderPath) =>
-      path.posix.join("/", folderPath, "/"),
-    );
+    const includeFolder = path.posix.join("/", includeTarget, "/");
+    const sourceFolder = path.posix.join("/", sourcePath, "/");
     return includeFolder.startsWith(sourceFolder) || sourceFolder.startsWith(includeFolder);
   };
   if (listAt(spec, "include").some(overlapsSourcePath))
@@ -120,7 +119,9 @@ export async function openSourceFolder(
   const ref = refKey === undefined ? "master" : stringAt(spec, "ref", refKey);
   return openGitFolder(
     {
-      ...{ url, ref, path: sourcePath },
+      url,
+      ref,
+      path: sourcePath,
       isParentsSource: isSourceOf(workspace.parentObject, reference),
       readBy: { tool: "Flux", form: "archive" },
       rangeOf: refKey === "semver" ? "flux" : undefined,

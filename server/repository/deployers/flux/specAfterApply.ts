@@ -25,7 +25,8 @@ import { kustomizeApiGroup, readOwnerLabels } from "./controller.ts";
  * cluster.
  */
 export function readSpecAfterApply(manifest: Value, live: Value | undefined, name: string): Value | undefined {
-  const [written, liveValue] = [manifest, live].map((object) => valueAt(object, "spec", name));
+  const written = valueAt(manifest, "spec", name);
+  const liveValue = valueAt(live, "spec", name);
   if (written !== undefined || live === undefined || liveValue === undefined) return written;
   const { managedFields } = decodeLiveObject(live);
   const isAppliedByFlux = managedFields.some(({ manager }) => manager === fluxManager);
@@ -39,7 +40,7 @@ export function readSpecAfterApply(manifest: Value, live: Value | undefined, nam
   return owners.length > 0 && owners.every(({ manager }) => isRemovable(manager)) ? undefined : liveValue;
 }
 
-/** Decides that nothing starts if the object is suspended and stays so. */
+/** Returns the decision that nothing starts if the Kustomization or HelmRelease is suspended after the apply. */
 export function decideIfSuspended({ controller, liveController }: DecisionRequest): UnitDecision | undefined {
   if (controller === undefined) return undefined;
   const parent = readOwnerLabels(kustomizeApiGroup, liveController);

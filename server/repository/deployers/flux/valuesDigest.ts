@@ -14,10 +14,11 @@ import type { ValuesSource } from "../../render/helm/release.ts";
  * conclusive.
  */
 export function computeValuesDigest(sources: readonly ValuesSource[]): string | undefined {
-  const layers = sources.flatMap((source) =>
-    typeof source !== "string" && "part" in source ? [source.part.value] : [],
-  );
-  if (layers.length < sources.length) return undefined;
+  const layers: Value[] = [];
+  for (const source of sources) {
+    if (typeof source === "string" || !("part" in source)) return undefined;
+    layers.push(source.part.value);
+  }
   const values = layers.reduce(mergeValues, new Map());
   const text =
     isMap(values) && values.size === 0 ? "" : printYaml(sortKeysRecursively(values), { indent: 2, indentSeq: false });

@@ -37,15 +37,12 @@ export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFin
   );
   const crds = [...changedCrds, ...missingCrds];
   if (crds.length === 0) return [];
-  const describe = (group: readonly SkippedCrd[], singular: string, plural: string): readonly string[] =>
-    group.length === 0
-      ? []
-      : [`${formatList(group.map(({ key }) => key.name))} ${pluralize(group.length, singular, plural)}`];
+  const describe = (group: readonly SkippedCrd[], singular: string, plural: string): string =>
+    `${formatList(group.map(({ key }) => key.name))} ${pluralize(group.length, singular, plural)}`;
   const absence = missingCrds.some(({ live }) => live.state === "off") ? "not among the saved objects" : "missing";
-  const facts = [
-    ...describe(changedCrds, "differs from the cluster", "differ from the cluster"),
-    ...describe(missingCrds, `is ${absence}`, `are ${absence}`),
-  ];
+  const facts: string[] = [];
+  if (changedCrds.length > 0) facts.push(describe(changedCrds, "differs from the cluster", "differ from the cluster"));
+  if (missingCrds.length > 0) facts.push(describe(missingCrds, `is ${absence}`, `are ${absence}`));
   return [
     {
       rule: skippedCrdsRule,
@@ -120,7 +117,8 @@ const isChangedByChart = memoize((crd: ValueMap) =>
       readReleaseAnnotations(object) !== undefined ||
       managedFields.some((entry) => findKnownManager(entry)?.kind === "deployer");
     if (isAppliedByOthers) return false;
-    // `conversion` is left out, since an injector fills its caBundle.
+    // `spec.conversion` is not compared, since a CA injector such as cert-manager's fills its `caBundle` in the
+    // cluster.
     const hasAdditions = ["names", "versions"].some(
       (key) => !isSatisfiedByLive(valueAt(crd, "spec", key) ?? null, valueAt(object, "spec", key)),
     );
@@ -145,8 +143,8 @@ function buildApplyCommand(
       ...["apply", "--server-side", "--force-conflicts"],
       ...inputs.flatMap((input) => ["-f", input]),
     ]);
-  const localFiles = files.flatMap((file) =>
-    file?.startsWith(release.chart + path.sep) && release.remote === undefined ? file : [],
+  const localFiles = files.filter(
+    (file): file is string => file?.startsWith(release.chart + path.sep) === true && release.remote === undefined,
   );
   const chartArguments = listChartArguments(release);
   // Helm 3's `helm show crds` prints no `---` between files, so it is usable only if each file after the first starts

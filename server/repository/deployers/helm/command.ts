@@ -37,9 +37,8 @@ export const helmCliDeployer: Deployer = {
     rollbackStep: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
   },
   findTrackingOwner(liveObject) {
-    const [name, namespace] = ["name", "namespace"].map((key) =>
-      stringAt(liveObject, "metadata", "annotations", `meta.helm.sh/release-${key}`),
-    );
+    const name = stringAt(liveObject, "metadata", "annotations", "meta.helm.sh/release-name");
+    const namespace = stringAt(liveObject, "metadata", "annotations", "meta.helm.sh/release-namespace");
     return name === undefined ? undefined : { name, namespace };
   },
 };

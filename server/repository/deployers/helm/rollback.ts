@@ -1,6 +1,6 @@
 /**
- * What `helm rollback` does to a release that is stuck in its latest revision. That revision's manifest is never read,
- * so what it added is told from the deployed revision's manifest and from the objects' ages.
+ * Predicts what `helm rollback` does to a release whose latest revision is stuck. That revision's manifest is never
+ * read, so the objects that it added are inferred from the deployed revision's manifest and from creation timestamps.
  */
 
 import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -26,8 +26,8 @@ export function listRolledBackObjects(
 }
 
 /**
- * The sentence that follows the advice to roll back, with its leading period; empty if the rollback has no effect that
- * is unknown.
+ * Returns the sentence that warns of a rollback's unknown effects, starting with ". " so that it can be appended to the
+ * advice. Empty if there are none.
  */
 export function describeUnknownRollbackEffects(
   objects: readonly RolledBackObject[],
@@ -37,9 +37,8 @@ export function describeUnknownRollbackEffects(
   const mayResetReplicas = objects.some(
     ({ live, target }) => target === "unread" && valueAt(live, "spec", "replicas") !== undefined,
   );
-  const effects = [
-    ...(targetNumber === number ? [] : [`deletes whatever revision ${number} added`]),
-    ...(mayResetReplicas ? ["resets replicas"] : []),
-  ];
+  const effects: string[] = [];
+  if (targetNumber !== number) effects.push(`deletes whatever revision ${number} added`);
+  if (mayResetReplicas) effects.push("resets replicas");
   return effects.length === 0 ? "" : `. That ${effects.join(" and ")}: check first with helm get manifest --revision`;
 }

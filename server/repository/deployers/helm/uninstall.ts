@@ -16,9 +16,10 @@ export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
 }
 
 /**
- * How a move to another namespace changes the fate of an old object. `successor` is what the same template renders now,
- * and stands in for the stored manifest. Counterpart in Go: `buildRESTClientGetter` of helm-controller, which gives the
- * uninstall the new default namespace.
+ * Predicts whether an old object is deleted when its release moves to another namespace. The uninstall looks for an
+ * object without `metadata.namespace` in the new namespace, and so leaves it behind. `successor` is what the same
+ * template renders now, and is used in place of the stored manifest.
+ * Counterpart in Go: `buildRESTClientGetter` of helm-controller.
  */
 export function predictMoveOfRelease(
   { release, newNamespace, advice }: ReleaseUninstall,

@@ -162,13 +162,10 @@ export async function renderRelease(
     },
   });
   const kubeContext = getOption("kubeContext");
-  const notes = [
-    ...(rendering.notes ?? []),
-    ...(getOption("namespace") ? [] : [`the release ${name} names no namespace, so ${release.namespace} is assumed`]),
-    ...(kubeContext
-      ? [`helmfile deploys ${name} to the context ${String(kubeContext)}; select it with --context`]
-      : []),
-  ];
+  const notes = [...(rendering.notes ?? [])];
+  if (!getOption("namespace")) notes.push(`the release ${name} names no namespace, so ${release.namespace} is assumed`);
+  if (kubeContext)
+    notes.push(`helmfile deploys ${name} to the context ${String(kubeContext)}; select it with --context`);
   return { release, rendering: { ...markUnknownStrings(rendering, secretReferenceOrigin, hasSecretReference), notes } };
 }
 
@@ -306,14 +303,11 @@ async function readValuesEntry(
       ? throwFailureAt(entry, `the values file ${name} is not there`, "Correct the path", { missingPath: file })
       : [];
   }
-  return [
-    file,
-    ...(hasSecretReference(text)
-      ? parseLocatedObjects(file, text).flatMap(({ value }) =>
-          findUnknownHelmValues(value, secretReferenceOrigin, hasSecretReference),
-        )
-      : []),
-  ];
+  if (!hasSecretReference(text)) return [file];
+  const unknownValues = parseLocatedObjects(file, text).flatMap(({ value }) =>
+    findUnknownHelmValues(value, secretReferenceOrigin, hasSecretReference),
+  );
+  return [file, ...unknownValues];
 }
 
 function readSetParameter(

@@ -67,9 +67,9 @@ export function hideUnservedApiVersions({
   // A list without the core group "v1" is not the cluster's full list, but a user's addition to Helm's built-in one.
   if (!apiVersions.includes("v1")) return [];
   return [...templates].flatMap(([name, file]) =>
-    findApiVersionChecks(file).flatMap(({ api, end }) =>
-      apiVersions.includes(api) ? [] : { name, start: end, end, text: "/unserved" },
-    ),
+    findApiVersionChecks(file)
+      .filter(({ api }) => !apiVersions.includes(api))
+      .map(({ end }) => ({ name, start: end, end, text: "/unserved" })),
   );
 }
 

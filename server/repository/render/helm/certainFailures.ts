@@ -88,7 +88,7 @@ export function judgeHelmFailure(
 }
 
 export function hasUnresolvedValues({ layers, release }: Pick<HelmInputs, "layers" | "release">): boolean {
-  const userTexts = layers.flatMap(({ scope, content }) => (scope === undefined ? content : []));
+  const userTexts = layers.filter(({ scope }) => scope === undefined).map(({ content }) => content);
   return [...userTexts, ...release.flags].some((text) => unresolvedValuePattern.test(text));
 }
 
@@ -106,7 +106,7 @@ function findRejectedValue(error: string, { chart, layers, release }: HelmInputs
   const readers = listTemplateActions(template.file).filter((action) => getLine(action) === template.line);
   const innermostBlock =
     listOpenBlocks(listTemplateActions(template.file).filter((action) => getLine(action) < template.line)).at(-1) ?? [];
-  // `required` fails on its own argument, whichever condition leads to it.
+  // `required` fails because of its own argument, so the enclosing condition is not searched for the rejected value.
   const conditions = readers.some(({ code }) => /\brequired\b/.test(code)) ? [] : innermostBlock.slice(-1);
   return [...readers, ...conditions]
     .flatMap(({ code }) => findValueReferences(code))

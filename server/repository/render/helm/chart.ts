@@ -141,7 +141,7 @@ export async function loadChart(
       (subchartFolder) => readChartMetadata(chartFiles, subchartFolder) ?? [],
     );
     const lock = readChartLock(chartFiles, dependencies);
-    // Nobody updates the dependencies of a published chart before installing it.
+    // A fetched or packed chart is installed with the subcharts that it ships, so their versions are not checked.
     const isEditable = remoteDeclaration === undefined && chartFiles.get("Chart.yaml")?.isPacked !== true;
     const missingDependencies = new Map<string, ChartDependency>();
     for (const [index, dependency] of dependencies.entries()) {

@@ -56,7 +56,8 @@ export function locateFieldSources(
       (tracedValue) => values.findValueOfField(decode(tracedValue), decode(value)) ?? [],
     );
     const [firstMatch] = matches;
-    // In "repository:tag" an empty tag is still the value to change.
+    // If the field joins several values, as in "repository:tag", prefer a later value that is empty, since the tag is
+    // what the user would set.
     const bestMatch =
       (firstMatch?.around?.after
         ? matches.find(({ written, around }) => isEmptyStringOrNull(written.locatedValue.value) && around?.before)
@@ -96,9 +97,8 @@ export function locateFieldSources(
    * Finds the map or list in the chart values that a rendered one came from, by looking for a child that kept its key.
    */
   function findSourceCollection(field: TracedField): ChartValueNode | undefined {
-    for (const child of field.valueTracedValues.length === 0
-      ? []
-      : listChildFields({ ...field, lineTracedValue: undefined })) {
+    if (field.valueTracedValues.length === 0) return undefined;
+    for (const child of listChildFields({ ...field, lineTracedValue: undefined })) {
       const childOrigin = isCollection(child.value) ? findSourceCollection(child) : findValueBySentinel(child)?.written;
       if (childOrigin?.name === child.name) return childOrigin.parent;
     }
@@ -164,7 +164,8 @@ export function locateFieldSources(
 
 function listChildFields({ pointer, value, lineTracedValue, valueTracedValues }: TracedField): readonly TracedField[] {
   if (!isCollection(value)) return [];
-  const [tracedFields, tracedItems] = lineTracedValue ? [getFields(lineTracedValue), listItems(lineTracedValue)] : [];
+  const tracedFields = lineTracedValue && getFields(lineTracedValue);
+  const tracedItems = lineTracedValue && listItems(lineTracedValue);
   const counterparts = valueTracedValues.filter((traced) =>
     isMap(value) ? isMap(traced) : isList(traced) && traced.length === value.length,
   );

@@ -76,7 +76,8 @@ function listConditionsOfKey(file: ChartFile, key: string): readonly (readonly T
 /** The first actions of the named template that a condition includes. */
 function listIncludedActions({ templates }: ChartInputs, { text }: TemplateAction): readonly TemplateAction[] {
   const name = /\binclude ("[^"]{1,200}")/.exec(text)?.[1];
-  for (const file of name === undefined ? [] : templates.values()) {
+  if (name === undefined) return [];
+  for (const file of templates.values()) {
     const actions = listTemplateActions(file);
     const index = actions.findIndex((action) => action.text.includes(`define ${name}`));
     if (index >= 0) return actions.slice(index + 1, index + 1 + maxConditions);

@@ -1,5 +1,6 @@
 /**
- * Outlines the hooks that the release's operation does not run, so that a comparison of revisions notices their edits.
+ * Summarizes the hooks that the release's operation does not run, each as its identity and a digest, so that a
+ * comparison of revisions notices their edits.
  */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { asMap, fromPlainJson, stringAt, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
@@ -8,7 +9,7 @@ import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { type Chart, findTemplate } from "./chart.ts";
 import type { HelmObject } from "./yaml.ts";
 
-/** Leaves out tests, which deploy nothing. `secondRun` shows which hooks have random values. */
+/** Leaves out test hooks, which deploy nothing. A hook that differs in `secondRun` has random values. */
 export function outlineIdleHooks(
   hooks: readonly HelmObject[],
   chart: Chart,
@@ -25,11 +26,12 @@ export function outlineIdleHooks(
 
 /**
  * Returns the hook's identity with a digest in place of its content, which may hold secret values. Labels are left out,
- * since they change with every version of a chart. A hook with random values is known by its template, whose text is
- * `templateText`.
+ * since they change with every version of a chart. For a hook with random values, pass `templateText`: the template is
+ * then hashed instead, since the output differs on each run.
  */
 function outlineIdleHook({ locatedValue: { value }, template }: HelmObject, templateText: string | undefined): Value {
-  const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(value, key));
+  const apiVersion = stringAt(value, "apiVersion") ?? "";
+  const kind = stringAt(value, "kind") ?? "";
   const name = (templateText === undefined ? stringAt(value, "metadata", "name") : undefined) ?? `of ${template}`;
   const namespace = stringAt(value, "metadata", "namespace") ?? null;
   const digest = hashWithProcessKey(Buffer.from(templateText ?? printJson(withoutLabels(value))));

@@ -36,7 +36,8 @@ export function selectHooks(output: string, release: Release): HookSelection {
   const uncheckedKinds = new Set<string>();
   const idleHooks: HelmObject[] = [];
   const keptDocuments = splitDocuments(output).filter(({ text }) => {
-    const [object, ...otherObjects] = text.includes(hookAnnotation) ? parseHelmOutput(text).objects : [];
+    if (!text.includes(hookAnnotation)) return true;
+    const [object, ...otherObjects] = parseHelmOutput(text).objects;
     const events = object && otherObjects.length === 0 ? readHookEvents(object.locatedValue.value) : undefined;
     if (object === undefined || events === undefined) return true;
     if (includeHooks) {

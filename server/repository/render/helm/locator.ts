@@ -37,7 +37,8 @@ export function createTemplateSourceLocator({ chart }: HelmInputs): (template: s
     const locateLine: TemplateSourceLocator["locateLine"] = (line = templateStart) => {
       if (line !== undefined && !flagsByFile.get(line.file)?.isReadOnly)
         return { ...line, isText: false, around: undefined };
-      // The user's own template may include a read-only library.
+      // The line is in a read-only library chart. If the user's own template includes it, point at that template
+      // instead.
       if (templateStart !== undefined && !scope?.isReadOnly)
         return { ...templateStart, isText: false, around: undefined, isDeclaration: true, ...toWrittenBy(line) };
       return { ...locateDeclaration((scope ?? chart).declaredAt), ...toWrittenBy(line) };

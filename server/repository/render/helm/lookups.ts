@@ -182,7 +182,7 @@ function rewriteCalls(
     return [...readTable(` | include ${helperName}`), { name, start: fileEnd, end: fileEnd, text: helper }];
   });
   const actions = new Set(
-    calls.flatMap(({ name, action }) => (unansweredActions.has(action) ? [] : `${action.start} ${name}`)),
+    calls.filter(({ action }) => !unansweredActions.has(action)).map(({ name, action }) => `${action.start} ${name}`),
   );
   return { edits, actions, unserved: findUnservedLookup(calls, answers) };
 }

@@ -110,8 +110,10 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
  * template's text.
  */
 function toIdleHook(chart: Chart, { locatedValue: { value }, template }: HelmObject): IdleHook {
-  const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(value, key));
-  const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(value, "metadata", key));
+  const apiVersion = stringAt(value, "apiVersion") ?? "";
+  const kind = stringAt(value, "kind") ?? "";
+  const namespace = stringAt(value, "metadata", "namespace");
+  const name = stringAt(value, "metadata", "name") ?? "";
   const source = findTemplate(chart, template);
   const start = source === undefined ? -1 : getChartFileText(source.file).search(/helm\.sh\/hook(?!-)/);
   const annotationRange = start < 0 ? { start: 0, end: 0 } : { start, end: start + hookAnnotation.length };
@@ -230,11 +232,10 @@ async function renderOutput(
   const disabledCheckEdits = disableFailAndRequiredCalls(taintedInputs.flatMap(({ bodies }) => bodies));
   const relaxedEdits = [...installLikeEdits, ...disabledCheckEdits];
   const lookupStubEdits = stubLookups(taintedInputs);
-  const attempts = [
-    ...(installLikeEdits.length > edits.length ? [installLikeEdits] : []),
-    ...(disabledCheckEdits.length > 0 ? [relaxedEdits] : []),
-    ...(lookupStubEdits.length > 0 ? [[...relaxedEdits, ...lookupStubEdits]] : []),
-  ];
+  const attempts: TemplateEdits[] = [];
+  if (installLikeEdits.length > edits.length) attempts.push(installLikeEdits);
+  if (disabledCheckEdits.length > 0) attempts.push(relaxedEdits);
+  if (lookupStubEdits.length > 0) attempts.push([...relaxedEdits, ...lookupStubEdits]);
   let lastFailure = result;
   for (const attemptEdits of attempts) {
     const retryResult = await run({ edits: attemptEdits });

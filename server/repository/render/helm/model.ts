@@ -22,7 +22,7 @@ export interface HelmInputs {
 /** The edits that make `lookup` calls return their answers, and the actions in which no other `lookup` remains. */
 export interface AnsweredLookups {
   readonly edits: TemplateEdits;
-  /** Each as `OFFSET TEMPLATE`. */
+  /** The actions whose `lookup` calls are all answered, each as `OFFSET TEMPLATE`. */
   readonly actions: ReadonlySet<string>;
   /** The first call that asks for an API version which the cluster does not serve. */
   readonly unserved?: UnservedLookup | undefined;

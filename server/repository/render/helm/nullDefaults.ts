@@ -28,9 +28,10 @@ export async function markNullDependentFields(
   options: IsolationOptions,
 ): Promise<ReleaseManifest> {
   const { release, layers, chart } = inputs;
-  const input = release.helm?.mismatch;
-  const nullPaths = input === undefined ? [] : listNullDefaults(layers);
-  if (input === undefined || nullPaths.length === 0) return manifest;
+  if (release.helm?.kind !== "mismatch") return manifest;
+  const { input } = release.helm;
+  const nullPaths = listNullDefaults(layers);
+  if (nullPaths.length === 0) return manifest;
   const withoutNulls = layers.map((layer) => removeNulls(layer, nullPaths));
   const content = printJson(
     nullPaths.reduce((values: Value, keys) => withValueAtKeyPath(values, keys, null), new Map()),

@@ -116,6 +116,7 @@ export function markUnknownFields(
   inputs: HelmInputs,
 ): readonly ObjectWithUnknownInputs[] {
   const { taintedInputs, output, areMarkersUsable, hasRandomValues } = probe;
+  const { helm } = inputs.release;
   const topLevelBodiesPerInput = taintedInputs.map(
     ({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])),
   );
@@ -155,7 +156,7 @@ export function markUnknownFields(
         const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
           ...input,
-          ...(input.name === inputs.release.helm?.mismatch?.name && inputs.release.helm.mismatch),
+          ...(helm?.kind === "mismatch" && input.name === helm.input.name && helm.input),
           ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && {
             fields: [""],
             incomplete: [],
@@ -175,13 +176,16 @@ function listSecretKeys(
   fields: readonly string[],
 ): NonNullable<UnknownTemplateInput["requiredSecretKeys"]> {
   if (stringAt(object, "kind") !== "Secret") return [];
-  return ["data", "stringData"].flatMap((section) =>
-    [...([valueAt(object, section)].find(isMap) ?? [])].flatMap(([key, value]) =>
-      fields.includes(appendToPointer(`/${section}`, key))
-        ? { key, isGenerated: value === unknownValuePlaceholder || value === btoa(unknownValuePlaceholder) }
-        : [],
-    ),
-  );
+  return ["data", "stringData"].flatMap((section) => {
+    const data = valueAt(object, section);
+    if (!isMap(data)) return [];
+    return [...data]
+      .filter(([key]) => fields.includes(appendToPointer(`/${section}`, key)))
+      .map(([key, value]) => ({
+        key,
+        isGenerated: value === unknownValuePlaceholder || value === btoa(unknownValuePlaceholder),
+      }));
+  });
 }
 
 /**
@@ -192,16 +196,9 @@ function markChartVersion({ chart }: HelmInputs, taintedInputs: readonly Unknown
   const index = taintedInputs.findIndex(({ kind }) => kind === "chartVersion");
   const file = index < 0 ? undefined : chart.files.get("Chart.yaml");
   const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(getChartFileText(file));
-  return match
-    ? [
-        {
-          name: "Chart.yaml",
-          start: match.index,
-          end: match.index + match[0].length,
-          text: `${match[1]}+ownvalue${index}`,
-        },
-      ]
-    : [];
+  if (!match) return [];
+  const end = match.index + match[0].length;
+  return [{ name: "Chart.yaml", start: match.index, end, text: `${match[1]}+ownvalue${index}` }];
 }
 
 interface InputDependentFields extends UnknownTemplateInput {

@@ -42,8 +42,8 @@ export interface Release {
   /** The hooks that a tool which only templates the chart takes from it: all, or those of an install or upgrade. */
   readonly includeHooks?: boolean | "deploying";
   /**
-   * The deployer passes the cluster's version without a vendor's suffix, and some of its versions also without the
-   * patch number.
+   * Set if the deployer passes the cluster's version to Helm without a vendor suffix. Some Argo CD versions also drop
+   * the patch number, so a field that prints the version is unknown.
    */
   readonly hasUnknownKubePatch?: boolean;
   /** The operations that run no hooks, as with `--no-hooks`. */
@@ -55,7 +55,10 @@ export interface Release {
   readonly replacesDefaults?: boolean;
   /** Flux appends a digest or a revision to the chart's version, so `.Chart.Version` is unknown. */
   readonly hasUnknownVersion?: boolean;
-  /** Set after rendering, by a deployer that upgrades only if this differs from the last release. */
+  /**
+   * The chart's name, version and values digest. Set after rendering for Flux, which upgrades only if they differ from
+   * the last release's.
+   */
   readonly identity?: ChartIdentity;
   /** Set by the renderer, if it is known which Helm the deployer has. */
   readonly helm?: HelmChoice;
@@ -84,7 +87,7 @@ export interface UpgradeFlags {
   readonly forceConflicts?: boolean;
   /** Undefined for `--server-side=auto`, which keeps the method of the last release. */
   readonly serverSide?: boolean | undefined;
-  /** The flags of the command line that some Helm refuses, such as "--force". */
+  /** The flags on the command line that some Helm versions refuse, such as "--force". */
   readonly passed?: readonly string[];
 }
 

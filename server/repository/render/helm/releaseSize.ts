@@ -11,7 +11,7 @@ import type { HelmInputs } from "./model.ts";
 
 const maxReleaseBytes = 1024 * 1024;
 
-/** The estimate lacks some metadata, and Go compresses a little differently. */
+/** The estimate's relative error: it lacks some metadata, and Go compresses a little differently. */
 const tolerance = 0.02;
 /** Flux leaves these files out of what it takes from Git, unless its source says otherwise. */
 const fluxIgnoredPattern = /\.(?:jpe?g|gif|png|wmv|flv|tar\.gz|zip)$/;
@@ -29,7 +29,8 @@ export async function findOversizedRelease(
       !/^(?:charts\/|(?:Chart|values)\.yaml$)/.test(name) && !(isPackedByFlux && fluxIgnoredPattern.test(name)),
   );
   const values = layers
-    .flatMap(({ name, content }) => (name.startsWith("chart/charts/") ? [] : content.replace(/^[ \t]*#.*/gm, "")))
+    .filter(({ name }) => !name.startsWith("chart/charts/"))
+    .map(({ content }) => content.replace(/^[ \t]*#.*/gm, ""))
     .join("");
   // Skip the compression for a small release. A file is base64-encoded twice, which less than doubles its size, and
   // gzip only shrinks it.
@@ -40,14 +41,18 @@ export async function findOversizedRelease(
     return undefined;
   const isIgnored = parseHelmIgnore(ignoreFile === undefined ? "" : getChartFileText(ignoreFile));
   const parts = [
-    ...files.flatMap(([name, { content }]) =>
-      isIgnored(name) ? [] : { name, isFile: true, text: JSON.stringify({ name, data: content.toString("base64") }) },
-    ),
+    ...files
+      .filter(([name]) => !isIgnored(name))
+      .map(([name, { content }]) => ({
+        name,
+        isFile: true,
+        text: JSON.stringify({ name, data: content.toString("base64") }),
+      })),
     { name: "the values", isFile: false, text: values },
     { name: "the manifest", isFile: false, text: JSON.stringify(manifest) },
   ];
   const record = parts.map(({ text }) => text).join();
-  // The fastest level gives an upper bound.
+  // Try gzip's fastest level first, which gives an upper bound on the compressed size.
   if ((await measure(record, 1)) < maxReleaseBytes) return undefined;
   const bytes = await measure(record, record.length > 32 * maxReleaseBytes ? 6 : 9);
   if (bytes < maxReleaseBytes) return undefined;

@@ -30,7 +30,8 @@ export async function runHelm(
   sharedRuns?: SharedHelmRuns,
 ): Promise<HelmResult> {
   const { signal, maxMs } = options;
-  const tool = await findTool("helm", withHelmProgram(options, inputs.release.helm?.program));
+  const { helm } = inputs.release;
+  const tool = await findTool("helm", helm?.kind === "other" ? withHelmProgram(options, helm.program) : options);
   if ("problem" in tool) return { stderr: "", notRunReason: tool.problem };
   const args = createArguments(inputs, changes);
   const stdinText =
@@ -53,25 +54,22 @@ export async function runHelm(
 
 function createArguments(inputs: HelmInputs, { validatesSchema, listsExtras }: HelmRunChanges): readonly string[] {
   const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
-  return [
-    "template",
-    ...(operation === "upgrade" ? ["--is-upgrade"] : []),
-    ...(includeCrds || listsExtras ? ["--include-crds"] : []),
-    ...(includeHooks || listsExtras || plansHooks(inputs.release) ? [] : ["--no-hooks"]),
-    ...(validatesSchema ? [] : ["--skip-schema-validation"]),
-    `--namespace=${namespace}`,
-    ...createCapabilityFlags(inputs),
-    ...inputs.layers.flatMap((layer) => (layer.name.startsWith("chart/") ? [] : `--values=${layer.name}`)),
-    ...flags,
-    ...["--", name, isPassedAsArchive(inputs) ? "./chart.tgz" : "./chart"],
-  ];
+  const args = ["template"];
+  if (operation === "upgrade") args.push("--is-upgrade");
+  if (includeCrds || listsExtras) args.push("--include-crds");
+  if (!includeHooks && !listsExtras && !plansHooks(inputs.release)) args.push("--no-hooks");
+  if (!validatesSchema) args.push("--skip-schema-validation");
+  args.push(`--namespace=${namespace}`, ...createCapabilityFlags(inputs));
+  for (const layer of inputs.layers) if (!layer.name.startsWith("chart/")) args.push(`--values=${layer.name}`);
+  return [...args, ...flags, "--", name, isPassedAsArchive(inputs) ? "./chart.tgz" : "./chart"];
 }
 
 function createHelmInputFiles(
   inputs: HelmInputs,
   { edits = [], values, validatesSchema }: HelmRunChanges,
 ): ReadonlyMap<string, string | Buffer> {
-  // Of overlapping edits the first wins, so an answered `lookup` is not replaced by a stub or a trap.
+  // The edits that answer `lookup` calls come first. Of overlapping edits the first wins, so an answered call is not
+  // replaced by a stub or by `fail`.
   const editsByFile = groupBy(
     [...(inputs.lookups?.edits ?? []), ...hideUnservedApiVersions(inputs), ...edits],
     ({ name }) => name,

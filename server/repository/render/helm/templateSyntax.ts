@@ -61,7 +61,8 @@ function splitLines(text: string): readonly ParsedTemplateLine[] {
     }
     lines.push({ start, end: literalEnd, textWithActionsBlanked: blankedText, actions });
     start = offset = literalEnd + (match?.[0].length ?? 0);
-    [blankedText, actions] = ["", []];
+    blankedText = "";
+    actions = [];
   }
   if (blankedText !== "") lines.push({ start, end: text.length, textWithActionsBlanked: blankedText, actions });
   return lines;

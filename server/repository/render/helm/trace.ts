@@ -107,14 +107,9 @@ function listSentinelValueSelectors({ templates }: HelmInputs): readonly ((value
   // sentinel.
   const canTakeSentinel = (value: ChartValueNode): boolean =>
     canReplaceWithSentinel(value.locatedValue.value) && !["apiVersion", "kind"].includes(value.name) && !isCount(value);
-  return [
-    canTakeSentinel,
-    ...(comparedKeys.size > 0
-      ? [
-          (value: ChartValueNode): boolean =>
-            canTakeSentinel(value) && (hasVersionOrTagKey(value) || !comparedKeys.has(value.name)),
-        ]
-      : []),
-    ({ name, locatedValue }) => isEmptyStringOrNull(locatedValue.value) && keysWithDefault.has(name),
-  ];
+  const selectors = [canTakeSentinel];
+  if (comparedKeys.size > 0)
+    selectors.push((value) => canTakeSentinel(value) && (hasVersionOrTagKey(value) || !comparedKeys.has(value.name)));
+  selectors.push(({ name, locatedValue }) => isEmptyStringOrNull(locatedValue.value) && keysWithDefault.has(name));
+  return selectors;
 }

@@ -82,10 +82,10 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
   // No taint analysis is needed: probe.ts finds the dependent fields by rendering with a different chart version.
   if (release.hasUnknownVersion) taintedInputs.push({ kind: "chartVersion", name: chartDigestInputName, bodies: [] });
   addInputIfUsed(/(?<![\w.$])now\b/, { kind: "time", name: "the time of the apply" });
-  if (release.helm?.mismatch)
+  if (release.helm?.kind === "mismatch")
     addInputIfUsed(/\.HelmVersion\b|\bto(?:Yaml|Json) \$?\.Chart(?![.\w])/, {
       kind: "capabilities",
-      ...release.helm.mismatch,
+      ...release.helm.input,
     });
   if (capabilities.kubeVersion === undefined)
     addInputIfUsed(/\.KubeVersion\b/, {
@@ -215,8 +215,8 @@ export function listLookupTaintedBodies(taintedInputs: readonly UnknownChartInpu
 
 function disableLookupValidationsInBody(body: TaintedTemplateBody): TemplateEdits {
   if (![...body.actions].some(({ code }) => code.search(lookupCallPattern) >= 0)) return [];
-  // For an upgrade-only helper that only validates, disable this call rather than the helper itself, which must keep
-  // failing for its other callers.
+  // An included helper may only validate and print nothing, guarded by `.IsUpgrade`. Disable the `include` rather than
+  // the helper itself, which must keep failing for its other callers.
   const upgradeHelpers = [...body.includedTemplates].filter(({ allActions }) =>
     allActions().some(({ code }) => code.includes(".IsUpgrade")),
   );

@@ -72,10 +72,11 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
     const lineActions = actions
       .filter(({ start, end, hasOutput }) => hasOutput && start >= value.start && end <= value.end)
       .map(({ code }) => code);
-    const setterMarkers = lineActions.flatMap((code) => [
-      ...(code.match(/\$\w+(?![\w.])/g) ?? []).map((name) => `${name} :=`),
-      ...(/[ {]\.[ }|]/.test(code) ? ["with "] : []),
-    ]);
+    const setterMarkers = lineActions.flatMap((code) => {
+      const markers = (code.match(/\$\w+(?![\w.])/g) ?? []).map((name) => `${name} :=`);
+      if (/[ {]\.[ }|]/.test(code)) markers.push("with ");
+      return markers;
+    });
     return [
       ...lineActions,
       ...setterMarkers.flatMap(
@@ -103,9 +104,8 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
         (chain) => !/\.[A-Z]/.test(chain) && chain.includes("."),
       );
       const names = relativeReferences.map((chain) => chain.slice(chain.lastIndexOf(".") + 1));
-      const candidates = [...names, ...(name !== "" && hasComputedKey(line) ? [name] : [])]
-        .flatMap((candidateName) => findEffectiveValues(candidateName, scope))
-        .filter(isEqual);
+      if (name !== "" && hasComputedKey(line)) names.push(name);
+      const candidates = names.flatMap((candidateName) => findEffectiveValues(candidateName, scope)).filter(isEqual);
       return candidates.length === 1 ? candidates[0] : undefined;
     },
     findOnlyValueUsedOnLine(line, scope) {

@@ -48,7 +48,8 @@ function findLoopCountKeys(templates: ChartFiles): ReadonlySet<string> {
   const loopCountKeys = new Set<string>();
   const dataFlows: { readonly to: readonly string[]; readonly from: readonly string[] }[] = [];
   for (const file of templates.values()) {
-    let [templateName, dotContextNames]: [string, readonly string[]] = ["", []];
+    let templateName = "";
+    let dotContextNames: readonly string[] = [];
     for (const action of listTemplateActions(file)) {
       const { code, text, hasOutput } = action;
       const names = [...listIdentifiersInAction(action), ...(/[ (]\.[ )|}]/.test(code) ? dotContextNames : [])];
@@ -61,14 +62,9 @@ function findLoopCountKeys(templates: ChartFiles): ReadonlySet<string> {
         for (const name of names) loopCountKeys.add(name);
       const assignedVariables = code.slice(0, Math.max(code.indexOf("="), 0)).match(/\$\w+/g) ?? [];
       const stringLiterals = text.split('"').filter((_, index) => index % 2 === 1);
-      dataFlows.push({
-        to: [
-          ...assignedVariables,
-          ...stringLiterals.flatMap((word) => [word, `argument of ${word}`]),
-          ...(hasOutput ? [templateName] : []),
-        ],
-        from: names,
-      });
+      const targets = [...assignedVariables, ...stringLiterals.flatMap((word) => [word, `argument of ${word}`])];
+      if (hasOutput) targets.push(templateName);
+      dataFlows.push({ to: targets, from: names });
     }
   }
   for (let hop = 0; hop < maxDataFlowHops; hop++)

@@ -43,7 +43,7 @@ export interface ChartValueNode {
   readonly layer: ValuesLayer;
 }
 
-/** Stands in for a value that is unknown offline. Rules treat any value in angle brackets as a placeholder. */
+/** The placeholder for a value that is unknown offline. Rules treat any value in angle brackets as a placeholder. */
 export const unknownValuePlaceholder = "<made by Helm>";
 
 /**

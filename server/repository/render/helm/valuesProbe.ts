@@ -59,7 +59,7 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
   const effectsByKey = new Map<string, Promise<boolean | undefined>>();
 
   async function proveEffect(keys: readonly string[]): Promise<boolean | undefined> {
-    // A line that differs between two equal runs is random, and proves nothing.
+    // Render the unchanged values twice. A line that differs between these runs is random, and is not compared.
     baselines ??= Promise.all([1, 2].map(() => renderLines([], (value) => value)));
     const [first, second] = await baselines;
     if (!first || first.length !== second?.length) return undefined;
@@ -95,7 +95,8 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
 function listValues(layers: readonly ValuesLayer[]): readonly GivenValue[] {
   const values: GivenValue[] = [];
   function visit(parent: ChartValueNode, parentKeys: readonly string[]): void {
-    for (const [name, child] of parentKeys.length < maxDepth ? getChildValuesByKey(parent) : []) {
+    if (parentKeys.length >= maxDepth) return;
+    for (const [name, child] of getChildValuesByKey(parent)) {
       const { locatedValue, layer } = child;
       if (values.length >= maxValues || (locatedValue.node.anchor !== undefined && layer.scope === undefined)) continue;
       const keys = [...parentKeys, name];

@@ -75,11 +75,8 @@ export function parseValuesSchemaViolations(
     if (problem === undefined) return [];
     const keysInChart = jsonPointer === undefined ? (dottedPath ?? "").split(".") : splitJsonPointer(jsonPointer);
     const unexpectedKey = /^additional propert(?:y|ies) '?([^' ]+)/i.exec(problem)?.[1];
-    const keys = [
-      ...subchartKeys,
-      ...keysInChart.filter((key) => key !== "(root)"),
-      ...(unexpectedKey === undefined ? [] : [unexpectedKey]),
-    ];
+    const keys = [...subchartKeys, ...keysInChart.filter((key) => key !== "(root)")];
+    if (unexpectedKey !== undefined) keys.push(unexpectedKey);
     const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
     const nearestValue = keys
       .flatMap((_, index) => findEffectiveChartValue(editableLayers, keys.slice(0, index + 1)) ?? [])
@@ -106,7 +103,8 @@ function findReasonLine(lines: readonly string[], index: number): string {
   while (line.startsWith("- at ") && /^ +- at '/.test(lines[end] ?? "")) end++;
   const reasons = lines
     .slice(index + 1, end)
-    .flatMap((reason) => (/': (?:validation|'\w+') failed/.test(reason) ? [] : reason.trim()));
+    .filter((reason) => !/': (?:validation|'\w+') failed/.test(reason))
+    .map((reason) => reason.trim());
   const measureDepth = (reason: string): number => (reason.split("'")[1] ?? "").split("/").length;
   return reasons.sort((a, b) => measureDepth(b) - measureDepth(a))[0] ?? line;
 }
@@ -127,9 +125,6 @@ function describeSchemaViolation(problem: string): string {
   const [, format] = / is not valid ([\w-]{1,30})(?::|$)/.exec(problem) ?? [];
   if (format !== undefined) return `not a valid ${format}`;
   const [, keyword, limit] = /^(\w+): got [^ ]+ want (.*)$/.exec(problem) ?? [];
-  return keyword !== undefined
-    ? `${keyword} is ${limit}`
-    : /does not match pattern/i.test(problem)
-      ? "does not match the pattern"
-      : "invalid value";
+  if (keyword !== undefined) return `${keyword} is ${limit}`;
+  return /does not match pattern/i.test(problem) ? "does not match the pattern" : "invalid value";
 }

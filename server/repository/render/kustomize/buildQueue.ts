@@ -1,6 +1,6 @@
 /**
- * Queues the builds of one renderer. Once many wait at the same time, as in a check of a repository, they share runs of
- * kustomize. Invariant: a failure is always that of a build's own run.
+ * Queues the kustomize builds of one renderer. Once many wait at the same time, as in a check of a whole repository,
+ * several are merged into one run of kustomize. Invariant: a failure is reported only from a run of that build alone.
  */
 import { availableParallelism } from "node:os";
 import type { KustomizeFiles } from "./copies.ts";
@@ -22,7 +22,7 @@ interface WaitingBuild {
   resolve(output: Promise<KustomizeOutput> | KustomizeOutput): void;
 }
 
-/** With fewer builds at once, separate runs in parallel answer sooner. */
+/** With fewer builds than this at once, separate runs of kustomize in parallel are faster than a merged run. */
 const minBuildsToMerge = 12;
 /** kustomize compares all objects with each other, so a larger run costs more than it saves. */
 const maxObjectsPerRun = 160;
@@ -37,7 +37,8 @@ export function createBuildQueue(): QueueBuild {
   let isWatchingIdleness = false;
 
   /**
-   * While this process has other work, more builds are likely to follow, and a run that is not full can wait for them.
+   * Checks again after a short delay whether the event loop is idle. While it is busy, more builds are likely to be
+   * queued, so a merged run that is not full waits for them.
    */
   function startRunsWhenIdle(): void {
     if (isWatchingIdleness) return;
@@ -124,7 +125,7 @@ export function createBuildQueue(): QueueBuild {
             queuedAt: performance.now(),
             resolve,
           });
-          // The builds that are requested in this turn of the event loop can then join.
+          // Defer the start, so that other builds requested in this turn of the event loop can join the same run.
           setImmediate(() => startRuns());
         });
 }

@@ -55,22 +55,23 @@ export async function replaceGenerator(
   const results: (ReferencedFile | RenderProblem)[] = [];
   for (const { value: config } of configs) {
     const sources = listEncryptedSources(config);
-    if (sources === undefined) results.push(describeUnknown(stringAt(config, "kind") ?? "without a kind"));
-    for (const { name, secret } of sources ?? []) {
-      const input = await readInput(name, secret === undefined ? "yaml" : "raw").catch(ignoreRenderError);
+    if (sources === undefined) {
+      results.push(describeUnknown(stringAt(config, "kind") ?? "without a kind"));
+      continue;
+    }
+    for (const source of sources) {
+      const { name } = source;
+      const isManifest = source.kind === "manifest";
+      const input = await readInput(name, isManifest ? "yaml" : "raw").catch(ignoreRenderError);
       if (input === undefined) results.push(describeUnknown(`that reads ${name}`));
-      else if (!isEncrypted(input))
-        results.push(
-          describePlainFile(name, stringAt(config, "kind") ?? "", entry),
-          ...(secret === undefined ? [input] : []),
-        );
-      else if (secret === undefined && input.documents.every(({ value }) => canBuildEncrypted(value)))
-        results.push(input);
+      else if (!isEncrypted(input)) {
+        results.push(describePlainFile(name, stringAt(config, "kind") ?? "", entry));
+        if (isManifest) results.push(input);
+      } else if (isManifest && input.documents.every(({ value }) => canBuildEncrypted(value))) results.push(input);
       else {
-        const message = `${secret === undefined ? name : `Secret ${secret}`} is encrypted with SOPS`;
+        const message = `${isManifest ? name : `Secret ${source.secretName}`} is encrypted with SOPS`;
         const isSecret =
-          secret !== undefined ||
-          input.documents.every(({ value }) => /^(?:Secret$|ENC\[)/.test(stringAt(value, "kind") ?? ""));
+          !isManifest || input.documents.every(({ value }) => /^(?:Secret$|ENC\[)/.test(stringAt(value, "kind") ?? ""));
         results.push({
           code: "encrypted",
           message,
@@ -106,28 +107,30 @@ function describePlainFile(name: string, generatorKind: string, entry: LocatedVa
   };
 }
 
-/**
- * The files that KSOPS or SopsSecretGenerator decrypts: manifests, or the data of `secret`. Undefined for any other
- * generator.
- */
-function listEncryptedSources(
-  config: Value,
-): readonly { readonly name: string; readonly secret?: string }[] | undefined {
-  const listData = (generator: Value) =>
+/** A file that a generator decrypts: a whole manifest, or data for the Secret `secretName`. */
+type EncryptedSource =
+  | { readonly kind: "manifest"; readonly name: string }
+  | { readonly kind: "secretData"; readonly name: string; readonly secretName: string };
+
+/** Lists the files that KSOPS or SopsSecretGenerator decrypts. Undefined for any other generator. */
+function listEncryptedSources(config: Value): readonly EncryptedSource[] | undefined {
+  const listData = (generator: Value): readonly EncryptedSource[] =>
     ["files", "binaryFiles", "envs"]
       .flatMap((key) => stringsAt(generator, key))
       .map((source) => ({
+        kind: "secretData",
         name: parseGeneratorFileEntry(source).path,
-        secret: stringAt(generator, "metadata", "name") ?? "",
+        secretName: stringAt(generator, "metadata", "name") ?? "",
       }));
   if (stringAt(config, "kind") === "SopsSecretGenerator") return listData(config);
   if (stringAt(config, "kind") !== "ksops" || !isList(valueAt(config, "files") ?? [])) return undefined;
-  return [...stringsAt(config, "files").map((name) => ({ name })), ...listAt(config, "secretFrom").flatMap(listData)];
+  const manifests = stringsAt(config, "files").map((name): EncryptedSource => ({ kind: "manifest", name }));
+  return [...manifests, ...listAt(config, "secretFrom").flatMap(listData)];
 }
 
 /**
- * Whether the object's identity is readable, and kustomize neither hashes nor merges it, which it does only for a
- * generator's output.
+ * Whether an encrypted manifest can be built as a plain resource. Its identity must not be encrypted, and it may have
+ * no annotation that asks kustomize to hash or merge it, since those work only on a generator's output.
  */
 function canBuildEncrypted(object: Value): boolean {
   const annotations = valueAt(object, "metadata", "annotations");

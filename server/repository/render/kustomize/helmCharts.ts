@@ -158,7 +158,8 @@ async function toRelease(chart: HelmChartsEntry, overrides: DeployerBuildOptions
  */
 async function locateChart({ entry, text, chartHome }: HelmChartsEntry): Promise<Pick<Release, "chart" | "remote">> {
   const fields = getFields(entry);
-  const [chart = "", repository] = ["name", "repo"].map((key) => String(fields.get(key)?.value ?? ""));
+  const chart = String(fields.get("name")?.value ?? "");
+  const repository = String(fields.get("repo")?.value ?? "");
   const version = readVersionField(fields.get("version"));
   const folder = path.join(chartHome, repository && version ? `${chart}-${version}` : "", chart);
   if (await pathExists(path.join(folder, "Chart.yaml"))) return { chart: folder };
@@ -182,9 +183,9 @@ async function listValuesSources({
   resolveValuesFile,
 }: HelmChartsEntry): Promise<readonly ValuesSource[]> {
   const fields = getFields(entry);
-  const [valuesFile, valuesInline, additionalFiles] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map(
-    (key) => fields.get(key),
-  );
+  const valuesFile = fields.get("valuesFile");
+  const valuesInline = fields.get("valuesInline");
+  const additionalFiles = fields.get("additionalValuesFiles");
   const mainValuesPaths = valuesFile?.value ? [await resolveValuesFile(valuesFile)] : [];
   const additionalPaths = await Promise.all(listItems(additionalFiles).map(resolveValuesFile));
   if (valuesInline === undefined || getFields(valuesInline).size === 0) return [...mainValuesPaths, ...additionalPaths];

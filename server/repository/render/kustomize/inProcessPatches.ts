@@ -43,7 +43,7 @@ const schemaCommentPattern = /#[# \t]{0,99}\{/;
 export function applyPatches(layer: KustomizeLayer, objects: readonly PatchedObject[], root: KustomizeLayer): boolean {
   const entries = listEntries(layer.fields, "patches");
   if (entries.length === 0) return true;
-  // A patch may be meant for an object that is missing.
+  // With a remote resource missing, a patch may target an object that is not here, so leave the build to kustomize.
   if (root.isIncomplete) return false;
   const steps = entries.map((entry) => ({
     isTarget: readTarget(valueAt(entry.value, "target")),
@@ -121,11 +121,8 @@ function readPatch(entry: LocatedValue, { inputs }: KustomizeLayer): Patch | und
   if (document === undefined || otherDocument !== undefined || document.overriddenKeys !== undefined) return undefined;
   if (!isKnownYamlValue(document) || someString(document.value, (value) => value.includes("\n"))) return undefined;
   // kustomize takes only the first document of a JSON patch, even if that is empty.
-  return !isList(document.value)
-    ? readMergePatch(document)
-    : /^---/m.test(text.slice(1))
-      ? undefined
-      : readJsonPatch(document);
+  if (!isList(document.value)) return readMergePatch(document);
+  return /^---/m.test(text.slice(1)) ? undefined : readJsonPatch(document);
 }
 
 function readMergePatch(document: LocatedValue): Patch | undefined {
@@ -155,14 +152,17 @@ function mergeField(object: PatchedObject, path: readonly string[], patch: Locat
 function readJsonPatch(document: LocatedValue): Patch | undefined {
   const hasNull = (value: Value): boolean =>
     value === null || (isCollection(value) && [...value.values()].some(hasNull));
-  const additions = listItems(document).flatMap((operation) => {
+  const additions: { readonly path: readonly string[]; readonly value: LocatedValue }[] = [];
+  for (const operation of listItems(document)) {
     const fields = getFields(operation);
-    const [pointer = "", value] = [stringAt(operation.value, "path"), fields.get("value")];
+    const pointer = stringAt(operation.value, "path") ?? "";
+    const value = fields.get("value");
     const isAddition =
       fields.size === 3 && fields.get("op")?.value === "add" && /^\/spec(?:\/[\w.-]{1,253}){1,99}$/.test(pointer);
-    return isAddition && value !== undefined && !hasNull(value.value) ? { path: splitJsonPointer(pointer), value } : [];
-  });
-  if (additions.length === 0 || additions.length !== listItems(document).length) return undefined;
+    if (!isAddition || value === undefined || hasNull(value.value)) return undefined;
+    additions.push({ path: splitJsonPointer(pointer), value });
+  }
+  if (additions.length === 0) return undefined;
   return (object) => additions.every(({ path, value }) => writeField(object, path, value, false));
 }
 
@@ -170,7 +170,8 @@ function readJsonPatch(document: LocatedValue): Patch | undefined {
  * Sets a field of an existing map, or appends to a list if the path ends with a dash. Returns false for any other path.
  */
 function writeField(object: PatchedObject, path: readonly string[], field: LocatedValue, isMerged: boolean): boolean {
-  const [parentPath, name = ""] = [path.slice(0, -1), path.at(-1)];
+  const parentPath = path.slice(0, -1);
+  const name = path.at(-1) ?? "";
   const parent = valueAt(object.value, ...parentPath);
   const isAppended = isList(parent) && name === "-";
   if (!isAppended && !isMap(parent)) return false;

@@ -73,9 +73,8 @@ const hasKnownFields = mapOf({
  * the right kinds.
  */
 export function isKnownKustomization(layer: KustomizeLayer, ignoredFields: ReadonlySet<string>): boolean {
-  const fields = new Map(
-    [...layer.fields].flatMap(([name, { value }]) => (ignoredFields.has(name) ? [] : [[name, value] as const])),
-  );
+  const fields = new Map<string, Value>();
+  for (const [name, { value }] of layer.fields) if (!ignoredFields.has(name)) fields.set(name, value);
   const apiVersion = `kustomize.config.k8s.io/${layer.isComponent ? "v1alpha1" : "v1beta1"}`;
   return (
     hasKnownFields(fields) &&
@@ -119,7 +118,7 @@ export function isKnownYamlValue({ node }: LocatedValue): boolean {
 function isKnownYaml(nodeOrAlias: YamlNode, isKey: boolean): boolean {
   const node = resolveAlias(nodeOrAlias);
   if (node.tag !== undefined || (isKey && nodeOrAlias.kind !== "scalar")) return false;
-  // An omitted value between braces becomes an empty string.
+  // kustomize turns an omitted value in a flow mapping, as in `{a: }`, into an empty string, where kubectl reads null.
   if (
     node.kind === "map" &&
     node.flow &&
@@ -130,7 +129,7 @@ function isKnownYaml(nodeOrAlias: YamlNode, isKey: boolean): boolean {
     return node.entries.every(({ key, value }) => key && isKnownYaml(key, true) && isKnownYaml(value, false));
   if (node.kind === "list") return node.entries.every(({ value }) => !isNull(value) && isKnownYaml(value, false));
   if (unpreservedText.test(node.text)) return false;
-  // Folded text with indented lines gains line breaks.
+  // kustomize adds line breaks to a folded block scalar that has indented lines.
   if (node.style === "folded") return !/\n\s/.test(node.text);
   if (node.style === "absent") return !isKey;
   if (node.style !== "plain" && node.style !== "json") return node.text !== "<<";

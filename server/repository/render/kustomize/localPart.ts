@@ -126,9 +126,9 @@ function listPatches({ inputs }: KustomizeLayer, entry: LocatedValue): readonly 
 /** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
 function listLocalObjectNames({ resources, fields }: KustomizeLayer): readonly string[] {
   const listGeneratedNames = (name: string, kind: string): readonly string[] =>
-    listEntries(fields, name).flatMap(({ value }) =>
-      isBlank(valueAt(value, "behavior")) ? `${kind} ${stringAt(value, "name")}` : [],
-    );
+    listEntries(fields, name)
+      .filter(({ value }) => isBlank(valueAt(value, "behavior")))
+      .map(({ value }) => `${kind} ${stringAt(value, "name")}`);
   return [
     ...listDocuments(resources).map(({ value }) => formatKindAndName(value)),
     ...listGeneratedNames("configMapGenerator", "ConfigMap"),
@@ -168,12 +168,10 @@ export function listExternalReferences(
   // nor a subject that is a user.
   const isReference =
     key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
-  const references = [
-    ...(kind === undefined || name === undefined || !isReference
-      ? []
-      : [{ name: `${kind} ${name}`, pointer: `${pointer}/name` }]),
-    ...(secretName === undefined ? [] : [{ name: `Secret ${secretName}`, pointer: `${pointer}/secretName` }]),
-  ];
+  const references: { readonly name: string; readonly pointer: string }[] = [];
+  if (kind !== undefined && name !== undefined && isReference)
+    references.push({ name: `${kind} ${name}`, pointer: `${pointer}/name` });
+  if (secretName !== undefined) references.push({ name: `Secret ${secretName}`, pointer: `${pointer}/secretName` });
   return [
     ...references.filter((reference) => !localNames.has(reference.name)),
     ...[...value].flatMap(([fieldKey, field]) =>

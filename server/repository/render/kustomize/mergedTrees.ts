@@ -55,7 +55,7 @@ export function countMergeableObjects(
 function isMergeableLayer({ fields, inputs }: KustomizeLayer): boolean {
   const patchTexts = [
     ...["patches", "patchesJson6902", "replacements"].map((name) => printJson(fields.get(name)?.value ?? null)),
-    ...[...inputs.values()].flatMap(({ documents, text }) => (documents.some(isPatchList) ? text : [])),
+    ...[...inputs.values()].filter(({ documents }) => documents.some(isPatchList)).map(({ text }) => text),
   ];
   return (
     !buildWideFields.some((name) => fields.has(name)) && !patchTexts.some((text) => /metadata[./]namespace/.test(text))
@@ -67,8 +67,8 @@ function isPatchList({ value }: LocatedValue): boolean {
 }
 
 /**
- * Whether an object can neither refer to objects of another namespace nor be referred to by them. A `local-config`
- * object does not qualify, because it is missing from the output, where that is checked again.
+ * Whether an object can neither refer to objects of another namespace nor be referred to by them. False for a
+ * `local-config` object: `splitObjects` repeats this check on the output, from which kustomize omits such objects.
  */
 function staysInNamespace(object: Value): boolean {
   return (

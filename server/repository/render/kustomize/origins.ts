@@ -101,7 +101,8 @@ function toDeclaration(document: LocatedValue): ObjectDeclaration {
  * hash to a name.
  */
 function rankDeclarations(object: Value, declarations: readonly ObjectDeclaration[]): readonly ObjectDeclaration[] {
-  const [objectKind, objectName = ""] = [stringAt(object, "kind"), stringAt(object, "metadata", "name")];
+  const objectKind = stringAt(object, "kind");
+  const objectName = stringAt(object, "metadata", "name") ?? "";
   return declarations
     .filter(({ kind, name }) => kind === objectKind && objectName.includes(name))
     .sort((a, b) => b.name.length - a.name.length);

@@ -1,6 +1,7 @@
 /**
- * Builds without the files of a secretGenerator that are missing or that Git ignores: a script often fetches them just
- * before the apply. Each gets a stand-in with a marker, which shows afterwards what depends on the file.
+ * Builds a kustomization although files of its secretGenerator are missing or ignored by Git: a script often fetches
+ * them just before the apply. Each such file is replaced by a placeholder file with a unique marker, which shows in the
+ * output which fields depend on it.
  */
 import { createHash } from "node:crypto";
 import path from "node:path";
@@ -15,7 +16,7 @@ import { type KustomizationFields, listEntries, type ReferencedFile } from "./la
 
 export interface UnreadSecretInput {
   readonly standIn: ReferencedFile;
-  /** The key that the stand-in defines as an env file. */
+  /** The unique text in the placeholder file. Read as an env file, the placeholder defines it as a key. */
   readonly marker: string;
   readonly problem: RenderProblem;
 }
@@ -33,7 +34,9 @@ export function isSecretInput(fields: KustomizationFields, entry: LocatedValue):
   });
 }
 
-/** Returns the stand-in for a file whose read failed with `error`. Rethrows unless the real apply may have the file. */
+/**
+ * Returns the placeholder for a file whose read failed with `error`. Rethrows unless the real apply may have the file.
+ */
 export async function standInForSecretInput(
   error: unknown,
   file: string,
@@ -62,8 +65,8 @@ export async function standInForSecretInput(
 }
 
 /**
- * Marks what depends on the stand-ins as unknown. A Secret whose name has a hash of its values is left out, since that
- * name is wrong.
+ * Marks the fields that depend on the placeholder files as unknown. A Secret whose name ends in a hash of its values is
+ * left out, since the real name would differ.
  */
 export function withUnknownSecretValues(rendering: Rendering, inputs: readonly UnreadSecretInput[]): Rendering {
   const hashedSecrets = new Set<RenderedObject>();
@@ -110,7 +113,7 @@ function readName(object: Value): string {
   return stringAt(object, "metadata", "name") ?? "";
 }
 
-/** The values that a Secret gets from the stand-in: as a whole file, and as an env file. */
+/** The base64 values that a Secret gets from the placeholder file: when read as a whole file, and as an env file. */
 function listEncodings({ standIn, marker }: UnreadSecretInput): readonly string[] {
   return [standIn.content, Buffer.from(marker)].map((content) => content.toString("base64"));
 }

@@ -216,10 +216,10 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
       return lines.join("\n");
     },
     findSentinelsInValue(value) {
-      if (typeof value === "number")
-        return value >= firstSentinelNumber
-          ? [sources[value - firstSentinelNumber]].filter((source) => source !== undefined)
-          : [];
+      if (typeof value === "number") {
+        const source = value >= firstSentinelNumber ? sources[value - firstSentinelNumber] : undefined;
+        return source === undefined ? [] : [source];
+      }
       if (typeof value !== "string") return [];
       return [...value.matchAll(sentinelPattern)].flatMap(([, id]) => sources[Number(id)] ?? []);
     },

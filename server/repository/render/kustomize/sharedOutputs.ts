@@ -1,4 +1,6 @@
-/** Lets the base and the head of a change, and an open file, build only once where they read the same files. */
+/**
+ * Shares kustomize's output between builds with the same input files: the base and head of a change, and an open file.
+ */
 import { LRUCache } from "../../../io/caching/lruCache.ts";
 import type { KustomizeOutput } from "./runKustomize.ts";
 

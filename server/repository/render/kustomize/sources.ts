@@ -73,8 +73,8 @@ function collectFieldSources(
   layers: readonly KustomizeLayer[],
 ): ReadonlyMap<string, FieldSource> {
   const sources = new Map<string, FieldSource>();
-  // kustomize's order of keys that mix letters and digits varies between runs, so they are put into the order of their
-  // numbers.
+  // Sort the sentinel keys by their numbers, since kustomize's order of keys that mix letters and digits varies between
+  // runs.
   const listSentinelKeys = (value: Value | undefined): readonly SentinelSource[] =>
     isMap(value)
       ? [...value.keys()]

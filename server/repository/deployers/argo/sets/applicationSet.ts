@@ -33,7 +33,7 @@ export interface ExpandedApplicationSet {
   readonly gap?: string;
   /** True if a git generator matches nothing, which may mean that its last file or folder was deleted. */
   readonly hasEmptyGenerator?: boolean;
-  /** The controller's error. `applications` are those that it creates or updates all the same. */
+  /** The error that the ApplicationSet controller reports. It still creates or updates the listed `applications`. */
   readonly rejection?: SetRejection;
   /**
    * The names of the Applications that are generated and then refused. The controller leaves their live objects alone.
@@ -67,7 +67,10 @@ export async function expandApplicationSet(
   }
 }
 
-/** The controller leaves out all Applications that share a name, and the API server refuses an invalid one. */
+/**
+ * Removes the Applications with a duplicate name, which the controller skips, or an invalid name, which the API server
+ * refuses.
+ */
 function refuseInvalidNames(expanded: ExpandedApplicationSet, metadata: Value | undefined): ExpandedApplicationSet {
   const getName = (application: Value): string => stringAt(application, "metadata", "name") ?? "";
   const knownNames = expanded.applications.map(getName).filter((name) => !/\{\{|\$/.test(name));
@@ -239,9 +242,7 @@ function createExpansionContext(spec: Value | undefined, repository: Repository)
  * nothing.
  */
 function withoutEmptyStrings(map: ValueMap): ValueMap {
-  return new Map(
-    [...map].flatMap(([key, child]) =>
-      child === "" ? [] : [[key, isMap(child) ? withoutEmptyStrings(child) : child]],
-    ),
-  );
+  const result = new Map<string, Value>();
+  for (const [key, child] of map) if (child !== "") result.set(key, isMap(child) ? withoutEmptyStrings(child) : child);
+  return result;
 }

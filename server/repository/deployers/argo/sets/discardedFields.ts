@@ -57,7 +57,8 @@ function isOmitted(key: string, value: Value): boolean {
 }
 
 function* iterateOmittedFields(value: Value, keys: KeyPath): Generator<KeyPath, void, undefined> {
-  for (const [key, child] of isMap(value) || isList(value) ? value.entries() : []) {
+  if (!isMap(value) && !isList(value)) return;
+  for (const [key, child] of value.entries()) {
     if (typeof key === "string" && isOmitted(key, child)) yield [...keys, key];
     else if (!keptKeys.has(String(key))) yield* iterateOmittedFields(child, [...keys, key]);
   }

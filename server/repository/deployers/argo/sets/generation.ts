@@ -18,9 +18,9 @@ export const applicationGeneration: UnitGeneration = {
   previewCommand: "argocd appset generate",
   isGenerator: isApplicationSet,
   deploysFromRepository(application, { remoteUrls }) {
-    const urls = listSources(application).flatMap((source) =>
-      isRegistrySource(source) ? [] : (stringAt(source, "repoURL") ?? ""),
-    );
+    const urls = listSources(application)
+      .filter((source) => !isRegistrySource(source))
+      .map((source) => stringAt(source, "repoURL") ?? "");
     return (
       hasInClusterDestination(application) &&
       urls.some((url) => remoteUrls.some((remoteUrl) => isSameRepository(remoteUrl, url)))

@@ -209,7 +209,8 @@ function parseTemplate(text: string): readonly TemplateNode[] {
     if (end < 0 || end - start > maxActionLength) throwUnsupported();
     const actionText = text.slice(start + 2, end);
     addText(start, /^-\s/.test(actionText));
-    [position, trimsNextText] = [end + 2, /\s-$/.test(actionText)];
+    position = end + 2;
+    trimsNextText = /\s-$/.test(actionText);
     const tokens: string[] = actionText.replace(/^-\s|\s-$/g, "").match(/"[^"]*"|`[^`]*`|[()|]|[^\s()|,]+/g) ?? [];
     if (tokens[0]?.startsWith("/*")) {
       // If the comment does not end here, it contains "}}". That is not supported, since the rest of the comment could

@@ -13,7 +13,10 @@ export interface SetRejection {
   readonly dropsApplications?: boolean;
 }
 
-/** Ends the expansion of a set. Thrown only for an error that is certain, whatever unknown generators give. */
+/**
+ * Aborts the expansion of an ApplicationSet. Thrown only for an error that occurs regardless of the generators that
+ * cannot be evaluated locally.
+ */
 export class GenerationError extends Error {
   readonly rejection: SetRejection;
 

@@ -73,9 +73,8 @@ export async function findNoLongerGeneratedApps(
 
 /** Whether the repository has no other set of this name, and the live one deploys to the same place. */
 function isOnlyDefinition(applicationSet: Value, liveSet: Value, repository: Repository): boolean {
-  const [destination = null, liveDestination = null] = [applicationSet, liveSet].map((set) =>
-    valueAt(readSpec(set), "template", "spec", "destination"),
-  );
+  const destination = valueAt(readSpec(applicationSet), "template", "spec", "destination") ?? null;
+  const liveDestination = valueAt(readSpec(liveSet), "template", "spec", "destination") ?? null;
   return (
     repository.findObjects("ApplicationSet", getName(applicationSet)).length === 1 &&
     equalValues(destination, liveDestination)

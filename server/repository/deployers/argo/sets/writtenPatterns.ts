@@ -41,18 +41,10 @@ function mayAssembleName(line: string, name: string): boolean {
     const start = entry.search(/\{\{|\$\{|\$[A-Z]/);
     if (start < 0) return false;
     const rest = entry.slice(start);
-    const beginning = rest.includes("/")
-      ? ""
-      : (entry
-          .slice(0, start)
-          .split(/[^\w.-]/)
-          .at(-1) ?? "");
-    const afterTemplate = rest.includes("}")
-      ? (rest
-          .split(/\}\}?(?=[\w./-])/)
-          .slice(1)
-          .at(-1) ?? "")
-      : "";
+    const wordsBefore = entry.slice(0, start).split(/[^\w.-]/);
+    const beginning = rest.includes("/") ? "" : (wordsBefore.at(-1) ?? "");
+    const textsAfterBraces = rest.split(/\}\}?(?=[\w./-])/).slice(1);
+    const afterTemplate = textsAfterBraces.at(-1) ?? "";
     const [fixedEnd = ""] = /[{$]/.test(afterTemplate) ? [] : afterTemplate.split(/[^\w./-]/, 1);
     const ending = fixedEnd.slice(fixedEnd.lastIndexOf("/") + 1);
     return fileName.startsWith(beginning) && fileName.endsWith(ending);

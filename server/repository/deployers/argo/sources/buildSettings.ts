@@ -44,13 +44,12 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
       addPlugin(stringAt(value, "metadata", "name"), valueAt(value, "spec"));
     else if (isMap(value) || isList(value)) {
       const plugins = key === "cmp" ? valueAt(value, "plugins") : undefined;
-      for (const [name, spec] of isMap(plugins) ? plugins : []) addPlugin(name, spec);
+      if (isMap(plugins)) for (const [name, spec] of plugins) addPlugin(name, spec);
       for (const [name, child] of value.entries()) visit(child, String(name), depth + 1);
     }
   }
-  const documents = buildSettingsPattern.test(text)
-    ? splitDocuments(text).filter((document) => buildSettingsPattern.test(document.text))
-    : [];
+  if (!buildSettingsPattern.test(text)) return settings;
+  const documents = splitDocuments(text).filter((document) => buildSettingsPattern.test(document.text));
   for (const value of documents.flatMap((document) => readDocumentsAsKubectl(document.text).documents))
     visit(value, "", 0);
   return settings;

@@ -101,7 +101,8 @@ function locateChart(
       remote: toRemoteChart(folder.remote, revisionField, workspace),
     };
   if (folder !== undefined) return { chart: folder.folder };
-  const [url = "", chart = ""] = ["repoURL", "chart"].map((key) => stringAt(source.value, key));
+  const url = stringAt(source.value, "repoURL") ?? "";
+  const chart = stringAt(source.value, "chart") ?? "";
   const version = readVersionField(fieldAt(source, "targetRevision"));
   // A repoURL without a scheme is an OCI registry. A repoURL with oci:// includes the chart's name.
   const remoteSource = url.startsWith("oci://")
@@ -149,11 +150,8 @@ async function readFileParameters(
       location && fileText !== undefined ? await request.workspace.toDeployedText(location.file, fileText) : undefined;
     const locatedValues =
       deployedText === undefined ? undefined : convertSetFlagToValues(name, deployedText, pathField, true);
-    values.push(
-      ...(locatedValues
-        ? readInlineValues(locatedValues, request.workspace)
-        : [{ unknown: `the file parameter ${name}`, paths: [parseSetFlagKeys(name)] }]),
-    );
+    if (locatedValues) values.push(...readInlineValues(locatedValues, request.workspace));
+    else values.push({ unknown: `the file parameter ${name}`, paths: [parseSetFlagKeys(name)] });
   }
   return values;
 }

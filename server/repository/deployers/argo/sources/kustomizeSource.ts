@@ -142,7 +142,8 @@ function refuseFailingEdits(options: LocatedValue | undefined, fields: Kustomiza
     ["commonAnnotations", "forceCommonAnnotations", fields.get("commonAnnotations")],
   ] as const) {
     const added = isSet(options, forceOption) ? undefined : fieldAt(options, name);
-    for (const [key, field] of added === undefined ? [] : getFields(added))
+    if (added === undefined) continue;
+    for (const [key, field] of getFields(added))
       if (fieldAt(existing, key))
         throwFailureAt(
           field,

@@ -63,7 +63,8 @@ export function openArgoSourceFolder(
     rangeOf: selectsTag ? "argo" : undefined,
     path: sourcePath,
   } as const;
-  // A source that only supplies values files is opened at its root, and a missing file is reported by itself.
+  // A source that only supplies values files has an empty path. Its submodules are not checked here, since each missing
+  // values file gets its own error.
   const readsSubmodules =
     sourcePath === "" ? undefined : valueAt(source, "directory", "recurse") === true ? "all" : "of a chart";
   const readBy = {

@@ -84,11 +84,8 @@ async function resolveValueFileEntry(
   if (isGlob(name)) {
     const files =
       fileLocation?.isFetched === false ? await expandGlob(fileLocation.file, workspace.repository) : undefined;
-    return files === undefined
-      ? [{ unknown: `the values files that match ${name}` }]
-      : files.length > 0
-        ? files
-        : handleMissingFile();
+    if (files === undefined) return [{ unknown: `the values files that match ${name}` }];
+    return files.length > 0 ? files : handleMissingFile();
   }
   if (fileLocation === undefined) return [{ inChart: name.replace(/^\//, ""), optional: isOptional }];
   const text = await workspace.readText(fileLocation.file, fileLocation.top, isOptional ? undefined : entry);
@@ -142,7 +139,8 @@ function checkReference(
     throwFailureAt(entry, "none of its sources has this ref", "Correct the name, or add a source with that ref");
   if (stringAt(refSource, "chart"))
     throwFailureAt(entry, "this ref names a chart, not a Git source", "Move the ref to a Git source");
-  const [url = "", refUrl = ""] = [source.value, refSource].map((one) => stringAt(one, "repoURL"));
+  const url = stringAt(source.value, "repoURL") ?? "";
+  const refUrl = stringAt(refSource, "repoURL") ?? "";
   const revisions = [source.value, refSource].map((one) => stringAt(one, "targetRevision"));
   if (
     !isSameRepository(url, refUrl) ||

@@ -16,7 +16,8 @@ const dayMs = 86_400_000;
 
 /** Undefined if Go rejects it, as it does 7 for Sunday, a range that wraps around, and `L`. */
 export function parseCronSchedule(text: string): CronSchedule | undefined {
-  const fields = text.length > maxScheduleLength ? [] : text.trim().toLowerCase().split(/\s+/);
+  if (text.length > maxScheduleLength) return undefined;
+  const fields = text.trim().toLowerCase().split(/\s+/);
   if (fields.length !== 5) return undefined;
   const minute = parseField(fields[0], 0, 59);
   const hour = parseField(fields[1], 0, 23);

@@ -69,18 +69,21 @@ async function findKeptSpec(
 }
 
 /**
- * The controller removes the ignored fields from both sides, and sends their difference as a merge patch. That replaces
- * a list as a whole, so any other change in a list also drops its ignored fields.
+ * Returns the generated Application with the live values of its ignored fields. The ApplicationSet controller removes
+ * the ignored fields from both objects, and sends their difference as a merge patch. A merge patch replaces a whole
+ * list, so any other change in a list also drops the ignored fields in it.
  */
 function keepIgnoredFields(generated: Value, live: Value, selectors: readonly FieldSelector[]): Value {
-  const [wanted, current] = [generated, live].map((application) => selectors.reduce(removeSelectedFields, application));
+  const wanted = selectors.reduce(removeSelectedFields, generated);
+  const current = selectors.reduce(removeSelectedFields, live);
   return selectors.reduce((application: Value, selector) => {
     const keys: string[] = [];
     for (const step of selector) {
       if (typeof step !== "string" || [generated, live].some((side) => isList(valueAt(side, ...keys)))) break;
       keys.push(step);
     }
-    const [wantedValue, currentValue] = [wanted, current].map((side) => valueAt(side, ...keys));
+    const wantedValue = valueAt(wanted, ...keys);
+    const currentValue = valueAt(current, ...keys);
     return copyField(
       application,
       equalValues(dropZeroValues(wantedValue), dropZeroValues(currentValue)) ? live : wanted,
@@ -89,7 +92,7 @@ function keepIgnoredFields(generated: Value, live: Value, selectors: readonly Fi
   }, generated);
 }
 
-/** Copies a field, or its absence. */
+/** Copies the field at a key path from `source` to `target`, or removes it from `target` if `source` lacks it. */
 function copyField(target: Value, source: Value | undefined, [key, ...remainingKeys]: readonly string[]): Value {
   if (key === undefined || !isMap(target)) return target;
   const child = target.get(key);
@@ -133,7 +136,7 @@ async function listUnwatchedEdits(application: Value, history: UnitHistory): Pro
       glob === undefined || changedFiles?.some((file) => `/${file}/`.startsWith(watched) || glob.test(file)) === true
     );
   };
-  // Without a changed file, the user is asking what the next commit would do.
+  // If no file has changed since the compared revision, there is no edit that the patterns could miss.
   if (changedFiles === undefined || changedFiles.length === 0 || patterns.some(isWatched)) return undefined;
   const inputFiles = new Set(history.inputFiles);
   return changedFiles.filter((file) => inputFiles.has(file));
@@ -145,9 +148,9 @@ async function listUnwatchedEdits(application: Value, history: UnitHistory): Pro
  */
 async function findUnknownBranch(application: Value, history: UnitHistory): Promise<LastSyncFacts["gap"]> {
   const listRevisions = (value: Value): readonly string[] =>
-    listSources(value).flatMap((source) =>
-      isRegistrySource(source) ? [] : (stringAt(source, "targetRevision") ?? []),
-    );
+    listSources(value)
+      .filter((source) => !isRegistrySource(source))
+      .flatMap((source) => stringAt(source, "targetRevision") ?? []);
   const [branch, ...otherBranches] = new Set(listRevisions(application));
   if (branch === undefined || otherBranches.length > 0 || history.inputFiles.length === 0) return undefined;
   if (

@@ -23,16 +23,13 @@ export function hasAutomatedOption(config: DeployerConfig, option: "prune" | "se
  * known to be 3.4 or later.
  */
 export function findPruneOption(config: DeployerConfig, live: Value | undefined): string | undefined {
-  const options = [
-    ...readObjectSyncOptions(live),
-    ...(isVersionAtLeast(config, 3, 4) ? readAppSyncOptions(config) : []),
-  ];
-  return options.find((option) => option.startsWith("Prune="));
+  const appOptions = isVersionAtLeast(config, 3, 4) ? readAppSyncOptions(config) : [];
+  return [...readObjectSyncOptions(live), ...appOptions].find((option) => option.startsWith("Prune="));
 }
 
 /**
- * With `Prune=false` alone the Application stays OutOfSync, and deleting the Application would still take the object
- * along.
+ * The advice for keeping an object. `Prune=false` alone is not enough: the Application would stay OutOfSync, and
+ * deleting the Application would still delete the object.
  */
 const keepAdvice = `To keep it: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it`;
 

@@ -51,7 +51,7 @@ export function findClosedWindow(config: DeployerConfig, { steps, now }: UnitSte
   if (!isSyncCertain(config, steps)) return undefined;
   const refusal = findWindowRefusal(config);
   if (refusal?.blocksSync) {
-    // The error goes to a changed object, since the Application's file need not be open.
+    // Report the error at a changed object, since the Application's own file may not be open.
     const step = steps.find(isOutOfSync);
     const findings = [{ ...refusal.finding, ...(step && { step }) }];
     return {

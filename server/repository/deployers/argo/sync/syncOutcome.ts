@@ -9,7 +9,7 @@ export interface SyncOutcome {
   readonly decision: UnitDecision | undefined;
   readonly runs: (step: ApplyStep) => boolean;
   readonly findings?: readonly StepFinding[];
-  /** Says why the deletions that do not run may happen all the same. */
+  /** Why the deletions that are predicted not to run may still happen. */
   readonly race?: string | undefined;
 }
 

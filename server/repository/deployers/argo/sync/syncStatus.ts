@@ -38,8 +38,8 @@ export function isTrackedByOther({ sharedWith }: ApplyStep): boolean {
 export function listExtraSteps(config: DeployerConfig, steps: readonly ApplyStep[]): readonly ApplyStep[] {
   const wasMember = ({ getLiveObject }: ApplyStep): boolean => {
     const live = getLiveObject();
-    const tracker =
-      live && describeHelmOrArgoHook(live) === undefined ? findTrackingApplication(live, config) : undefined;
+    if (!live || describeHelmOrArgoHook(live) !== undefined) return false;
+    const tracker = findTrackingApplication(live, config);
     return tracker !== undefined && config.controller !== undefined && isSameTrackingOwner(tracker, config.controller);
   };
   return steps.filter(

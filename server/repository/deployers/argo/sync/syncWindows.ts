@@ -31,7 +31,7 @@ export function listSyncWindowWarnings(config: DeployerConfig): readonly string[
 export function isHeldBySyncWindow(config: DeployerConfig, now: number): boolean {
   const windows = listMatchingWindows(getProjectSpec(config), config).map((window) => {
     const parsed = parseWindow(window);
-    return { window, kind: stringAt(window, "kind"), isActive: "isActiveAt" in parsed && parsed.isActiveAt(now) };
+    return { window, kind: stringAt(window, "kind"), isActive: parsed.kind === "valid" && parsed.isActiveAt(now) };
   });
   const denying = windows.filter(({ kind, isActive }) => kind === "deny" && isActive);
   const allowing = windows.filter(({ kind }) => kind === "allow");
@@ -43,7 +43,7 @@ export function isHeldBySyncWindow(config: DeployerConfig, now: number): boolean
 export function findInvalidWindow(projectSpec: Value | undefined, config: DeployerConfig): InvalidWindow | undefined {
   return listMatchingWindows(projectSpec, config)
     .map(parseWindow)
-    .find((parsed) => "advice" in parsed);
+    .find((parsed) => parsed.kind === "invalid");
 }
 
 function getProjectSpec({ commit, project }: DeployerConfig): Value | undefined {
@@ -59,35 +59,49 @@ function listMatchingWindows(projectSpec: Value | undefined, { controller }: Dep
   };
   const windows = listAt(projectSpec, "syncWindows").slice(0, maxWindows);
   return windows.filter(isMap).filter((window) => {
-    const matches = Object.entries(namesByList).flatMap(([list, names]) => {
+    const matches: boolean[] = [];
+    for (const [list, names] of Object.entries(namesByList)) {
       const globs = stringsAt(window, list);
-      return globs.length === 0
-        ? []
-        : globs.some((glob) => names.some((name) => matchesArgoGlob(glob, name) !== false));
-    });
+      if (globs.length > 0)
+        matches.push(globs.some((glob) => names.some((name) => matchesArgoGlob(glob, name) !== false)));
+    }
     return matches.includes(true) && (valueAt(window, "andOperator") !== true || !matches.includes(false));
   });
 }
 
+interface ValidWindow {
+  readonly kind: "valid";
+  isActiveAt(now: number): boolean;
+}
+
 interface InvalidWindow {
+  readonly kind: "invalid";
   /** Such as `the schedule "0 3 * * 7"`. */
   readonly setting: string;
   readonly advice: string;
 }
 
-const parseWindow = memoize((window: ValueMap): InvalidWindow | { isActiveAt(now: number): boolean } => {
-  const [text = "", duration = "", zone] = ["schedule", "duration", "timeZone"].map((key) => stringAt(window, key));
+const parseWindow = memoize((window: ValueMap): ValidWindow | InvalidWindow => {
+  const text = stringAt(window, "schedule") ?? "";
+  const duration = stringAt(window, "duration") ?? "";
+  const zone = stringAt(window, "timeZone");
   const [prefix = "", ownZone] = /^(?:CRON_)?TZ=(\S*) /.exec(text) ?? [];
   const schedule = parseCronSchedule(text.slice(prefix.length));
   if (schedule === undefined || findUtcOffset(ownZone, 0) === undefined)
     return {
+      kind: "invalid",
       setting: `the schedule "${quoteBriefly(text)}"`,
       advice: "Write five cron fields, with ascending ranges and 0 for Sunday",
     };
   const nanoseconds = duration === "0" ? 0n : parseDuration(duration);
   if (nanoseconds === undefined)
-    return { setting: `the duration "${quoteBriefly(duration)}"`, advice: "Write it in hours or minutes, as in 24h" };
+    return {
+      kind: "invalid",
+      setting: `the duration "${quoteBriefly(duration)}"`,
+      advice: "Write it in hours or minutes, as in 24h",
+    };
   return {
+    kind: "valid",
     isActiveAt(now) {
       // Argo CD takes an unknown timeZone for UTC, and a schedule that never matches for one that is always open.
       const localNow = now + (findUtcOffset(zone, now) ?? 0) + (findUtcOffset(ownZone, now) ?? 0);
@@ -97,8 +111,8 @@ const parseWindow = memoize((window: ValueMap): InvalidWindow | { isActiveAt(now
 });
 
 /**
- * In milliseconds. Undefined for a name that Go does not know; JavaScript also takes offsets, any letter case, and PST
- * or IST.
+ * Returns a time zone's offset from UTC in milliseconds. Undefined for a name that Go rejects, even if JavaScript
+ * accepts it, as it does offsets, other letter cases, and abbreviations such as PST.
  */
 function findUtcOffset(timeZone: string | undefined, now: number): number | undefined {
   if (!timeZone || timeZone === "Local") return 0;

@@ -5,7 +5,7 @@ import type { ApplyStep } from "../../unitRun.ts";
 import { findHookPhase, readList, syncPhases } from "./hooks.ts";
 import { syncOptionsKey } from "./syncOptions.ts";
 
-/** The tasks of one wave all run, even if one of them fails. */
+/** A sync phase and a wave number within it. All tasks of one wave run, even if one of them fails. */
 export interface Wave {
   readonly phase: number;
   readonly number: number;
