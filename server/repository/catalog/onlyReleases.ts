@@ -23,8 +23,8 @@ import type { UnitFinder } from "./unitFinder.ts";
 
 export interface OnlyReleaseFinder extends Pick<UnitCatalog, "findOnlyRelease"> {
   /**
-   * Gives the unit finder the only release of each chart that one of the open texts belongs to. Returns whether these
-   * changed.
+   * For each chart that an open file belongs to, finds the chart's only release in the cluster and passes it to the
+   * unit finder. Returns whether the set of releases changed.
    */
   discover(context: UnitRenderContext): Promise<boolean>;
   /** Makes the next discovery ask the cluster again. */
@@ -52,7 +52,10 @@ export function createOnlyReleaseFinder(
   getChartTargets: () => ChartClusterLookup | undefined,
 ): OnlyReleaseFinder {
   const releasesByChart = new Map<string, Promise<HelmRelease | undefined>>();
-  /** Kept for the catalog's life, so that an edit which renames the chart's objects does not lose the release. */
+  /**
+   * The results of `rendersRelease` by unit ID. They are never cleared, so that a chart stays matched to its release
+   * after an edit that renames its objects.
+   */
   const trialResults = new Map<string, boolean>();
   let trialCount = 0;
   let publishedIds = "";
@@ -104,7 +107,7 @@ export function createOnlyReleaseFinder(
     return trialResults.get(unit.id);
   }
 
-  /** Lists the releases that may be the chart's, or none if there are too many to tell. */
+  /** Lists the releases that may be the chart's. Empty if there are too many to try, or a trial gives no result. */
   async function listCandidates(
     request: ReleaseRequest,
     chart: ChartDescription,

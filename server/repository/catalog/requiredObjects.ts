@@ -87,9 +87,12 @@ export function listRequiredObjects(
  */
 export function listAppliers(unit: ApplyUnit, finder: UnitFinder): ReadonlyMap<string, ApplyUnit> {
   const units = new Map([[unit.id, unit]]);
-  for (const { parent, declaration } of units.values())
-    for (const applier of parent ? [parent] : declaration ? finder.findAllUnitsUsing(declaration.file) : [])
-      if (!units.has(applier.id)) units.set(applier.id, applier);
+  for (const { parent, declaration } of units.values()) {
+    let directAppliers: readonly ApplyUnit[] = [];
+    if (parent) directAppliers = [parent];
+    else if (declaration) directAppliers = finder.findAllUnitsUsing(declaration.file);
+    for (const applier of directAppliers) if (!units.has(applier.id)) units.set(applier.id, applier);
+  }
   units.delete(unit.id);
   return units;
 }

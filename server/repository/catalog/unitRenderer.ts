@@ -88,7 +88,7 @@ export function createUnitRenderer(
     }));
   });
 
-  /** A folder outside of all repositories is its own root, unless the run is confined to one. */
+  /** A folder outside all repositories is its own root, unless the run's reads are confined to one repository. */
   const findRepositoryRoot = (target: string): string => {
     const { repositoryRoots } = files.getWorkspaceScope();
     return repositoryRoots.find((root) => isWithin(target, root)) ?? repositoryRoots.find(findConfinedRoot) ?? target;
@@ -140,7 +140,12 @@ export function createUnitRenderer(
     const repository = await files.index.getRepository(file);
     const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
       createUnitWorkspace(record, {
-        ...{ files, file, repository, context, ancestorUnits: ancestors, parse: reader.parse },
+        files,
+        file,
+        repository,
+        context,
+        ancestorUnits: ancestors,
+        parse: reader.parse,
         async renderProviders(request) {
           const providers = context.isProviding ? [] : listProviders(unit, request, files.index, finder);
           // The ancestors' builds have been searched already.
@@ -314,8 +319,8 @@ export function createUnitRenderer(
     );
     // A file that rendered fields come from, such as a patch that sets the release's values, is where the user edits
     // them, so it is not an outside file.
-    for (const { sources } of release === undefined ? [] : rendering.objects)
-      for (const { file } of sources.values()) outsideFiles.delete(file);
+    if (release !== undefined)
+      for (const { sources } of rendering.objects) for (const { file } of sources.values()) outsideFiles.delete(file);
     return {
       unit:
         release === undefined
@@ -340,11 +345,8 @@ export function createUnitRenderer(
         const ownIds = new Set(
           [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
         );
-        return [
-          ...new Set(
-            nameUnitsApart(finder.findAllUnitsUsing(file)).flatMap(({ id, name }) => (ownIds.has(id) ? [] : name)),
-          ),
-        ];
+        const otherUnits = nameUnitsApart(finder.findAllUnitsUsing(file)).filter(({ id }) => !ownIds.has(id));
+        return [...new Set(otherUnits.map(({ name }) => name))];
       },
       isUsedByUndeployedOverlay: (file) =>
         unit.declaration !== undefined &&
@@ -383,7 +385,7 @@ export function createUnitRenderer(
    */
   const copyTexts = memoize((open: ReadonlyMap<string, string>) => new Map(open));
 
-  /** Renders a unit once for all that take values from it. */
+  /** Renders a unit that provides a ConfigMap or Secret, once per run for all units that take values from it. */
   function renderProvider(provider: ApplyUnit, consumer: ApplyUnit, context: UnitRenderContext): Promise<RenderedUnit> {
     const { open } = context;
     return getOrCompute(getRunCache(open ?? context).providers, provider.id, () => {

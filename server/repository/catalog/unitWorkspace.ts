@@ -59,7 +59,7 @@ interface UnitWorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization" |
   readonly ancestorUnits: readonly RenderedUnit[];
   /** Renders the other units that generate or patch an object. */
   renderProviders(request: InputRequest): Promise<readonly Rendering[]>;
-  /** `parseObjects`, shared by the units of a run. */
+  /** `parseLocatedObjects`, with a cache that the units share. */
   parse(file: string, text: string): readonly LocatedValue[];
 }
 
@@ -86,8 +86,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
   }
 
   async function readText(file: string, scope: ReadScope, field?: LocatedValue): Promise<string | undefined> {
-    // For the user's own tools, which follow symbolic links, a text that the user supplied needs no read check. For a
-    // deployer that reads from Git it does.
+    // The read check is skipped for an open text, because kubectl and helm follow symbolic links anyway. A deployer
+    // that reads from Git may refuse or lack the file, so its reads are always checked.
     const isGiven = scope.gitSource === undefined && open.has(file) && isWithin(file, scope.root);
     if (!isGiven && !(await mayRead(file, scope, field))) return undefined;
     const text =

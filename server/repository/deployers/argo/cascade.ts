@@ -106,9 +106,11 @@ export function listStatusResources(
   { includesHooks = false }: { readonly includesHooks?: boolean } = {},
 ): readonly ObjectKey[] {
   return listAt(application, "status", "resources").flatMap((entry) => {
-    const [group, version, kind, namespace, name] = ["group", "version", "kind", "namespace", "name"].map((key) =>
-      stringAt(entry, key),
-    );
+    const group = stringAt(entry, "group");
+    const version = stringAt(entry, "version");
+    const kind = stringAt(entry, "kind");
+    const namespace = stringAt(entry, "namespace");
+    const name = stringAt(entry, "name");
     if ((valueAt(entry, "hook") === true && !includesHooks) || !version || !kind || !name) return [];
     return { apiVersion: group ? `${group}/${version}` : version, kind, namespace: namespace || undefined, name };
   });

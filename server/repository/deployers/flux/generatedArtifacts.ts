@@ -63,9 +63,10 @@ function matchArtifactName(template: string, name: string): PlaceholderExpander 
   if (placeholders.length === 0) return template === name ? (text) => text : undefined;
   if (placeholders.length > 3 || name.length > 63 || !/^[\w.{}-]*$/.test(template)) return undefined;
   const literals = template.split(placeholderPattern).map((literal) => literal.replace(/[.{}]/g, "\\$&"));
-  const [greedyCaptures, lazyCaptures] = ["(.+)", "(.+?)"].map((group) =>
-    new RegExp(`^${literals.join(group)}$`).exec(name)?.slice(1),
-  );
+  const capture = (group: string): readonly string[] | undefined =>
+    new RegExp(`^${literals.join(group)}$`).exec(name)?.slice(1);
+  const greedyCaptures = capture("(.+)");
+  const lazyCaptures = capture("(.+?)");
   if (greedyCaptures === undefined || greedyCaptures.join("/") !== lazyCaptures?.join("/")) return undefined;
   const valuesByPlaceholder = new Map(placeholders.map((key, index) => [key, greedyCaptures[index]]));
   return (text) => text.replace(placeholderPattern, (key) => valuesByPlaceholder.get(key) ?? key);

@@ -291,7 +291,9 @@ async function resolveChartSpec(
 }
 
 function listValuesFiles(chartSpec: Value | undefined): readonly string[] {
-  return [stringAt(chartSpec, "valuesFile") ?? [], stringsAt(chartSpec, "valuesFiles")].flat();
+  const deprecatedFile = stringAt(chartSpec, "valuesFile");
+  const files = stringsAt(chartSpec, "valuesFiles");
+  return deprecatedFile === undefined ? files : [deprecatedFile, ...files];
 }
 
 /** Resolves a values file, whose path is relative to the same source root as the chart's path. */

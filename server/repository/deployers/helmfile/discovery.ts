@@ -28,7 +28,11 @@ export const helmfileDiscovery: UnitDiscovery = {
   async readDeclaredApplies(state, file, repository) {
     if (valueAt(state, "kind") !== undefined || isBase(file, repository)) return [];
     const declareUnavailable = (reason: string): DeclaredApply => ({
-      ...{ tool: "helmfile", name: path.basename(file), value: state, sources: [], changes: "nothing" },
+      tool: "helmfile",
+      name: path.basename(file),
+      value: state,
+      sources: [],
+      changes: "nothing",
       renderBlocker: {
         cause: "unsupported",
         reason: `${reason}, and helmfile is never run`,
@@ -52,7 +56,8 @@ export const helmfileDiscovery: UnitDiscovery = {
         .flatMap((layer) => listAt(layer, "releases"))
         .map((release) => declareRelease(release, path.dirname(file), baseFiles, repository)),
     );
-    // A release reports an unreadable base itself, since the base may hold its settings.
+    // An unreadable base is reported here only if there are no releases. Otherwise each release reports it when it is
+    // rendered, since the base may hold its settings.
     if (baseFiles.length > maxBases || (releases.length === 0 && layers.includes(null)))
       return [...releases, declareUnavailable("the bases of this helmfile cannot be read as plain YAML")];
     const includesOtherHelmfiles = !isBuildOutput && layers.some((layer) => listAt(layer, "helmfiles").length > 0);

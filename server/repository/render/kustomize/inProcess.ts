@@ -299,9 +299,10 @@ function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, o
 function setImage(object: TransformedObject, entry: LocatedValue): void {
   if (hasCrdKind(object.value)) return;
   const fields = getFields(entry);
-  const [name = "", newName = "", newTag = "", digest = ""] = ["name", "newName", "newTag", "digest"].map((key) =>
-    stringAt(entry.value, key),
-  );
+  const name = stringAt(entry.value, "name") ?? "";
+  const newName = stringAt(entry.value, "newName") ?? "";
+  const newTag = stringAt(entry.value, "newTag") ?? "";
+  const digest = stringAt(entry.value, "digest") ?? "";
   // kustomize treats the name as a regular expression, which may also match a tag.
   if (!/^[\w./:-]+$/.test(name) || getImageName(name) !== name) throw needsKustomizeError;
   const namePattern = new RegExp(`^${name}(?:[:@]|$)`);
@@ -324,7 +325,7 @@ function* listImages(
   name: string,
 ): Generator<{ path: readonly string[]; image: string }> {
   const isContainers = isList(value) && (name === "containers" || name === "initContainers");
-  // kustomize fills in an empty value on its way to an image.
+  // kustomize fills in a null field on the path to an image, which is not implemented here.
   if (value === null && /^(?:spec|template|containers|initContainers|volumes)$/.test(name)) throw needsKustomizeError;
   if (!isMap(value) && !isList(value)) return;
   for (const [key, child] of value.entries()) {

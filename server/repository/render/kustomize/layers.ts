@@ -192,10 +192,8 @@ function createLayerReader(
       if (namespaceConflictFolders.has(folder) && !stringAt(entry.value, "namespace"))
         throwInputError("helm", "the chart inherits several namespaces in one build", entry);
       const chartHome = await resolveReference({ path: chartHomePath, role: "raw", entry }, folder);
-      const [text = "", top = options.top] = [
-        inputReader.texts.get(entry.text.file),
-        remoteResolver.findFetchedRoot(folder),
-      ];
+      const text = inputReader.texts.get(entry.text.file) ?? "";
+      const top = remoteResolver.findFetchedRoot(folder) ?? options.top;
       const generatedFile = await charts
         .inflate({ entry, text, chartHome, top, namespace, resolveValuesFile })
         .catch(toGap);

@@ -85,7 +85,8 @@ async function runGenerator(
 
 /** Without goTemplate, a list element has only strings, apart from the map `values`. */
 function requireStrings(element: Value, allowsValues: boolean): void {
-  for (const [key, value] of isMap(element) ? element : []) {
+  if (!isMap(element)) return;
+  for (const [key, value] of element) {
     if (key === "values" && allowsValues && isMap(value)) requireStrings(value, false);
     // A client-side apply drops a null before the controller sees it.
     else if (typeof value !== "string" && value !== null)

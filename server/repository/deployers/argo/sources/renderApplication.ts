@@ -61,7 +61,8 @@ export async function renderApplication(
   refuseInvalidDestination(application);
   const multiSources = itemsAt(application, "spec", "sources");
   refuseInvalidRefs(multiSources);
-  const sources = multiSources.length > 0 ? multiSources : [fieldAt(application, "spec", "source") ?? []].flat();
+  const singleSource = multiSources.length > 0 ? undefined : fieldAt(application, "spec", "source");
+  const sources = singleSource === undefined ? multiSources : [singleSource];
   const sourceRenderings: RenderingWithRelease[] = [];
   const problems: RenderProblem[] = [];
   const uncertainSources = new Set<LocatedValue>();
