@@ -5,7 +5,7 @@
 
 import { createHash } from "node:crypto";
 import { sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
-import { isMap, mergeValues } from "../../../../shared/fieldpath/value.ts";
+import { isMap, mergeValues, type Value } from "../../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 
