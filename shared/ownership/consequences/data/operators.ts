@@ -3,7 +3,7 @@
  * mislead, or if the loss is certain. Retention settings need no entry: `retention.ts` reads them for every kind.
  */
 
-import { stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import type { DataFate } from "../../model/data.ts";
 import { readObjectRetention } from "./retention.ts";
 import { listStorageRequests } from "./storageRequests.ts";
@@ -35,10 +35,27 @@ const retainsClaimsByDefault: OperatorModel = (object) => {
   return requests.some(({ retention }) => retention?.keepsData === false) ? lostClaims : retainedClaims;
 };
 
-const deletesClaimsByFinalizer: OperatorModel = (object) =>
-  stringsAt(object, "metadata", "finalizers").some((name) => /delete-[a-z]{1,20}-pvc$/.test(name))
-    ? lostClaims
+/** The `cleanupPolicy` of a MariaDB is for the SQL objects that it creates, and does not reach its claims. */
+const deletesClaimsByMariaDbPolicy: OperatorModel = (object) => {
+  if (listStorageRequests(object).length === 0) return noData;
+  const whenDeleted = stringAt(object, "spec", "storage", "pvcRetentionPolicy", "whenDeleted");
+  return whenDeleted === "Delete" ? lostClaims : retainedClaims;
+};
+
+const deletesClaimsByFinalizer: OperatorModel = (object) => {
+  const finalizers = stringsAt(object, "metadata", "finalizers");
+  if (finalizers.some((name) => /delete-[a-z]{1,20}-pvc$/.test(name))) return lostClaims;
+  return finalizers.includes("percona.com/delete-pitr-chunks")
+    ? { kind: "lost", suffix: " with its logs for point-in-time recovery" }
     : retainedClaims;
+};
+
+/** The cluster also owns the claims of the templates that override its StatefulSet, even if its own storage is 0. */
+const deletesRabbitMqClaims: OperatorModel = (object) => {
+  const hasOwnStorage = !/^0(?:[A-Z]i?)?$/.test(String(valueAt(object, "spec", "persistence", "storage")));
+  const templates = listAt(object, "spec", "override", "statefulSet", "spec", "volumeClaimTemplates");
+  return hasOwnStorage || templates.length > 0 ? lostClaims : noData;
+};
 
 const deletesBackupByFinalizer: OperatorModel = (object) =>
   stringsAt(object, "metadata", "finalizers").some((name) => /delete-(?:s3-)?backup$/.test(name))
@@ -59,7 +76,7 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
   ["PostgresCluster.postgres-operator.crunchydata.com", () => lostClaims],
   ["postgresql.acid.zalan.do", () => ({ kind: "atRisk", reason: "by default its operator deletes the claims" })],
 
-  ["MariaDB.k8s.mariadb.com", retainsClaimsByDefault],
+  ["MariaDB.k8s.mariadb.com", deletesClaimsByMariaDbPolicy],
   ["Database.k8s.mariadb.com", deletesUnlessRetained("its database")],
   ["ExternalMariaDB.k8s.mariadb.com", holdsNothing],
   ["PerconaXtraDBCluster.pxc.percona.com", deletesClaimsByFinalizer],
@@ -71,11 +88,7 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
 
   // These two get claims even if their spec does not mention storage.
   ["Elasticsearch.elasticsearch.k8s.elastic.co", deletesUnlessRetained("its claims")],
-  [
-    "RabbitmqCluster.rabbitmq.com",
-    (object) =>
-      /^0(?:[A-Z]i?)?$/.test(String(valueAt(object, "spec", "persistence", "storage"))) ? noData : lostClaims,
-  ],
+  ["RabbitmqCluster.rabbitmq.com", deletesRabbitMqClaims],
 
   ["Kafka.kafka.strimzi.io", retainsClaimsByDefault],
   ["KafkaNodePool.kafka.strimzi.io", retainsClaimsByDefault],
