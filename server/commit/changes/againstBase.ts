@@ -35,12 +35,14 @@ import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
 import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
+import { settleUnlistedEntries } from "../simulation/unlistedEntries.ts";
 import { settleRepeatedChanges, settleUnreadCreations } from "../simulation/unreadChanges.ts";
 import { accountForFiles } from "./accountForFiles.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { checkApiVersions } from "./apiVersions.ts";
 import { applyBackstop, type BackstopContext } from "./backstop.ts";
 import type { Sides } from "./changedInputs.ts";
+import { noteNewExemptions } from "./dataKinds.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { createDataAccount, type DataAccount } from "./unaccountedData.ts";
@@ -206,7 +208,7 @@ export function createBaseComparison(
    */
   async function settleSimulatedPlan(checked: Plan, planBase: BackstopContext["planBase"]): Promise<Plan> {
     const withoutGuesses = settleUnreadCreations(await settleRepeatedChanges(checked, head, changes), head, changes);
-    const plan = markDuplicate(settleAdoptedObjects(withoutGuesses, sides));
+    const plan = markDuplicate(settleAdoptedObjects(settleUnlistedEntries(withoutGuesses, sides, changes), sides));
     const mayBeOld = listFindings([plan]).some((finding) => finding.severity === "error" || mayBePreexisting(finding));
     const basePlan = mayBeOld ? await planBase() : undefined;
     const marked = basePlan === undefined ? plan : markPreexisting(plan, basePlan);
@@ -250,7 +252,8 @@ export function createBaseComparison(
     async completePlan(ownPlan, hasStates) {
       const planBase = memoize(({ unit }: Plan) => planFormerUnit(unit));
       const inputChanges = await listInputChanges(sides, records, ownPlan);
-      const withInputs = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
+      const noted = noteNewExemptions(ownPlan, { ...sides, findFormerUnit });
+      const withInputs = inputChanges.length === 0 ? noted : { ...noted, inputChanges };
       const checked = await holdAgainstRenderings(withInputs, hasStates, () => planBase(ownPlan));
       return findClusterView === undefined ? checked : settleSimulatedPlan(checked, () => planBase(ownPlan));
     },

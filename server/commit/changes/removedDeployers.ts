@@ -3,9 +3,11 @@
  * nothing applies that object, it deploys to another cluster, or its build is incomplete. The base's files stand in for
  * the inventory.
  */
+
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -29,10 +31,11 @@ import { storeController, unknownObjectKey, withTracking } from "../simulation/a
 import { placeDeployer } from "../simulation/usualNamespaces.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { listUnitPaths, type Sides } from "./changedInputs.ts";
+import { readDataKinds } from "./dataKinds.ts";
 import { findDeployment } from "./deployedObjects.ts";
 import { deploySame, getClusterIdentity } from "./namesakes.ts";
 import { readWrittenObjects } from "./objectVersions.ts";
-import { isUnreadableText, judgeData } from "./removedObjects.ts";
+import { isUnreadableText } from "./removedObjects.ts";
 import { listDeclarationAppliers } from "./rivalDeclarations.ts";
 
 export interface CascadedObject extends PrunedObject {
@@ -144,7 +147,7 @@ export async function findPossibleCascade(
     ({ deployer }) => deployer && (!deployer.generatedBy || hasCascadingDeletion(deployer.generatedBy)),
   );
   const { generatedKeys, isIncomplete, ...cascade } = await followCascade(base, units, (object, paths) =>
-    judgeData(base, object, paths),
+    judgeDeletion(object, { dataKinds: readDataKinds(base, paths) }),
   );
   // A unit may apply its own deployer object, which must not be listed as part of its own cascade.
   const distinctObjects = new Map(cascade.objects.map((object) => [getObjectId(object.key), object]));

@@ -3,14 +3,11 @@
  * gap.
  */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
-import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
@@ -30,8 +27,8 @@ import {
 import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
-import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
+import { judgeDataInChange } from "./dataKinds.ts";
 import { type ObjectVersion, type ObjectVersions, readWrittenObjects } from "./objectVersions.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 
@@ -162,7 +159,7 @@ function planDeletionBesideGap(
   const [pruned] = resolvePrunedObjects({ controller: unit.deployer }, [version.value]);
   if (pruned === undefined) return undefined;
   if (pruned.notPrunedReason !== undefined) return "kept";
-  const dataFate = judgeData(context.sides.head, version.value, [unit.declaredAt.file, version.file]);
+  const dataFate = judgeDataInChange(context.sides, version.value, [unit.declaredAt.file, version.file]);
   const deletion = { ...pruned, dataFate, key: version.key, race: unrenderedPartCondition };
   const planned = planPossibleDeletion(
     deletion,
@@ -170,12 +167,6 @@ function planDeletionBesideGap(
     context.sides.head.getRuleConfig(unit.declaredAt.file),
   );
   return withRenderedDiff(planned, version, undefined, context);
-}
-
-/** Judges whether deleting an object loses data, by the project config that applies to `paths`. Later paths win. */
-export function judgeData({ files }: UnitTree, object: Value, paths: readonly (string | undefined)[]): DataFate {
-  const settings = paths.flatMap((file) => Object.entries((file && files.getRules(file)?.dataKinds) || {}));
-  return judgeDeletion(object, { dataKinds: Object.fromEntries(settings) });
 }
 
 export interface PossibleDeletion extends PrunedObject {

@@ -35,11 +35,11 @@ import { areOtherEnvironments, createRootFinder, getDestinationId } from "../pla
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import type { Sides } from "./changedInputs.ts";
+import { judgeDataInChange } from "./dataKinds.ts";
 import { type DeployedObject, type Deployment, findDeployment } from "./deployedObjects.ts";
 import { type CascadedObject, followCascade, isDeletedWith, listRemovedRoots } from "./removedDeployers.ts";
 import {
   isUnreadableText,
-  judgeData,
   type PossibleDeletion,
   planPossibleDeletion,
   unrenderedPartCondition,
@@ -49,6 +49,11 @@ import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 export interface DataAccount {
   /** Adds the possible deletions that the run does not predict. `runs` are those of its commit. */
   complete(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit>;
+  /**
+   * Plans the data that a unit of another cluster may delete there. That is a plan of its own, since the reports leave
+   * out a unit that is set aside.
+   */
+  planOtherCluster(run: PredictedUnit): Promise<PredictedUnit | undefined>;
   /** Plans what may go with the deployer objects that the change removes, and that no other deployer applied. */
   planRemovedRoots(): Promise<readonly PredictedUnit[]>;
 }
@@ -57,6 +62,14 @@ export interface DataAccount {
 interface Departure extends PossibleDeletion {
   readonly object: DeployedObject;
 }
+
+interface LosingDeparture {
+  readonly departure: Departure;
+  /** The objects with data that go with it. */
+  readonly losses: readonly CascadedObject[];
+}
+
+const otherClusterCondition = "It is in another cluster, which was not read";
 
 /**
  * The gaps that a read of the cluster causes. They have their own exit code, and the editor fills them from the base.
@@ -74,14 +87,8 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   const isInUse = (unit: ApplyUnit): boolean =>
     getToolProfile(unit).keepsInventory && ["applied", "byHand"].includes(changes.uses.get(unit));
 
-  /** The head's project config decides, so that a change can exempt what it deletes. */
-  function judge(object: Value, paths: readonly (string | undefined)[]): DataFate {
-    return judgeData(
-      head,
-      object,
-      paths.map((file) => file && toWorkingTreePath(revision, file)),
-    );
-  }
+  const judge = (object: Value, paths: readonly (string | undefined)[]): DataFate =>
+    judgeDataInChange(sides, object, paths);
 
   /**
    * Indexes the objects that each affected unit gains. It builds them again, so it waits until an object is missing.
@@ -116,8 +123,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     );
   }
 
-  async function mayLoseObjects({ unit, gaps }: PredictedUnit): Promise<boolean> {
-    if (!isSimulated && gaps.every(({ cause }) => readGapCauses.includes(cause))) return false;
+  async function mayLoseObjects(unit: ApplyUnit): Promise<boolean> {
     const versions = await changes.records.findVersions(unit);
     if (
       versions === undefined ||
@@ -180,6 +186,24 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     return losses;
   }
 
+  /** Lists the departures that hold data or take some along, apart from what a plan has or another unit takes over. */
+  async function listLosingDepartures(
+    run: PredictedUnit,
+    before: Deployment,
+    isPlanned: (key: ObjectKey) => boolean,
+  ): Promise<readonly LosingDeparture[]> {
+    const losing: LosingDeparture[] = [];
+    for (const departure of await listDepartures(run, before)) {
+      if (isPlanned(departure.key) || (await isTakenOver(departure.key, before.unit))) continue;
+      // Deleting a deployer object deletes its objects at once, even those that another unit is about to take over.
+      const losses = (await followDeletion(departure.key, before.children)).filter(
+        (cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key),
+      );
+      if (losses.length > 0 || deletionLosesData(departure)) losing.push({ departure, losses });
+    }
+    return losing;
+  }
+
   function planDeletion(deletion: PossibleDeletion, { file, range }: SourceLocation): PlannedObject {
     return planPossibleDeletion(
       deletion,
@@ -200,7 +224,9 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
       return run;
     const former = selection && changes.affectedIds.has(unit.id) ? changes.findFormerUnit(unit) : undefined;
     const owners = run.objects.filter(isCascadingDeletion);
-    const mayLose = former !== undefined && getToolProfile(former).keepsInventory && (await mayLoseObjects(run));
+    const needsBase = isSimulated || run.gaps.some(({ cause }) => !readGapCauses.includes(cause));
+    const mayLose =
+      needsBase && former !== undefined && getToolProfile(former).keepsInventory && (await mayLoseObjects(unit));
     const hasDoubtfulGenerator = selection === undefined && run.gaps.some(({ cause }) => cause === "unknown-input");
     if (!mayLose && !hasDoubtfulGenerator && owners.length === 0) return run;
 
@@ -213,22 +239,15 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
       if (!deletionsById.has(id) && !isPlanned(planned.object)) deletionsById.set(id, planned);
     }
 
-    for (const departure of mayLose && before ? await listDepartures(run, before) : []) {
-      const { key, object, race } = departure;
-      if (isPlanned(key) || (before !== undefined && (await isTakenOver(key, before.unit)))) continue;
-      // Deleting a deployer object deletes its objects at once, even those that another unit is about to take over.
-      const losses = (await followDeletion(key, children)).filter(
-        (cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key),
-      );
-      if (losses.length === 0 && !deletionLosesData(departure)) continue;
+    for (const { departure, losses } of mayLose && before ? await listLosingDepartures(run, before, isPlanned) : []) {
+      const { object, race } = departure;
       const planned = planPossibleDeletion(departure, unit.declaredAt, head.getRuleConfig(unit.declaredAt.file));
       add(object.origin === "rendered" ? withRenderedDiff(planned, object, undefined, request) : planned);
       for (const loss of losses) add(planDeletion({ ...loss, race }, unit.declaredAt));
     }
     for (const owner of owners)
       for (const cascaded of await followDeletion(owner.object, children)) {
-        if (cascaded.isRemote)
-          add(planDeletion({ ...cascaded, race: "It is in another cluster, which was not read" }, owner));
+        if (cascaded.isRemote) add(planDeletion({ ...cascaded, race: otherClusterCondition }, owner));
         else if (
           isSimulated &&
           deletionLosesData(cascaded) &&
@@ -248,20 +267,44 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     const location = locateFileStart(toWorkingTreePath(revision, root.declaredAt.file));
     const race = `It stays only if nobody deletes the ${stringAt(root.deployer?.generatedBy ?? root.deployer?.value, "kind")} from the cluster`;
     const objects = (await listLossesOf(root)).map((loss) => planDeletion({ ...loss, race }, location));
-    if (objects.length === 0) return [];
-    const source = { kind: "files", files: [location.file] } as const;
-    const unit: ApplyUnit = {
-      id: `removed:${root.id}`,
-      name: root.name,
-      tool: root.tool,
-      source,
-      declaredAt: location,
-    };
-    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), objects);
-    return [{ ...assemblePlan(unit, []), objects, texts }];
+    return objects.length === 0 ? [] : [toOwnPlan(`removed:${root.id}`, root, location, objects)];
   }
 
-  return { complete, planRemovedRoots: () => flatMapUnits(listRemovedRoots(sides, changes), planRemovedRoot) };
+  async function planOtherCluster(run: PredictedUnit): Promise<PredictedUnit | undefined> {
+    const { unit, placement } = run;
+    if (placement?.runsHere !== false || placement.isChosenByUser || !changes.affectedIds.has(unit.id))
+      return undefined;
+    const former = changes.findFormerUnit(unit);
+    if (
+      former === undefined ||
+      !getToolProfile(former).keepsInventory ||
+      !isInUse(unit) ||
+      !(await mayLoseObjects(unit))
+    )
+      return undefined;
+    const objects = (await listLosingDepartures(run, await findDeployment(base, former), () => false))
+      .flatMap(({ departure, losses }) => [departure, ...losses])
+      .map((deletion) => planDeletion({ ...deletion, race: otherClusterCondition }, unit.declaredAt));
+    return objects.length === 0 ? undefined : toOwnPlan(`other-cluster:${unit.id}`, unit, unit.declaredAt, objects);
+  }
+
+  /** Makes a plan for deletions that belong to no predicted unit. */
+  function toOwnPlan(
+    id: string,
+    { name, tool }: ApplyUnit,
+    location: SourceLocation,
+    objects: readonly PlannedObject[],
+  ): PredictedUnit {
+    const unit: ApplyUnit = { id, name, tool, source: { kind: "files", files: [location.file] }, declaredAt: location };
+    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), objects);
+    return { ...assemblePlan(unit, []), objects, texts };
+  }
+
+  return {
+    complete,
+    planOtherCluster,
+    planRemovedRoots: () => flatMapUnits(listRemovedRoots(sides, changes), planRemovedRoot),
+  };
 }
 
 const emptyClaimsFate: DataFate = { kind: "atRisk", reason: "the one that replaces it starts on empty claims" };

@@ -20,6 +20,7 @@ import type { ChangeSinceBase } from "../causes/findCause.ts";
 import { createCauseLocator } from "../causes/locateCauses.ts";
 import { findAffectedUnits } from "../changes/affectedUnits.ts";
 import { type BaseComparison, createBaseComparison } from "../changes/againstBase.ts";
+import { confirmDataKinds } from "../changes/dataKinds.ts";
 import { isOutOfReach } from "../changes/outOfReach.ts";
 import { createCommit } from "../ordering/commit.ts";
 import type { CommitUnit } from "../ordering/model.ts";
@@ -57,6 +58,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   /** The units that are predicted only because those of the run may depend on them. */
   let contextUnits: readonly ApplyUnit[] = [];
   let ownShard: UnitFilter["shard"];
+  let acceptedCauses: readonly string[] = [];
   let findClusterView: FindClusterView | undefined;
   let baseComparison: BaseComparison | undefined;
   const nameEnvironment = createEnvironmentLabeler(workspace);
@@ -69,7 +71,10 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       return { ...(await clusterPromise), dispose: () => undefined };
     });
   const options = { ...serviceOptions, ...(loadSharedCluster && { cluster: loadSharedCluster }) };
-  const planner = openUnitTree(workspace, options, (unit) => findClusterView?.(unit).hasRelease);
+  const planner = openUnitTree(workspace, options, {
+    hasRelease: (unit) => findClusterView?.(unit).hasRelease,
+    confirmDataKinds: (unit, file, settings) => (change ? confirmDataKinds(change, unit, file, settings) : settings),
+  });
   const { selections: selectionsByUnitId, inputs } = planner;
   const getPlanner = (selection: UnitSelection): Planner =>
     findClusterView === undefined ? planner : withSimulatedCluster(planner, selection, findClusterView(selection.unit));
@@ -115,6 +120,18 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
     return { ...plannedSelection, selection, generated: generatorPlans };
   }
 
+  const listAccepted = (file: string): readonly string[] =>
+    (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];
+
+  function listAcceptedForUnit(unit: ApplyUnit): readonly string[] {
+    const { source } = unit;
+    const acceptedByRelease = (source.kind === "chart" && source.release.rules?.outOfScope) || [];
+    return [...acceptedByRelease, ...(source.kind === "files" ? [] : listEntryFiles(unit).flatMap(listAccepted))];
+  }
+
+  const isOtherClusterInScope = (unit: ApplyUnit): boolean =>
+    ![...acceptedCauses, ...listAcceptedForUnit(unit)].includes("other-target");
+
   async function openBaseTree(
     { revision, inputs: baseInputs, only, isSimulated }: BaseOfChange,
     whole: boolean,
@@ -125,7 +142,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   }
 
   return {
-    async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
+    async findUnits(namedInputs, { only, whole = false, base, shard, accepted = [] } = {}) {
       // Only the command line (`flags`) stops early. The editor keeps both indexes for the next edit, so it reads them.
       if (
         flags &&
@@ -155,6 +172,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         baseComparison = createBaseComparison(sides, changes, findClusterView);
       }
       ownShard = shard;
+      acceptedCauses = accepted;
       const keptIds = base?.keepsUnaffected ? undefined : affectedIds;
       if (shard !== undefined && keptIds === undefined) await discoverChildUnits(planner);
       const keptSelections = [...selectionsByUnitId.values()].filter(({ unit }) => keptIds?.has(unit.id) ?? true);
@@ -174,6 +192,11 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       const locateCauses = createCauseLocator(planner, change, !flags);
       async function* finish(predictedRun: PredictedUnit, runs: readonly PredictedUnit[] = []): AsyncIterable<Plan> {
+        const { unit } = predictedRun;
+        if (isForOtherCluster(predictedRun) && isReported(unit.id) && isOtherClusterInScope(unit)) {
+          const deletions = await baseComparison?.dataAccount.planOtherCluster(predictedRun);
+          if (deletions !== undefined) yield* finish(deletions);
+        }
         const hasStates = planOptions.states === true;
         const run = (await baseComparison?.dataAccount.complete(predictedRun, runs, { hasStates })) ?? predictedRun;
         const environment = nameEnvironment(run.unit);
@@ -266,15 +289,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
     planFormerUnit: async (unit) => baseComparison?.planFormerUnit(unit),
     listEditedObjects: async (unit) => baseComparison?.listEditedObjects(unit),
     applyScope(plan, accepted = []) {
-      const { source } = plan.unit;
-      const listAccepted = (file: string): readonly string[] =>
-        (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];
-      const acceptedByRelease = (source.kind === "chart" && source.release.rules?.outOfScope) || [];
-      const acceptedForUnit = [
-        ...accepted,
-        ...acceptedByRelease,
-        ...(source.kind === "files" ? [] : listEntryFiles(plan.unit).flatMap(listAccepted)),
-      ];
+      const acceptedForUnit = [...accepted, ...listAcceptedForUnit(plan.unit)];
       return applyScope(plan, (file) => [...acceptedForUnit, ...listAccepted(file)]);
     },
     dispose() {

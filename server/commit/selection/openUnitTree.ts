@@ -4,6 +4,7 @@
 
 import path from "node:path";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import type { Revision } from "../../io/files/public.ts";
@@ -22,12 +23,19 @@ export interface ServiceOptions extends Omit<SessionOptions, "files" | "renderin
   openRevisionWorkspace(revision: Revision): Workspace;
 }
 
-/** `knowsRelease` tells whether a unit's Helm release exists, in place of the cluster. */
-export function openUnitTree(
-  workspace: Workspace,
-  options: ServiceOptions,
-  knowsRelease: (unit: ApplyUnit) => boolean | undefined = () => undefined,
-): UnitTree {
+/** What the base of a change knows about the units of the head. */
+interface BaseAnswers {
+  /** Whether a unit's Helm release exists, in place of the cluster. */
+  hasRelease(unit: ApplyUnit): boolean | undefined;
+  /** `unit` is undefined for plain manifests. */
+  confirmDataKinds(
+    unit: ApplyUnit | undefined,
+    file: string,
+    settings: DataKindSettings | undefined,
+  ): DataKindSettings | undefined;
+}
+
+export function openUnitTree(workspace: Workspace, options: ServiceOptions, baseAnswers?: BaseAnswers): UnitTree {
   const { files, catalog } = workspace;
   const inputs: InputFileText[] = [];
   const inputTexts = new Map<string, string>();
@@ -41,7 +49,7 @@ export function openUnitTree(
   const chartTargets = createChartTargets(environment);
   catalog.setChartClusterLookup({
     ...chartTargets,
-    hasRelease: async (unit, release) => knowsRelease(unit) ?? chartTargets.hasRelease(unit, release),
+    hasRelease: async (unit, release) => baseAnswers?.hasRelease(unit) ?? chartTargets.hasRelease(unit, release),
   });
 
   /** Indexes the repository around these files, unless their folders are already indexed. */
@@ -85,6 +93,9 @@ export function openUnitTree(
           return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];
         }),
         runsHere,
+        ...(baseAnswers && {
+          confirmDataKinds: (file, settings) => baseAnswers.confirmDataKinds(rendered?.unit, file, settings),
+        }),
         ...(loadCluster && views && { cluster: (): Promise<Cluster> => loadCluster().then(views.wrapCluster) }),
         files: views?.wrapFiles(getFilesForUnit(rendered)) ?? getFilesForUnit(rendered),
         allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,

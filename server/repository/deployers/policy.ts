@@ -4,6 +4,7 @@
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
@@ -94,13 +95,14 @@ export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): App
 interface Replacement {
   readonly successor?: { readonly namespace: string | undefined } | undefined;
   readonly hook?: { readonly running: RunningHook | undefined } | undefined;
+  readonly dataKinds?: DataKindSettings | undefined;
 }
 
 /** Determines whether the deployer prunes or keeps each live object that was removed from its unit. */
 export function resolvePrunedObjects(
   config: DeployerConfig,
   objects: readonly Value[],
-  { successor, hook }: Replacement = {},
+  { successor, hook, dataKinds }: Replacement = {},
 ): readonly PrunedObject[] {
   const deployer = findDeployer(config);
   const uninstall = config.decision?.uninstall;
@@ -108,7 +110,7 @@ export function resolvePrunedObjects(
   const predictPruning = (liveObject: Value): PrunePolicy => {
     const policy = deployer.getPrunePolicy(config, liveObject);
     if (uninstall !== undefined) return { ...policy, ...predictMoveOfRelease(uninstall, liveObject, successor) };
-    return { ...policy, ...(hook && predictRemovalOfHook(policy, liveObject, hook.running)) };
+    return { ...policy, ...(hook && predictRemovalOfHook(policy, liveObject, hook.running, dataKinds)) };
   };
   return objects.map((liveObject) => {
     const policy = predictPruning(liveObject);

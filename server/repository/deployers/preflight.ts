@@ -1,6 +1,8 @@
 /** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
+
 import type { Conflict } from "../../../shared/apply/model.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type {
   ApplyMethod,
   LiveLookupResult,
@@ -18,6 +20,7 @@ export interface PreflightRequest {
   /** Where the release's live objects were read; undefined if none was. */
   readonly source: LiveSource | undefined;
   readonly managerNames: ManagerNameSettings;
+  readonly dataKinds?: DataKindSettings | undefined;
   /** See `UpgradeFlags.passed`. */
   readonly passedFlags: readonly string[];
   /** How Helm last applied the release; undefined if it is new, or if that is not known. */
@@ -60,6 +63,7 @@ export interface HookRequest {
   /** Undefined if no object of the hook's name is known to exist. */
   readonly liveObject: Value | undefined;
   readonly method: ApplyMethod;
+  readonly dataKinds?: DataKindSettings | undefined;
   readonly release: Pick<Release, "name" | "namespace"> | undefined;
 }
 

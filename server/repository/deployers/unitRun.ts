@@ -1,6 +1,7 @@
 /** The inputs and outputs of `Deployer.run`. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { ComparisonError } from "../../../shared/ownership/consequences/comparison/comparisonError.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
@@ -62,6 +63,7 @@ export interface UnitSteps {
   /** Whether anything else was not checked, such as deletions. */
   readonly hasGaps: boolean;
   readonly failsToBuild: boolean;
+  readonly dataKinds?: DataKindSettings | undefined;
   /** Whether a chart makes the controller object, and may make others that the repository index does not show. */
   readonly isFromChart: boolean;
   /** See `Rendering.assumesHelmEnabled`. */

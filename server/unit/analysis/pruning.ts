@@ -193,7 +193,7 @@ export function createPruneAnalyzer(
       if (hook !== undefined) {
         const { file, range } = hook;
         // If the upgrade keeps the object and runs the hook, the hook's own entry in the plan reports the effect.
-        return resolvePrunedObjects(config, [object], { hook })
+        return resolvePrunedObjects(config, [object], { hook, dataKinds: subject.dataKinds })
           .filter(({ notPrunedReason }) => notPrunedReason === undefined || hook.running === undefined)
           .map((pruned) => ({
             ...pruned,
@@ -346,7 +346,7 @@ export function mergeCascadedRemovals(
   const cascaded = judged.objects.slice(removals.length);
   const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean =>
     isRehashed === true && leftover === undefined;
-  // Report a deletion that the project config exempts from data loss: the change under review may add that exemption.
+  // An exempt deletion keeps its finding, which shows that the project config let it pass.
   const isReported = (removal: RemovedObject): boolean =>
     deletionLosesData(removal) || removal.dataFate?.kind === "exempt";
   return {

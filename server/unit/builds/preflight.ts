@@ -39,6 +39,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
   const liveMethods = answers.flatMap((answer) => ("live" in answer && findLastHelmApplyMethod(answer.live)) || []);
   return preflight({
     managerNames: file.names,
+    dataKinds: file.dataKinds,
     passedFlags: upgradeFlags?.passed ?? [],
     // A client-side upgrade leaves no trace in the objects that it does not change.
     lastMethod: lastRelease?.method ?? liveMethods.find((method) => method === "helm3") ?? liveMethods[0],

@@ -43,7 +43,14 @@ export function predictReleaseHooks(build: UnitBuild, sources: SessionSources): 
     const isNameKnown =
       summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));
     const liveObject = isNameKnown ? getUpToDateLiveObject(live.answer(file.target, key)) : undefined;
-    const { action, finding } = predictHook({ key, manifest, liveObject, method, release: build.release });
+    const { action, finding } = predictHook({
+      key,
+      manifest,
+      liveObject,
+      method,
+      release: build.release,
+      dataKinds: file.dataKinds,
+    });
     return { key, index, action, ...(finding && !startsNothing(unitConfig.decision) && { finding }) };
   });
 }

@@ -65,7 +65,7 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
     updateClock: () => time.set(now()),
     targets,
     clusters: createClusterAccess(options, getSessionConfig),
-    openFiles: createOpenFiles(graph, files, targets),
+    openFiles: createOpenFiles(graph, files, targets, options.confirmDataKinds),
     documentCache: createDocumentCache(graph, keepsFresh, isBatch),
   };
 }

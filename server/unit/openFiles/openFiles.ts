@@ -5,7 +5,7 @@ import { groupBy } from "../../../shared/util/collections.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject, FileRole, ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
 import { getControllerKey, getSettingsObjectKeys, listNamesakeAncestors } from "../../repository/deployers/public.ts";
-import type { SourceFile } from "../types/session.ts";
+import type { ConfirmDataKinds, SourceFile } from "../types/session.ts";
 import { type FileConfig, OpenFile } from "./openFile.ts";
 import { type ClusterObjectKey, getTargetId, type TargetResolver, withoutNamespace } from "./targets.ts";
 
@@ -39,7 +39,12 @@ export interface FileApplyContext extends Pick<FileConfig, "rendered" | "renderF
   readonly namespace: string | undefined;
 }
 
-export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, targets: TargetResolver): OpenFiles {
+export function createOpenFiles(
+  graph: IncrementalGraph,
+  disk: WorkspaceFiles,
+  targets: TargetResolver,
+  confirmDataKinds: ConfirmDataKinds = (_, settings) => settings,
+): OpenFiles {
   const filesByUri = new Map<string, OpenFile>();
   // Wrap the collection instead of copying it: a copy per opened file is quadratic with thousands of files.
   const fileListInput = graph.input({ files: filesByUri });
@@ -58,7 +63,7 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
       levels: targets.resolveSeverities(path, rules),
       ignores: targets.listActiveIgnores(rules),
       outOfScope: rules?.outOfScope ?? [],
-      dataKinds: rules?.dataKinds,
+      dataKinds: path === undefined ? rules?.dataKinds : confirmDataKinds(path, rules?.dataKinds),
       names: toManagerNameSettings(rules),
       deployers: path === undefined ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
     };

@@ -164,6 +164,7 @@ export async function findCollisions(
           : toAdvisedCommand(source, `delete the old ${holderKey.kind}`, line, {
               kind: "deleteRemovedObject",
               live: holder.live,
+              dataKinds: object.file.dataKinds,
             }),
       });
       if (finding !== undefined) return { finding, predecessor: holder.removal };

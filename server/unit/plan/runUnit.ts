@@ -114,9 +114,20 @@ function runFailedBuild(unit: PredictedUnit): PredictedUnit {
 
 type Steps = ReadonlyMap<PlannedObject, ApplyStep>;
 
-function describeUnit({ unit: { name, parent }, gaps }: PredictedUnit, steps: Steps): Omit<UnitSteps, "failsToBuild"> {
+function describeUnit(
+  { unit: { name, parent }, gaps, deployment }: PredictedUnit,
+  steps: Steps,
+): Omit<UnitSteps, "failsToBuild"> {
   const isFromChart = parent?.source.kind === "chart";
-  return { name, steps: [...steps.values()], hasAllObjects: false, hasGaps: gaps.length > 0, isFromChart, now: 0 };
+  return {
+    name,
+    steps: [...steps.values()],
+    hasAllObjects: false,
+    hasGaps: gaps.length > 0,
+    isFromChart,
+    now: 0,
+    dataKinds: deployment?.dataKinds,
+  };
 }
 
 function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiveObject"]): ApplyStep {

@@ -27,6 +27,7 @@ export function placeAndDecide(
   const { decision, liveController } = config;
   const deployment = {
     settings: { levels: appliedFile.levels, ignores: appliedFile.ignores },
+    dataKinds: appliedFile.dataKinds,
     liveSpec: valueAt(liveController, "spec"),
   };
   const unit = { ...placedPlan, deployment, ...(decision && { decision }) };

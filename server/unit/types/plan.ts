@@ -8,6 +8,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
+import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { PlannedDryRun } from "../../../shared/messages.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
 import type { PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
@@ -125,7 +126,11 @@ export interface PredictedUnit extends Plan {
   /** Present only if `PlanOptions.links` is set. */
   readonly links?: UnitLinks;
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */
-  readonly deployment?: { readonly settings: RuleSettings; readonly liveSpec: Value | undefined };
+  readonly deployment?: {
+    readonly settings: RuleSettings;
+    readonly dataKinds?: DataKindSettings | undefined;
+    readonly liveSpec: Value | undefined;
+  };
 }
 
 /** Why a document does not parse. `range` is the text of the line. */
@@ -471,6 +476,8 @@ export interface BaseOfChange {
 }
 
 export interface UnitFilter {
+  /** The causes that are out of scope, besides those of `.field-ownership.yaml`. */
+  readonly accepted?: readonly string[] | undefined;
   /** Keeps the units that differ from those of the base. */
   readonly base?: BaseOfChange | undefined;
   /** Selects one of `count` shards of the units. `index` counts from 1. */

@@ -2,6 +2,7 @@
 
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messages.ts";
 import type { WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
@@ -50,6 +51,8 @@ export interface SessionOptions {
   readonly podPolicies?: readonly PodPolicyChange[];
   /** See `PlanOptions.runsHere`. */
   readonly runsHere?: boolean | undefined;
+  /** Adjusts the `dataKinds` that the project config sets for a file. By default they count as they are. */
+  readonly confirmDataKinds?: ConfirmDataKinds;
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */
   readonly allowsAnyNamespace?: boolean;
   /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */
@@ -90,6 +93,8 @@ export interface SessionOptions {
   /** Set if the caller will request every object's snapshot after the analysis, so that more snapshots are cached. */
   readonly keepsSnapshots?: boolean;
 }
+
+export type ConfirmDataKinds = (file: string, settings: DataKindSettings | undefined) => DataKindSettings | undefined;
 
 /** The settings of one workspace folder. */
 export interface FolderSettings {

@@ -2,7 +2,9 @@
  * What a printed or copied command does to the cluster, as plain data. `server/checks/rules/commands` simulates it
  * before it is offered.
  */
+
 import type { Value } from "../../fieldpath/value.ts";
+import type { DataKindSettings } from "../../manifest/pathRules.ts";
 
 export type CommandEffect = LiveObjectEffect | UnitEffect;
 
@@ -16,7 +18,7 @@ export type LiveObjectEffect =
 /** A write to something that has no manifest in the apply, and therefore no snapshot. */
 export type UnitEffect =
   /** Deletes an object that the files no longer have. */
-  | { readonly kind: "deleteRemovedObject"; readonly live: Value }
+  | { readonly kind: "deleteRemovedObject"; readonly live: Value; readonly dataKinds?: DataKindSettings | undefined }
   /**
    * Annotates an object that the files no longer have. The deployer's pruning has been evaluated again with the
    * annotated object.
@@ -24,7 +26,11 @@ export type UnitEffect =
   | { readonly kind: "keepRemovedObject"; readonly isKeptByNextRun: boolean }
   /** A forced server-side apply of these CRDs. */
   | { readonly kind: "applyCrds"; readonly crds: readonly AppliedCrd[] }
-  | { readonly kind: "rollBackRelease"; readonly objects: readonly RolledBackObject[] }
+  | {
+      readonly kind: "rollBackRelease";
+      readonly objects: readonly RolledBackObject[];
+      readonly dataKinds?: DataKindSettings | undefined;
+    }
   /** Renames API versions in Helm's stored release, and writes no object. */
   | { readonly kind: "rewriteStoredRelease" };
 

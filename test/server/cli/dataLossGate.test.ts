@@ -57,19 +57,62 @@ describe("against the base", () => {
       "the new one will start on empty claims",
     ],
     ["an added kind", ledger, undefined, configure("{Ledger.example.com: true}"), 1, "says that it holds data"],
-    [
-      "an exempt kind",
-      database,
-      undefined,
-      configure("{Cluster: false}"),
-      0,
-      "(.field-ownership.yaml exempts its data)",
-    ],
+    ["a kind that only the change exempts", database, undefined, configure("{Cluster: false}"), 1, "with its claims"],
   ])("%s", async (_, before, after, files, code, text) => {
     expect(await gate(createChange(before, after, files))).toMatchObject({
       code,
       stdout: expect.stringContaining(text),
     });
+  });
+
+  const deployed = {
+    "clusters/app.yaml": toYaml(fluxKustomization("app", "./app")),
+    "app/a.yaml": toYaml(config("a")),
+  };
+
+  test.each([
+    [
+      "both revisions exempt it",
+      database,
+      "{Cluster: false}",
+      "{Cluster.postgresql.cnpg.io: false}",
+      0,
+      "exempts its data",
+    ],
+    ["the change drops its exemption", database, "{Cluster: false}", "{}", 1, "with its claims"],
+    ["the change drops an added kind", ledger, "{Ledger: true}", "{}", 1, "says that it holds data"],
+    [
+      "the change exempts its group",
+      ledger,
+      "{Ledger: true}",
+      "{Ledger: true, Ledger.example.com: false}",
+      1,
+      "holds data",
+    ],
+  ])("a deletion if %s", async (_, object, before, after, code, text) => {
+    const base = { ...deployed, "app/db.yaml": toYaml(object), ...configure(before) };
+    expect(await gate(createHistory(base, { "app/db.yaml": undefined, ...configure(after) }))).toMatchObject({
+      code,
+      stdout: expect.stringContaining(text),
+    });
+  });
+
+  test("a new exemption is named, and the editor does not follow it either", async () => {
+    const repository = createChange(database, undefined, configure("{Cluster: false}"));
+    const { stdout, stderr } = await gate(repository);
+    expect(stdout + stderr).toContain("exempts Cluster only in this change");
+    expect(await (await openEditor(repository)).viewWith("Data loss")).toContain("Data loss: Cluster shop/orders");
+  });
+
+  test("a unit that moves into an exempt folder still loses its data", async () => {
+    const base = {
+      ...deployed,
+      "app/db.yaml": toYaml(database),
+      "previews/a.yaml": deployed["app/a.yaml"],
+      ".field-ownership.yaml": "paths: [{path: previews/, dataKinds: {Cluster: false}}]\n",
+    };
+    const repository = createHistory(base, { "clusters/app.yaml": toYaml(fluxKustomization("app", "./previews")) });
+    expect(await gate(repository)).toMatchObject({ code: 1, stdout: expect.stringContaining("Data loss") });
   });
 
   test("the editor names the loss", async () => {
@@ -106,6 +149,17 @@ describe("against a cluster", () => {
     const text = "delete Ledger shop/orders with its claim orders-1";
     expect(await gate(createCommit("Delete"))).toMatchObject({ code: 1, stdout: expect.stringContaining(text) });
     expect(await showInEditor(createCommit("Delete"), "app/all.yaml")).toEqual([expect.stringContaining(text)]);
+  });
+
+  test.each([
+    ["an added kind", ledger, "{Ledger: true}", true],
+    ["an exempt kind", database, "{Cluster: false}", false],
+  ])("a hook of %s follows the project config", async (_, object, dataKinds, isLost) => {
+    const hook = { ...object, metadata: { ...object.metadata, annotations: { "argocd.argoproj.io/hook": "PreSync" } } };
+    const commit = { before: [config("settings"), hook], after: [config("settings", "debug"), hook] };
+    const files = { ".field-ownership.yaml": `paths: [{path: "**", dataKinds: ${dataKinds}}]\n` };
+    const losesData = async (one: Commit): Promise<boolean> => (await gate(one)).stdout.includes("it is a hook");
+    expect([await losesData(commit), await losesData({ ...commit, files })]).toEqual([!isLost, isLost]);
   });
 
   test("a retained volume is named, and passes", async () => {

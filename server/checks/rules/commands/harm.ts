@@ -37,13 +37,13 @@ export function findCommandHarm(effect: CommandEffect, snapshot: Snapshot | unde
       : getOrCompute(getHarmCache(snapshot), effect, () => [findHarmToLiveObject(snapshot, effect)])[0];
   switch (effect.kind) {
     case "deleteRemovedObject":
-      return describeDeletionHarm(effect.live);
+      return describeDeletionHarm(effect.live, { dataKinds: effect.dataKinds });
     case "keepRemovedObject":
       return effect.isKeptByNextRun ? undefined : "not keep the object";
     case "applyCrds":
       return findCrdApplyHarm(effect.crds);
     case "rollBackRelease":
-      return findRollbackHarm(effect.objects);
+      return findRollbackHarm(effect.objects, { dataKinds: effect.dataKinds });
     case "rewriteStoredRelease":
       return undefined;
   }

@@ -8,17 +8,20 @@ import { has } from "../../../../shared/fieldpath/set.ts";
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { isKeptByResourcePolicy, resourcePolicyAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import type { RolledBackObject } from "../../../../shared/ownership/model/commandEffect.ts";
+import type { DataEvidence } from "../../../../shared/ownership/model/data.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
 
 /** Describes the harm, to follow "it would"; undefined if there is none. */
-export function findRollbackHarm(objects: readonly RolledBackObject[]): string | undefined {
-  return [...objects.map(describeLostData), ...objects.map(describeReplicaCut)].find((harm) => harm !== undefined);
+export function findRollbackHarm(objects: readonly RolledBackObject[], evidence: DataEvidence): string | undefined {
+  const losses = objects.map((object) => describeLostData(object, evidence));
+  return [...losses, ...objects.map(describeReplicaCut)].find((harm) => harm !== undefined);
 }
 
-function describeLostData({ live, target }: RolledBackObject): string | undefined {
-  const lostData = target === "absent" && !isKeptByResourcePolicy(live) ? describeDataLostByDeletion(live) : undefined;
+function describeLostData({ live, target }: RolledBackObject, evidence: DataEvidence): string | undefined {
+  const lostData =
+    target === "absent" && !isKeptByResourcePolicy(live) ? describeDataLostByDeletion(live, evidence) : undefined;
   return (
     lostData &&
     `delete ${formatKindAndName(live)}${lostData}. First annotate that with "${resourcePolicyAnnotation}: keep"`

@@ -102,11 +102,14 @@ function uninstallsOnFailure(release: Value | undefined): boolean {
   return remediates && !onlyRetries && stringAt(remediation, "strategy") === "uninstall";
 }
 
-function warnOfUninstall({ name, steps }: UnitSteps): readonly StepFinding[] {
+function warnOfUninstall({ name, steps, dataKinds }: UnitSteps): readonly StepFinding[] {
   const existingSteps = steps.filter(({ exists }) => exists);
   if (existingSteps.length === 0) return [];
   const lostObjects = existingSteps
-    .filter((step) => describeDataLostByDeletion(step.getLiveObject() ?? toUnreadObject(step.object)) !== undefined)
+    .filter(
+      (step) =>
+        describeDataLostByDeletion(step.getLiveObject() ?? toUnreadObject(step.object), { dataKinds }) !== undefined,
+    )
     .map(({ object }) => object);
   const namesWithData = lostObjects.map(formatObjectKey);
   const losesData = namesWithData.length > 0;

@@ -2,6 +2,7 @@
 
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, isKeptByResourcePolicy, readHookEvents } from "../../../../shared/manifest/helmMetadata.ts";
+import type { DataKindSettings } from "../../../../shared/manifest/pathRules.ts";
 import type { PrunePolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
 import { findOwningHelmRelease } from "../../../../shared/ownership/owners/owningRelease.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
@@ -47,11 +48,12 @@ export function predictRemovalOfHook(
   { unit, keepAnnotation }: PrunePolicy,
   live: Value,
   hook: RunningHook | undefined,
+  dataKinds: DataKindSettings | undefined,
 ): Partial<PrunePolicy> {
   const cause = `it is now a hook, and so no longer part of ${unit}`;
   if (hook === undefined) return { cause, origin: "which is now a hook" };
   const isKept = !hook.isDeletedAfter && hasKeepPolicyWhenPruned(live, hook);
-  const isRecreatedEmpty = hook.isDeletedFirst && describeDataLostByDeletion(live) !== undefined;
+  const isRecreatedEmpty = hook.isDeletedFirst && describeDataLostByDeletion(live, { dataKinds }) !== undefined;
   const policyAdvice = hook.isDeletedAfter ? `, and take hook-succeeded out of ${policyAnnotation}` : "";
   return {
     cause:
@@ -71,13 +73,13 @@ function hasKeepPolicyWhenPruned(live: Value, { runsFirst, isDeletedFirst, hasKe
   return hasKeepPolicy || (!isDeletedFirst && isKeptByResourcePolicy(live) && isKeepPolicyFromChart(live) === false);
 }
 
-function predictHelmHook({ key, manifest, liveObject, method, release }: HookRequest): HookRun {
+function predictHelmHook({ key, manifest, liveObject, method, release, dataKinds }: HookRequest): HookRun {
   if (liveObject === undefined) return { action: "create" };
   const { runsFirst, isDeletedFirst, isDeletedAfter } = readRunningHook(manifest);
   const owner = findOwningHelmRelease(liveObject);
   const leavesRelease = owner !== undefined && release !== undefined && isSameTrackingOwner(owner, release);
   if (leavesRelease && !runsFirst && !isKeptByResourcePolicy(liveObject)) return { action: "create" };
-  const lostData = describeDataLostByDeletion(liveObject);
+  const lostData = describeDataLostByDeletion(liveObject, { dataKinds });
   const finding = { rule: existingHook, operation: "Upgrade" } as const;
   if (!isDeletedFirst && method !== "server-side") {
     const advice =

@@ -39,7 +39,7 @@ function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding
     rollbackNumber: number,
   ): readonly UnitRuleFinding[] => {
     const objects = listRolledBackObjects(request, lastRevision, rollbackNumber);
-    const effect = { kind: "rollBackRelease", objects } as const;
+    const effect = { kind: "rollBackRelease", objects, dataKinds: request.dataKinds } as const;
     const command = buildHelmCommand(request, purpose, effect, ["rollback", release.name, String(rollbackNumber)]);
     const fullAdvice = `${advice}${describeUnknownRollbackEffects(objects, number, rollbackNumber)}`;
     return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice: fullAdvice, command }];

@@ -6,6 +6,7 @@
 import { asMap, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../fieldpath/value.ts";
 import type { ObjectKey } from "../../../manifest/model.ts";
 import { readObjectKey } from "../../../manifest/objectKey.ts";
+import type { DataKindSettings } from "../../../manifest/pathRules.ts";
 import { getOwnProperty, isBuiltInKind } from "../../../schema/bundled.ts";
 import { getApiGroup } from "../../../schema/kindNames.ts";
 import type { SchemaType } from "../../../schema/model.ts";
@@ -57,6 +58,17 @@ function isCustomKind(key: ObjectKey): boolean {
 
 function findConfiguredAnswer({ apiVersion, kind }: ObjectKey, { dataKinds = {} }: DataEvidence): boolean | undefined {
   return getOwnProperty(dataKinds, `${kind}.${getApiGroup(apiVersion)}`) ?? getOwnProperty(dataKinds, kind);
+}
+
+/** Combines the settings of two revisions: a kind is added if either adds it, and exempt only if both exempt it. */
+export function combineDataKinds(base: DataKindSettings = {}, head: DataKindSettings = {}): DataKindSettings {
+  const entries = Object.keys({ ...base, ...head }).flatMap((name): readonly [string, boolean][] => {
+    const [kind = ""] = name.split(".");
+    const answers = [base, head].map((settings) => getOwnProperty(settings, name) ?? getOwnProperty(settings, kind));
+    if (answers.includes(true)) return [[name, true]];
+    return answers.includes(undefined) ? [] : [[name, false]];
+  });
+  return Object.fromEntries(entries);
 }
 
 function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEvidence): DataFate {

@@ -54,3 +54,12 @@ test.each<[string, RolledBackObject, string | undefined]>([
 ])("a rollback that %s", (_, object, harm) => {
   expect(findCommandHarm({ kind: "rollBackRelease", objects: [object] }, undefined)).toBe(harm);
 });
+
+test("a rollback or deletion is refused for a kind that the project config adds", () => {
+  const dataKinds = { Deployment: true };
+  const objects = [{ live: workload(), target: "absent", next: undefined }] as const;
+  expect(findCommandHarm({ kind: "rollBackRelease", objects, dataKinds }, undefined)).toContain("holds data");
+  expect(findCommandHarm({ kind: "deleteRemovedObject", live: workload(), dataKinds }, undefined)).toContain(
+    "holds data",
+  );
+});

@@ -22,7 +22,7 @@ describe("a file of a catalog", () => {
   });
 
   test.each([
-    ["a neighbour", { "catalog/c.yaml": settings("c", "slow") }, ["update ConfigMap c"]],
+    ["a neighbour", { "catalog/c.yaml": settings("c", "slow") }, ["outOfScope ConfigMap c"]],
     ["the file", { "catalog/b.yaml": settings("b", "slow") }, []],
   ])("that is unlisted is only deleted, also with an edit of %s", async (_, edit, updates) => {
     const repository = createHistory(
@@ -30,6 +30,31 @@ describe("a file of a catalog", () => {
       { "prod/kustomization.yaml": onlyA, ...edit },
     );
     expect(await plan(repository)).toEqual(["delete ConfigMap b", ...updates]);
+  });
+
+  const listed = { ...flux, "prod/kustomization.yaml": both };
+  const editUnlisted = { "catalog/c.yaml": settings("c", "slow") };
+
+  test("that nothing lists has its edit shown as not checked", async () => {
+    const { stdout } = await check(createHistory(listed, editUnlisted), "markdown");
+    expect(stdout).toMatch(/^### .*1 changed file not checked.*^\+ +mode: slow/ms);
+    expect(stdout).not.toContain("to update");
+  });
+
+  test("that has a manager is updated", async () => {
+    const config = { ".field-ownership.yaml": "paths: [{path: catalog/c.yaml, manager: kubectl}]\n" };
+    expect(await plan(createHistory({ ...listed, ...config }, editUnlisted))).toEqual(["update ConfigMap c"]);
+  });
+
+  test("that declares a unit updates nothing through it, unless it is the root", async () => {
+    const printUnit = (name: string, folder: string, spec = {}) => toYaml(fluxKustomization(name, folder, spec));
+    const before = { ...listed, "catalog/web.yaml": printUnit("web", "./web"), "web/w.yaml": settings("w") };
+    const edit = { "catalog/web.yaml": printUnit("web", "./web", { commonMetadata: { labels: { team: "a" } } }) };
+    expect(await plan(createHistory(before, edit))).toEqual(["outOfScope ConfigMap w", "outOfScope Kustomization web"]);
+    const withRoot = { ...catalog, "prod/kustomization.yaml": both, "catalog/root.yaml": printUnit("apps", "./prod") };
+    expect(await plan(createHistory(withRoot, { "catalog/a.yaml": settings("a", "slow") }))).toEqual([
+      "update ConfigMap a",
+    ]);
   });
 });
 

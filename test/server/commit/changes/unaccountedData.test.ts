@@ -6,7 +6,14 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
-import { application, fluxKustomization, type Manifest, repositoryUrl, toYaml } from "../../../support/environments.ts";
+import {
+  application,
+  clusterWith,
+  fluxKustomization,
+  type Manifest,
+  repositoryUrl,
+  toYaml,
+} from "../../../support/environments.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
 import { configMap, printObjects } from "../../../support/linkedObjects.ts";
 import { createHistory, openEditor, type Tree } from "../../../support/reviewedHistory.ts";
@@ -128,6 +135,9 @@ describe.each<[string, string, readonly string[], object]>([
   test("follows the project config's exemption", async () => {
     const config = 'paths:\n- path: "**"\n  dataKinds: {PersistentVolumeClaim: false}\n';
     expect(await listLosses({ ...tree, ".field-ownership.yaml": config }, build(["settings.yaml"]))).toEqual([]);
+    expect(await listLosses(tree, { ...build(["settings.yaml"]), ".field-ownership.yaml": config })).toEqual([
+      "shop/data",
+    ]);
   });
 
   test("keeps a claim that is protected from pruning", async () => {
@@ -256,6 +266,30 @@ test("a chart whose dependency was not fetched loses the claim of a deleted temp
   expect(
     await listLosses(tree, { "chart/templates/claim.yaml": undefined, "chart/templates/pvc.yaml": template }),
   ).toEqual([]);
+});
+
+describe("a unit of another cluster than the one that is read", () => {
+  const tree = {
+    "argo/db.yaml": toYaml(application("db", "db", { name: "production" })),
+    "db/claim.yaml": printClaim(),
+    "db/settings.yaml": settings,
+  };
+  const deleteClaim = { "db/claim.yaml": undefined };
+  const acceptOtherTarget = { ".field-ownership.yaml": 'paths: [{path: "**", outOfScope: [other-target]}]\n' };
+
+  test.each<[string, Files, Tree, string, number]>([
+    ["may lose a deleted claim", tree, deleteClaim, "", 1],
+    ["loses nothing with a ConfigMap", tree, { "db/settings.yaml": undefined }, "", 0],
+    ["is left out by the flag", tree, deleteClaim, " --out-of-scope other-target", 0],
+    ["is left out by the project config", { ...tree, ...acceptOtherTarget }, deleteClaim, "", 0],
+  ])("%s", async (_, before, change, flags, expectedCode) => {
+    const { code, stdout } = await cli(`check -R -f . --changed-since HEAD --fail-on data-loss${flags}`, {
+      cwd: createHistory(before, change).root,
+      client: clusterWith({}),
+    });
+    const isReported = /may delete PersistentVolumeClaim shop\/data.*It is in another cluster/.test(stdout);
+    expect([code, isReported]).toEqual([expectedCode, expectedCode === 1]);
+  });
 });
 
 test("a claim that another cluster gains is lost all the same", async () => {

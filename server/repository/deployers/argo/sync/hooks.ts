@@ -2,8 +2,10 @@
  * When Argo CD runs a hook, and what becomes of an existing object of its name. Counterpart in Go: pkg/sync/hook of
  * gitops-engine.
  */
+
 import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { hookAnnotation as helmHookAnnotation } from "../../../../../shared/manifest/helmMetadata.ts";
+import type { DataKindSettings } from "../../../../../shared/manifest/pathRules.ts";
 import type { FindingStatement } from "../../../../../shared/ownership/model/finding.ts";
 import { describeHelmOrArgoHook } from "../../../../../shared/ownership/owners/deployers.ts";
 import { formatObjectKey } from "../../../../../shared/ownership/wording/words.ts";
@@ -71,7 +73,10 @@ export function checkHookType(manifest: Value): readonly FindingStatement[] {
   ];
 }
 
-export function predictArgoHook({ object, facts, getLiveObject }: ApplyStep): HookRun {
+export function predictArgoHook(
+  { object, facts, getLiveObject }: ApplyStep,
+  dataKinds: DataKindSettings | undefined,
+): HookRun {
   const liveObject = getLiveObject();
   if (liveObject === undefined) return { action: "create" };
   const policies = [argoHookAnnotation, helmHookAnnotation].flatMap((key) =>
@@ -83,7 +88,7 @@ export function predictArgoHook({ object, facts, getLiveObject }: ApplyStep): Ho
     hasPolicy("BeforeHookCreation", "before-hook-creation") ||
     !(isDeletedAfter || hasPolicy("HookFailed", "hook-failed"));
   const action = isDeletedAfter ? "delete" : isDeletedFirst ? "replace" : "update";
-  const lostData = describeDataLostByDeletion(liveObject);
+  const lostData = describeDataLostByDeletion(liveObject, { dataKinds });
   if (action === "update" || lostData === undefined) return { action };
   return {
     action,

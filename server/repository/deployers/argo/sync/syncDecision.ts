@@ -55,7 +55,9 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   const isDue = (step: ApplyStep): boolean => !isSynced(step) || (runs(step) && !skipsEqualObjects);
   const stoppedSteps = new Set(tasks.filter((step) => !runs(step) && isDue(step) && step.role !== "hook"));
   const runningSteps = new Set(tasks.filter((step) => runs(step) && isDue(step)));
-  const hookRuns = tasks.flatMap((step) => (step.role === "hook" ? { step, ...predictArgoHook(step) } : []));
+  const hookRuns = tasks.flatMap((step) =>
+    step.role === "hook" ? { step, ...predictArgoHook(step, unit.dataKinds) } : [],
+  );
   const racedSteps = new Set(
     race === undefined ? [] : tasks.filter(({ role, action }) => role === "removal" && action === "delete"),
   );
