@@ -6,7 +6,9 @@ import type { ComparisonError } from "../../../shared/ownership/consequences/com
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 
-/** What the decide stage needs to know of one manifest. */
+/**
+ * How one manifest compares with its live object, and the other facts from which a deployer decides whether to sync.
+ */
 export interface ComparisonFacts {
   /** The result of the deployer's own comparison with the live object. */
   readonly state: "same" | "differs" | "fails" | "unknown";

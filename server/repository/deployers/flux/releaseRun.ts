@@ -21,9 +21,9 @@ export function runRelease({ controller, decision }: DeployerConfig, unit: UnitS
   if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(unit.name, decision);
   const failures = unit.steps.filter(isCertainStepFailure);
   const findings = failures.length > 0 && uninstallsOnFailure(controller?.value) ? warnOfUninstall(unit) : [];
-  // An uninstall comes before anything that can fail.
+  // A reinstall uninstalls the release before anything can fail, so no failure stops its steps.
   if (decision?.action === "reinstall") return { decision, findings, getFate: () => undefined };
-  // Helm resolves every kind before it writes.
+  // Helm renders the chart and resolves every kind before its first write, so these failures stop all steps.
   if (unit.failsToBuild || failures.some(({ isKindMissing }) => isKindMissing))
     return { decision, findings, getFate: stopByFailure };
   // After a refused write, Helm still applies the other objects, but deletes none.
@@ -35,8 +35,8 @@ export function runRelease({ controller, decision }: DeployerConfig, unit: UnitS
 }
 
 /**
- * Without an upgrade, only drift correction writes. A finding is a warning if the changes will not arrive until
- * somebody acts.
+ * Predicts a reconciliation that starts no upgrade, in which only drift correction writes. Chart edits and missing
+ * objects get a warning, since they are not applied until the user acts.
  */
 function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitRun {
   const { reason, nextStep, drift, isChartEditable } = decision;

@@ -19,7 +19,7 @@ export const helmHooks: HookHandling = {
   predict: predictHelmHook,
 };
 
-/** What decides the fate of the object of a hook that the upgrade runs. */
+/** The settings of a hook that the upgrade runs, as far as they decide whether its object is deleted or kept. */
 export interface RunningHook {
   /** Whether it runs before Helm applies the release's objects and deletes those that are gone. */
   readonly runsFirst: boolean;

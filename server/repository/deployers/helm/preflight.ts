@@ -45,7 +45,8 @@ function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding
     return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice: fullAdvice, command }];
   };
   if (["pending-install", "pending-upgrade", "pending-rollback"].includes(status)) {
-    // A rollback to the pending revision itself also ends that state. An uninstall would delete the release's claims.
+    // Without a deployed revision, roll back to the pending revision itself, which also clears the pending status. An
+    // uninstall is not advised, since it would delete the release's PersistentVolumeClaims.
     const rollbackNumber = deployedRevision?.number ?? number;
     const advice = `If no Helm command is running, roll back to revision ${rollbackNumber}`;
     return block(
@@ -144,11 +145,10 @@ function buildHelmCommand(
   namespace = release.namespace,
 ): AdvisedCommand | undefined {
   const { kubeconfig, context } = getCommandContext(source);
-  const line = composeCommandLine([
-    ...["helm", ...args, `--namespace=${namespace}`],
-    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
-    ...(context === undefined ? [] : [`--kube-context=${context}`]),
-  ]);
+  const words = ["helm", ...args, `--namespace=${namespace}`];
+  if (kubeconfig !== undefined) words.push(`--kubeconfig=${kubeconfig}`);
+  if (context !== undefined) words.push(`--kube-context=${context}`);
+  const line = composeCommandLine(words);
   return line === undefined || release.name.startsWith("-")
     ? undefined
     : { line, purpose, effect, lacksContext: context === undefined };

@@ -89,8 +89,8 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
 }
 
 /**
- * Says why the changes are not applied yet. It is a warning if the user must act, which the decision's `nextStep`
- * shows.
+ * Creates the finding that explains why the changes are not applied yet. It is a warning if the decision has a
+ * `nextStep` for the user, and otherwise a note.
  */
 function explainWaiting(name: string, { action, reason, nextStep: advice }: UnitDecision): StepFinding {
   const subject =
@@ -313,7 +313,7 @@ function hasChangedNamespaceMetadata({ controller, liveController }: DeployerCon
   );
 }
 
-/** The result of the last sync, if that had the same sources and the commit gives them no new revision. */
+/** The phase of the last sync, such as `Succeeded`. Undefined if the sources or their revisions have changed since. */
 function findPhaseOfSameSync({ controller, commit, liveController }: DeployerConfig): string | undefined {
   const operation = valueAt(liveController, "status", "operationState");
   const sources = listSources(controller?.value ?? null);
@@ -322,7 +322,8 @@ function findPhaseOfSameSync({ controller, commit, liveController }: DeployerCon
     multipleSources.length > 0 ? multipleSources : [valueAt(operation, "syncResult", "source") ?? null];
   const isPinned = (source: Value): boolean =>
     isRegistrySource(source) || looksPinned(stringAt(source, "targetRevision") ?? "");
-  // A range or a moved tag may have reached another revision since, which had no differences.
+  // A version range or a moved tag may resolve to a newer revision than the last sync's. Argo CD does not sync such a
+  // revision if its manifests are the same.
   const hasMoved = ["revision", "revisions"].some(
     (key) =>
       !equalValues(
