@@ -11,6 +11,7 @@ import { expect, test } from "vitest";
 import { escapeMarkdown, formatCode } from "../server/checks/printers/markdown.ts";
 import { countColumns, sanitizeLine } from "../server/cli/terminal/printable.ts";
 import { findUnparsableValues } from "../shared/apply/goValues.ts";
+import { matchesSelectorRequirement } from "../shared/manifest/labelSelector.ts";
 import { maskSecret } from "../shared/masking/maskSecret.ts";
 import { findMostSimilarName } from "../shared/ownership/wording/nearestName.ts";
 import { findBundledType } from "../shared/schema/bundled.ts";
@@ -28,6 +29,7 @@ const others: Readonly<Record<string, Reader>> = {
   printable: sanitizeLine,
   code: formatCode,
   escaped: escapeMarkdown,
+  matchesSelectorRequirement: (text) => matchesSelectorRequirement(text, () => "a"),
   nearestName: (text) => findMostSimilarName(text, [text.slice(1), "replicas"]),
   "unreadableValues of a quantity": (text) => findUnparsableValues(text, quantity),
   "maskSecret of a value": (text) =>
@@ -129,10 +131,13 @@ const exported = readdirSync(folder, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".ts"))
   .flatMap(functionsIn);
 
-/** `parseJsonTree` throws what `readJsonStream` catches. */
+/**
+ * The functions whose parameters are all strings, numbers or booleans, or have defaults. `parseJsonTree` is left out
+ * because it throws on bad input, which `readJsonStream` catches.
+ */
 const plain = exported.filter(
   ({ name, parameters }) =>
-    name !== "parseJsonTree" && parameters.every((type) => /^(?:string|number|boolean)\b|^[^{]+=/.test(type)),
+    name !== "parseJsonTree" && parameters.every((type) => /^(?:string|number|boolean)\b|^[^{]+=(?!>)/.test(type)),
 );
 
 test.each(plain)("$name($parameters) of $file", async ({ name, file, parameters }) => {
