@@ -4,9 +4,10 @@
  */
 import path from "node:path";
 import * as vscode from "vscode";
-import { formatOfferLabel, type Intent } from "../../shared/intents.ts";
+import { formatOfferLabel, formatOfferTitle, type Intent } from "../../shared/intents.ts";
 import type { ObjectDiff, PreviewProblem } from "../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../shared/protocol/review.ts";
+import { toSanitizedLine } from "../../shared/util/text.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify } from "../plainText.ts";
@@ -105,7 +106,7 @@ async function offerResolutions({ diff, problem }: PreviewConflict): Promise<voi
   const offers = problem.contested?.offers ?? [];
   const rows = [
     ...offers.map((offer) => ({
-      label: escapeUiText(formatOfferLabel({ ...offer, needsReview: true }, offer.title)),
+      label: escapeUiText(formatOfferTitle({ ...offer, needsReview: true })),
       intent: offer.intent,
     })),
     { label: "$(go-to-file) Go to the source line", intent: undefined },
@@ -121,8 +122,8 @@ function toResolutionLenses(problem: PreviewProblem): readonly vscode.CodeLens[]
   const range = new vscode.Range(problem.line, 0, problem.line, 0);
   const commands = (problem.contested?.offers ?? []).map(
     (offer): vscode.Command => ({
-      title: formatOfferLabel({ ...offer, needsReview: false }),
-      tooltip: offer.title,
+      title: escapeUiText(toSanitizedLine(formatOfferLabel({ ...offer, needsReview: false }))),
+      tooltip: toSanitizedLine(offer.effect),
       command: chooseResolutionCommand,
       arguments: [problem, offer.intent],
     }),

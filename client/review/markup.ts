@@ -77,17 +77,18 @@ function renderRow(row: ReviewRow, name: string): string {
 }
 
 /** A second click takes a resolution back. */
-function renderChoice(row: ReviewRow, { id, label, title, isRecommended }: ReviewChoice): string {
+function renderChoice(row: ReviewRow, { id, label, title, effect, isRecommended }: ReviewChoice): string {
   const isChosen = id === row.chosen;
   const action: ReviewAction = { kind: "choose", row: row.id, choice: isChosen && row.isContested ? noChoice : id };
   const text = `${isChosen ? "●" : "○"} ${label}${isRecommended && row.isContested ? " (recommended)" : ""}`;
-  return renderButton(
+  const button = renderButton(
     "choice",
     `${id} ${row.id}`,
     action,
     text,
     `aria-pressed="${isChosen}" title="${escapeHtml(title)}"`,
   );
+  return effect === undefined ? button : `<div class="option">${button}<span>${escapeHtml(effect)}</span></div>`;
 }
 
 function renderConsequences({ review: { consequences, rows } }: ReviewState): string {

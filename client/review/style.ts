@@ -27,6 +27,9 @@ summary { cursor: pointer; }
 .badge { font: normal 0.9em var(--vscode-font-family); color: var(--vscode-editorError-foreground); }
 .remark { color: var(--vscode-descriptionForeground); }
 .choices { display: flex; flex-wrap: wrap; gap: 4px; align-items: center; margin: 4px 0 2px; }
+.option { display: flex; flex: 0 0 100%; flex-wrap: wrap; gap: 0 8px; align-items: baseline; }
+.option span { flex: 1 1 14em; }
+.option [aria-pressed="false"] + span { color: var(--vscode-descriptionForeground); }
 button { padding: 2px 8px; border: 1px solid var(--vscode-checkbox-border); border-radius: 3px; font: inherit; color: inherit;
   background: none; cursor: pointer; }
 button:focus-visible { outline: 1px solid var(--vscode-focusBorder); outline-offset: 1px; }

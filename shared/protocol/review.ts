@@ -100,6 +100,8 @@ export interface ReviewChoice {
   readonly label: string;
   /** The label with its step. */
   readonly title: string;
+  /** What a resolution does, shown beside its button. */
+  readonly effect?: string | undefined;
   readonly isRecommended: boolean;
 }
 

@@ -62,7 +62,7 @@ test.each(["open", "done", "outdated"] as const)(
   "text from files and clusters never becomes markup in a review that is %s",
   (phase) => {
     const text = `"'><img src=x>`;
-    const choices = [{ id: text, label: text, title: text, isRecommended: true }];
+    const choices = [{ id: text, label: text, title: text, effect: text, isRecommended: true }];
     const hostileRow = { ...row, id: text, name: text, object: text, detail: text, choices, remarks: [text] };
     const steps = [command, { ...command, kind: "undo" } as const].map((step) => ({ ...step, text, line: text }));
     const hostile = {

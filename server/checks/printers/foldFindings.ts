@@ -7,7 +7,7 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 const maxInformationFindings = 3;
 
 /** Hides the information findings beyond the limit. `findings` must belong to one object and be in text order. */
-export function limitInformationFindings<F extends Pick<Finding, "severity" | "message" | "range">>(
+export function limitInformationFindings<F extends Pick<Finding, "severity" | "message" | "range" | "notes">>(
   findings: readonly F[],
 ): readonly F[] {
   const informationFindings = findings.filter(({ severity }) => severity === "information");
@@ -17,8 +17,9 @@ export function limitInformationFindings<F extends Pick<Finding, "severity" | "m
   const hiddenFindings = new Set(informationFindings.slice(maxInformationFindings));
   return findings.flatMap((finding) => {
     if (hiddenFindings.has(finding)) return [];
-    return finding === lastShownFinding
-      ? [{ ...finding, message: `${finding.message} (and ${hiddenCount} more in this object)` }]
-      : [finding];
+    if (finding !== lastShownFinding) return [finding];
+    // A squiggle is composed from the finding's parts, so the count is also one of its notes.
+    const notes = [...(finding.notes ?? []), `And ${hiddenCount} more in this object`];
+    return [{ ...finding, notes, message: `${finding.message} (and ${hiddenCount} more in this object)` }];
   });
 }

@@ -7,15 +7,17 @@ import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/mo
 import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
-import { formatOwnerNames } from "../../../shared/ownership/wording/words.ts";
-import { formatCount } from "../../../shared/util/text.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
+import { formatCount, truncate } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle } from "../fixes/titles.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import type { Dispute, Proposal } from "./model.ts";
+import { type DisputeWords, describeApplyEffect, describeOfferEffect } from "./offerEffects.ts";
 import { listProposals } from "./proposals.ts";
 import { orderIntents } from "./recommendation.ts";
 
 const maxValueLength = 14;
+const maxNameLength = 32;
 
 /**
  * Builds a dispute's id. It uses the live object's namespace, since a manifest may omit its own and leave that to the
@@ -36,49 +38,76 @@ export function describeContestedField(
   failures?: ReadonlyMap<Intent, string>,
 ): FieldResolutions | undefined {
   if (isSimulated(dispute.snapshot.live)) return undefined;
+  const words = chooseWords(dispute);
   const offers: Offer[] = [];
   for (const intent of new Set([recommended, ...orderIntents(dispute)])) {
     if (intent === undefined || failures?.has(intent)) continue;
     const [proposal] = listProposals(dispute, intent);
     if (proposal === undefined) continue;
     const isRecommended = intent === recommended;
+    const dropsEdit = !isRecommended && dropsOwnEdit(dispute, intent);
     offers.push({
       intent,
-      title: composeTitle(dispute, proposal, isRecommended),
+      title: composeTitle(dispute, proposal, words, dropsEdit),
+      ...describeOfferEffect(dispute, proposal, words, dropsEdit),
       isRecommended,
       needsReview: !onlyEditsFiles(proposal),
     });
   }
-  return { id: identifyDispute(dispute), offers };
+  return { id: identifyDispute(dispute), applyEffect: describeApplyEffect(dispute, words), offers };
+}
+
+function chooseWords(dispute: Dispute): DisputeWords {
+  const { snapshot, field, leftovers } = dispute;
+  const others = field.managers.filter((owner) => getManagerRole(snapshot, owner) !== "own");
+  return {
+    managers: others.length === 0 ? undefined : truncate(formatOwnerNames(snapshot, others), maxNameLength),
+    values: formatValues(dispute),
+    fields:
+      leftovers.length > 1
+        ? formatCount(leftovers.length, "field")
+        : truncate(formatShortFieldPath((leftovers[0] ?? field).path), maxNameLength),
+  };
+}
+
+function dropsOwnEdit(dispute: Dispute, intent: Intent): boolean {
+  if (dispute.kind === "extra" || (intent !== "take-theirs" && intent !== "leave")) return false;
+  return dispute.authorship.hasOwnEdit || hasChangedItems(dispute);
 }
 
 function onlyEditsFiles({ writes, leaving, liveChange, options, resetsOnce }: Proposal): boolean {
   return (writes ?? leaving) !== undefined && (liveChange ?? options ?? resetsOnce) === undefined;
 }
 
-function composeTitle(dispute: Dispute, proposal: Proposal, isRecommended: boolean): string {
-  const { snapshot, field, leftovers } = dispute;
+function composeTitle(dispute: Dispute, proposal: Proposal, words: DisputeWords, dropsEdit: boolean): string {
+  const { field, leftovers } = dispute;
   const label = labelIntent(proposal.intent);
-  if (proposal.intent === "take-over" && field.managers.every((owner) => getManagerRole(snapshot, owner) === "own"))
-    return `${label}: merge this file's old entry`;
   if (proposal.intent === "take-over")
-    return fitTextIntoTitle(formatOwnerNames(snapshot, field.managers), (names) => `${label} from ${names}`);
-  const compose = (name: string): string => `${label}: ${describeStep(dispute, proposal, name, isRecommended)}`;
+    return words.managers === undefined
+      ? `${label}: merge this file's old entry`
+      : fitTextIntoTitle(words.managers, (names) => `${label} from ${names}: all its fields`);
+  const compose = (name: string): string => `${label}: ${describeStep(dispute, proposal, name, words, dropsEdit)}`;
   if (dispute.kind === "extra" && leftovers.length > 1) return compose(formatCount(leftovers.length, "field"));
   return fitFieldIntoTitle(dispute.kind === "excluded" ? (leftovers[0] ?? field).path : field.path, compose);
 }
 
-function describeStep(dispute: Dispute, proposal: Proposal, name: string, isRecommended: boolean): string {
-  const { snapshot, kind, authorship } = dispute;
+function describeStep(
+  dispute: Dispute,
+  proposal: Proposal,
+  name: string,
+  { values }: DisputeWords,
+  dropsEdit: boolean,
+): string {
+  const { snapshot, kind } = dispute;
   const { intent, leaving } = proposal;
-  if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name);
+  if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name, values);
   if (intent === "merge") return `keep both changes to ${name}`;
   if (kind === "extra") return intent === "leave" ? `keep ${name} out of the file` : `add ${name} to the file`;
-  if (!isRecommended && (authorship.hasOwnEdit || hasChangedItems(dispute))) return `drop your edit of ${name}`;
+  if (dropsEdit && intent === "leave") return `drop ${name} and your edit`;
+  if (dropsEdit) return `drop your edit of ${name}${values === undefined ? "" : ` for ${values.live}`}`;
   if (leaving === "ignore-rule") return `ignore ${name}`;
   if (leaving === "removal")
     return snapshot.rendered === undefined ? `remove ${name} from the file` : `stop setting ${name}`;
-  const values = formatValues(dispute);
   return values === undefined ? `copy the live ${name}` : `set ${name} to ${values.live}${describeDuration(dispute)}`;
 }
 
@@ -90,13 +119,17 @@ function hasChangedItems({ snapshot, field }: Dispute): boolean {
   return isCollection(field.sent) && hasOwnChange(snapshot, field);
 }
 
-function describeKeepingMine(dispute: Dispute, { options = [] }: Proposal, name: string): string {
+function describeKeepingMine(
+  dispute: Dispute,
+  { options = [] }: Proposal,
+  name: string,
+  values: DisputeWords["values"],
+): string {
   const { kind } = dispute;
   if (kind === "extra" || kind === "excluded") return `remove ${name} from the cluster`;
   if (kind === "lost-item") return "apply server-side";
   if (kind === "changed-key") return `restore ${name}`;
   if (options.some((option) => option.kind === "field-manager")) return "apply under the former manager name";
-  const values = formatValues(dispute);
   return `${values === undefined ? `overwrite the live ${name}` : `overwrite ${name} with ${values.sent}`}${describeDuration(dispute)}`;
 }
 
@@ -108,8 +141,7 @@ function describeDuration({ habit }: Dispute): string {
   return habit === "rewrites" ? ", for now" : "";
 }
 
-/** Undefined unless both values are scalars that may be shown. */
-function formatValues({ snapshot, field }: Dispute): { readonly live: string; readonly sent: string } | undefined {
+function formatValues({ snapshot, field }: Dispute): DisputeWords["values"] {
   const { object } = snapshot;
   const { live, sent } = field;
   if (live === undefined || sent === undefined || isCollection(live) || isCollection(sent)) return undefined;

@@ -70,6 +70,6 @@ export function toExportLenses(document: TextDocument, findings: readonly FileFi
 }
 
 /** VS Code renders `$(name)` in a title as an icon, so a hair space breaks the sequence. */
-function escapeTitle(title: string): string {
+export function escapeTitle(title: string): string {
   return toSanitizedLine(title).replaceAll("$(", () => "$\u200a(");
 }

@@ -24,8 +24,9 @@ import type { ClientAbilities } from "./abilities.ts";
 import { toCodeLenses, toExportLenses } from "./codeLenses.ts";
 import { type ContestedFields, isContestedFinding } from "./contestedFields.ts";
 import { createConnectionLog } from "./log.ts";
-import { composeSquiggleMessage, toFieldLenses } from "./offers.ts";
+import { toFieldLenses } from "./offers.ts";
 import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
+import { composeSquiggle } from "./squiggles.ts";
 
 export interface EditorResultPublisher {
   show(session: Session, uri: string): Promise<void>;
@@ -87,7 +88,7 @@ export function createEditorResultPublisher(
     if (document === undefined) return [];
     return [
       ...foldFindingsPerObject(findings)
-        .map((finding) => ({ ...finding, message: composeMessage(finding) }))
+        .map(wordForClient)
         .map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
       ...problems.map((problem) => toRulesFileDiagnostic(document, problem)),
     ];
@@ -97,10 +98,11 @@ export function createEditorResultPublisher(
    * Other editors have neither the lens nor the copy action, so their message includes the whole advice and its
    * command.
    */
-  function composeMessage(finding: FileFinding): string {
-    return client.isOwnExtension
-      ? composeSquiggleMessage(finding, contestedFields.getOffers(finding))
-      : composeMessageWithCommand(finding);
+  function wordForClient(finding: FileFinding): FileFinding {
+    if (!client.isOwnExtension) return { ...finding, message: composeMessageWithCommand(finding) };
+    const { message, remarks } = composeSquiggle(finding, contestedFields.getOffers(finding));
+    const related = remarks.map((remark) => ({ message: remark, range: finding.range }));
+    return { ...finding, message, related: [...related, ...finding.related] };
   }
 
   async function computeLenses(session: Session, uri: string): Promise<CodeLens[]> {

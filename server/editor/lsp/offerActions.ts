@@ -2,7 +2,7 @@
 
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { formatOfferLabel, type Offer } from "../../../shared/intents.ts";
+import { formatOfferTitle, type Offer } from "../../../shared/intents.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
@@ -63,7 +63,7 @@ export async function listOfferActions(
       if (effect === undefined) continue;
       const text = offer.title + describePlace(finding, findings);
       const title = clientAbilities.isOwnExtension
-        ? formatOfferLabel(offer, text)
+        ? formatOfferTitle({ ...offer, title: text })
         : describeEdit(offer, text, resolution);
       const diagnostics = selectDiagnostics(document, [finding], params.context.diagnostics);
       const isPreferred = offer.isRecommended && !offer.needsReview;
@@ -90,5 +90,5 @@ function describePlace(finding: ContestedFinding, findings: readonly ContestedFi
  */
 function describeEdit(offer: Offer, text: string, resolution: Resolution | undefined): string {
   const title = offer.needsReview && resolution !== undefined ? composeResolutionTitle(resolution) : text;
-  return formatOfferLabel({ ...offer, needsReview: false }, title);
+  return formatOfferTitle({ ...offer, title, needsReview: false });
 }

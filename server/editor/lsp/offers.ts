@@ -1,12 +1,11 @@
 /**
- * Words the offers of a contested field for its squiggle, lens, hover and quick fixes, with the same labels in the same
- * order.
+ * Words the offers of a contested field for its lens, hover and quick fixes, with the same labels in the same order.
  */
 
 import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { formatOfferLabel, labelIntent, type Offer } from "../../../shared/intents.ts";
-import { composeFindingMessage, type Finding } from "../../../shared/ownership/model/finding.ts";
+import { formatOfferLabel, type Offer } from "../../../shared/intents.ts";
+import { composeFindingMessage } from "../../../shared/ownership/model/finding.ts";
 import {
   compareFieldCommand,
   type FieldParams,
@@ -17,30 +16,17 @@ import {
 } from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { escapeTitle } from "./codeLenses.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
 
 /** The lenses are limited, because each takes a line of the editor. The review lists all fields. */
 const maxLensLines = 50;
 
-/**
- * Shortens a contested field's message to one sentence and the recommendation. The lens, the hover and the review show
- * the rest.
- */
-export function composeSquiggleMessage(finding: Finding, offers: readonly Offer[]): string {
-  if (!finding.isFromResolutions || offers.length === 0) return finding.message;
-  const labels = offers.map(({ intent }) => labelIntent(intent).toLowerCase());
-  const choices = labels.length === 1 ? labels.join() : `${labels.slice(0, -1).join(", ")} or ${labels.at(-1)}`;
-  const advice = offers[0]?.isRecommended
-    ? `Recommended: ${labels[0]}`
-    : `${labels.length === 1 ? "Possible" : "Choose"}: ${choices}`;
-  return composeFindingMessage({ ...finding, advice, notes: [] });
-}
-
 export function toOfferCommand(uri: string, finding: ContestedFinding, offer: Offer): Command {
   const params: ResolveFieldParams = { uri, ...toFocus(finding), intent: offer.intent };
   return {
-    title: formatOfferLabel(offer),
-    tooltip: toSanitizedLine(offer.title),
+    title: escapeTitle(formatOfferLabel(offer)),
+    tooltip: toSanitizedLine(offer.effect),
     command: resolveFieldCommand,
     arguments: [params],
   };
@@ -81,9 +67,58 @@ export function toFieldLenses(
   );
   return lines.flatMap((lineFindings) => {
     const position = document.positionAt(lineFindings[0].range.start);
-    return listLineCommands(document.uri, lineFindings, fields).map((command) => ({
+    const commands = listLineCommands(document.uri, lineFindings, fields);
+    const outcome = lineFindings.length === 1 ? toOutcomeCommand(document.uri, lineFindings[0]) : undefined;
+    return (outcome === undefined ? commands : [outcome, ...commands]).map((command) => ({
       range: { start: position, end: position },
       command,
     }));
   });
+}
+
+/**
+ * Starts a field's lens with what an apply would do now, because the object's verdict is often scrolled out of view.
+ * The failure's icon stays with that verdict, so that one problem has one.
+ */
+function toOutcomeCommand(uri: string, finding: ContestedFinding): Command | undefined {
+  const outcome = describeOutcome(finding);
+  if (outcome === undefined) return undefined;
+  const scope: ReviewScope = { uri, focus: toFocus(finding) };
+  return { title: escapeTitle(outcome), tooltip: "Review the choices", command: reviewCommand, arguments: [scope] };
+}
+
+function describeOutcome({
+  verdict,
+  severity,
+  isDeferred,
+  operation,
+  contested,
+}: ContestedFinding): string | undefined {
+  const apply = `${isDeferred ? "a later" : "the"} ${(operation ?? "Apply").toLowerCase()}`;
+  const blocks = severity === "error" ? "Blocks" : "May block";
+  switch (verdict) {
+    case "fails":
+    case "failsEvenForced":
+      return `${blocks} ${apply}`;
+    case "failsServerSide":
+      return `${blocks} a server-side apply`;
+    case "failsIf":
+    case "mayFail":
+    case "possiblyFails":
+      return `May block ${apply}`;
+    case "changes":
+    case "changesRepeatedly":
+    case "possiblyChanges":
+    case "keeps":
+      return (
+        contested.applyEffect &&
+        composeFindingMessage({ verdict, operation, detail: contested.applyEffect, ...(isDeferred && { isDeferred }) })
+      );
+    case "reverted":
+      return "Your value won't last";
+    case "unsettled":
+      return "May stay out of sync";
+    default:
+      return undefined;
+  }
 }

@@ -40,7 +40,7 @@ import { type PreviewedObject, selectPreviewObjects } from "../views/preview.ts"
 import { buildUnitTree, createNote } from "../views/unitTree.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed } from "./feature.ts";
-import { composeSquiggleMessage } from "./offers.ts";
+import { composeSquiggle } from "./squiggles.ts";
 
 export function handleUnitViews(context: LspHandlerContext): void {
   const { connection, clientAbilities } = context;
@@ -108,15 +108,17 @@ export function handleUnitViews(context: LspHandlerContext): void {
             ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))),
         )
         .map((finding): ApplyUnitDiagnostic => {
-          const { code, severity } = finding;
+          const { code, severity, file, range } = finding;
+          const { message, remarks } = composeSquiggle(finding, context.contestedFields.getOffers(finding));
+          const related = [...remarks.map((remark) => ({ message: remark, file, range })), ...finding.related];
           const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
           return {
             ...toFileLocation(plan, finding),
             code,
             severity,
-            message: toSanitizedLine(composeSquiggleMessage(finding, context.contestedFields.getOffers(finding))),
-            ...(finding.related.length > 0 && {
-              related: finding.related.map((note) => ({
+            message: toSanitizedLine(message),
+            ...(related.length > 0 && {
+              related: related.map((note) => ({
                 ...toFileLocation(plan, note),
                 message: toSanitizedLine(note.message),
               })),

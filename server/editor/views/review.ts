@@ -50,12 +50,8 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
   const { dispute, contested, fields = [finding.path] } = finding;
   const choices = dispute.resolutions.map(({ intent, isRecommended }) => {
     const label = labelIntent(intent);
-    return {
-      id: intent,
-      label,
-      title: contested?.offers.find((offer) => offer.intent === intent)?.title ?? label,
-      isRecommended,
-    };
+    const offer = contested?.offers.find((candidate) => candidate.intent === intent);
+    return { id: intent, label, title: offer?.title ?? label, effect: offer?.effect, isRecommended };
   });
   const name = formatList(fields.map(formatShortFieldPath));
   return {
@@ -65,9 +61,7 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
     detail: withoutLongName(composeShortHeadline(finding), name),
     choices,
     chosen: dispute.chosen,
-    remarks: [...listDisputeRemarks(finding), ...describeOtherChoices(choices, dispute.chosen)].map((remark) =>
-      withoutLongName(remark, name),
-    ),
+    remarks: listDisputeRemarks(finding).map((remark) => withoutLongName(remark, name)),
     isContested: true,
     needsChoice: finding.severity === "error" && dispute.chosen === undefined && choices.length > 0,
   };
@@ -81,14 +75,6 @@ function withoutLongName(text: string, name: string): string {
   if (!/[.[]/.test(name)) return text;
   // "…with kubectl edit: PATH (live 2, file 0)" has no place for a pronoun.
   return capitalize(` ${text} `.replace(`: ${name} (`, " (").replace(` ${name} `, " it ").trim());
-}
-
-/** Says what each choice does while none is chosen, and what the recommended one does while another is. */
-function describeOtherChoices(choices: ReviewRow["choices"], chosen: string | undefined): readonly string[] {
-  if (chosen === undefined) return choices.map(({ title }) => title);
-  return choices
-    .filter(({ id, isRecommended }) => isRecommended && id !== chosen)
-    .map(({ title }) => `Recommended instead: ${title}`);
 }
 
 function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {
@@ -138,7 +124,11 @@ function sanitizeRow(row: ReviewRow): ReviewRow {
     name: toSanitizedLine(row.name),
     object: toSanitizedLine(row.object),
     detail: toSanitizedLine(row.detail),
-    choices: row.choices.map((choice) => ({ ...choice, title: toSanitizedLine(choice.title) })),
+    choices: row.choices.map((choice) => ({
+      ...choice,
+      title: toSanitizedLine(choice.title),
+      effect: choice.effect && toSanitizedLine(choice.effect),
+    })),
     remarks: row.remarks.map(toSanitizedLine),
   };
 }

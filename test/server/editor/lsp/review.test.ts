@@ -40,8 +40,12 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
   expect(diagnostics.map(({ message }) => message)).toEqual([
     "Apply will fail: the autoscaler sets replicas (live 5, file 3). Recommended: leave it to them",
   ]);
-  const labels = ["Leave it to them (recommended)", "Take theirs", "Keep mine…", "Compare"];
-  const lenses = await listLensCommands(workspace, uri);
+  const labels = ["Leave it to them (stop setting it, recommended)", "Take theirs (5)", "Keep mine (3)…", "Compare"];
+  const [outcome, ...lenses] = await listLensCommands(workspace, uri);
+  expect(outcome?.title).toBe("Blocks the apply");
+  expect(listRows(await requestReview(editor, outcome?.arguments?.[0]))).toEqual([
+    "replicas: [leave] take-theirs keep-mine",
+  ]);
   expect(lenses.map(({ title }) => title)).toEqual(labels);
   const hover = JSON.stringify(await editor.hover(uri, replicas)).replaceAll("\\", "");
   expect([...hover.matchAll(/\[([^\]]*)\]\(command:/g)].map(([, label]) => label).slice(0, 4)).toEqual(labels);
@@ -68,7 +72,7 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
     () => listLensCommands(workspace, uri),
     (commands) => !commands.some(({ title }) => title.startsWith("Leave")),
   );
-  expect(lenses.map(({ title }) => title)).toEqual(["Keep mine…", "Compare"]);
+  expect(lenses.map(({ title }) => title)).toEqual(["Blocks the apply", "Keep mine (3)…", "Compare"]);
   expect((await editor.diagnostics(uri))[0]?.message).toMatch(/\. Possible: keep mine$/);
 });
 
@@ -151,15 +155,29 @@ test("a take-over ends in a short command, whose patch and undo are written only
   expect(readFileSync(patchFile, "utf8")).toContain("managedFields");
 });
 
-test("a row says what each choice does, or else names the recommendation that was passed over", async () => {
-  const open = await openContested({ ...plainFiles, "live/web.json": printLive("kubectl-edit") });
-  const { rows } = await requestReview(open.editor, { uri: open.uri });
-  expect(rows[0]?.remarks).toEqual(
-    expect.arrayContaining(["Take theirs: set replicas to 5", "Keep mine: overwrite replicas with 3"]),
+test("a row that starts chosen, and the lens's tooltips, say what each choice does with the values", async () => {
+  const { workspace, editor, uri } = await openContested(plainFiles);
+  const effects = [
+    "Your files stop setting it, and leave it to the autoscaler",
+    "Copies the live 5 into your files, until the next write by the autoscaler",
+    "Overwrites the live 5 with your 3, until the next write by the autoscaler",
+  ];
+  const { rows } = await requestReview(editor, { uri });
+  expect(rows[0]?.choices.map(({ effect }) => effect)).toEqual(effects);
+  expect((await listLensCommands(workspace, uri)).slice(1, -1).map(({ tooltip }) => tooltip)).toEqual(effects);
+});
+
+test("a take-over differs from keeping mine by the manager's other fields", async () => {
+  const { workspace, uri } = await openContested({ ...plainFiles, ...config, "live/web.json": printLive("Terraform") });
+  expect(await listLensCommands(workspace, uri)).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({
+        title: expect.stringMatching(/^Take over \(all fields of Terraform/),
+        tooltip: "Keeps your 3, and makes all fields of Terraform yours",
+      }),
+      expect.objectContaining({ title: "Keep mine (3)…", tooltip: "Overwrites the live 5 with your 3" }),
+    ]),
   );
-  const { editor, uri } = await openContested(plainFiles);
-  const forced = await chooseInReview(editor, { uri }, { replicas: "keep-mine" });
-  expect(forced.rows[0]?.remarks.at(-1)).toBe("Recommended instead: Leave it to them: remove replicas from the file");
 });
 
 test("an edit after the review was shown changes its fingerprint", async () => {
@@ -216,6 +234,13 @@ test("Compare shows theirs against mine, and each against the base", async () =>
     ["What they changed", "data.level: info", "data.level: debug"],
     ["What you changed", "data.level: info", "data.level: warn"],
   ]);
+});
+
+test("the lens of an overwrite names the value that is lost, cut short and without icons", async () => {
+  const { lenses } = await compare("ConfigMap", { base: "info", mine: "info", theirs: `$(check)${"x".repeat(99)}` });
+  const titles = lenses.map(({ title }) => title);
+  expect(titles[0]).toBe("Apply will overwrite their $\u200a(check)xxxxxx…");
+  expect(titles).toContainEqual(expect.stringMatching(/^Take theirs \(\$\u200a\(check\)x{6}…/));
 });
 
 test("no value of a Secret is in the lens, the comparison or the review", async () => {

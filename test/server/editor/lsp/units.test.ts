@@ -111,7 +111,11 @@ test("a base of several overlays shows the verdict of each", async () => {
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
     "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
     removeUnownedLens,
-    ...["Leave it to them (recommended)", "Take theirs", "Keep mine…", "Compare"],
+    "Blocks the apply",
+    "Leave it to them (stop setting it, recommended)",
+    "Take theirs (5)",
+    "Keep mine (3)…",
+    "Compare",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
   expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({

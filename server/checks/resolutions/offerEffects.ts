@@ -1,0 +1,106 @@
+/**
+ * Says what a resolution does with the values and the manager at hand, so that a reader can tell two intents apart
+ * without knowing their names. The field is not named: these words stand beside it.
+ */
+
+import type { Offer } from "../../../shared/intents.ts";
+import type { Dispute, Proposal } from "./model.ts";
+
+/** The words for one dispute that all its offers share. */
+export interface DisputeWords {
+  /** The other managers. Undefined if the field's only other owners are old entries of the file's own applier. */
+  readonly managers: string | undefined;
+  /** Undefined unless both values are scalars that may be shown. */
+  readonly values: { readonly live: string; readonly sent: string } | undefined;
+  /** The live fields that the file lacks, or else the disputed field. */
+  readonly fields: string;
+}
+
+type OfferEffect = Pick<Offer, "hint" | "effect">;
+
+export function describeOfferEffect(
+  dispute: Dispute,
+  proposal: Proposal,
+  words: DisputeWords,
+  dropsEdit: boolean,
+): OfferEffect {
+  const loss = dropsEdit ? ". Your edit is dropped" : "";
+  switch (proposal.intent) {
+    case "keep-mine":
+      return describeKeepingMine(dispute, proposal, words);
+    case "take-theirs": {
+      const { hint, effect } = describeTakingTheirs(dispute, proposal, words);
+      return { hint: dropsEdit && words.values === undefined ? "drop my edit" : hint, effect: effect + loss };
+    }
+    case "merge":
+      return { hint: "keep both", effect: "Writes their changes and yours into your files" };
+    case "leave": {
+      const { hint, effect } = describeLeaving(dispute, proposal, words);
+      return { hint, effect: effect + loss };
+    }
+    case "take-over":
+      return describeTakingOver(dispute, words);
+  }
+}
+
+function describeKeepingMine(dispute: Dispute, { options = [] }: Proposal, words: DisputeWords): OfferEffect {
+  const { kind } = dispute;
+  const { values, fields } = words;
+  if (kind === "extra" || kind === "excluded")
+    return { hint: "remove from cluster", effect: `Removes ${fields} from the cluster` };
+  if (kind === "lost-item") return { hint: "apply server-side", effect: "Keeps the item, by a server-side apply" };
+  if (kind === "changed-key")
+    return { hint: "restore in cluster", effect: "Changes it back in the cluster, by a command" };
+  if (options.some((option) => option.kind === "field-manager"))
+    return { hint: "use former name", effect: "Applies your value under the former manager name" };
+  const change = values === undefined ? "value with yours" : `${values.live} with your ${values.sent}`;
+  return {
+    hint: values?.sent ?? "overwrite theirs",
+    effect: `Overwrites the live ${change}${describeDuration(dispute, words)}`,
+  };
+}
+
+function describeTakingTheirs(dispute: Dispute, { leaving }: Proposal, words: DisputeWords): OfferEffect {
+  const { values, fields } = words;
+  if (dispute.kind === "extra") return { hint: "add to file", effect: `Copies ${fields} into your files` };
+  if (leaving !== undefined) return { hint: "stop setting it", effect: "Leaves it unset, as in the cluster" };
+  return {
+    hint: values?.live ?? "copy to file",
+    effect: `Copies the live ${values?.live ?? "value"} into your files${describeDuration(dispute, words)}`,
+  };
+}
+
+function describeLeaving(
+  { kind }: Dispute,
+  { leaving, resetsOnce }: Proposal,
+  { managers, fields }: DisputeWords,
+): OfferEffect {
+  if (kind === "extra") return { hint: "no change", effect: `Leaves ${fields} in the cluster, and out of your files` };
+  const owner = managers ?? "them";
+  const reset = resetsOnce ? ", after one reset" : "";
+  return leaving === "ignore-rule"
+    ? { hint: "ignore it", effect: `Adds an ignore rule, which leaves it to ${owner}` }
+    : { hint: "stop setting it", effect: `Your files stop setting it, and leave it to ${owner}${reset}` };
+}
+
+function describeTakingOver({ kind }: Dispute, { managers, values, fields }: DisputeWords): OfferEffect {
+  const handOver = `all fields of ${managers ?? "this file's old entry"} yours`;
+  return {
+    hint: managers === undefined ? "merge old entry" : `all fields of ${managers}`,
+    effect:
+      kind === "conflict"
+        ? `Keeps your ${values?.sent ?? "value"}, and makes ${handOver}`
+        : `Makes ${handOver}, so that the apply can remove ${fields}`,
+  };
+}
+
+function describeDuration({ habit }: Dispute, { managers }: DisputeWords): string {
+  return habit === "rewrites" ? `, until the next write by ${managers ?? "them"}` : "";
+}
+
+/** What an apply of the unchanged files would do to the field if it succeeded, to follow "Apply will". */
+export function describeApplyEffect({ kind }: Dispute, { values, fields }: DisputeWords): string | undefined {
+  if (kind === "extra") return `remove ${fields}`;
+  if (kind === "lost-item") return "lose an item";
+  return kind === "overwrite" ? `overwrite ${values === undefined ? "theirs" : `their ${values.live}`}` : undefined;
+}

@@ -1,0 +1,54 @@
+/**
+ * Shortens a finding for its squiggle: one sentence, and its recommendation. The rest becomes related information,
+ * which the editor prints below the message, in the hover and in Problems.
+ * Invariant: a warning of harm stays in the message. Only advice that the offers replace is left out.
+ */
+
+import { labelIntent, type Offer } from "../../../shared/intents.ts";
+import { composeFindingMessage, type Finding } from "../../../shared/ownership/model/finding.ts";
+import { splitSentences } from "../../../shared/util/sentences.ts";
+
+export interface Squiggle {
+  readonly message: string;
+  /** The rest of the detail, the rest of the advice, and the notes, as far as there are any. */
+  readonly remarks: readonly string[];
+}
+
+const warningPattern = /^(?:Data loss|Don't|Do not|No command is offered)|\b(?:deletes|disappears|cuts|lost)\b/;
+
+export function composeSquiggle(finding: Finding, offers: readonly Offer[]): Squiggle {
+  const [statement = "", ...explanation] = splitSentences(finding.detail);
+  const advice = splitSentences(finding.advice ?? "");
+  const notes = finding.notes ?? [];
+  // The offers replace the advice that describes them. Their review repeats its warnings before any step is taken.
+  const hasChoices = finding.isFromResolutions === true && offers.length > 0;
+  const recommendation = advice.find((sentence) => !isWarning(sentence));
+  const shownAdvice = hasChoices
+    ? [summarizeOffers(offers)]
+    : advice.filter((sentence) => sentence === recommendation || isWarning(sentence));
+  const otherAdvice = advice.filter((sentence) => (hasChoices ? isWarning(sentence) : !shownAdvice.includes(sentence)));
+  const message = composeFindingMessage({
+    ...finding,
+    detail: [statement, ...explanation.filter(isWarning)].join(". "),
+    advice: shownAdvice.length === 0 ? undefined : shownAdvice.join(". "),
+    notes: notes.filter(isWarning),
+  });
+  const remarks = [withoutWarnings(explanation), otherAdvice, withoutWarnings(notes)];
+  return { message, remarks: remarks.filter(({ length }) => length > 0).map((sentences) => sentences.join(". ")) };
+}
+
+function isWarning(sentence: string): boolean {
+  return warningPattern.test(sentence);
+}
+
+function withoutWarnings(sentences: readonly string[]): readonly string[] {
+  return sentences.filter((sentence) => !isWarning(sentence));
+}
+
+function summarizeOffers(offers: readonly Offer[]): string {
+  const labels = offers.map(({ intent }) => labelIntent(intent).toLowerCase());
+  if (offers[0]?.isRecommended) return `Recommended: ${labels[0]}`;
+  return labels.length === 1
+    ? `Possible: ${labels[0]}`
+    : `Choose: ${labels.slice(0, -1).join(", ")} or ${labels.at(-1)}`;
+}
