@@ -103,7 +103,7 @@ function describeStep(
   if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name, values);
   if (intent === "merge") return `keep both changes to ${name}`;
   if (kind === "extra") return intent === "leave" ? `keep ${name} out of the file` : `add ${name} to the file`;
-  if (dropsEdit && intent === "leave") return `drop ${name} and your edit`;
+  if (dropsEdit && intent === "leave") return `drop your edit, ${leaving === "ignore-rule" ? "ignore" : "omit"} ${name}`;
   if (dropsEdit) return `drop your edit of ${name}${values === undefined ? "" : ` for ${values.live}`}`;
   if (leaving === "ignore-rule") return `ignore ${name}`;
   if (leaving === "removal")
