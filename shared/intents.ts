@@ -30,9 +30,9 @@ export interface Offer {
   readonly intent: Intent;
   /** The intent's label and its step, without flags: "Take theirs: set replicas to 5". */
   readonly title: string;
-  /** The resulting value or the step, in a few words that follow the label: "5", "stop setting it". */
+  /** The resulting value or the step, in a few words that follow the label: "5", "stop setting it". Sanitized. */
   readonly hint: string;
-  /** What it does, for a place that already names the field: "Copies the live 5 into your files". */
+  /** What it does, for a place that already names the field: "Copies the live 5 into your files". Sanitized. */
   readonly effect: string;
   readonly isRecommended: boolean;
   /** False if it only edits files, and can be carried out with one click. */

@@ -7,7 +7,6 @@ import * as vscode from "vscode";
 import { formatOfferLabel, formatOfferTitle, type Intent } from "../../shared/intents.ts";
 import type { ObjectDiff, PreviewProblem } from "../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../shared/protocol/review.ts";
-import { toSanitizedLine } from "../../shared/util/text.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify } from "../plainText.ts";
@@ -122,8 +121,8 @@ function toResolutionLenses(problem: PreviewProblem): readonly vscode.CodeLens[]
   const range = new vscode.Range(problem.line, 0, problem.line, 0);
   const commands = (problem.contested?.offers ?? []).map(
     (offer): vscode.Command => ({
-      title: escapeUiText(toSanitizedLine(formatOfferLabel({ ...offer, needsReview: false }))),
-      tooltip: toSanitizedLine(offer.effect),
+      title: escapeUiText(formatOfferLabel({ ...offer, needsReview: false })),
+      tooltip: offer.effect,
       command: chooseResolutionCommand,
       arguments: [problem, offer.intent],
     }),

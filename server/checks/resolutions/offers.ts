@@ -8,7 +8,7 @@ import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
-import { formatCount, truncate } from "../../../shared/util/text.ts";
+import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle } from "../fixes/titles.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import type { Dispute, Proposal } from "./model.ts";
@@ -46,10 +46,12 @@ export function describeContestedField(
     if (proposal === undefined) continue;
     const isRecommended = intent === recommended;
     const dropsEdit = !isRecommended && dropsOwnEdit(dispute, intent);
+    const { hint, effect } = describeOfferEffect(dispute, proposal, words, dropsEdit);
     offers.push({
       intent,
       title: composeTitle(dispute, proposal, words, dropsEdit),
-      ...describeOfferEffect(dispute, proposal, words, dropsEdit),
+      hint: toSanitizedLine(hint),
+      effect: toSanitizedLine(effect),
       isRecommended,
       needsReview: !onlyEditsFiles(proposal),
     });
@@ -103,7 +105,8 @@ function describeStep(
   if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name, values);
   if (intent === "merge") return `keep both changes to ${name}`;
   if (kind === "extra") return intent === "leave" ? `keep ${name} out of the file` : `add ${name} to the file`;
-  if (dropsEdit && intent === "leave") return `drop your edit, ${leaving === "ignore-rule" ? "ignore" : "omit"} ${name}`;
+  if (dropsEdit && intent === "leave")
+    return `drop your edit, ${leaving === "ignore-rule" ? "ignore" : "omit"} ${name}`;
   if (dropsEdit) return `drop your edit of ${name}${values === undefined ? "" : ` for ${values.live}`}`;
   if (leaving === "ignore-rule") return `ignore ${name}`;
   if (leaving === "removal")

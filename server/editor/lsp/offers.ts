@@ -15,7 +15,6 @@ import {
   reviewCommand,
 } from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { escapeTitle } from "./codeLenses.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
 
@@ -26,7 +25,7 @@ export function toOfferCommand(uri: string, finding: ContestedFinding, offer: Of
   const params: ResolveFieldParams = { uri, ...toFocus(finding), intent: offer.intent };
   return {
     title: escapeTitle(formatOfferLabel(offer)),
-    tooltip: toSanitizedLine(offer.effect),
+    tooltip: offer.effect,
     command: resolveFieldCommand,
     arguments: [params],
   };

@@ -124,11 +124,7 @@ function sanitizeRow(row: ReviewRow): ReviewRow {
     name: toSanitizedLine(row.name),
     object: toSanitizedLine(row.object),
     detail: toSanitizedLine(row.detail),
-    choices: row.choices.map((choice) => ({
-      ...choice,
-      title: toSanitizedLine(choice.title),
-      effect: choice.effect && toSanitizedLine(choice.effect),
-    })),
+    choices: row.choices.map((choice) => ({ ...choice, title: toSanitizedLine(choice.title) })),
     remarks: row.remarks.map(toSanitizedLine),
   };
 }
