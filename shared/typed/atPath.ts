@@ -8,6 +8,7 @@ import { type FieldPath, field, type PathElement, serializePathElement } from ".
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
+import { memoize } from "../util/collections.ts";
 import { groupItemsByPathElement, listItemPathElements } from "./listItem.ts";
 
 /** The type at a field path; undefined if the schema does not cover the path. */
@@ -73,8 +74,11 @@ export function getChildValue(value: Value, element: PathElement, type: SchemaTy
   const list = type && resolveSchemaType(type)?.list;
   return type === undefined || list === undefined
     ? undefined
-    : getItemsByPathElement(value, list, type).get(serializePathElement(element))?.items[0];
+    : getItemsByPathElement(value, list, type).get(getElementId(element))?.items[0];
 }
+
+/** Memoized, because one path is looked up in the manifest, the live object and each earlier version. */
+const getElementId = memoize(serializePathElement);
 
 /** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
 function getItemsByPathElement(

@@ -25,6 +25,7 @@ export function fitFieldIntoTitle(
     .map((_, startIndex) => `${fullTitle} (${remarks.slice(startIndex).join("; ")})`)
     .find(({ length }) => length <= maxTitleLength);
   if (titleWithRemarks !== undefined) return titleWithRemarks;
+  if (fullTitle.length <= maxTitleLength) return fullTitle;
   const availableLength = maxTitleLength - composeTitle("").length;
   const nameSuffixes = path.flatMap((step, startIndex) =>
     startIndex === 0 || step.kind === "field" ? [formatFieldName(path.slice(startIndex))] : [],

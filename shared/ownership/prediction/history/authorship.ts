@@ -5,9 +5,7 @@
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
-import { memoize } from "../../../util/collections.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
-import type { CommitHistory } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../owners/owners.ts";
 import { getManagerRole } from "../../owners/roles.ts";
@@ -15,6 +13,7 @@ import type { FieldValueChange } from "../../wording/changeText.ts";
 import { readStoredValue } from "./earlierVersions.ts";
 import { findFieldBase, isSameValue } from "./fieldBase.ts";
 import { isFilledInLater } from "./lastWrite.ts";
+import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isEditedByUser, mergeChange } from "./mergeBase.ts";
 
 /**
@@ -36,21 +35,8 @@ export interface Authorship {
   readonly merged: Value | undefined;
 }
 
-export function findAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
-  const answers = getAnswersByChange(snapshot);
-  const history = snapshot.committed?.();
-  const known = answers.get(change);
-  if (known !== undefined && known.history === history) return known.authorship;
-  const authorship = computeAuthorship(snapshot, change);
-  answers.set(change, { history, authorship });
-  return authorship;
-}
-
-/** A history can arrive while the snapshot stays the same, so each answer keeps the one that it rests on. */
-const getAnswersByChange = memoize(
-  (_: Snapshot) =>
-    new Map<FieldValueChange, { readonly history: CommitHistory | undefined; readonly authorship: Authorship }>(),
-);
+export const findAuthorship: (snapshot: Snapshot, change: FieldValueChange) => Authorship =
+  memoizeByHistory(computeAuthorship);
 
 function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
   const { path } = change;

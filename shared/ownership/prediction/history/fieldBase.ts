@@ -26,6 +26,7 @@ import { getManagerRole } from "../../owners/roles.ts";
 import { type AppliedCommits, findAppliedCommits } from "./appliedCommits.ts";
 import { readStoredValue } from "./earlierVersions.ts";
 import { findLastWrite, isFilledInLater } from "./lastWrite.ts";
+import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isStoredAs } from "./threeWayMerge.ts";
 
 export interface ProvenBase {
@@ -41,7 +42,7 @@ export interface FieldBase {
   readonly candidates: readonly Value[];
 }
 
-export function findFieldBase(snapshot: Snapshot, path: FieldPath): FieldBase {
+export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase = memoizeByHistory((snapshot, path) => {
   const recorded = findRecordedBase(snapshot, path);
   // A shared value is certain. It corrects a record that a failed upgrade has left behind.
   const shared = findSharedBase(snapshot, path);
@@ -49,7 +50,7 @@ export function findFieldBase(snapshot: Snapshot, path: FieldPath): FieldBase {
     recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
   const proven = isRecordValid ? recorded : shared;
   return proven === undefined ? findCommittedBase(snapshot, path) : { proven, candidates: [] };
-}
+});
 
 /** Whether two versions of a field differ at most in defaults and notation. The server drops an empty list. */
 export function isSameValue(snapshot: Snapshot, path: FieldPath, a: Value, b: Value): boolean {

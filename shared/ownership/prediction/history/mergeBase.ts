@@ -6,11 +6,13 @@
 import { equalValues, isSubsetOf } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../../../fieldpath/value.ts";
+import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { type CollectionChanges, compareCollections, type FieldValueChange } from "../../wording/changeText.ts";
 import { listEarlierValues, readStoredValue } from "./earlierVersions.ts";
 import { findFieldBase, isSameValue, readRecordedManifest } from "./fieldBase.ts";
+import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { type BaseProof, type MergeResult, maxPairedItems, mergeThreeWays, pairItems } from "./threeWayMerge.ts";
 
 export { listEarlierValues, readRecordedManifest };
@@ -19,7 +21,7 @@ export { listEarlierValues, readRecordedManifest };
  * Whether the field differs from its base or the last commit. Without a commit, the text as opened stands in: it may be
  * an edit that was discarded since. An edited export of the live object counts too.
  */
-export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
+export const isEditedByUser: (snapshot: Snapshot, path: FieldPath) => boolean = memoizeByHistory((snapshot, path) => {
   const { object, live, earlier, committed } = snapshot;
   const version = stringAt(object.value, "metadata", "resourceVersion");
   if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion"))
@@ -32,15 +34,16 @@ export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
   return (
     lastManifest !== undefined && !isSameValue(snapshot, path, readStoredValue(snapshot, lastManifest, path), value)
   );
-}
+});
 
 /** Whether the file may have a change of the user's here. Without a base, an item that the cluster lacks may be one. */
-export function hasOwnChange(snapshot: Snapshot, { path, live, sent }: FieldValueChange): boolean {
+export function hasOwnChange(snapshot: Snapshot, change: FieldValueChange): boolean {
+  const { path } = change;
   if (isEditedByUser(snapshot, path) || mayHaveUnappliedEdit(snapshot, path)) return true;
-  return (
-    findFieldBase(snapshot, path).proven === undefined && (compareCollections(live, sent)?.addedNames.length ?? 0) > 0
-  );
+  return findFieldBase(snapshot, path).proven === undefined && (compareSides(change)?.addedNames.length ?? 0) > 0;
 }
+
+const compareSides = memoize(({ live, sent }: FieldValueChange) => compareCollections(live, sent));
 
 /** Whether the base is not proven, and one of the commits that may be the base differs from the file here. */
 export function mayHaveUnappliedEdit(snapshot: Snapshot, path: FieldPath): boolean {
@@ -48,7 +51,9 @@ export function mayHaveUnappliedEdit(snapshot: Snapshot, path: FieldPath): boole
   return findFieldBase(snapshot, path).candidates.some((candidate) => !isSameValue(snapshot, path, candidate, value));
 }
 
-function findMergeBase(
+const findMergeBase = memoizeByHistory(computeMergeBase);
+
+function computeMergeBase(
   snapshot: Snapshot,
   { path, live, sent }: FieldValueChange,
 ): { readonly base: Value; readonly proof: BaseProof } {
@@ -92,7 +97,10 @@ function toItems(value: Value | undefined): ValueList {
 }
 
 /** Merges the other managers' changes into the file's list or map; undefined for other values and very long lists. */
-export function mergeChange(snapshot: Snapshot, change: FieldValueChange): MergeResult | undefined {
+export const mergeChange: (snapshot: Snapshot, change: FieldValueChange) => MergeResult | undefined =
+  memoizeByHistory(computeMerge);
+
+function computeMerge(snapshot: Snapshot, change: FieldValueChange): MergeResult | undefined {
   const { path, live, sent } = change;
   if (!(isList(live) && isList(sent)) && !(isMap(live) && isMap(sent))) return undefined;
   if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return undefined;
@@ -130,11 +138,13 @@ export interface AttributedChanges extends CollectionChanges {
   readonly isProven: boolean;
 }
 
-export function attributeCollectionChanges(
+export const attributeCollectionChanges: (
   snapshot: Snapshot,
   change: FieldValueChange,
-): AttributedChanges | undefined {
-  const changes = compareCollections(change.live, change.sent);
+) => AttributedChanges | undefined = memoizeByHistory(computeAttributedChanges);
+
+function computeAttributedChanges(snapshot: Snapshot, change: FieldValueChange): AttributedChanges | undefined {
+  const changes = compareSides(change);
   if (changes === undefined || changes.lacks.length === 0)
     return changes && { ...changes, removedNames: [], isProven: false };
   const { base, proof } = findMergeBase(snapshot, change);

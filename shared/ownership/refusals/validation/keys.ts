@@ -49,7 +49,7 @@ function* validateMapKeyFormats(
 ): Iterable<InvalidField> {
   const map = struct.get(mapName);
   for (const key of isMap(map) ? map.keys() : []) {
-    if (isValid(key) || valueAt(node.live, mapName, key) !== undefined) continue;
+    if (valueAt(node.live, mapName, key) !== undefined || isValid(key)) continue;
     const problem = { kind: "invalidName", value: key, noun, format: formatDescription } as const;
     yield {
       path: [...node.path, field(mapName), field(key)],

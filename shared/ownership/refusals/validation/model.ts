@@ -2,11 +2,12 @@
 
 import { type FieldPath, field, fieldPath } from "../../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../../fieldpath/printPath.ts";
-import { isList, type Value, type ValueList, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
+import { isList, listAt, type Value, type ValueList, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
 import type { ConstraintViolation } from "../../../schema/bounds.ts";
-import type { SchemaType } from "../../../schema/model.ts";
+import type { SchemaType, TypeRef } from "../../../schema/model.ts";
 import { getFieldType } from "../../../schema/resolve.ts";
 import { getChildValue, listValueChildren } from "../../../typed/atPath.ts";
+import { memoize } from "../../../util/collections.ts";
 
 export interface InvalidField {
   readonly path: FieldPath;
@@ -64,8 +65,8 @@ export function createChildField(
   value: Value,
   type: SchemaType,
 ): FieldUnderValidation {
-  const { path, name } = locateBelow(parent, [key]);
-  return { path, name, type, value, live: valueAt(parent.live, key) };
+  const name = parent.name === "" ? key : `${parent.name}.${key}`;
+  return { path: [...parent.path, field(key)], name, type, value, live: valueAt(parent.live, key) };
 }
 
 /** A field below a node: its key, or the keys that lead to it. */
@@ -136,7 +137,8 @@ export function listItemsOfListField(
 
 /** Rejects duplicate names in a list whose merge key is not the name. */
 export function requireUniqueNames(key: string): StructValidator {
-  return function* (node) {
+  return function* (node, value) {
+    if (listAt(value, key).length < 2) return;
     const itemsByName = new Map<Value, FieldUnderValidation>();
     for (const item of listItemsOfListField(node, key)) {
       const name = valueAt(item.value, "name");
@@ -165,5 +167,10 @@ export function requireFields(...keys: readonly string[]): StructValidator {
 
 /** The name of a Go struct without its version: "api.core.Container". */
 export function getUnversionedGoStructName({ type }: SchemaType): string {
-  return type.named?.replace(/^io\.k8s\./, "").replace(/\.v\d\w*\./, ".") ?? "";
+  return getUnversionedName(type);
 }
+
+/** Memoized, because each validator of each visited struct looks itself up by this name. */
+const getUnversionedName = memoize(
+  ({ named }: TypeRef): string => named?.replace(/^io\.k8s\./, "").replace(/\.v\d\w*\./, ".") ?? "",
+);

@@ -12,7 +12,7 @@ export function refuseNegativeQuantities(...resourceListPath: readonly string[])
     const list = resourceListPath.reduce<FieldUnderValidation | undefined>(findChildField, node);
     if (list === undefined || !isMap(list.value)) return;
     for (const [resource, quantity] of list.value) {
-      if (compareQuantities(String(quantity), "0") !== -1) continue;
+      if (!String(quantity).startsWith("-") || compareQuantities(String(quantity), "0") !== -1) continue;
       const text = toCanonicalQuantity(String(quantity)) ?? "";
       // The server quotes the quantity after rounding it to thousandths. In a Pod it also copies limits to requests,
       // and reports those too.

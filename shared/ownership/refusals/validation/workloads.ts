@@ -92,8 +92,10 @@ function* validateRequestsWithinLimits(node: FieldUnderValidation, value: ValueM
 }
 
 function* validateContainerNames(node: FieldUnderValidation): Iterable<InvalidField> {
+  const initContainers = listItemsOfListField(node, "initContainers");
+  if (initContainers.length === 0) return;
   const containers = listItemsOfListField(node, "containers");
-  for (const initContainer of listItemsOfListField(node, "initContainers")) {
+  for (const initContainer of initContainers) {
     const name = valueAt(initContainer.value, "name");
     const sameNamedContainer = containers.find((container) => valueAt(container.value, "name") === name);
     if (name === undefined || sameNamedContainer === undefined) continue;
