@@ -38,6 +38,8 @@ import { imageRollback } from "../rules/ownership/imageRollback.ts";
 import { selfConflict } from "../rules/ownership/selfConflict.ts";
 import { takesOver } from "../rules/ownership/takesOver.ts";
 import { groupLeftBehindFields, leftBehind } from "../rules/removals/leftBehind.ts";
+import { listDroppedSecretKeys } from "../rules/removals/lostSecretKeys.ts";
+import { removesField } from "../rules/removals/removesField.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { invalidField } from "../rules/validity/invalidField.ts";
@@ -68,13 +70,16 @@ const refusalCodes: readonly string[] = [invalidField.code, excludedField.code];
 export function mayBeDisputed({
   code,
   managers = [],
-}: Pick<Finding, "code"> & Partial<Pick<Finding, "managers">>): boolean {
+  dataLoss,
+}: Pick<Finding, "code"> & Partial<Pick<Finding, "managers" | "dataLoss">>): boolean {
+  if (code === removesField.code) return dataLoss === true;
   return disputeCodes.includes(code) || (refusalCodes.includes(code) && managers.length > 0);
 }
 
 /** Undefined if the finding is of another kind, or if no other manager is involved in it. Memoized. */
 export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
-  if (!(disputeCodes.includes(code) || refusalCodes.includes(code)) || !snapshot.applier.decided) return undefined;
+  const isKnownCode = disputeCodes.includes(code) || refusalCodes.includes(code) || code === removesField.code;
+  if (!isKnownCode || !snapshot.applier.decided) return undefined;
   const disputes = getOrCompute(getDisputeCache(snapshot), snapshot.committed?.(), () => new Map());
   return getOrCompute(disputes, `${code} ${printPath(path)}`, () => [buildDispute(snapshot, code, path)])[0];
 }
@@ -117,7 +122,7 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
     const { live, owner } = changedKey.liveItem;
     return toDispute("changed-key", { ...readField(snapshot, changedKey.path), live, managers: [owner] });
   }
-  if (refusalCodes.includes(code)) return undefined;
+  if (!disputeCodes.includes(code)) return undefined;
   if (code === lostItem.code) return toDispute("lost-item", readField(snapshot, path));
   if (code === staysOutOfSync.code && findUnsettledField(snapshot, path)?.cause !== "rewritten") return undefined;
   const contested = findContestedField(snapshot, path);
@@ -127,6 +132,7 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
 }
 
 function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPath): readonly Leftover[] {
+  if (code === removesField.code) return listDroppedSecretKeys(snapshot, path);
   if (code === excludedField.code) {
     const pair = findExclusiveFieldPairs(snapshot).find((candidate) => equalPaths(candidate.path, path));
     return pair === undefined

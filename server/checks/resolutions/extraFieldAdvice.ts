@@ -1,4 +1,7 @@
-/** Prints the advice about live fields that the file lacks: a former deployer's leftovers, and additions by hand. */
+/**
+ * Prints the advice about live fields that the file lacks: a former deployer's leftovers, additions by hand, and a
+ * Secret's keys that the file has dropped.
+ */
 
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent } from "../../../shared/intents.ts";
@@ -10,6 +13,7 @@ import { formatShortFieldPath, formatShortValue } from "../../../shared/ownershi
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, pluralize } from "../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
+import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
@@ -23,9 +27,14 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   const pronoun = pluralize(leftovers.length, "it", "them");
   const keepInstruction = adviseAddingField(snapshot, pronoun, field.path);
   const keepAdvice = `To keep ${pronoun}, ${keepInstruction}`;
-  if (leftovers.some(({ fate }) => fate !== "stays")) return { advice: keepAdvice };
   const findProposal = (intent: Intent): Proposal | undefined =>
     proposals.find((proposal) => proposal.intent === intent);
+  const forgetting = findProposal("leave")?.liveChange;
+  if (forgetting !== undefined) {
+    const [command] = planCommands(snapshot, [forgetting]) ?? [];
+    return { advice: `To keep ${pronoun}, first ${lastAppliedRemovalInstruction}`, command };
+  }
+  if (leftovers.some(({ fate }) => fate !== "stays")) return { advice: keepAdvice };
   if (habit === "hand") {
     const { writes = [], liveChange } = findProposal("keep-mine") ?? {};
     const [command] = (liveChange && planCommands(snapshot, [liveChange])) ?? [];

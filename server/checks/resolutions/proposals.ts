@@ -65,7 +65,7 @@ const extraFieldProposers: Proposers = {
   "keep-mine": proposeRemovingExtraFields,
   "take-theirs": ({ snapshot, leftovers }) =>
     snapshot.object.kind === "Secret" ? [] : [{ writes: leftovers.map(({ path, live }) => ({ path, value: live })) }],
-  leave: ({ leftovers }) => (leftovers.every(({ fate }) => fate === "stays") ? [{}] : []),
+  leave: proposeLeavingExtraFields,
   "take-over": proposeRetiringHolders,
 };
 
@@ -197,6 +197,12 @@ function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly St
   return retirement === undefined ? [] : [{ liveChange: { kind: "retire", entries: retirement.entries } }];
 }
 
+function proposeLeavingExtraFields({ leftovers }: Dispute): readonly Steps[] {
+  if (leftovers.every(({ fate }) => fate === "stays")) return [{}];
+  if (leftovers.some(({ fate }) => fate !== "dropped")) return [];
+  return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];
+}
+
 function proposeRemovingExtraFields(dispute: Dispute): readonly Steps[] {
   if (dispute.leftovers.every(({ fate }) => fate !== "stays")) return [{}];
   const defaultWrite = findDefaultToWrite(dispute);
@@ -221,7 +227,7 @@ function findDefaultToWrite({ snapshot, leftovers, habit, field: { path } }: Dis
 }
 
 function proposeRetiringHolders({ snapshot, leftovers }: Dispute): readonly Steps[] {
-  if (leftovers.some(({ role, fate }) => role === "hand" || fate === "adopted")) return [];
+  if (leftovers.some(({ role, fate }) => role === "hand" || fate === "adopted" || fate === "dropped")) return [];
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   if (retirement.step === undefined || leftovers.every((leftover) => isWithheld(retirement, leftover))) return [];
   return [{ liveChange: { kind: "retire", entries: retirement.entries } }];

@@ -91,7 +91,9 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
 
 /** The intents in the order in which the advice and the menus list them. */
 export function orderIntents(dispute: Dispute): readonly Intent[] {
-  const { kind, authorship, habit } = dispute;
+  const { kind, authorship, habit, leftovers } = dispute;
+  // Keeping the file as it is destroys a Secret's only copy of these keys, so that comes last.
+  if (leftovers.some(({ fate }) => fate === "dropped")) return ["leave", "keep-mine"];
   if (kind === "extra")
     return habit === "hand"
       ? ["take-theirs", "keep-mine", "leave"]

@@ -147,8 +147,9 @@ function withDisputeAdvice(
   code: string,
   { yieldsToResolutions, ...finding }: RuleFinding,
 ): RuleFinding {
-  if (!mayBeDisputed({ code, managers: finding.managers ?? [] })) return finding;
-  const hasOwnAdvice = (finding.advice !== undefined && !yieldsToResolutions) || !mayBeDisputed({ code });
+  const subject = { code, ...(finding.verdict === "losesData" && { dataLoss: true as const }) };
+  if (!mayBeDisputed({ ...subject, managers: finding.managers ?? [] })) return finding;
+  const hasOwnAdvice = (finding.advice !== undefined && !yieldsToResolutions) || !mayBeDisputed(subject);
   return {
     ...finding,
     advise() {

@@ -117,6 +117,25 @@ test.each([
   expect(code).toBe(1);
 });
 
+test("a key that the file has dropped is kept by a resolution, which is not chosen unasked", async () => {
+  const live = fill(toLive(inShop(secret(blank))));
+  const { root } = folderWith({ "secret.yaml": print(inShop(secret())), "live.yaml": print(live) });
+  const { stdout } = await cli("check -f secret.yaml --live live.yaml -o json", { cwd: root });
+  const findings = expectSafe(stdout).filter(({ dataLoss }) => dataLoss);
+  const command = expect.stringContaining("set-last-applied");
+  expect(findings).toMatchObject([
+    {
+      code: "removes-field",
+      advice: expect.stringContaining("To keep it, first make kubectl forget that it set this field"),
+      command,
+      resolutions: [
+        { intent: "leave", recommended: false, steps: [{ kind: "command", command }] },
+        { intent: "keep-mine", recommended: false, steps: [] },
+      ],
+    },
+  ]);
+});
+
 test("Flux deletes a key that was added with kubectl", async () => {
   const manifest = inShop(secret());
   const live = fill(appliedByFlux(manifest, "app") as Manifest, "kubectl-patch");

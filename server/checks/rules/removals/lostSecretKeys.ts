@@ -1,6 +1,6 @@
 /** The findings of `removes-field` and `takes-over` for the keys of a Secret whose only copy may be in the cluster. */
 
-import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
@@ -9,13 +9,13 @@ import type { Advice } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { getFinalApplyOutcome, isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
-import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
 import {
   type FilledSecretKey,
   isEmptySecretValue,
@@ -26,8 +26,28 @@ import {
 import type { RuleFinding } from "../rule.ts";
 
 export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
+  return describeLoss(snapshot, listDeletedKeys(snapshot), "delete");
+}
+
+function listDeletedKeys(snapshot: Snapshot): readonly ChangedKey[] {
   const keys = listChangedKeys(snapshot).filter(({ sent }) => sent === undefined);
-  return isPartialManifest(snapshot) ? [] : describeLoss(snapshot, keys, "delete");
+  return keys.length === 0 || isPartialManifest(snapshot) ? [] : keys;
+}
+
+/** The deleted keys of the finding at `path`, if a resolution can keep them. */
+export function listDroppedSecretKeys(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
+  const keys = canForgetKeys(snapshot) ? listDeletedKeys(snapshot) : [];
+  if (keys[0] === undefined || !equalPaths(keys[0].path, path)) return [];
+  return keys.flatMap(({ key, value, owners: [owner, ...otherHolders] }): Leftover | [] =>
+    owner === undefined
+      ? []
+      : { path: fieldPath("data", key), live: value, role: "own", owner, otherHolders, fate: "dropped" },
+  );
+}
+
+/** Whether editing the last-applied annotation is the way to keep a key. A deployer with ignore rules has its own. */
+function canForgetKeys({ applier, policy }: Snapshot): boolean {
+  return applier.decided && applier.with === "client-side" && policy?.advice?.ignoreField === undefined;
 }
 
 /**
@@ -122,10 +142,10 @@ function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: str
 }
 
 /**
- * Advises how to keep a key. A key that the file overwrites gets its advice from the resolutions instead, unless the
- * deployer replaces the whole object, since no resolution turns that option off.
+ * Advises how to keep a key where no resolution can, because the cure is an option of the deployer or another Secret.
+ * Empty for a key that the file overwrites, and for one that kubectl can forget: those are disputes.
  */
-function adviseOnKeeping(snapshot: Snapshot, { key, sent }: ChangedKey, count: number): Advice {
+function adviseOnKeeping(snapshot: Snapshot, { sent }: ChangedKey, count: number): Advice {
   const isInFile = sent !== undefined;
   const { applier, policy } = snapshot;
   const method = applier.decided && applier.with;
@@ -134,9 +154,7 @@ function adviseOnKeeping(snapshot: Snapshot, { key, sent }: ChangedKey, count: n
     return {
       advice: `${toKeep}, ${isInFile ? "remove the line and " : ""}deploy without ${policy?.replaceOption ?? "replacing"}`,
     };
-  if (isInFile) return {};
-  if (method !== "client-side") return { advice: `${toKeep}, first ${separateSecretInstruction}` };
-  if (policy?.advice?.ignoreField !== undefined) return { advice: policy.advice.ignoreField };
-  const command = count === 1 ? buildLastAppliedRemoval(snapshot, fieldPath("data", key)) : undefined;
-  return { advice: `${toKeep}, first ${lastAppliedRemovalInstruction}`, command };
+  if (isInFile || canForgetKeys(snapshot)) return {};
+  const ignoreRuleAdvice = method === "client-side" ? policy?.advice?.ignoreField : undefined;
+  return { advice: ignoreRuleAdvice ?? `${toKeep}, first ${separateSecretInstruction}` };
 }

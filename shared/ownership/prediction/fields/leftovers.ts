@@ -39,9 +39,10 @@ export interface Leftover {
   readonly otherHolders: readonly ManagedFieldsEntry[];
   /**
    * `adopted`: the deployer takes the entry over, and its apply deletes the field. `migrated`: the tool does so by a
-   * further request, which no dry run shows.
+   * further request, which no dry run shows. `dropped`: a client-side apply deletes it, because its last-applied
+   * annotation has it. `findLeftovers` leaves those to `findDroppedFields`.
    */
-  readonly fate: "stays" | "adopted" | "migrated";
+  readonly fate: "stays" | "adopted" | "migrated" | "dropped";
 }
 
 /** All leftovers, by entry. Empty if the live object or the applier is not known. */
