@@ -72,9 +72,11 @@ function describeTakingTheirs(dispute: Dispute, { leaving }: Proposal, words: Di
 
 function describeLeaving(
   { kind }: Dispute,
-  { leaving, resetsOnce }: Proposal,
+  { leaving, liveChange, resetsOnce }: Proposal,
   { managers, fields }: DisputeWords,
 ): OfferEffect {
+  if (kind === "extra" && liveChange !== undefined)
+    return { hint: "keep in cluster", effect: `Keeps ${fields} in the cluster, by a command` };
   if (kind === "extra") return { hint: "no change", effect: `Leaves ${fields} in the cluster, and out of your files` };
   const owner = managers ?? "them";
   const reset = resetsOnce ? ", after one reset" : "";
