@@ -10,10 +10,12 @@ import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
 import { failWith } from "./exitCode.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
+import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
 import { readInstalledVersion } from "./process/installation.ts";
 import { runCommandLine } from "./run.ts";
 import { printLine } from "./terminal/printable.ts";
 
+limitHeapOfLongRun();
 cleanUpOnSignals();
 allowBlockingReads();
 
@@ -29,6 +31,7 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   stdin: () => readStream(process.stdin, maxInputBytes),
   ask: process.stdout.isTTY && process.stdin.isTTY ? askOnTerminal : undefined,
   now: Date.now,
+  prepareForLargeRun: limitHeapGrowth,
   cluster: loadCluster,
   version: readInstalledVersion,
 };

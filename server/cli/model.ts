@@ -10,6 +10,11 @@ import type { InputReadResult } from "./inputs/inputs.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */
 export interface CliEnvironment {
+  /**
+   * Makes V8 collect garbage more often, trading speed for memory. Called directly before a large run, which may block
+   * timers until the heap has already grown.
+   */
+  readonly prepareForLargeRun?: () => void;
   readonly cwd: string;
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** Whether stdout is a terminal. */

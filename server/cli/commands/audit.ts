@@ -31,6 +31,7 @@ export const auditCommand: CliCommand<AuditOptions> = {
   async run(options, environment) {
     const names = await readManagerNames(environment);
     const cluster = await environment.cluster(options.requestTimeoutMs, options.impersonation);
+    environment.prepareForLargeRun?.();
     const audit = await runAudit(cluster, options, names, environment).finally(() => cluster.dispose());
     if ("problem" in audit) return failWith(environment, audit.problem, audit.exitCode);
     if (options.output === "text") {

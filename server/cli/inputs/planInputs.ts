@@ -49,6 +49,9 @@ export interface PlanRequest extends PlanOptions {
   readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
+const largeRunFileCount = 2_000;
+const largeRunLength = 8_000_000;
+
 /**
  * Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be
  * read.
@@ -176,6 +179,9 @@ async function planWithSavedLiveFiles(
   const getFileName = (file: string): string =>
     displayNamesByPath.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
+  const isLargeRun =
+    inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
+  if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
   const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
   const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];

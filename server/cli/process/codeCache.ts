@@ -45,7 +45,7 @@ export function runWithCodeCache(bundlePath: string): void {
   });
   const runCount = script.cachedDataRejected ? 0 : (cache?.runCount ?? 0);
   if (runCount < warmUpRuns || Date.now() - (cache?.writtenAt ?? 0) > maxAgeMs) {
-    // Cached code is valid only for the V8 flags it was saved under, so a run that changes them saves none.
+    // Cached code is valid only for the V8 flags it was saved under, so a long run, which limits its heap, saves none.
     process.once(
       "exit",
       () => cachedDataVersionTag() === v8VersionTag && writeCache(cacheFile, sourceChecksum, script, runCount + 1),
