@@ -17,8 +17,8 @@ import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } fr
 export interface Edit {
   readonly file: string;
   /**
-   * The changed line, or the one that now stands in place of what was removed. Undefined if no single line can stand
-   * for the edit.
+   * The changed line, or for a removal the line that is now at its position. Undefined if the edit cannot be narrowed
+   * to one line.
    */
   readonly range: Range | undefined;
   /**
@@ -34,9 +34,9 @@ export interface Edit {
   readonly path: KeyPath;
   readonly before: Value | undefined;
   readonly after: Value | undefined;
-  /** The document around the value, as it was unless it is new. */
+  /** The YAML document that contains the value: its former version, or the new one if the document was added. */
   readonly document: Value | undefined;
-  /** Where that document is now. */
+  /** The range of `document` in the current text. */
   readonly documentRange: Range | undefined;
 }
 
@@ -103,7 +103,7 @@ function findDocument(file: string, text: string, offset: number): LocatedValue 
 
 /** Undefined if the text is no YAML. */
 export function parseDocuments(file: string, text: string): readonly LocatedValue[] | undefined {
-  // A chart's template may parse by accident.
+  // Skip Helm templates: one with `{{ }}` actions may parse as YAML, but with the wrong meaning.
   if (!/\.(?:ya?ml|json)$|Kustomization$/.test(file) || (/[\\/]templates[\\/]/.test(file) && text.includes("{{")))
     return undefined;
   return parseIfValid(() => parseLocatedObjects(file, text));
@@ -220,7 +220,8 @@ function createGapLocator(
 }
 
 /**
- * Locates the line that follows `previous`, the entry before a removed one. That may be the removed entry as a comment.
+ * Locates the line that follows `previous`, the entry before a removed one. If the entry was commented out, this finds
+ * that comment.
  */
 function locateGap(text: string, previous: LocatedValue | undefined, parent: LocatedValue | undefined): Range {
   const isFlow = parent !== undefined && "flow" in parent.node && parent.node.flow;

@@ -28,8 +28,9 @@ export function deleteEntry(entry: Entry): string {
 }
 
 /**
- * Puts an entry back with the comments, blank lines and separators around it. Those replace what is left in the gap,
- * which may be the entry as a comment. Undefined if the gap has a new comment, which must stay.
+ * Puts an entry back with the comments, blank lines and separators around it. These lines replace the comments and
+ * blank lines now in the gap, which may include the commented-out entry. Undefined if the gap has a new comment, which
+ * must not be lost.
  */
 export function restoreGap(former: Entry, gap: RemovedEntryPlace): string | undefined {
   const { start, end } = locateLines(former);

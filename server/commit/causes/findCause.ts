@@ -82,7 +82,7 @@ export async function createCauseFinder(
     removal || live?.state === "live" ? [] : object,
   );
 
-  /** An edit of another object's manifest reaches this one only if that object configures the unit. */
+  /** Whether an edit can affect `object`. Edits of other objects count only if they configure the unit. */
   function canReach(edit: Edit, object: ObjectKey | undefined): boolean {
     const kind = stringAt(edit.document, "kind");
     const name = getDocumentName(edit);
@@ -90,10 +90,9 @@ export async function createCauseFinder(
     if (name === undefined || stringAt(edit.document, "apiVersion")?.startsWith("kustomize.config.k8s.io/"))
       return true;
     const { declaration } = run.unit;
+    const declarationKey = declaration && readObjectKey(declaration.value);
     return (
-      [object ?? [], declaration ? readObjectKey(declaration.value) : []]
-        .flat()
-        .some((key) => isDocumentOf(edit, key)) ||
+      [object, declarationKey].some((key) => key !== undefined && isDocumentOf(edit, key)) ||
       declarations.some((declaredAt) => isAt(declaredAt, edit.file, edit.documentRange)) ||
       declaration?.references?.includes(`${kind} ${name}`) === true
     );

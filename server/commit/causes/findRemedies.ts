@@ -21,7 +21,7 @@ import { renderFormerUnit } from "./formerUnit.ts";
 import { createProtectionStep, retainScaledClaims } from "./keepData.ts";
 import { type ChangedTexts, undoEdit } from "./undoEdit.ts";
 
-/** `finding` is where the prediction put it, and `cause` where it is about to be moved. */
+/** `finding` still has its predicted location. `cause` is the edit to which the finding will be moved, if any. */
 export type RemedyFinder = (
   run: PredictedUnit,
   finding: PlanFinding,

@@ -6,7 +6,7 @@ import { toWorkingTreePath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 
-/** Its paths are those of the working tree. */
+/** A unit as the base revision renders it. File paths are translated to those of the working tree. */
 interface FormerUnit {
   readonly files: readonly string[];
   findOrigin(object: ObjectKey): string | undefined;

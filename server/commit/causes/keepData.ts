@@ -30,7 +30,7 @@ export function createProtectionStep(
       newText = newText && setValueInYamlText(newText, locateValue(manifest).value.start, field.keys, value);
     }
     const edited = newText === undefined ? undefined : findManifest(file, newText, object);
-    // In a List, the fields would land on the List itself.
+    // Check that the object got the fields: for an item of a `kind: List`, they would be set on the List instead.
     const isProtected = fields.every(({ keys }) => valueAt(edited?.value, ...keys) !== undefined);
     return newText !== undefined && isProtected ? new Map(changes).set(file, { ...change, newText }) : undefined;
   };

@@ -45,7 +45,10 @@ export function createCauseLocator(
     return read.text;
   }
 
-  /** Leaves out the files that cannot be read now. They would pass for deleted, and a remedy would write them anew. */
+  /**
+   * Leaves out the files that cannot be read now. They would look deleted, and a quick fix that restores them would
+   * overwrite them.
+   */
   async function selectComparableTexts({ formerTexts }: ChangeSinceBase): Promise<FormerTexts> {
     for (const file of formerTexts.keys()) await readText(file);
     return new Map([...formerTexts].filter(([file]) => !unreadableFiles.has(file)));
@@ -118,13 +121,15 @@ export function createCauseLocator(
       causeFiles.add(file);
       // A renamed object's data loss is reported on the new object, which loses nothing and so is not "affected".
       const isAtSuccessor = finding.code === removesObject.code && losesData(finding);
-      const related = [
-        ...(note === undefined ? [] : [{ message: note, file, range }]),
-        ...(planned === undefined || planned.removal || isAtSuccessor || isAt(finding, file, range)
-          ? []
-          : [{ message: `it affects ${formatObjectKey(planned.object)}`, file: finding.file, range: finding.range }]),
-        ...finding.related,
-      ];
+      const related: PlanFinding["related"][number][] = [];
+      if (note !== undefined) related.push({ message: note, file, range });
+      if (planned !== undefined && !planned.removal && !isAtSuccessor && !isAt(finding, file, range))
+        related.push({
+          message: `it affects ${formatObjectKey(planned.object)}`,
+          file: finding.file,
+          range: finding.range,
+        });
+      related.push(...finding.related);
       return { ...finding, file, range, related, causeValue: mayBeSecret ? "set" : undefined };
     }
 

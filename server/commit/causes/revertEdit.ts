@@ -31,17 +31,17 @@ interface Side {
   readonly path: KeyPath;
 }
 
-/** The documents that a revert must result in, and the texts that may have them, best first. */
+/** The documents that a revert must produce, and the candidate texts to check against them, best first. */
 interface Attempt {
   readonly expected: Value;
   readonly candidates: readonly (() => string | undefined)[];
 }
 
-/** `edit` is one of those between the two texts. Undefined if it cannot be told apart from other edits. */
+/** Returns `text` with `edit` reverted. Undefined if that edit cannot be separated from the text's other edits. */
 export function revertEdit(edit: Edit, formerText: string, text: string): string | undefined {
   const newline = detectNewline(text === "" ? formerText : text);
   const formerLines = formerText.replace(/\r?\n/g, newline);
-  // A text that is no YAML has a range only if it has a single change.
+  // A non-YAML file can only be restored as a whole. Do so only if it has a single change, which a range indicates.
   if (edit.path.length === 0) return edit.range && formerLines;
   if (hasSeveralChanges(edit)) return undefined;
   const former = openSide(edit.file, formerLines, edit.formerPath, newline);
@@ -105,7 +105,8 @@ function planDeletion(former: Side, current: Side): Attempt {
 }
 
 function planInsertion(value: Value, former: Side, current: Side): Attempt {
-  const [parent, key = 0] = [getValue(toParent(current)), current.path.at(-1)];
+  const parent = getValue(toParent(current));
+  const key = current.path.at(-1) ?? 0;
   const restored =
     typeof key === "number"
       ? (isList(parent) ? parent : []).toSpliced(key, 0, value)
@@ -121,7 +122,8 @@ function planInsertion(value: Value, former: Side, current: Side): Attempt {
  * parent.
  */
 function findGap(former: Side, current: Side): RemovedEntryPlace {
-  const [parent, key = 0] = [toParent(current), current.path.at(-1)];
+  const parent = toParent(current);
+  const key = current.path.at(-1) ?? 0;
   const findSibling = (siblingKey: string | number | undefined): Entry | undefined =>
     siblingKey === undefined ? undefined : findEntry({ ...parent, path: [...parent.path, siblingKey] });
   const formerKeys = listKeys(getValue(toParent(former)));
@@ -143,7 +145,9 @@ function restoreText(former: Side, current: Side): string | undefined {
   return formerEntry && entry && replaceEntry(entry, formerEntry);
 }
 
-/** The last resort, for lists and maps in flow style that have other edits too. */
+/**
+ * Prints the reverted value or its parent again. This is the fallback for a flow-style collection with several edits.
+ */
 function printParent({ text, documents, path }: Side, expected: Value): string | undefined {
   const document = documents[Number(path[0])];
   const isItem = typeof path.at(-1) === "number";

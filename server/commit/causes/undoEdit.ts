@@ -14,7 +14,7 @@ import { revertEdit } from "./revertEdit.ts";
 export interface ChangedTexts {
   readonly root: string;
   readonly formerTexts: FormerTexts;
-  /** A deleted file has none. */
+  /** The current texts. A deleted file has no entry. */
   readonly texts: ReadonlyMap<string, string>;
   readonly edits: readonly Edit[];
 }
@@ -39,7 +39,8 @@ function revertAll(
   const result = new Map(changes);
   for (const edit of edits) {
     const { file } = edit;
-    const [formerText = "", text] = [formerTexts.get(file), texts.get(file)];
+    const formerText = formerTexts.get(file) ?? "";
+    const text = texts.get(file);
     const latestText = result.get(file)?.newText ?? text ?? "";
     // An earlier step may have moved the edit, or undone it.
     const moved =

@@ -82,7 +82,7 @@ export async function accountForFiles(
         : { status: "noEffect" };
     const plan = plansById.get(id);
     if (plan !== undefined) return judgeByPlan(sides, plan, file, listObjectChanges, findParts);
-    // Another shard has the plan.
+    // In a sharded run, a unit without a plan here is reported by another shard.
     return request.isShard
       ? { status: "shown" }
       : { status: "notChecked", cause: "internal-error", reason: `${unit.name} was not planned` };
@@ -239,7 +239,7 @@ function toGapVerdict({ cause, reason }: NotCheckedReason): Verdict {
 }
 
 function describeRemovedUnit({ name, source }: ApplyUnit, fileName: string): Verdict {
-  // Such a unit stands for a values file that no release takes, and has no objects.
+  // This unit is only a placeholder for a values file that no release uses, so it has no objects to delete.
   if (source.kind === "unavailable" && source.cause === "unknown-applier" && name === fileName)
     return { status: "notChecked", cause: source.cause, reason: source.reason };
   const subject = source.kind === "files" ? "its objects" : `the objects of ${name}`;
@@ -281,7 +281,10 @@ function compareWrittenObjects(file: string, sideBefore: FileSide, sideAfter: Fi
   const edits: ObjectKey[] = [];
   for (const [, { before, after }] of listDifferences(read(textBefore), read(textAfter))) {
     const version = after[0] ?? before[0];
-    if (version !== undefined) (before.length === 0 ? gains : after.length === 0 ? loses : edits).push(version.key);
+    if (version === undefined) continue;
+    if (before.length === 0) gains.push(version.key);
+    else if (after.length === 0) loses.push(version.key);
+    else edits.push(version.key);
   }
   return { gains, loses, edits };
 }

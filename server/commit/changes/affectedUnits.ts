@@ -1,7 +1,7 @@
 /**
  * Finds the units that a change affects, by building those that it can reach in base and head. A unit is affected if
- * its deployer object or its rendering differs. If the rendering is only partly known, a changed input is enough, and
- * if its inputs are, any change in reach.
+ * its deployer object or its rendering differs. If the rendering is only partly known, a changed input file is enough.
+ * If even the set of inputs is only partly known, a change of any file that the unit could read is enough.
  *
  * This is the folder's main file. The service opens a second workspace on the base revision, so both sides are indexed
  * and rendered by the same code.
@@ -21,8 +21,8 @@
  * - `accountForFiles.ts` then gives each changed file a status.
  * - `unaccountedData.ts` adds a possible deletion for each object with data that the base deploys and neither the head
  *   nor a plan accounts for. It runs before causes are located. `deployedObjects.ts` lists a side's objects, from
- *   `writtenObjects.ts` where the build lacks them, and `removedDeployers.ts` takes a cascade from the base where no
- *   inventory tells.
+ *   `writtenObjects.ts` where the build lacks them, and `removedDeployers.ts` derives a cascading deletion from the
+ *   base where the cluster has no inventory.
  *
  * `inputChanges.ts` shows the changed inputs of what was not rendered. Env files, helper templates and Jsonnet are read
  * only roughly, so an equal outline of them proves nothing.
@@ -389,7 +389,7 @@ function standsForFiles({ source, declaration }: ApplyUnit): boolean {
 }
 
 function isRedeclared(former: ApplyUnit, unit: ApplyUnit): boolean {
-  // A deployer object that was read from the cluster is no part of the change.
+  // A deployer object that was read from the cluster is not in Git, so the change cannot have edited it.
   return !unit.declaration?.isLive && !haveSameDeclaration(former, unit);
 }
 

@@ -105,8 +105,8 @@ export function createBaseComparison(
   }
 
   /**
-   * Lists the objects that differ in any affected unit. It may build units of the base, so it waits until a plan needs
-   * it.
+   * Lists the objects that differ in any affected unit. This may build units of the base, so it is called only on
+   * demand.
    */
   async function listAllDifferences(): Promise<readonly ObjectDifference[]> {
     const units = [...affectedIds].flatMap((id) => head.selections.get(id)?.unit ?? []);
@@ -194,9 +194,8 @@ export function createBaseComparison(
     const marked = { ...plan, duplicateOf: original.id };
     const isInOneFile = original.declaredAt.file === plan.unit.declaredAt.file;
     if (isInOneFile || plan.objects.every(({ action }) => action === "unchanged")) return marked;
-    const [own, other] = [plan.unit, original].map(({ declaredAt }) =>
-      getRepositoryRelativeName(declaredAt.file, [revision.root]),
-    );
+    const own = getRepositoryRelativeName(plan.unit.declaredAt.file, [revision.root]);
+    const other = getRepositoryRelativeName(original.declaredAt.file, [revision.root]);
     return withNote(
       marked,
       `${own} declares ${plan.unit.name} as ${other} does, so their common changes are counted once`,

@@ -38,14 +38,14 @@ async function checkApiVersion(
 ): Promise<PlannedObject> {
   const { apiVersion, kind } = after.key;
   const { restartsPods: _, ...withoutRestart } = planned;
-  // A prediction for a version that is not served compares with the wrong schema.
+  // If the version is not served, the prediction used the wrong schema, so show the diff of the renderings instead.
   const unpredicted = withRenderedDiff(withoutRestart, before, after, { hasStates: planned.states !== undefined });
   const report = (statement: Parameters<typeof createObjectFinding>[2]) =>
     createObjectFinding(planned, unknownKind, statement, getRuleConfig(planned.file));
 
   const servedVersion = findBuiltInReplacement(after.key);
   if (servedVersion !== undefined) {
-    // The cluster may be older or newer than the bundled schemas.
+    // Only warn, since the cluster may be older or newer than the bundled schemas and serve this version after all.
     const detail = `Kubernetes ${bundledKubernetesVersion} has no kind ${kind} at ${apiVersion}`;
     const advice = `Use ${servedVersion}`;
     const notChecked = { cause: "no-schema", reason: detail, nextStep: advice } as const;
@@ -63,9 +63,9 @@ async function checkApiVersion(
   if (before === undefined) return planned;
   const findKind = async (version: string) =>
     files.findKindInExplicitCrds(version, kind) ?? (await files.findCustomKind(version, kind));
-  const [formerKind, currentKind] = isBuiltInKind(after.key)
-    ? []
-    : [await findKind(before.key.apiVersion), await findKind(apiVersion)];
+  if (isBuiltInKind(after.key)) return withFormerVersion(planned, before.key.apiVersion);
+  const formerKind = await findKind(before.key.apiVersion);
+  const currentKind = await findKind(apiVersion);
   if (formerKind === undefined || formerKind.isExample || (currentKind !== undefined && !currentKind.isUnserved))
     return withFormerVersion(planned, before.key.apiVersion);
   const detail = `the CRD of ${kind} in this repository does not serve ${apiVersion}`;

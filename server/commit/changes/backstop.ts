@@ -105,8 +105,8 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
   const sentObjects = plan.objects.filter(({ removal }) => removal === undefined);
   const entriesById = groupBy(sentObjects, ({ object }) => getObjectId(object));
   const replacements = new Map<PlannedObject, PlannedObject>();
-  const missingObjects = [] as PlannedObject[];
-  const unapplied = [] as UnappliedChange[];
+  const missingObjects: PlannedObject[] = [];
+  const unapplied: UnappliedChange[] = [];
   const filesWithGaps = new Set([...plan.gaps, ...plan.outOfScope].map(({ file }) => file));
 
   function showSentObject(entries: readonly PlannedObject[], difference: ObjectDifference): void {
@@ -155,7 +155,8 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
   }
 
   for (const [id, difference] of differences) {
-    const [entries = [], after] = [entriesById.get(id), difference.after.at(-1)];
+    const entries = entriesById.get(id) ?? [];
+    const after = difference.after.at(-1);
     if (after === undefined) continue;
     // A first install runs hooks that an upgrade does not, and shows them as new objects.
     if (after.extra === "idleHook" && entries.length > 0) continue;
@@ -256,9 +257,9 @@ async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context:
     if (isSentAnew(planned)) replacements.set(planned, settleHook(planned));
     else if (equality !== "certain" || handover !== undefined || !["create", "update", "replace"].includes(action))
       continue;
-    else if ((await context.findOtherCause()) !== undefined)
-      causedNames.push(...(findings.length === 0 ? [formatObjectKey(object)] : []));
-    else {
+    else if ((await context.findOtherCause()) !== undefined) {
+      if (findings.length === 0) causedNames.push(formatObjectKey(object));
+    } else {
       baseActions ??= new Set((await context.planBase())?.objects.map(describeAction));
       if (baseActions.has(describeAction(planned))) replacements.set(planned, toUnchanged(planned));
       else if (findings.length === 0)

@@ -21,7 +21,10 @@ export interface BuildRecords {
   add(builds: ComparedBuilds): void;
   /** Lists a changed file's path, and those through which links lead to it. */
   listPaths(changedFile: string): readonly string[];
-  /** Lists the units of the head whose build, on either side, has read a changed file, or that may read it unseen. */
+  /**
+   * Lists the units of the head whose build, on either side, has read a changed file, or that may read it through a
+   * plugin or the like.
+   */
   listReaders(changedFile: string): readonly ApplyUnit[];
   /** Whether a unit's builds may not show all that it reads. Undefined if it was not built. */
   mayReadMore(unit: ApplyUnit): boolean | undefined;

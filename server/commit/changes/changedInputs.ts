@@ -49,7 +49,7 @@ export interface FileClosure {
 /** The working tree's YAML and JSON files, without those that no build may read. */
 interface RepositoryTexts {
   readonly textsByFile: ReadonlyMap<string, string>;
-  /** Each of these may refer to any file or object. */
+  /** The files that could not be read. Each must be assumed to refer to any file or object. */
   readonly unreadableFiles: readonly string[];
 }
 
@@ -110,9 +110,9 @@ export function createFileClosure(
   async function listFilesAffectedThrough(target: string): Promise<readonly string[]> {
     const chartFile = path.join(target, "Chart.yaml");
     const isChart = !files.has(target) && (await Promise.all(inBothSides(chartFile).map(pathExists))).includes(true);
-    const dependentCharts = isChart ? getDependentLister(await loadTexts())(target) : undefined;
-    const links = (await getLinks(revision)).get(target);
-    return [...(isChart ? [chartFile] : []), ...(dependentCharts ?? []), ...(links ?? []), ...listDependents(target)];
+    const chartFiles = isChart ? [chartFile, ...getDependentLister(await loadTexts())(target)] : [];
+    const links = (await getLinks(revision)).get(target) ?? [];
+    return [...chartFiles, ...links, ...listDependents(target)];
   }
 
   return {
@@ -138,8 +138,8 @@ export function createFileClosure(
 }
 
 /**
- * Git reports a change only under the file's real path, so the links to it are needed. A link that is new is itself a
- * change.
+ * Git reports a change only under the file's real path, so this indexes the symbolic links by their targets. Git
+ * reports a new link itself as a changed file.
  */
 async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
   const linksByTarget = new Map<string, string[]>();
@@ -163,7 +163,9 @@ export async function createPathLister(revision: Revision): Promise<(changedFile
   ];
 }
 
-/** Returns a function that lists the chart files that may name a folder as a dependency. An unreadable one always may. */
+/**
+ * Returns a function that lists the chart files that may name a folder as a dependency. An unreadable one always may.
+ */
 function createDependentChartLister(texts: RepositoryTexts): (chartFolder: string) => readonly string[] {
   const listsDependencies = (file: string): boolean =>
     ["Chart.yaml", "requirements.yaml"].includes(path.basename(file));

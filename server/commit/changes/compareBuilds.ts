@@ -40,7 +40,8 @@ function describeOutcome({ release, rendering, referencedObjects }: RenderedUnit
     oversizedRelease,
     hookOutlines = [],
   } = rendering;
-  const messages = [refusal ?? [], leftOut, errors].flat().map(({ message }) => message.replaceAll(root, ""));
+  const problems = [refusal, ...leftOut, ...errors].filter((problem) => problem !== undefined);
+  const messages = problems.map(({ message }) => message.replaceAll(root, ""));
   const missingObjects = [...(referencedObjects ?? [])]
     .flatMap(([key, object]) => (object === undefined ? key : []))
     .sort();
@@ -71,9 +72,10 @@ export function listChangedReferences(before: RenderedUnit, after: RenderedUnit)
  * uncertain.
  */
 export function listChangedVariables(references: readonly (readonly [Value, Value])[]): readonly string[] {
-  return references.flatMap((objects) =>
+  return references.flatMap(([formerObject, object]) =>
     ["data", "stringData"].flatMap((field) => {
-      const [before, after] = objects.map((object) => valueAt(object, field));
+      const before = valueAt(formerObject, field);
+      const after = valueAt(object, field);
       const keys = [before, after].flatMap((data) => (isMap(data) ? [...data.keys()] : []));
       return keys.filter((key) => !equalValues(valueAt(before, key) ?? null, valueAt(after, key) ?? null));
     }),
@@ -94,7 +96,7 @@ const directivePattern = /field-ownership-ignore:|field-manager:|apply-with:|app
 
 /**
  * Whether a comment changed in the unit's files, which no rendering shows. In a file that the unit shares with its
- * siblings or only takes values from, only comments that are addressed to this tool count.
+ * siblings or only takes values from, only directives such as `field-ownership-ignore:` count.
  */
 export function haveOtherComments(before: RenderedUnit, after: RenderedUnit, revision: Revision): boolean {
   const { unit, rendering } = after;

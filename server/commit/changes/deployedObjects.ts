@@ -1,5 +1,5 @@
 /**
- * Lists what one revision of a unit deploys, as far as its files tell: the rendered objects, and the written ones that
+ * Lists what one revision of a unit deploys, as far as its files show: the rendered objects, and the written ones that
  * the build lacks.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Tells which changed files are only documentation, so that they do not count as inputs of a unit that cannot be
+ * Finds the changed files that are only documentation, so that they do not count as inputs of a unit that cannot be
  * rendered.
  */
 import path from "node:path";

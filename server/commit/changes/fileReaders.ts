@@ -19,8 +19,8 @@ export interface FileReaders {
   /** The units of the head that were compared with the base. */
   readonly readers: readonly ApplyUnit[];
   /**
-   * A unit that read or was declared in the file, and that the change removes. `isShown`: another unit's plan tells
-   * what that does.
+   * A unit that read or was declared in the file, and that the change removes. `isShown`: another unit's plan shows the
+   * effects of that removal.
    */
   readonly removedUnit:
     | { readonly unit: ApplyUnit; readonly isShown: boolean; readonly isDeclaredHere: boolean }

@@ -24,7 +24,7 @@ import { isEncrypted, outlineDefinitions, outlineJsonnet, outlineObjects, outlin
 import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
 import { envNamePattern } from "./textEntries.ts";
 
-/** Further files are only listed by name. */
+/** Limits how many changed files get a diff. The others are only listed by name. */
 const maxFiles = 50;
 const maxTextLength = 256 * 1024;
 const yamlNamePattern = /\.ya?ml$/;

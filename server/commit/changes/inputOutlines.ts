@@ -13,7 +13,10 @@ export function outlineVariables(before: string, after: string): Outline {
   return outlineKeys(readVariables(before), readVariables(after));
 }
 
-/** Names the templates that a chart's helper file defines. Any of them may be included in a Secret. */
+/**
+ * Names the templates that a chart's helper file defines. Their bodies are hidden, since a Secret may include any of
+ * them.
+ */
 export function outlineDefinitions(before: string, after: string): Outline {
   return outlineKeys(readDefinitions(before), readDefinitions(after));
 }
@@ -27,10 +30,10 @@ export function outlineJsonnet(textBefore: string, textAfter: string): Outline |
 
 /** Prints objects as they are written. Their Secret values are masked already. */
 export function outlineObjects(differences: readonly ObjectDifference[]): Outline {
+  const toLastState = (side: ObjectDifference["before"]) => side.map(({ value }) => ({ object: value })).at(-1);
   const printed = differences.flatMap((difference) => {
-    const [before, after] = [difference.before, difference.after].map((side) =>
-      side.map(({ value }) => ({ object: value })).at(-1),
-    );
+    const before = toLastState(difference.before);
+    const after = toLastState(difference.after);
     return printBeforeAndAfter({ before, after, type: deducedType }) ?? [];
   });
   const join = (side: keyof Outline): string => printed.flatMap((sides) => sides[side].text || []).join("---\n");

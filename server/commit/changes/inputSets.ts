@@ -12,7 +12,7 @@ import { isPartlyKnown } from "./compareBuilds.ts";
 import { createReachSearch, type OpenReader } from "./openReaders.ts";
 
 export interface InputSets {
-  /** The files through which a change may reach a unit, although no index says so. */
+  /** The files that may read a changed file in a way that no index lists, such as kustomizations with plugins. */
   readonly readerFiles: readonly string[];
   /** Whether a change lies within the reach of the unit's own declaration. */
   isDeclarationReached(unit: ApplyUnit): boolean;

@@ -23,7 +23,7 @@ const tokenPattern =
 const namePattern = /^["']?([\w./-]{1,100})["']?$/;
 
 /**
- * Maps dotted paths to the code that is written there. A lone string or number stands for itself, and other code is in
+ * Maps dotted paths to the code that is written there. A lone string or number is given as its value, and other code in
  * parentheses. Undefined if the file is nested too deeply.
  */
 export function readJsonnetFields(text: string): ReadonlyMap<string, string> | undefined {
@@ -36,7 +36,7 @@ export function readJsonnetFields(text: string): ReadonlyMap<string, string> | u
     const name = readMemberName(scope, tokens, index);
     if (name !== undefined) {
       scope.memberPath = scope.path === "" ? name : `${scope.path}.${name}`;
-      // A local's "=" and a field's plain colon say nothing, but "+:" and "::" do.
+      // Skip a local's "=" and a field's plain colon. Keep "+:" and "::", since they change the field's meaning.
       if (["=", ":"].includes(tokens[index + 1] ?? "")) index++;
     } else if (["{", "[", "("].includes(token)) {
       outerScopes.push(scope);
@@ -62,7 +62,9 @@ function getItemPath({ bracket, path, itemIndex }: Omit<Scope, "memberPath">): s
 
 /** Undefined unless the token at `index` names a field or a local. */
 function readMemberName({ bracket }: Scope, tokens: readonly string[], index: number): string | undefined {
-  const [previous = "", token = "", next = ""] = [tokens[index - 1], tokens[index], tokens[index + 1]];
+  const previous = tokens[index - 1] ?? "";
+  const token = tokens[index] ?? "";
+  const next = tokens[index + 1] ?? "";
   const isField = bracket === "{" && ["{", ","].includes(previous) && /^\+?:/.test(next);
   return isField || (previous === "local" && next === "=") ? namePattern.exec(token)?.[1] : undefined;
 }

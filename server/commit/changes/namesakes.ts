@@ -45,8 +45,9 @@ export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
     const isOtherCopy = (other: ApplyUnit): boolean =>
       other.id !== unit.id && !base.selections.has(other.id) && getClusterIdentity(other) === getClusterIdentity(unit);
     const isEnabled = looksSetAside(formerName) && !looksSetAside(name);
-    // A deployer object that applies itself is written by a bootstrap. Adding a cluster that way does not remove
-    // another's object, so count this as a move even if the folder names suggest two environments.
+    // A deployer object that applies itself comes from a bootstrap, such as `flux bootstrap`. Bootstrapping a second
+    // cluster would not delete the first one's file, so count this as a move even if the folder names suggest two
+    // environments.
     const appliesItself = base.catalog.findUnitsUsing(former.declaredAt.file).some(({ id }) => id === former.id);
     const isSameCluster = appliesItself || !areOtherEnvironments(name, formerName);
     return isSameCluster && !isEnabled && !head.catalog.findDeployedUnitsNamed(unit.name).some(isOtherCopy);

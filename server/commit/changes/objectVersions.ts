@@ -47,8 +47,8 @@ export interface ObjectDifference {
 export interface ObjectVersions {
   readonly differences: ReadonlyMap<ObjectId, ObjectDifference>;
   /**
-   * `rendered`: both sides render the same, but the real apply fills in values. Undefined if the object differs or was
-   * not compared.
+   * Says whether an object is equal in base and head. `rendered`: both render the same, but some values are only known
+   * at apply time. Undefined if the object differs or was not compared.
    */
   findEquality(key: ObjectKey, file: string): "certain" | "rendered" | undefined;
   /** Set if the head's rendering may lack objects of these kinds, or of any. */

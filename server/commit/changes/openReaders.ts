@@ -63,7 +63,7 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
       if (inputText !== undefined) return inputText;
       const read = await readTextWithin(file, root);
       if (read.kind === "text") return read.text;
-      // Any word of a script is tried as a path, also one that is too long to be a file's name.
+      // Every word of a script is tried as a path, so an unusable path, such as an overlong one, is no failed read.
       return read.kind === "unreadable" && !isUnusablePathError(read.error) ? undefined : "";
     });
 
@@ -83,7 +83,10 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
     );
   });
 
-  /** The search path of libraries is not known, so an import stands for every file whose path ends with it. */
+  /**
+   * The search path of libraries is not known, so a Jsonnet import matches every file whose path ends with the imported
+   * name.
+   */
   const importsByFile = new Map<string, Promise<readonly string[]>>();
   async function listImports(file: string): Promise<readonly string[]> {
     const text = await readText(file);

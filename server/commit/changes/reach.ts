@@ -101,8 +101,9 @@ export async function findReach(
   }
 
   function addObjectNames(objects: readonly Value[]): boolean {
+    if (!hasDeployers) return false;
     const countBefore = versionsByReference.size;
-    for (const object of hasDeployers ? objects.filter(isReferenceable) : []) {
+    for (const object of objects.filter(isReferenceable)) {
       const name = stringAt(object, "metadata", "name") ?? "";
       objectNames.add(name);
       getOrCompute(versionsByReference, `${stringAt(object, "kind")} ${name}`, () => new Set()).add(object);
@@ -123,16 +124,16 @@ export async function findReach(
       continue;
     }
     if (before === after) continue;
-    const [objectsBefore = [], objectsAfter = []] = [before, after].map((text) =>
-      referencedKindTextPattern.test(text) ? readDocumentsAsKubectl(text).documents : [],
-    );
-    const objects = listDifferingObjects(objectsBefore, objectsAfter);
+    const readObjects = (text: string): readonly Value[] =>
+      referencedKindTextPattern.test(text) ? readDocumentsAsKubectl(text).documents : [];
+    const objects = listDifferingObjects(readObjects(before), readObjects(after));
     addObjectNames(objects);
     reachesEverything ||=
       haveOtherSettings(before, after) || objects.some((object) => stringAt(object, "kind") === "ArtifactGenerator");
   }
   await reached.add([...changed.files, ...inputSets.readerFiles]);
-  // A unit outside of the inputs is not compared, so what it builds counts as changed if its files do.
+  // A kustomization outside the run's inputs is not built, so assume that its ConfigMaps and Secrets change if any of
+  // its files does.
   const isBuiltFromChange = (file: string): boolean =>
     !head.inputTexts.has(file) &&
     listIncludingFolders(sides, file).some((folder) => changed.files.has(path.join(folder, "kustomization.yaml")));
@@ -161,7 +162,8 @@ export async function findReach(
     reachesEverything ||= !head.inputTexts.has(file) && !base.inputTexts.has(toMountPath(revision, file));
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
-  // What templates and generators declare is known only from their output, so that is always compared.
+  // The units that templates and generators declare are known only after rendering, so always treat those files as
+  // reached.
   const generatorFiles = head.files.index
     .listUnrenderedObjects()
     .flatMap(({ value, file }) => (isGenerator(value) ? file : []));

@@ -13,7 +13,7 @@ import { withNote } from "../ordering/model.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { type DiffRequest, isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";
 
-/** Further definitions keep their predictions. */
+/** Limits how many definitions of one object are compared. The others keep their predictions. */
 const maxDefinitions = 100;
 
 export function settleRedefinedObjects(
@@ -56,9 +56,9 @@ function compareWithOwnFormer(
   request: DiffRequest,
 ): PlannedObject {
   if (planned.action !== "update" && planned.action !== "unchanged") return planned;
-  const [before, after] = [difference?.before, difference?.after].map(
-    (side) => side?.filter(({ file }) => file === planned.file)[position],
-  );
+  const isInOwnFile = ({ file }: { readonly file: string | undefined }): boolean => file === planned.file;
+  const before = difference?.before.filter(isInOwnFile)[position];
+  const after = difference?.after.filter(isInOwnFile)[position];
   if (after === undefined || (before !== undefined && isStoredAlike(before, after))) return toUnchanged(planned);
   return before === undefined
     ? planned

@@ -1,7 +1,7 @@
 /**
- * Finds what is deleted together with a removed deployer object, where the compared cluster has no inventory to tell:
- * nothing applies that object, it deploys to another cluster, or its build is incomplete. The base's files stand in for
- * the inventory.
+ * Finds what is deleted together with a removed deployer object, where the compared cluster has no inventory for it:
+ * nothing applies that object, it deploys to another cluster, or its build is incomplete. The base's files are used as
+ * the inventory instead.
  */
 
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
@@ -177,7 +177,7 @@ export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitC
     if (changes.findSuccessor(unit) !== undefined) return false;
     const text = head.inputTexts.get(file) ?? "";
     if (isUnreadableText(text) || readDocumentsAsKubectl(text).error !== undefined) return false;
-    // A generator that stays has a plan for what it no longer generates.
+    // Skip an object or generator that is still in the file. A generator's own plan covers what it no longer generates.
     const name = formatKindAndName(unit.deployer.generatedBy ?? unit.deployer.value);
     if (readWrittenObjects(text, file).some(({ value }) => formatKindAndName(value) === name)) return false;
     const isCopy = (other: ApplyUnit): boolean =>

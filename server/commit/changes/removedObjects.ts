@@ -34,7 +34,7 @@ import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 
 export interface RemovalContext extends DiffRequest {
   readonly sides: Sides;
-  /** Whether the base stands in for the cluster. */
+  /** Whether the cluster is simulated from the base revision. */
   readonly isSimulated: boolean;
   /** Whether the plan is to have every object of its unit. */
   readonly isWhole: boolean;

@@ -1,4 +1,4 @@
-/** Tells which of the files that a build has loaded can reach its objects. */
+/** Decides which of the files that a build has loaded can affect its rendered objects. */
 import path from "node:path";
 import { toSlashes } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";

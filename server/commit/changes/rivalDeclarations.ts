@@ -10,9 +10,9 @@ import { getClusterIdentity } from "./namesakes.ts";
 export interface Declaration {
   readonly unit: ApplyUnit;
   readonly isDeployed: boolean;
-  /** Whether its path says that it is a copy. */
+  /** Whether its path suggests an unused copy, with a word such as "backup" or "old". */
   readonly isSetAside: boolean;
-  /** Relative to the repository. */
+  /** The folders of its outermost ancestors, relative to the repository. Each represents one cluster. */
   readonly roots: readonly string[];
 }
 

@@ -4,7 +4,7 @@
  */
 
 export const envNamePattern: RegExp = /\.env$|^\.env\.[\w-]+$/;
-/** Stands for the lines that have no name, or none that is safe to show. */
+/** The key for the lines that have no name, or none that is safe to show. */
 const otherLinesKey = "(other lines)";
 /** A line of base64 or base32 also ends in "=", so a name needs a value. */
 const variablePattern = /^(?:export )?([A-Za-z_][\w.-]{0,100}) ?=(?!=|$)/;

@@ -77,8 +77,8 @@ const otherClusterCondition = "It is in another cluster, which was not read";
 const readGapCauses: readonly GapCause[] = ["not-permitted", "unreachable", "unlisted-kinds", "no-schema", "stale"];
 
 /**
- * `isSimulated` is set if the base stands in for the cluster. With a real cluster, its answers take precedence, and the
- * base is used only where a plan has a gap.
+ * `isSimulated` is set if the cluster is simulated from the base revision. With a real cluster, its answers take
+ * precedence, and the base is used only where a plan has a gap.
  */
 export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulated: boolean): DataAccount {
   const { head, base, revision } = sides;
@@ -91,7 +91,8 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     judgeDataInChange(sides, object, paths);
 
   /**
-   * Indexes the objects that each affected unit gains. It builds them again, so it waits until an object is missing.
+   * Indexes the objects that each affected unit gains. This builds the units again, so it is called only once an object
+   * is found missing.
    */
   const indexGains = memoize((_: UnitChanges) => {
     const units = [...changes.affectedIds].flatMap((id) => head.selections.get(id)?.unit ?? []).filter(isInUse);
@@ -161,7 +162,8 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   }
 
   /**
-   * Lists the units that a generator's file no longer generates. The generator's own plan has no former unit to ask.
+   * Lists the units that a generator's file no longer generates. A generator's plan has no unit in the base whose
+   * children could be listed instead.
    */
   function listUngeneratedUnits({ declaredAt }: ApplyUnit): readonly ApplyUnit[] {
     return [...changes.droppedIds]

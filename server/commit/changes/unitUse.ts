@@ -29,7 +29,7 @@ export type UnitUse =
    * is a deployer object that the change puts where no deployer applies it.
    */
   | "unread"
-  /** It only looks new: the change has removed what applied or disabled it. */
+  /** The unit only looks new, because the change removes the deployer or kustomization that applied or disabled it. */
   | "abandoned";
 
 export interface UnitUses {

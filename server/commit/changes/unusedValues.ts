@@ -1,6 +1,7 @@
 /**
  * Finds the chart values that a change leaves without effect: the new chart no longer reads them, or they are new and
- * it never did. The chart's text only nominates suspects. Each is reported only once renderings prove it.
+ * it never did. A search of the chart's text yields the candidates, and each is reported only if test renderings prove
+ * that it has no effect.
  */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -103,7 +104,8 @@ function findNearestKey(
   { defaults }: ValuesProbe,
   former: ValuesProbe | undefined,
 ): string | undefined {
-  const [name = "", parent] = [keys.at(-1), keys.slice(0, -1)];
+  const name = keys.at(-1) ?? "";
+  const parent = keys.slice(0, -1);
   const candidates = [...defaults].flatMap(([id, value]) =>
     former?.defaults.has(id) || id === toId(keys) ? [] : [value.keys],
   );

@@ -1,7 +1,7 @@
 /**
- * Reads which objects a unit's own files hold, without a build. It stands in where a build lacks a part or gives
- * nothing. Only identities are followed: namespaces, prefixes, suffixes, written variables and patches that delete.
- * Other patches and replacements are not applied.
+ * Reads which objects a unit's own files hold, without a build. This is the fallback for a build that is incomplete or
+ * yields nothing. Only identities are followed: namespaces, prefixes, suffixes, written variables and patches that
+ * delete. Other patches and replacements are not applied.
  */
 import path from "node:path";
 import {

@@ -45,10 +45,9 @@ export function adviseOnExistingHook({ options, hookEvent = "" }: FailedCommand,
   const chartCure = mayHoldData
     ? "give the hook another name"
     : "add before-hook-creation to the hook's helm.sh/hook-delete-policy";
-  const cures = [
-    mayHoldData ? [] : "delete the live object if nothing else needs it",
-    /install|upgrade/.test(hookEvent) ? chartCure : [],
-    options.skipHooks === undefined ? [] : `skip all hooks with ${options.skipHooks}`,
-  ].flat();
+  const cures: string[] = [];
+  if (!mayHoldData) cures.push("delete the live object if nothing else needs it");
+  if (/install|upgrade/.test(hookEvent)) cures.push(chartCure);
+  if (options.skipHooks !== undefined) cures.push(`skip all hooks with ${options.skipHooks}`);
   return `Helm never forces this ${hookEvent} hook: ${cures.length === 0 ? `${chartCure}, and upgrade first` : cures.join(", or ")}`;
 }

@@ -57,12 +57,10 @@ export function createErrorExplainer(text: string): ErrorExplainer | undefined {
 }
 
 function explainError(error: ApplyError, matches: readonly ErrorSourceMatch[]): ExplainedError {
-  const { object, path, cause, command } = error;
-  const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
-  const subject =
-    "isSentence" in cause ? "" : [objectName, path ?? ""].filter((part) => part !== "").join(": ") || "An object";
-  // The advice of a single matching finding was checked against the live object. It is meant for the file's deployer,
-  // which may be another.
+  const { path, cause, command } = error;
+  const subject = "isSentence" in cause ? "" : describeSubject(error);
+  // Prefer the advice of a single matching finding, which was checked against the live object. That advice is written
+  // for the file's deployer, so skip it if it names options that the failed command lacks.
   const findingAdvice = matches.length === 1 ? matches[0]?.advice : undefined;
   const isFindingUsable = findingAdvice !== undefined && acceptsOptionsIn(findingAdvice, command);
   return {
@@ -72,6 +70,17 @@ function explainError(error: ApplyError, matches: readonly ErrorSourceMatch[]): 
     ...("manager" in cause && { manager: toSanitizedLine(getManagerDisplayName(cause, { aliases: {} })) }),
     sources: matches.slice(0, maxSourcesPerError).map(({ source }) => source),
   };
+}
+
+/** Names what an error is about, such as "Deployment shop/web: .spec.replicas". Any part may be unknown. */
+function describeSubject({ object, path }: ApplyError): string {
+  const qualifiedName = joinKnownParts([object.namespace, object.name], "/");
+  const objectName = [object.kind, qualifiedName].filter((part) => part !== undefined).join(" ");
+  return joinKnownParts([objectName, path], ": ") || "An object";
+}
+
+function joinKnownParts(parts: readonly (string | undefined)[], separator: string): string {
+  return parts.filter((part) => part !== undefined && part !== "").join(separator);
 }
 
 function describeOwner(owner: ManagerIdentity): string {

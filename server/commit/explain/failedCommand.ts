@@ -1,4 +1,4 @@
-/** Tells from an error's text which command failed, so that the advice names only options that this command has. */
+/** Infers from an error's text which command failed, so that the advice names only options that this command has. */
 
 export interface FailedCommand {
   readonly options: CommandOptions;
@@ -8,7 +8,10 @@ export interface FailedCommand {
   readonly hookEvent: string | undefined;
 }
 
-/** Each option as it follows "use" or "with". An option that the command lacks, or that is not known, is absent. */
+/**
+ * The failed command's options, each worded to follow "use" or "with" in a sentence of advice. An option that the
+ * command lacks, or that is not known, is absent.
+ */
 export interface CommandOptions {
   readonly forceConflicts?: string;
   readonly takeOwnership?: string;
@@ -88,7 +91,10 @@ const otherTools: OptionsByPattern = [
   ],
 ];
 
-/** How much text around an error may name its tool. A log can hold the output of several. */
+/**
+ * How much text around an error may name its tool. The range is limited because one log can hold the output of several
+ * tools.
+ */
 const lookbehindLength = 800;
 const lookaheadLength = 400;
 

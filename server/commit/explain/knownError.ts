@@ -11,9 +11,9 @@ export interface KnownApplyError {
   readonly fieldPathFormat?: "schema" | "validation";
   /** Set if `reason` is a whole sentence. Objects that the text mentions before the match are then ignored. */
   readonly isSentence?: true;
-  /** Follows the object's name and the field path. `{group}` stands for a group of the pattern. */
+  /** Follows the object's name and the field path. `{group}` is replaced with that named group of the pattern. */
   readonly reason: string;
-  /** Advice that names an option of the failed command takes it from that command. */
+  /** A function if the advice names a command option, since each tool spells its options differently. */
   readonly advice: string | ((options: CommandOptions) => string);
   /** The rules that predict this error. Their findings supply the source line, and advice that fits the live object. */
   readonly ruleCodes?: readonly string[];

@@ -63,10 +63,8 @@ export function composeMigrationCommands(
   const command =
     target && composeApplyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
   if (command === undefined) return [];
-  return [
-    ...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']),
-    command,
-  ];
+  if (chart === undefined) return [command];
+  return ['# Pipe the output of your usual "helm template" command into this', command];
 }
 
 /**
@@ -81,7 +79,7 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
   const command = composeCommandLine(["helm", "upgrade", release.name, ...(source?.chart ?? ["CHART"]), ...flags]);
   if (command === undefined) return [];
   if (source === undefined) return ["# Replace CHART with your usual chart and values", command];
-  return [...(source.omitsArguments ? ["# Add your other usual values"] : []), command];
+  return source.omitsArguments ? ["# Add your other usual values", command] : [command];
 }
 
 /**

@@ -43,7 +43,7 @@ export function composePatchFileLine({ lineWithoutPatch, name }: PatchFile, fold
 
 /** Undefined if all files are there afterwards. */
 export async function writePatchFiles(files: readonly PatchFile[], folder: string): Promise<WriteProblem | undefined> {
-  // If the folder cannot be made, the first write says why.
+  // Ignore an error of mkdir: the folder may exist already, and otherwise the first write reports the problem.
   if (files.length > 0) await mkdir(path.join(folder, patchFolder)).catch(() => undefined);
   for (const { name, text } of files) {
     const outcome = await writeNewFile(folder, name, text);
@@ -75,7 +75,7 @@ export async function writeCommandFiles(
     file: command.patch && toPatchFile(command.patch),
     undoFile: command.patch && toUndoFile(command.patch),
   }));
-  const files = planned.flatMap(({ file, undoFile }) => [undoFile ?? [], file ?? []].flat());
+  const files = planned.flatMap(({ file, undoFile }) => [undoFile, file]).filter((file) => file !== undefined);
   return (
     (await writePatchFiles(files, folder)) ?? {
       commands: planned.map(({ command, file, undoFile }) => ({

@@ -247,24 +247,23 @@ export function formatMigrationPlan(plan: MigrationPlan): string {
       : `The result of the migration is not known: ${omissions.join("; ")}`;
   const listedObjects = objects.filter((object) => hasMigrationProblem(object) || object.notPredicted !== undefined);
   const unaffectedCount = objects.length - listedObjects.length;
-  return [
-    describeMigrationVerdict(objects),
-    ...listedObjects.map(({ file, object, summary }) =>
-      [`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n"),
-    ),
-    ...(listedObjects.length > 0 && unaffectedCount > 0
-      ? [`${formatCount(unaffectedCount, "other object")} ${pluralize(unaffectedCount, "keeps", "keep")} all fields`]
-      : []),
-    ...omissions,
-  ].join("\n\n");
+  const sections = [describeMigrationVerdict(objects)];
+  for (const { file, object, summary } of listedObjects)
+    sections.push([`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n"));
+  if (listedObjects.length > 0 && unaffectedCount > 0)
+    sections.push(
+      `${formatCount(unaffectedCount, "other object")} ${pluralize(unaffectedCount, "keeps", "keep")} all fields`,
+    );
+  return [...sections, ...omissions].join("\n\n");
 }
 
 /** Describes what the plan does not cover, in at most two sentences. */
 export function describeUncheckedInputs({ unread, gaps: [firstGap, ...otherGaps] }: MigrationPlan): readonly string[] {
-  return [
-    ...(unread > 0 ? [`${formatCount(unread, "object")} could not be read`] : []),
-    ...(firstGap === undefined ? [] : [otherGaps.length > 0 ? `${firstGap} (and ${otherGaps.length} more)` : firstGap]),
-  ];
+  const sentences: string[] = [];
+  if (unread > 0) sentences.push(`${formatCount(unread, "object")} could not be read`);
+  if (firstGap !== undefined)
+    sentences.push(otherGaps.length > 0 ? `${firstGap} (and ${otherGaps.length} more)` : firstGap);
+  return sentences;
 }
 
 /** Formats the verdict, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
@@ -277,11 +276,10 @@ export function describeMigrationVerdict(objects: readonly MigratedObject[]): st
   const conflictingCount = countObjects(({ conflicts }) => conflicts.length > 0);
   const refusedCount = countObjects((object) => object.refused !== undefined);
   const notPredictedCount = countObjects(({ notPredicted }) => notPredicted !== undefined);
-  const verdicts = [
-    ...(losingFieldsCount > 0 ? [`remove fields${formatAffectedCount("from", losingFieldsCount)}`] : []),
-    ...(conflictingCount > 0 ? [`fail${formatAffectedCount("for", conflictingCount)} unless forced`] : []),
-    ...(refusedCount > 0 ? [`fail${formatAffectedCount("for", refusedCount)} whatever you do`] : []),
-  ];
+  const verdicts: string[] = [];
+  if (losingFieldsCount > 0) verdicts.push(`remove fields${formatAffectedCount("from", losingFieldsCount)}`);
+  if (conflictingCount > 0) verdicts.push(`fail${formatAffectedCount("for", conflictingCount)} unless forced`);
+  if (refusedCount > 0) verdicts.push(`fail${formatAffectedCount("for", refusedCount)} whatever you do`);
   const notCheckedSuffix = notPredictedCount === 0 ? "" : ` (${notPredictedCount} not checked)`;
   return `The migration to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${totalText}`}`}${notCheckedSuffix}`;
 }

@@ -24,13 +24,14 @@ function describeVerdict(objects: readonly RetiredObject[]): string {
   const problemCount = count(({ problem }) => problem !== undefined);
   const conflictCount = count(({ conflicts }) => conflicts.length > 0);
   const removedCount = objects.reduce((sum, { removed }) => sum + removed.length, 0);
-  return [
+  const clauses = [
     readyCount === 0
       ? "Nothing can be retired"
       : `The retirement changes ${formatCount(readyCount, "object")}, and deletes or resets ${formatCount(removedCount, "field")}`,
-    ...(problemCount === 0 ? [] : [`no command for ${formatCount(problemCount, "object")}`]),
-    ...(conflictCount === 0 ? [] : [`conflicts remain in ${formatCount(conflictCount, "object")}`]),
-  ].join("; ");
+  ];
+  if (problemCount > 0) clauses.push(`no command for ${formatCount(problemCount, "object")}`);
+  if (conflictCount > 0) clauses.push(`conflicts remain in ${formatCount(conflictCount, "object")}`);
+  return clauses.join("; ");
 }
 
 function summarize(objects: readonly RetiredObject[]): readonly (readonly string[])[] {

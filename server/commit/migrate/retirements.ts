@@ -152,7 +152,7 @@ function withDeployerRole(snapshot: Snapshot, managerName: string): Snapshot {
   return { ...snapshot, names: { ...names, roles: { ...names.roles, ...roles } } };
 }
 
-/** A tool's name, such as "flux" or "argocd", stands for all of its field managers. */
+/** A tool's name, such as "flux" or "argocd", matches all of that tool's field managers. */
 function isNamed(entry: ManagedFieldsEntry, managerName: string): boolean {
   const normalize = (name: string): string => name.toLowerCase().replace(/[ -]/g, "");
   const toolName = getManagerDisplayName(entry, { aliases: {} }).replace(/^kubectl (?:apply|create)$/, "kubectl");

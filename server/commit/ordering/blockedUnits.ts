@@ -50,7 +50,8 @@ export function findBlockedUnits(
 
   function describeUnreadiness(dependency: Plan, dependent: Plan): string | undefined {
     if (dependency.decision?.cause === "suspended") {
-      const [source, dependentSource] = [dependency, dependent].map(getRevisionSource);
+      const source = getRevisionSource(dependency);
+      const dependentSource = getRevisionSource(dependent);
       return source !== undefined && source === dependentSource ? "is suspended" : undefined;
     }
     if (unreadyPlans.has(dependency) || dependency.decision?.action === "blocked") return "is blocked";
@@ -89,7 +90,7 @@ export function findBlockedUnits(
     return undefined;
   }
 
-  // A unit has more predecessors than each of its predecessors has, so this sort decides those first.
+  // Sort topologically: a unit always has more transitive predecessors than any unit that it waits for.
   const orderedPlans = plans.toSorted((a, b) => order.countPredecessors(a) - order.countPredecessors(b));
   // The unit that deletes a dependency may come anywhere in that order, so a first round finds out whether it starts.
   for (const countsDeletions of [false, true])

@@ -40,10 +40,10 @@ export interface Commit {
 /** `concurrency` limits how many units are predicted again at once. */
 export function createCommit(concurrency: number): Commit {
   const orderedUnits: CommitUnit[] = [];
-  /**
-   * The unordered units. Those in `openRuns` wait until references are resolved, and those in `finishedRuns` are done.
-   */
-  const [openRuns, finishedRuns]: [PredictedUnit[], PredictedUnit[]] = [[], []];
+  /** The runs of unordered units that are held back until references are resolved. */
+  const openRuns: PredictedUnit[] = [];
+  /** The runs that were already returned, kept because other units may refer to their objects. */
+  const finishedRuns: PredictedUnit[] = [];
 
   function settle(run: PredictedUnit): PredictedUnit {
     finishedRuns.push(toLinkedRun(run));
@@ -59,7 +59,9 @@ export function createCommit(concurrency: number): Commit {
       for (const prediction of deletions)
         orderedUnits.push({ prediction, prerequisites: [], predictAgain: async () => prediction });
       if (isOrdered) return undefined;
-      return hasOpenReferences(run) ? void openRuns.push(run) : settle(run);
+      if (!hasOpenReferences(run)) return settle(run);
+      openRuns.push(run);
+      return undefined;
     },
     addUnaffected: (prediction) => settle({ ...runUnit(prediction), isUnaffected: true }),
     async finish(context, references) {

@@ -144,7 +144,7 @@ async function runWithOldFiles(
   return prediction.objects.length === 0 && prediction.gaps.length > 0 ? undefined : runUnit(prediction);
 }
 
-/** The data that a mix loses, and that the unit's own run keeps. */
+/** Lists the data that is lost in `mix`, a run with the old spec or the old files, but kept in the unit's own run. */
 function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRuns): Losses {
   // A manual sync is started by a person, who sees the new spec.
   if (mix === undefined || mix === run || mix.decision?.isManual) return new Map();
@@ -160,8 +160,8 @@ function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRu
 }
 
 /**
- * Says how each mix comes about, and how to split the commit. `safeFirst` is the part that can be pushed before the
- * other.
+ * Describes both orders of the race between a unit's spec and its files, and how to split the commit. `safeFirst` is
+ * the part that can be pushed before the other.
  */
 function describeRace(
   { run, controller, liveSpec, keepsSpec }: ChangedUnit,
@@ -170,7 +170,9 @@ function describeRace(
   const name = describeUnitByKind(run);
   const keepsFolder = joinSourcePaths(controller.value) === joinSourcePaths(new Map([["spec", liveSpec]]));
   const isChart = run.unit.source.kind === "chart";
-  const [files, values, leave] = isChart ? ["chart", "values", "leaves"] : ["files", "variables", "leave"];
+  const files = isChart ? "chart" : "files";
+  const values = isChart ? "values" : "variables";
+  const leave = isChart ? "leaves" : "leave";
   const addValuesFirst = `Use two commits: first add the new ${values} beside the old ones, then change the ${files}`;
   if (isChart ? keepsFolder : keepsSpec)
     return {

@@ -20,7 +20,10 @@ export interface CommitContext {
   fetchLiveSpec(unit: PredictedUnit): Promise<Value | undefined>;
   /** Reads those of the objects that the unit's cluster has. */
   fetchLiveObjects(unit: ApplyUnit, keys: readonly ObjectKey[]): Promise<readonly Value[]>;
-  /** The commit that has the unit's old files: the deployed one if the clone has it, or else the base of the change. */
+  /**
+   * Finds the commit that has the unit's old files: the deployed one if the clone has it, or else the base of the
+   * change.
+   */
   findFormerCommit(plan: Plan, deployed: string | undefined): Promise<string | undefined>;
   /** Whether it is certain that neither the file's repository nor its cluster has the object. */
   isMissing(file: string, key: ObjectKey): Promise<boolean>;

@@ -129,7 +129,7 @@ function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
   const arrival = { ...object, handover: { role: "arrives" } } as const;
   if (outcome === "deleted" || (object.action !== "update" && object.action !== "unchanged")) return arrival;
   const isRaced = outcome === "raced" && !isDeferred(object);
-  // Even an object that is kept changes, since its tracking labels do.
+  // A moved object that is not deleted is still updated, because the new unit rewrites its tracking labels.
   return {
     ...arrival,
     action: outcome === "kept" ? "update" : "replace",

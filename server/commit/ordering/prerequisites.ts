@@ -19,16 +19,29 @@ import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } 
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
-export interface Prerequisite {
-  /** The CRD; undefined for a Namespace or a pod policy. */
-  readonly crd: Value | undefined;
+export type Prerequisite = CrdPrerequisite | NamespacePrerequisite | PodPolicyPrerequisite;
+
+interface CrdPrerequisite extends PrerequisiteBase {
+  readonly kind: "crd";
+  readonly crd: Value;
+}
+
+interface NamespacePrerequisite extends PrerequisiteBase {
+  readonly kind: "namespace";
+}
+
+/**
+ * A policy that restricts pods, such as a ResourceQuota. Its timing does not matter, since workload controllers retry
+ * until their pods are admitted.
+ */
+interface PodPolicyPrerequisite extends PrerequisiteBase {
+  readonly kind: "podPolicy";
+  readonly podPolicy: PodPolicyChange;
+}
+
+interface PrerequisiteBase {
   readonly name: string;
-  /**
-   * Set for a policy that restricts pods, such as a ResourceQuota. Its timing does not matter, since workload
-   * controllers retry until their pods are admitted.
-   */
-  readonly podPolicy?: PodPolicyChange;
-  /** Whether the cluster is known to lack it. */
+  /** Whether the cluster is known to lack the object. */
   readonly isNew: boolean;
   readonly isDeferred: boolean;
   /**
@@ -38,36 +51,42 @@ export interface Prerequisite {
   readonly servesOwnUnit: boolean;
 }
 
-export interface ProvidedPrerequisite extends Prerequisite {
-  readonly provider: Plan;
-}
+export type ProvidedPrerequisite = Prerequisite & { readonly provider: Plan };
 
 /** Lists the CRDs and Namespaces that a unit creates or changes. */
 export function listPrerequisites(plan: PredictedUnit, { rendering, release }: RenderedUnit): readonly Prerequisite[] {
   const createdNamespace = getUnitOrdering(plan.unit)?.createdNamespace;
   const isInstalledByHelm = release !== undefined && release.operation !== "template";
-  const planned = runUnit(plan).objects.flatMap(
-    ({ object: { kind, name }, action, fate }): Prerequisite | readonly never[] => {
-      const isDeferred = fate?.when === "later";
-      const isNew = action === "create";
-      const isChanged = action === "update" || action === "replace";
-      if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
-      if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
-      const isCrd = ({ value }: { readonly value: Value }): boolean => formatKindAndName(value) === `${kind} ${name}`;
-      const template = rendering.objects.find(isCrd);
-      const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
-      return crd === undefined
-        ? []
-        : { crd, name, isNew, isDeferred, servesOwnUnit: !isInstalledByHelm || template === undefined || isChanged };
-    },
-  );
-  planned.push(...listPodPolicies(plan, rendering));
-  if (createdNamespace === undefined) return planned;
-  return [...planned, { crd: undefined, name: createdNamespace, isNew: false, isDeferred: false, servesOwnUnit: true }];
+  const prerequisites: Prerequisite[] = [];
+  for (const { object, action, fate } of runUnit(plan).objects) {
+    const { kind, name } = object;
+    const isDeferred = fate?.when === "later";
+    const isNew = action === "create";
+    const isChanged = action === "update" || action === "replace";
+    if (kind === "Namespace" && isNew)
+      prerequisites.push({ kind: "namespace", name, isNew, isDeferred, servesOwnUnit: true });
+    if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) continue;
+    const isCrd = ({ value }: { readonly value: Value }): boolean => formatKindAndName(value) === `${kind} ${name}`;
+    const template = rendering.objects.find(isCrd);
+    const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
+    if (crd === undefined) continue;
+    const servesOwnUnit = !isInstalledByHelm || template === undefined || isChanged;
+    prerequisites.push({ kind: "crd", crd, name, isNew, isDeferred, servesOwnUnit });
+  }
+  prerequisites.push(...listPodPolicies(plan, rendering));
+  if (createdNamespace !== undefined)
+    prerequisites.push({
+      kind: "namespace",
+      name: createdNamespace,
+      isNew: false,
+      isDeferred: false,
+      servesOwnUnit: true,
+    });
+  return prerequisites;
 }
 
 function listPodPolicies({ objects }: PredictedUnit, rendering: RenderedUnit["rendering"]): readonly Prerequisite[] {
-  return objects.flatMap((planned) => {
+  return objects.flatMap((planned): Prerequisite | readonly never[] => {
     const { object, action } = planned;
     if (!isPodPolicy(object) || !["create", "update", "delete"].includes(action)) return [];
     const isSame = ({ value }: { readonly value: Value }): boolean =>
@@ -81,19 +100,19 @@ function listPodPolicies({ objects }: PredictedUnit, rendering: RenderedUnit["re
     )
       return [];
     const name = `${object.kind} ${podPolicy.namespace}/${object.name}`;
-    return { crd: undefined, name, podPolicy, isNew: false, isDeferred: false, servesOwnUnit: true };
+    return { kind: "podPolicy", name, podPolicy, isNew: false, isDeferred: false, servesOwnUnit: true };
   });
 }
 
 type Timing = "before" | "racing" | "after";
 
 /** A prerequisite that some objects of a unit need. */
-export interface Need extends ProvidedPrerequisite {
+export type Need = ProvidedPrerequisite & {
   readonly timing: Timing;
   isNeededBy(object: PlannedObject): boolean;
-}
+};
 
-/** Lists what a unit needs from the commit. Of several units that provide the same, the earliest counts. */
+/** Lists what a unit needs from the commit. If several units provide the same object, the earliest counts. */
 export function listNeeds(
   plan: Plan,
   prerequisites: readonly ProvidedPrerequisite[],
@@ -120,18 +139,21 @@ export function listNeeds(
   const latestFirst = (["after", "racing", "before"] as const).flatMap((timing) =>
     needs.filter((need) => need.timing === timing),
   );
-  return [...new Map(latestFirst.map((need) => [`${need.crd === undefined} ${need.name}`, need])).values()];
+  return [...new Map(latestFirst.map((need) => [`${need.kind} ${need.name}`, need])).values()];
 }
 
-function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededBy"] {
-  const isJudged = ({ object }: PlannedObject): boolean =>
-    findTemplateKeys(object) !== undefined || (podPolicy?.kind !== "Namespace" && isChargedToQuota(object));
-  if (podPolicy !== undefined)
+function createNeedTest(prerequisite: Prerequisite): Need["isNeededBy"] {
+  if (prerequisite.kind === "podPolicy") {
+    const { podPolicy } = prerequisite;
+    const isJudged = ({ object }: PlannedObject): boolean =>
+      findTemplateKeys(object) !== undefined || (podPolicy.kind !== "Namespace" && isChargedToQuota(object));
     return (planned) =>
       planned.action !== "unchanged" && isJudged(planned) && getStoredKey(planned).namespace === podPolicy.namespace;
-  if (crd === undefined)
-    return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
-  const kinds = readCrdKindNames(crd);
+  }
+  if (prerequisite.kind === "namespace")
+    return ({ live }) =>
+      live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === prerequisite.name;
+  const kinds = readCrdKindNames(prerequisite.crd);
   return ({ object, live }) =>
     live !== undefined &&
     kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
@@ -140,20 +162,21 @@ function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededB
 /** Collects the CRDs, Namespaces and pod policies with which to predict the unit again; undefined if none matters. */
 export function collectEarlierResults(plan: Plan, needs: readonly Need[]): CommitView | undefined {
   const earlier = needs.filter(({ timing }) => timing !== "after");
-  const crds = earlier.flatMap(({ crd, isNew, provider }) =>
-    crd === undefined ? [] : { crd, isNew, isOwn: provider === plan },
-  );
-  const namespaces = earlier.flatMap(({ crd, name, podPolicy }) =>
-    crd === undefined && podPolicy === undefined ? name : [],
-  );
-  const podPolicies = needs.flatMap(({ podPolicy, provider }) => (provider === plan ? [] : (podPolicy ?? [])));
+  const crds = earlier
+    .filter((need) => need.kind === "crd")
+    .map(({ crd, isNew, provider }) => ({ crd, isNew, isOwn: provider === plan }));
+  const namespaces = earlier.filter(({ kind }) => kind === "namespace").map(({ name }) => name);
+  const podPolicies = needs
+    .filter((need) => need.kind === "podPolicy")
+    .filter(({ provider }) => provider !== plan)
+    .map(({ podPolicy }) => podPolicy);
   const hasFailure = plan.objects.some(({ action }) => action === "fail");
   return crds.length + podPolicies.length > 0 || (namespaces.length > 0 && hasFailure)
     ? { crds, namespaces, podPolicies }
     : undefined;
 }
 
-/** Reports the objects that are sent before their new CRD or Namespace exists, or may be. */
+/** Reports the objects that will or may be applied before their new CRD or Namespace exists. */
 export function reportLatePrerequisites(
   plan: PredictedUnit,
   needs: readonly Need[],
@@ -166,7 +189,7 @@ export function reportLatePrerequisites(
       plannedObject.action === "fail" ? [] : lateNeeds.filter(({ isNeededBy }) => isNeededBy(plannedObject));
     const need = ownNeeds.find(({ timing }) => timing === "after") ?? ownNeeds[0];
     if (need === undefined) return plannedObject;
-    const rule = need.crd === undefined ? namespaceMissing : unknownKind;
+    const rule = need.kind === "crd" ? unknownKind : namespaceMissing;
     const statement = { ...describeLateNeed(plan, need), unitName: plan.unit.name };
     const finding = createObjectFinding(plannedObject, rule, statement, getSettings(plannedObject.file));
     // The object fails even if the user has switched the rule off.
@@ -177,8 +200,8 @@ export function reportLatePrerequisites(
   return { ...plan, objects };
 }
 
-function describeLateNeed(plan: Plan, { crd, name, provider, timing }: Need) {
-  const subject = crd === undefined ? `namespace ${name}` : "its CRD";
+function describeLateNeed(plan: Plan, { kind, name, provider, timing }: Need) {
+  const subject = kind === "crd" ? "its CRD" : `namespace ${name}`;
   if (timing === "racing")
     return {
       verdict: "possiblyFails",

@@ -144,7 +144,7 @@ export function wordBrokenReferences(
       file === site.file && range.start === site.range.start ? [] : { file, range, message: "it is needed here" },
     );
     const fixes = suggestion === undefined ? [] : createFix(group, `Change the reference to ${suggestion}`);
-    // A plan can locate only what lies in its own files.
+    // Drop related locations in other units' files, since a plan can convert offsets to lines only for its own.
     const ownRelated = related.filter(({ file }) => owner.run.texts.files.includes(file));
     getOrCompute(findingsByKey, finding.object, () => []).push({ ...finding, related: ownRelated, fixes });
   }

@@ -54,7 +54,8 @@ export async function runCommit(
     const ownRuns = predictions.map((prediction) => runUnit(prediction));
     const holds = findBlockedUnits(ownRuns, createUnitOrder(ownRuns), missingDependencies, liveSpecUnitIds);
     const runs = ownRuns.map((run, index) => {
-      const [decision, prediction = run] = [holds.get(run), predictions[index]];
+      const decision = holds.get(run);
+      const prediction = predictions[index] ?? run;
       return decision === undefined
         ? run
         : runUnit(prediction, { decision, settings: context.getSettings(run.unit.declaredAt.file) });

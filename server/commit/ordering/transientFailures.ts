@@ -1,5 +1,6 @@
 /**
- * A failure that only the live object causes does not happen if another unit of the commit deletes that object first.
+ * A failure that is caused by the live object, such as an immutable field, does not happen if another unit of the
+ * commit deletes that object first.
  */
 
 import { deferredApply } from "../../checks/rules/public.ts";

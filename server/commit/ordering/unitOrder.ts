@@ -64,7 +64,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     ),
     ({ object }) => getObjectId(object.object),
   );
-  // `ApplyUnit.parent` is not enough: it is set only where that parent changes the object.
+  // Search the plans for the parent, since `ApplyUnit.parent` is set only if the parent's build changes the deployer
+  // object.
   const findDeclaration = memoize((plan: Plan) => {
     const candidates = declarationsById.get(getControllerId(plan))?.filter(({ parent }) => parent !== plan) ?? [];
     const sameFile = candidates.filter(({ object }) => object.file === plan.unit.declaredAt.file);
@@ -75,8 +76,11 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   });
   const childrenByParentId = groupBy(plans, (plan) => findDeclaration(plan)?.parent.unit.id ?? "");
   const getRootFolder = memoize((plan: Plan) => {
-    const { unit } =
-      [...collectReachable([plan], (child) => [findDeclaration(child)?.parent ?? []].flat())].at(-1) ?? plan;
+    const listParent = (child: Plan): readonly Plan[] => {
+      const parent = findDeclaration(child)?.parent;
+      return parent === undefined ? [] : [parent];
+    };
+    const { unit } = [...collectReachable([plan], listParent)].at(-1) ?? plan;
     return path.dirname((listUnitAndAncestors(unit).at(-1) ?? unit).declaredAt.file);
   });
   // Nested root folders count as one cluster: a bootstrap object, as in flux-system/, lies one folder below the others.
@@ -110,10 +114,11 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
       object.live?.state === "absent" || (isRelease(plan) && ["update", "fail"].includes(object.action));
     return isChanged ? { parent, object } : undefined;
   });
-  const listPredecessors = (plan: Plan): readonly Plan[] => [
-    ...listDependencies(plan),
-    ...[findTrigger(plan)?.parent ?? []].flat(),
-  ];
+  function listPredecessors(plan: Plan): readonly Plan[] {
+    const dependencies = listDependencies(plan);
+    const trigger = findTrigger(plan);
+    return trigger === undefined ? dependencies : [...dependencies, trigger.parent];
+  }
   const getAllPredecessors = memoize((plan: Plan) => collectReachable(listPredecessors(plan), listPredecessors));
   const isAfter = (plan: Plan, other: Plan): boolean => getAllPredecessors(plan).has(other);
   const sharesCluster = (a: Plan, b: Plan): boolean => haveSameRoot(a, b) || isAfter(a, b) || isAfter(b, a);
@@ -157,6 +162,7 @@ export function getObjectIdInPlan({ unit: { source } }: Plan, planned: PlannedOb
 
 /** The ID of the object that declares the unit. */
 export function getControllerId({ unit: { deployer } }: Plan): ObjectId {
-  const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(deployer?.value, key));
+  const apiVersion = stringAt(deployer?.value, "apiVersion") ?? "";
+  const kind = stringAt(deployer?.value, "kind") ?? "";
   return getObjectId({ apiVersion, kind, namespace: deployer?.namespace, name: deployer?.name ?? "" });
 }

@@ -1,4 +1,4 @@
-/** Tells which cluster or environment of a repository a unit belongs to. */
+/** Determines which cluster or environment of a repository a unit belongs to. */
 import path from "node:path";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatKindNamespaceName } from "../../io/files/public.ts";
@@ -6,7 +6,8 @@ import type { UnitCatalog, Workspace } from "../../repository/catalog/public.ts"
 import { type ApplyUnit, findDestination, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 
 /**
- * Returns a function that lists the folders of a unit's outermost ancestors. Each such folder stands for one cluster.
+ * Returns a function that lists the folders of a unit's outermost ancestors. Each such folder is assumed to describe
+ * one cluster.
  */
 export function createRootFinder({
   catalog,
@@ -14,11 +15,15 @@ export function createRootFinder({
   readonly catalog: UnitCatalog;
 }): (unit: ApplyUnit) => readonly string[] {
   const rootsById = new Map<string, readonly string[]>();
+  function listParents({ parent, deployer, declaredAt }: ApplyUnit): readonly ApplyUnit[] {
+    if (parent) return [parent];
+    return deployer ? catalog.findUnitsUsing(declaredAt.file) : [];
+  }
   function findRoots(unit: ApplyUnit): readonly string[] {
     return getOrCompute(rootsById, unit.id, () => {
       // Cache an empty result first, to end the recursion where deployer objects apply each other.
       rootsById.set(unit.id, []);
-      const parents = unit.parent ? [unit.parent] : unit.deployer ? catalog.findUnitsUsing(unit.declaredAt.file) : [];
+      const parents = listParents(unit);
       const roots = [...new Set(parents.flatMap(findRoots))];
       return roots.length > 0 ? roots : [path.dirname(unit.declaredAt.file)];
     });
@@ -97,8 +102,8 @@ export function areOtherEnvironments(a: string, b: string): boolean {
 }
 
 /**
- * Whether a path, relative to the repository, says that its file is not in use. This only decides between files that
- * declare the same.
+ * Whether a path, relative to the repository, suggests that its file is not in use, as "backup" or "old" does. This is
+ * a guess, meant for choosing between files that declare the same object.
  */
 export function looksSetAside(name: string): boolean {
   return /(?<![a-z])(?:bac?kup|bak|old|orig|copy|archived?|obsolete|deprecated|unused|disabled|example|sample)s?(?![a-z])/i.test(

@@ -15,7 +15,7 @@ export function createEnvironmentLabeler(workspace: Workspace): (unit: ApplyUnit
   const nameFile = ({ declaredAt }: ApplyUnit): string =>
     getRepositoryRelativeName(declaredAt.file, workspace.files.getWorkspaceScope().repositoryRoots);
   const getOutermost = (unit: ApplyUnit): ApplyUnit => listUnitAndAncestors(unit).at(-1) ?? unit;
-  /** The first of these that tells the units apart is used. */
+  /** Ways to label a unit by its origin. The first that distinguishes it from all look-alikes is used. */
   const originNamers: readonly ((unit: ApplyUnit) => string)[] = [
     (unit) => nameFile(getOutermost(unit)),
     nameFile,
@@ -41,7 +41,8 @@ export function createEnvironmentLabeler(workspace: Workspace): (unit: ApplyUnit
 
 /** Whether two units have the same deployer object by name, and are not mere copies of one declaration. */
 function isOtherInstance(unit: ApplyUnit, other: ApplyUnit): boolean {
-  const [own, others] = [unit, other].map(({ deployer }) => deployer?.value);
+  const own = unit.deployer?.value;
+  const others = other.deployer?.value;
   if (stringAt(own, "kind") !== stringAt(others, "kind") || unit.deployer?.namespace !== other.deployer?.namespace)
     return false;
   const hasOtherParent = unit.parent !== undefined && other.parent !== undefined && unit.parent.id !== other.parent.id;

@@ -34,7 +34,8 @@ import { hasOwnLiveObject, isVariantOf, outlineUnit, type UnitOutline } from "./
 export interface ChangeUnderReview {
   loadFormerTexts(): Promise<FormerTexts>;
   /**
-   * Whether the former texts are those of a revision that the user named. Otherwise a committed unit may still be new.
+   * Whether the former texts come from a base revision that the user named. Otherwise they come from HEAD, and a unit
+   * that is already committed may still be undeployed.
    */
   readonly hasBase: boolean;
 }
@@ -98,7 +99,8 @@ export function createUnitPlacer(
     )
       return true;
     const { file } = unit.declaredAt;
-    // A piped helmfile has the user's edits embedded, and would lose against its own committed version on disk.
+    // A piped helmfile has the user's edits embedded, so count it as named. Otherwise its release would be ruled out in
+    // favor of the committed version on disk.
     if (unit.declaration?.isManifest === false && !path.isAbsolute(file)) return true;
     // If the overlays of several clusters build the declaring file, naming that file does not choose one of their
     // units.

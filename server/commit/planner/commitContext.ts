@@ -35,7 +35,7 @@ export function createCommitContext(
       );
       return answers.map(getUpToDateLiveObject).filter((object) => object !== undefined);
     },
-    // A unit that does not render has had no session to read its object.
+    // A unit that failed to render had no session to read its live deployer object, so read that here.
     fetchLiveSpec: async ({ deployment, unit: { deployer, declaredAt } }) =>
       deployment?.liveSpec ??
       valueAt(deployer && (await findLiveController(getSession(), deployer, declaredAt.file)), "spec"),

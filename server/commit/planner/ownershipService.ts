@@ -143,7 +143,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
 
   return {
     async findUnits(namedInputs, { only, whole = false, base, shard, accepted = [] } = {}) {
-      // Only the command line (`flags`) stops early. The editor keeps both indexes for the next edit, so it reads them.
+      // Only the command line (`flags`) stops early. The editor needs the indexes of base and head for the next edit
+      // anyway.
       if (
         flags &&
         base?.keepsUnaffected === false &&

@@ -55,7 +55,8 @@ export async function planGeneratorDeletions(
   }
   for (const generator of listDeployerObjects(renderedParent?.rendering, inputs)) {
     const { value } = generator;
-    const [kind, name = ""] = [stringAt(value, "kind"), stringAt(value, "metadata", "name")];
+    const kind = stringAt(value, "kind");
+    const name = stringAt(value, "metadata", "name") ?? "";
     const namespace = stringAt(value, "metadata", "namespace");
     const plannedGenerator = plannedGenerators.find(
       ({ object }) =>

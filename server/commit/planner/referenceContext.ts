@@ -39,10 +39,8 @@ export function createReferenceContext(
   }
 
   async function listProviders(target: Target): Promise<readonly ApplyUnit[]> {
-    const kinds = [
-      target.kind,
-      ...(target.kind === "Secret" || target.kind === "ConfigMap" ? [generatedSourceKind] : []),
-    ];
+    const mayBeGenerated = target.kind === "Secret" || target.kind === "ConfigMap";
+    const kinds = mayBeGenerated ? [target.kind, generatedSourceKind] : [target.kind];
     const paths = kinds.flatMap((kind) => files.index.findFilesWithObject(kind, target.name));
     await tree.indexFiles(paths);
     const indexed = paths.flatMap((file) => catalog.findUnitsUsing(file)).filter((unit) => !isComplete(unit));

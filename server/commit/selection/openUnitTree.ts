@@ -19,7 +19,7 @@ import { selectUnits } from "./selectUnits.ts";
 import type { UnitTree } from "./unitTree.ts";
 
 export interface ServiceOptions extends Omit<SessionOptions, "files" | "renderings"> {
-  /** Gives the same workspace as another revision has it. */
+  /** Opens this workspace at another Git revision. */
   openRevisionWorkspace(revision: Revision): Workspace;
 }
 

@@ -43,7 +43,7 @@ export interface UnitSelection {
 interface SelectionOptions {
   /** All plain manifests form one unit. Otherwise those of each folder do. */
   readonly isSingleApply: boolean;
-  /** The base stands in for the cluster, so no live object can show that a manifest is applied. */
+  /** The cluster is simulated from the base revision, so no live object can show that a manifest is applied. */
   readonly isSimulated: boolean;
 }
 
@@ -53,14 +53,14 @@ export async function selectUnits(
   inputs: readonly InputFileText[],
   { isSingleApply, isSimulated }: SelectionOptions,
 ): Promise<readonly UnitSelection[]> {
-  // A helmfile is not applied itself: it stands for its releases.
+  // A helmfile is not applied itself, so select the releases that it lists.
   const listedUnitsPerInput = await Promise.all(
     inputs.map(({ name, path = name, text }) => workspace.catalog.findUnitsListedIn(path, text)),
   );
   const inputPaths = new Set(inputs.map((input) => input.path));
-  const appliedInputs = [] as InputFileText[];
-  const unusedInputs = [] as InputFileText[];
-  const unrenderedUnits = [] as ApplyUnit[];
+  const appliedInputs: InputFileText[] = [];
+  const unusedInputs: InputFileText[] = [];
+  const unrenderedUnits: ApplyUnit[] = [];
   for (const [index, input] of inputs.entries()) {
     if (listedUnitsPerInput[index]?.length !== 0 || isJsonnetOfOtherUnit(workspace, input, inputPaths)) continue;
     const unrenderedUnit = findUnrenderedSource(workspace, input, inputPaths);

@@ -112,7 +112,8 @@ function isUnusedBase(
 }
 
 /**
- * Returns the unit that stands for a source of Tanka, Jsonnet, cdk8s or an unknown chart; undefined for any other file.
+ * Returns a placeholder unit, reported as not checked, for a source of Tanka, Jsonnet, cdk8s or an unknown chart;
+ * undefined for any other file.
  */
 export function findUnrenderedSource(
   workspace: Workspace,
@@ -135,8 +136,9 @@ export function findUnrenderedSource(
     name: getRepositoryRelativeName(target, repositoryRoots),
     source: { kind: "unavailable", ...explanation },
   });
-  // The advice is run from the folder in which the file was named.
-  const [fileArgument, folderArgument] = [input.name, path.dirname(input.name)].map(quoteShellPath);
+  // The suggested commands use the path as the user gave it, so that they work from the current directory.
+  const fileArgument = quoteShellPath(input.name);
+  const folderArgument = quoteShellPath(path.dirname(input.name));
   if (path.basename(file) === "cdk8s.yaml")
     return create(folder, describePipe("cdk8s is never run", `(cd ${folderArgument} && cdk8s synth --stdout)`));
   if (!file.endsWith(".jsonnet"))

@@ -22,14 +22,14 @@ export interface UnitTree extends Planner {
   indexFiles(files: readonly string[]): Promise<void>;
   /**
    * Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to
-   * that unit. `isSimulated`: the base stands in for the cluster.
+   * that unit. `isSimulated`: the cluster is simulated from the base revision.
    */
   selectUnits(
     inputs: readonly InputFileText[],
     only: ApplyUnit | undefined,
     isSimulated?: boolean,
   ): Promise<readonly UnitSelection[]>;
-  /** Opens the same workspace as another revision has it, without any unit. */
+  /** Opens this workspace at another Git revision, with no unit selected yet. */
   openRevision(revision: Revision): UnitTree;
 }
 

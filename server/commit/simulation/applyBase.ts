@@ -44,8 +44,8 @@ import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
 import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
 
 /**
- * Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is
- * reported as incomplete.
+ * A placeholder in a removed unit's inventory for the objects that are not known. Reading the placeholder fails, so the
+ * cascading deletion is reported as incomplete.
  */
 export const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
 const noValues: NonNullable<StoredRelease["values"]> = { supplied: new Map(), chartDefaults: new Map() };
@@ -60,7 +60,8 @@ export async function applyUnit(
   isRemoved: boolean,
 ): Promise<{ readonly applied: AppliedUnit; readonly children: readonly ApplyUnit[] }> {
   let rendered: RenderedUnit | undefined;
-  // Report empty stored values. If they were unknown, a chart's failure would be uncertain, as they might prevent it.
+  // Give Helm an empty last release. With unknown stored values, a failed render would count as uncertain, since those
+  // values might prevent the failure.
   const readLastRelease = async (): Promise<StoredRelease> => ({ manifest: "", values: noValues });
   const planner = withSimulatedCluster(base, selection, emptyClusterView);
   const { plan, childUnits } = await planSelectedUnit(
@@ -96,13 +97,15 @@ export async function applyUnit(
     cause === "too-large" ? describeUnrendered(unit, "tooLarge") : [],
   );
   const partialGaps = [...(rendered === undefined || hasFailure ? [] : listMissingObjects(rendered)), ...planGaps];
-  const gaps = inputGap ? [inputGap] : isComplete || partialGaps.length > 0 ? partialGaps : [describeUnrendered(unit)];
+  const renderGaps = isComplete || partialGaps.length > 0 ? partialGaps : [describeUnrendered(unit)];
+  const gaps = inputGap ? [inputGap] : renderGaps;
   const objects = hasFailure ? [] : [...readableObjects, ...encryptedObjects];
   const chartCrds = (rendering?.crds ?? [])
     .flatMap((text) => readDocumentsAsKubectl(text).documents)
     .map(storeAsWritten);
   const { deployer } = unit;
-  const keys = [...objects.map(({ key }) => key), ...(isRemoved && gaps.length > 0 ? [unknownObjectKey] : [])];
+  const keys = objects.map(({ key }) => key);
+  if (isRemoved && gaps.length > 0) keys.push(unknownObjectKey);
   const applied: AppliedUnit = {
     unit,
     objects: [...objects, ...chartCrds],
@@ -136,7 +139,7 @@ function isTakenForClusterScoped(unit: ApplyUnit, key: ObjectKey, { kind }: Snap
  * Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known.
  */
 function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetadata): Value | undefined {
-  // An object that the deployer is told to ignore has no applier, but may exist all the same.
+  // An object that the deployer is configured to ignore has no applier, but may still exist, so assume a default one.
   const applier = snapshot.applier.decided ? snapshot.applier : inferApplierForFirstApply(undefined);
   const sentValue = withTracking(snapshot.object.value, tracking);
   // Keep the fields that a controller removes after the apply, or every later plan would seem to add them.

@@ -24,7 +24,7 @@ import { buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../s
 import { applyUnit } from "./applyBase.ts";
 import type { AppliedUnit } from "./simulatedCluster.ts";
 
-/** Each commit is indexed anew, so few are tried. */
+/** Limits the search through earlier commits, since the repository must be indexed again for each. */
 const maxCommits = 10;
 
 /**
@@ -59,7 +59,8 @@ export async function applyLastBuilds(
       const stillFailing: AppliedUnit[] = [];
       for (const failed of failedUnits)
         if (isDeployed(failed) && (await applyEarlier(failed)) === "fails") stillFailing.push(failed);
-      [failedUnits, revision] = [stillFailing.filter(isDeployed), earlier];
+      failedUnits = stillFailing.filter(isDeployed);
+      revision = earlier;
     } finally {
       earlier.close();
     }

@@ -165,11 +165,13 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
           ? undefined
           : own?.release !== undefined,
       findObject,
-      listApplied: (kind) =>
-        [...(own ? [own] : []), ...deployedUnits.filter((other) => other !== own && isInSameCluster(other))].flatMap(
-          ({ objects }) =>
-            objects.flatMap(({ key, value }) => (key.kind === kind && value !== undefined ? [value] : [])),
-        ),
+      listApplied(kind) {
+        const units = deployedUnits.filter((other) => other !== own && isInSameCluster(other));
+        if (own !== undefined) units.unshift(own);
+        return units.flatMap(({ objects }) =>
+          objects.flatMap(({ key, value }) => (key.kind === kind && value !== undefined ? [value] : [])),
+        );
+      },
       listControllers,
     };
   };

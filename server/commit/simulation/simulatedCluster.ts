@@ -36,7 +36,7 @@ export interface AppliedUnit {
   readonly gaps: readonly BaseGap[];
   /** Its sync hooks as JSON. They are no part of `objects`. */
   readonly hooks?: ReadonlySet<string>;
-  /** Says that an earlier commit stands in for the base. */
+  /** Set if the unit does not build in the base. The text tells the user which earlier commit is used instead. */
   readonly note?: string;
   /** Its deployer object. `status` is undefined if its inventory is unknown. */
   readonly controller: (AppliedObject & { readonly status: Value | undefined }) | undefined;
@@ -95,7 +95,9 @@ function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): Rend
   if (own === undefined || rendering.refusal !== undefined) return rendered;
   // Skip a tool without an inventory, such as kubectl: it deletes nothing, and its objects report their own gaps.
   const omissions = (getToolProfile(unit).keepsInventory ? selectNewGaps(own.gaps, rendered) : []).map((gap) => ({
-    ...{ nextStep, ...gap, ...unit.declaredAt },
+    nextStep,
+    ...gap,
+    ...unit.declaredAt,
     message: `deletions were not checked: ${gap.message}`,
     kinds: [],
   }));

@@ -32,14 +32,17 @@ export function settleUnchangedUnknowns(
   const hasUnknownRemoval = [...formerObjects.keys()].some(
     (name) => nameContainsPlaceholder(name) && !objects.has(name),
   );
-  const [formerOutline, outline] = [before, after].map((unit) =>
+  const printOutline = (unit: RenderedUnit | undefined): string =>
     JSON.stringify([
       unit?.release?.name,
       unit?.release?.namespace,
       unit?.rendering.leftOut?.map(({ message }) => message),
-    ]),
-  );
-  if (hasUnknownRemoval || formerOutline !== outline || (before?.rendering.refusal ?? after?.rendering.refusal))
+    ]);
+  if (
+    hasUnknownRemoval ||
+    printOutline(before) !== printOutline(after) ||
+    (before?.rendering.refusal ?? after?.rendering.refusal)
+  )
     return plan;
 
   const isSettledGap = ({ cause, file }: Gap): boolean =>

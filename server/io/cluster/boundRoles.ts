@@ -78,12 +78,12 @@ export function createBoundRoleReader(
 }
 
 function namesUser(subject: Value, user: string, bindingNamespace: string | undefined): boolean {
-  const [kind, name = "", namespace = bindingNamespace] = ["kind", "name", "namespace"].map((key) =>
-    stringAt(subject, key),
-  );
+  const kind = stringAt(subject, "kind");
+  const name = stringAt(subject, "name") ?? "";
+  const namespace = stringAt(subject, "namespace") ?? bindingNamespace;
   if (kind === "ServiceAccount") return user === `system:serviceaccount:${namespace}:${name}`;
   if (kind === "User") return user === name;
-  // A service account's groups follow from its name.
+  // The subject is a Group. A service account belongs to the group of its namespace, which its user name contains.
   return user.startsWith("system:serviceaccount:") && name === `system:serviceaccounts:${user.split(":")[2]}`;
 }
 

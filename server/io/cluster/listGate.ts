@@ -28,7 +28,10 @@ export function createListGate(connection: Pick<ApiServerConnection, "get">): Li
   let rolesAllowList: BoundRoleReader | undefined;
   let areRolesComplete: Promise<boolean> | undefined;
 
-  /** Roles that do not explain the lists that were allowed are only a part of the user's permissions. */
+  /**
+   * Whether the bound roles account for every list that the server has allowed. If not, the user has further
+   * permissions, such as through a group, and the roles cannot rule out a list.
+   */
   async function explainsAllowedLists(allowsList: BoundRoleReader): Promise<boolean> {
     const answers = await Promise.all(allowedLists.map(({ kind, namespace }) => allowsList(kind, namespace)));
     return answers.length > 0 && answers.every((isAllowed) => isAllowed === true);

@@ -45,7 +45,10 @@ export async function listObjects(
   return { problem: `there are more than ${pageSize * maxPages}` };
 }
 
-/** Admission goes by the bounds in a quota's status. Its usage is left out, since that changes all the time. */
+/**
+ * Keeps a ResourceQuota's `status.hard`, which admission enforces. `status.used` is left out, since it changes all the
+ * time.
+ */
 function listEnforcedBounds(kind: string, item: Value): readonly (readonly [string, Value])[] {
   const hard = kind === "ResourceQuota" ? valueAt(item, "status", "hard") : undefined;
   return hard === undefined ? [] : [["status", new Map([["hard", hard]])]];

@@ -42,7 +42,7 @@ interface GetRequestBatch {
   hasResponse: boolean;
   /** The failure to return for the remaining objects once the batch gives up. */
   finalFailure: ApiAnswer | undefined;
-  /** How many GETs the others wait for, where the collection may well be forbidden or failing. Otherwise 0. */
+  /** How many GETs are sent first, as probes, if the collection is likely to be forbidden or failing. Otherwise 0. */
   readonly probeCount: number;
   readonly probes: Promise<ApiAnswer>[];
 }
@@ -53,7 +53,10 @@ const maxBatchFailures = 3;
 const maxBatchRefusals = 2;
 /** The minimum number of objects for which LIST replaces individual GETs. */
 export const minObjectsForList = 8;
-/** The same within a namespace, which seldom holds many other objects of the kind. */
+/**
+ * The minimum for a LIST within one namespace. It is lower because a namespace seldom holds many other objects of the
+ * kind.
+ */
 const minObjectsForNamespacedList = 4;
 /** How long to avoid LIST after it was forbidden. */
 const listDeniedTtlMs = 300_000;
@@ -195,9 +198,10 @@ function toUnrequestedAnswer({ resource, source }: RestLocation): ObjectReadResu
 
 /** Records a response. One object can fail on its own, so the batch gives up only if no request was answered. */
 function recordResponse(batch: GetRequestBatch, response: ApiAnswer): void {
-  if (response.state !== "unreachable" && response.state !== "slow")
-    [batch.hasResponse, batch.finalFailure] = [true, undefined];
-  else if (++batch.failureCount >= maxBatchFailures && !batch.hasResponse) batch.finalFailure = response;
+  if (response.state !== "unreachable" && response.state !== "slow") {
+    batch.hasResponse = true;
+    batch.finalFailure = undefined;
+  } else if (++batch.failureCount >= maxBatchFailures && !batch.hasResponse) batch.finalFailure = response;
 }
 
 /** Returns a signal that aborts once all of the given signals have. */
@@ -258,7 +262,10 @@ async function findObjectsByListing(
       // HTTP 410 means that the continue token expired, so restart once.
       const canRestart = continueToken !== "" && "status" in response && response.status === 410 && !hasRestarted;
       if (!canRestart) return { isComplete: false, resourceVersion, failure: response.state };
-      [hasRestarted, continueToken, listedCount, resourceVersion] = [true, "", 0, undefined];
+      hasRestarted = true;
+      continueToken = "";
+      listedCount = 0;
+      resourceVersion = undefined;
       continue;
     }
     const items = valueAt(response.body, "items");

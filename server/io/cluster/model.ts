@@ -36,7 +36,7 @@ export interface RequestFailure {
   readonly state: "denied" | "signedOut" | "unreachable" | "slow";
   readonly message: string;
   /**
-   * Stands for `message` in an error about a Secret. Set if `message` has text from the server that may quote the
+   * Replaces `message` in an error about a Secret. Set if `message` has text from the server that may quote the
    * object.
    */
   readonly redactedMessage?: string;

@@ -149,7 +149,7 @@ export type DryRunAnswer =
       readonly message: string;
     };
 
-/** The cluster facts that a Helm chart reads from `.HelmCapabilities`. An absent property is unknown. */
+/** The cluster facts that a Helm chart reads from `.Capabilities`. An absent property is unknown. */
 export interface HelmCapabilities {
   /** The server's version, such as "v1.34.3". */
   readonly kubeVersion?: string;

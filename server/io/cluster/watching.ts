@@ -159,7 +159,8 @@ export function createWatcher(
       onInterrupted({ isPermanent, reason }) {
         // One interruption is routine. If the retry fails too, a read shows at once whether the cluster is down.
         const hasRetryFailed = ++interruptionsSinceEvent === 2 && !isPermanent;
-        // The read would overtake the events that a resumed watch still delivers.
+        // Skip the read if a listener needs every version: its result would arrive before the older events of the
+        // resumed watch.
         if (hasRetryFailed && !needsEveryVersion) void rereadObjects(activeWatches);
         if (hasRetryFailed || isPermanent) logPolling(collection, reason);
         if (isPermanent) deniedUntilByCollection.set(collection, performance.now() + watchDeniedTtlMs);

@@ -1,6 +1,6 @@
 /**
- * Remembers what the disk has answered during one plan of the command line. The inputs, the indexes and the builds read
- * the same files, and so does a base revision for each file that the change leaves alone.
+ * Caches file stats, folder listings and texts during one plan of the command line. The inputs, the indexes and the
+ * builds read the same files, and so does a base revision for each file that the change leaves alone.
  */
 import type { Dirent, Stats } from "node:fs";
 
@@ -19,7 +19,7 @@ export interface DiskMemo {
 const maxTotalLength = 32 * 1024 * 1024;
 let current: { readonly memo: DiskMemo; readonly changingFolder: string } | undefined;
 
-/** Takes the disk as unchanging, except below `changingFolder`, and returns the function that ends this. */
+/** Starts caching disk reads, except below `changingFolder`. Returns the function that stops it. */
 export function rememberDiskReads(changingFolder: string): () => void {
   current = {
     changingFolder,
@@ -31,8 +31,8 @@ export function rememberDiskReads(changingFolder: string): () => void {
 }
 
 /**
- * Undefined if the path must be read from the disk each time. A folder around the changing one gains an entry when that
- * is created.
+ * Undefined if the path must be read from the disk each time. That includes the ancestors of `changingFolder`, whose
+ * listings change when it is created.
  */
 export function findDiskMemo(file: string): DiskMemo | undefined {
   return current === undefined || file.startsWith(current.changingFolder) || current.changingFolder.startsWith(file)

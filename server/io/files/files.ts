@@ -89,8 +89,8 @@ export interface WorkspaceFilesOptions {
 export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   configure(options: Partial<WorkspaceFilesOptions>): void;
   /**
-   * Lets these texts stand in for their files at the next refreshes, which look at the disk again even if it is assumed
-   * not to change.
+   * Makes later refreshes use these unsaved editor texts instead of the files on disk. If `touchedFiles` has a
+   * kustomization, the next refresh rereads the kustomizations even with `assumesUnchangingDisk`.
    */
   setUnsavedTexts(texts: ReadonlyMap<string, string>, touchedFiles: readonly string[]): void;
   /**
@@ -214,7 +214,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     const realRoots = getConfiningRoots()?.map((root) => resolveRealPath(root).catch(() => root));
     return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
-  /** A component may serve hundreds of units, and each of them asks about its files. */
+  /** Caches lookups by file, since hundreds of units may include one kustomize component and ask about its files. */
   const createCaches = (findAppliedFolders = createAppliedFolderFinder(index)) => ({
     findAppliedFolders,
     roles: new Map<string, FileRole>(),
@@ -262,7 +262,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     const problem = projectConfigs.getRules(absolutePath)?.error;
     if (problem !== undefined) return { kind: "misconfigured", problem };
     const usage = kustomizations.findUsage(absolutePath);
-    // A one-off run decides this when it selects units, where it knows whether the user named the file.
+    // A one-off run detects disabled files later, during unit selection, which knows whether the user named the file.
     const disabler =
       isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
     if (disabler !== undefined) return { kind: "disabled", disabledIn: getDisplayName(disabler, options.roots) };
@@ -313,7 +313,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       const folders = collectFolders();
       await chartFiles.refresh([...folders].flatMap(listPossibleChartFiles), allowedRoots);
       await projectConfigs.refresh(folders, allowedRoots);
-      [loadedFolders, caches] = [folders, createCaches(caches.findAppliedFolders)];
+      loadedFolders = folders;
+      caches = createCaches(caches.findAppliedFolders);
       return hasSavedChanged;
     },
     hasLoaded: (folder) => loadedFolders.has(folder),

@@ -43,7 +43,7 @@ interface IndexedMount extends Mount {
   readonly childrenByFolder: ReadonlyMap<string, ReadonlyMap<string, MountEntry>>;
   /** The folders that have an entry below them, at any depth. */
   readonly foldersWithEntries: ReadonlySet<string>;
-  /** Reading one file resolves its path about ten times. */
+  /** A cache, because reading one file resolves its path about ten times. */
   readonly resolvedPaths: Map<string, MountedPath | string>;
 }
 
@@ -85,8 +85,8 @@ export function findMountedPath(file: string): MountedPath | string | undefined 
 }
 
 /**
- * Returns the path on disk that a path stands for; undefined if a revision has something of its own there, or a link on
- * the way.
+ * Returns the path on disk that backs a path. Undefined if a mounted revision replaces that path, or reaches it through
+ * a symbolic link.
  */
 export function findUnchangedDiskPath(file: string): string | undefined {
   const mounted = findMountedPath(file);

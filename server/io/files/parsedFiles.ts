@@ -62,12 +62,12 @@ export interface ParsedFileCacheOptions<T> {
 
 /**
  * The parses that the caches of a working tree and of its revisions share. Their key is the file's stats, which are one
- * object for all of them while the disk's answers are remembered (see `diskMemo.ts`) and the revision has not replaced
+ * object for all of them while disk reads are cached (see `diskMemo.ts`) and the revision has not replaced
  * the file.
  */
 export type SharedParses<T> = WeakMap<FileStats, ParsedFile<T>>;
 
-/** Returns the text that stands in for a file's content on disk. */
+/** Returns a file's unsaved editor text, which is used instead of its content on disk. */
 export type GetUnsavedText = (file: string) => string | undefined;
 
 /** Kept below the size of Node's thread pool, so that a hung disk leaves one thread for DNS lookups. */
@@ -179,8 +179,8 @@ export function createParsedFileCache<T>({
       lastTurnAt = performance.now();
     }
     /**
-     * The files that need waiting for. They are read before the next one that does not, so that the cache keeps the
-     * order.
+     * The files that must be read asynchronously. They are read before the next synchronously parsed file is added, so
+     * that the cache keeps the order of `files`.
      */
     const pendingFiles: string[] = [];
     async function readPendingFiles(): Promise<void> {
@@ -228,7 +228,7 @@ export function createParsedFileCache<T>({
       const firstSkipped = files[freeSlots];
       if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
       const hasChanged = await rebuildCache(files.slice(0, freeSlots), scope.allowedRoots, unchangedFiles);
-      // A search returns its files sorted.
+      // Sort after a partial refresh, so that the order is the same as after a full search.
       if (changedFiles !== undefined) cache = new Map([...cache].sort(([a], [b]) => (a < b ? -1 : 1)));
       return hasChanged;
     },

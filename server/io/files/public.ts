@@ -4,8 +4,8 @@
  * `git/revision.ts` opens a Git revision as a mount: a folder that exists only in memory, which the readers of
  * `regularFile.ts` resolve like any other. Base and head index a file that they have in common only once.
  *
- * The command line reads a small file synchronously once the disk has answered for it or its folder. During one plan it
- * also remembers what the disk has answered (`diskMemo.ts`), except in the cache of downloads.
+ * The command line reads a small file synchronously once the disk has responded in time for it or its folder. During
+ * one plan it also caches disk reads (`diskMemo.ts`), except in the cache of downloads.
  */
 
 export { parseChartReference, selectReleasesUsingFile } from "./configuredReleases.ts";

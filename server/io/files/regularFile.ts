@@ -107,12 +107,12 @@ async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
   return entries;
 }
 
-/** A subfolder answers as its parent has, unless another disk is mounted there. */
+/** Whether a folder is on the same device as its responsive parent, so that listing it synchronously will not hang. */
 function isOnDiskOfParent(folder: string): boolean {
   try {
     const stats = statWithoutWaiting(folder);
     if (typeof stats !== "object") return false;
-    // The parent has answered, even if the folder around it was never listed.
+    // A blocking stat of the parent is safe: it was listed in time, even if its own parent never was.
     const parentStats = statWithoutWaiting(path.dirname(folder));
     return stats.dev === (parentStats === "unknown" ? fs.statSync(path.dirname(folder)) : parentStats)?.dev;
   } catch {
@@ -187,7 +187,7 @@ const realPathByFolder = new Map<string, string>();
 async function resolveDiskPath(file: string): Promise<string> {
   const cachedPath = realPathByFolder.get(file);
   if (cachedPath !== undefined) return cachedPath;
-  // Elsewhere, `realpath` also corrects the letter case of a name.
+  // Take the shortcut only on Linux. On other platforms, `realpath` also corrects the letter case of a name.
   const isPlainPath = process.platform === "linux" && file === toAbsolutePath(file) && file !== path.dirname(file);
   const isSlow = !isPlainPath || typeof statWithoutWaiting(file) !== "object";
   const realPath = isSlow ? await withDiskTimeout(() => realpath(file)) : await resolveInFolder(file);

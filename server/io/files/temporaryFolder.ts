@@ -33,7 +33,8 @@ export async function writeFiles(
   folder: string,
   mode = 0o600,
 ): Promise<void> {
-  const [makeFolder, write] = allowsBlocking() ? [mkdirSync, writeFileSync] : [mkdir, writeFile];
+  const makeFolder = allowsBlocking() ? mkdirSync : mkdir;
+  const write = allowsBlocking() ? writeFileSync : writeFile;
   for (const subfolder of new Set([...files.keys()].map((file) => path.dirname(file))))
     await makeFolder(path.join(folder, subfolder), { recursive: true });
   // A few writers share one iterator, which bounds the open file descriptors.

@@ -51,11 +51,8 @@ export async function fetchChart(
   const downloadFolder = path.join(context.scratch, "downloads");
   await mkdir(downloadFolder);
   const { kind, version } = address;
-  const pullArgs = [
-    "pull",
-    "--destination=downloads",
-    ...(version === "" || version.startsWith("sha256:") ? [] : [`--version=${version}`]),
-  ];
+  const pullArgs = ["pull", "--destination=downloads"];
+  if (version !== "" && !version.startsWith("sha256:")) pullArgs.push(`--version=${version}`);
   const result = await (kind === "oci"
     ? pullFromRegistry(address, pullArgs, context)
     : pullFromRepository(address, pullArgs, repositories, context));

@@ -44,7 +44,8 @@ export async function writeCommitFiles(
     batchSize += file.size;
     if (batchSize < blobBatchBytes && file !== files.at(-1)) continue;
     await writeFiles(await readContents(git, batch), folder, readOnlyFileMode);
-    [batch, batchSize] = [[], 0];
+    batch = [];
+    batchSize = 0;
   }
   return sumDiskUsage(files.map((file) => file.size));
 }

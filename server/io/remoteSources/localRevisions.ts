@@ -15,7 +15,7 @@ import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./m
 export interface LocalRevisions extends RemoteSourceResolver {
   /** What a name is in the clone at `root`. A branch wins, as it does in Argo CD's list of refs. */
   classifyRef(root: string, name: string): Promise<"branch" | "tag" | undefined>;
-  /** False in an untrusted workspace. */
+  /** Whether Git ignores a file. Always false in an untrusted workspace, where git is not run. */
   readonly isIgnored: IsIgnored;
   /** In an untrusted workspace every file is kept as it is. */
   readonly findCrlfHandling: FindCrlfHandling;
@@ -77,7 +77,8 @@ export function createLocalRevisions(
       const { repositoryRoots: roots, trusted } = getWorkspaceScope();
       const { tags } = await getRefs(root);
       const ref = source.ref?.replace(/^refs\/tags\//, "") ?? "";
-      const [tag] = source.rangeOf ? selectTagsInRange([...tags], ref, source.rangeOf) : tags.has(ref) ? [ref] : [];
+      const exactTag = tags.has(ref) ? ref : undefined;
+      const tag = source.rangeOf ? selectTagsInRange([...tags], ref, source.rangeOf)[0] : exactTag;
       if (!trusted || (tag === undefined && !/^[\da-f]{7,64}$/.test(ref))) return undefined;
       const name = tag === undefined ? ref : `refs/tags/${tag}`;
       const key = [options.getScanCount(), root, name].join("\n");

@@ -9,8 +9,8 @@ export interface StaleSourceRecorder {
 const originalResolvers = new WeakMap<RemoteSourceResolver, RemoteSourceResolver>();
 
 /**
- * Wraps a resolver. Recorders do not nest, so a unit's parent, which is rendered on its behalf, keeps its sources to
- * itself.
+ * Wraps a resolver. Recorders do not nest, so when a unit's parent is rendered for that unit, the parent's stale
+ * sources are not reported for the child.
  */
 export function recordStaleSources(resolver: RemoteSourceResolver): StaleSourceRecorder {
   const original = originalResolvers.get(resolver) ?? resolver;

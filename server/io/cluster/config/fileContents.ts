@@ -26,7 +26,8 @@ export function createCachedFileReader(): CachedFileReader {
   return {
     async text(file) {
       const cachedFile = contentsByPath.get(file);
-      // This runs for each request, and the thread pool costs more than the call.
+      // The CLI stats a known file synchronously: this runs for each request, and the thread pool costs more than the
+      // stat.
       const fingerprint = fingerprintFile(
         await (cachedFile && allowsBlocking() ? statSync : stat)(file, { bigint: true }),
       );

@@ -57,18 +57,19 @@ const skippedKinds = new Set([
 ]);
 /** The kinds that charts create most, all of which the built-in role `view` may list. */
 const commonKinds = [
-  ...[
-    "Deployment",
-    "Service",
-    "ConfigMap",
-    "ServiceAccount",
-    "StatefulSet",
-    "DaemonSet",
-    "PersistentVolumeClaim",
-    "Job",
-    "CronJob",
-  ],
-  ...["Ingress", "NetworkPolicy", "HorizontalPodAutoscaler", "PodDisruptionBudget"],
+  "Deployment",
+  "Service",
+  "ConfigMap",
+  "ServiceAccount",
+  "StatefulSet",
+  "DaemonSet",
+  "PersistentVolumeClaim",
+  "Job",
+  "CronJob",
+  "Ingress",
+  "NetworkPolicy",
+  "HorizontalPodAutoscaler",
+  "PodDisruptionBudget",
 ];
 /** The kinds that charts often create, but that a limited role often may not list. */
 const privilegedKinds = new Set(["Secret", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"]);
@@ -94,7 +95,8 @@ export function createReleaseObjectFinder(
   let gateCreatedAt = performance.now();
 
   function forgetRefusals(): void {
-    [gate, gateCreatedAt] = [createListGate(connection), performance.now()];
+    gate = createListGate(connection);
+    gateCreatedAt = performance.now();
   }
 
   async function readPages(
@@ -140,7 +142,8 @@ export function createReleaseObjectFinder(
     { purpose }: ReleaseSearch,
     signal: AbortSignal,
   ): Promise<readonly ReleaseObjectListing[]> {
-    // The few refusals that are allowed are kept for the search that knows the chart's kinds.
+    // The gate allows only a few forbidden LISTs. After the first, save the rest for the search for deletions, which
+    // knows the chart's kinds, and let other searches list only the common kinds.
     const list = async (namespace: string | undefined): Promise<ReleaseObjectListing> =>
       purpose !== "deletions" && gate.hasRefusal() && !isCommonKind(kind)
         ? "denied"
@@ -225,7 +228,8 @@ function sortByLikelihood(kinds: readonly ListableKind[], renderedKeys: readonly
 }
 
 function toHelmReleaseObject({ apiVersion, kind }: ListableKind, item: Value): HelmReleaseObject | undefined {
-  const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(item, "metadata", key));
+  const namespace = stringAt(item, "metadata", "namespace");
+  const name = stringAt(item, "metadata", "name") ?? "";
   const member = toReleaseMember({ apiVersion, kind, namespace, name }, item);
   return member && { ...member, uid: stringAt(item, "metadata", "uid") };
 }

@@ -75,7 +75,8 @@ export class ProxyTunnelRefusedError extends Error {
 /** Opens a tunnel through the proxy, which resolves the server's host name. */
 async function openTunnel(proxy: URL, server: URL, trustOptions: TlsTrustOptions): Promise<Duplex> {
   const port = Number(server.port) || (server.protocol === "https:" ? 443 : 80);
-  const [userId = "", password = ""] = [proxy.username, proxy.password].map(decodeURIComponent);
+  const userId = decodeURIComponent(proxy.username);
+  const password = decodeURIComponent(proxy.password);
   if (proxy.protocol.startsWith("socks")) {
     // Loaded lazily, since SOCKS proxies are rare.
     const { SocksClient } = await import("socks");

@@ -93,7 +93,10 @@ export async function keepWatching(
       (line) => {
         if (stopSignal.aborted) return;
         const now = performance.now();
-        if (now - windowStart > budgetWindowMs) [spentBudget, windowStart] = [0, now];
+        if (now - windowStart > budgetWindowMs) {
+          spentBudget = 0;
+          windowStart = now;
+        }
         const shouldParseLine =
           !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.shouldParse(line);
         spentBudget += shouldParseLine ? parsedEventCost : 1;
@@ -113,8 +116,8 @@ export async function keepWatching(
       stopSignal,
     );
     if (signal.aborted) return;
-    // A server takes initial events plus bookmarks for a streaming list, which it refuses if its etcd sends no progress
-    // notifications.
+    // Retry without bookmarks. The API server treats a watch with initial events and bookmarks as a streaming list, and
+    // refuses that if its etcd sends no progress notifications.
     if (usesBookmarks && !hasReceivedEvent && streamFailure !== undefined && resourceVersion === cachedStateVersion) {
       usesBookmarks = false;
       continue;

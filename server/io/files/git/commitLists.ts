@@ -19,7 +19,7 @@ export async function listCommits(
   names: readonly string[],
   maxCount: number,
 ): Promise<readonly ListedCommit[] | undefined> {
-  // Along first parents, a branch's change counts from its merge, before which it was not deployed.
+  // Follow first parents only, so that a branch's change is dated by its merge commit. It was not deployed earlier.
   const args = ["rev-list", "--first-parent", `--max-count=${maxCount}`, "--format=%at %ct %P;%D", "--stdin"];
   const output = await git(args, `${["HEAD", "--", ...names].join("\n")}\n`);
   if (output === undefined) return undefined;
@@ -76,7 +76,7 @@ async function listChangedNames(
   if (output === undefined) return undefined;
   const changedNamesByCommit = new Map(commits.map(({ id }) => [id, new Set<string>()]));
   let changedNames: Set<string> | undefined;
-  // Each commit's id is followed by its names. No file can be named after a commit that holds it.
+  // The output has each commit id followed by its changed files. A file name cannot equal the id of its own commit.
   for (const word of output.toString().split("\0")) {
     if (changedNamesByCommit.has(word)) changedNames = changedNamesByCommit.get(word);
     else changedNames?.add(word);

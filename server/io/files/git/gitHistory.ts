@@ -13,7 +13,7 @@ import { findLocalGit, type GitOptions, type LocalGit, readGitObjects } from "./
 export interface GitHistory extends Pick<CommitHistory, "commits" | "isComplete"> {
   /** The files' texts by commit, without those that a commit lacks. A commit that cannot be read is left out. */
   readTexts(commitIds: readonly string[]): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>>;
-  /** Whether a commit removes lines from a file that may hold manifests. True if git cannot tell. */
+  /** Whether a commit removes lines from a file that may hold manifests. True if git fails. */
   removesLines(commitId: string): Promise<boolean>;
 }
 
@@ -62,7 +62,8 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
       const listed = (await listLastCommits([...namesByFile.values()])) ?? [];
       if (listed.length === 0) return undefined;
       const isShallow = listed.some(({ isGrafted }) => isGrafted);
-      // A shallow clone does not show where its branch left the default one. Every branch starts at the root.
+      // A shallow clone lacks the merge base with the default branch, so no commit counts as merged there. If the only
+      // commit is the root commit, it counts as merged, since every branch has it.
       let isMerged: MergeCheck = () => !isShallow;
       if (!isShallow && listed[0]?.firstParent !== undefined) {
         mergeCheck ??= readMergeCheck(git);
@@ -127,7 +128,10 @@ async function readTexts(
   return textsByCommit;
 }
 
-/** A partial clone also reports a file as missing if it only lacks its content. */
+/**
+ * Whether the commit's tree has none of these files. In a partial clone, `cat-file` also reports unfetched blobs as
+ * missing.
+ */
 async function lacksFiles(git: LocalGit, commitId: string, names: readonly string[]): Promise<boolean> {
   return (await git(["ls-tree", "--name-only", "-z", commitId, "--", ...names]))?.length === 0;
 }

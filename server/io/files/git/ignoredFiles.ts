@@ -36,7 +36,7 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
     if (formerRules !== undefined)
       outputs.push(await git?.([...listIgnoredArgs, "--no-exclude-per-directory", ...formerRules]));
     if (outputs.includes(undefined)) return () => base !== undefined;
-    // On macOS, Git composes the characters of a name, and the disk may not.
+    // Compare names in Unicode NFC: on macOS, Git prints them precomposed, while the file system may not.
     const names = outputs.join("").split("\0").filter(Boolean);
     const files = new Set(names.map((name) => path.resolve(repository, name).normalize()));
     return (file) => files.size > 0 && files.has(file.normalize());
@@ -79,7 +79,8 @@ async function listFormerRules(base: BaseRevision, repository: string): Promise<
       : "";
     const prefix = toSlashes(folder.slice(repository.length)).replace(/[*?[\\]/g, "\\$&");
     for (const line of text.split("\n").map((untrimmed) => untrimmed.replace(/^\ufeff/, "").trimEnd())) {
-      const [negation, pattern] = line.startsWith("!") ? ["!", line.slice(1)] : ["", line];
+      const negation = line.startsWith("!") ? "!" : "";
+      const pattern = line.slice(negation.length);
       const relative = pattern.slice(0, -1).includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`;
       if (pattern !== "" && !line.startsWith("#")) rules.push(`--exclude=${negation}${prefix}/${relative}`);
     }

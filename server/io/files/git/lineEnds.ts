@@ -52,7 +52,7 @@ export function createLineEndLookup(options: Pick<GitOptions, "roots" | "env">):
 function readHandling(info: string, convertsAll: boolean): CrlfHandling {
   const [contents = "", attributes = ""] = info.split("attr/").map((part) => part.trim());
   if (attributes === "-text" || (attributes === "" && !convertsAll)) return "kept";
-  // Where Git guesses, it leaves alone a binary file and one that was committed with CRLF.
+  // With automatic text detection, Git does not convert a binary file or one that was committed with CRLF.
   const isGuessed = attributes === "" || attributes.includes("text=auto");
   if (isGuessed && /i\/(?:crlf|mixed)|w\/-text/.test(contents)) return "kept";
   return attributes.includes("eol=crlf") ? "attribute" : "converted";

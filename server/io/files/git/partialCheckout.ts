@@ -1,4 +1,4 @@
-/** Tells whether a missing file may exist where the repository is deployed from. */
+/** Decides whether a file that this checkout lacks may still exist in the deployer's copy of the repository. */
 
 import path from "node:path";
 import { findGlobLimitError, parseGlob } from "../../../../shared/manifest/glob.ts";
@@ -20,7 +20,7 @@ const maxSubmodules = 200;
 
 /**
  * Whether a path is in a submodule that is not checked out, may be left out by a sparse checkout, or is ignored by Git.
- * Also true if a file that would tell cannot be read, since the missing path is then no certain failure.
+ * Also true if a `.gitmodules` or `.gitignore` cannot be read, since the missing path is then no certain failure.
  */
 export async function mayBeMissingOnlyHere(missingPath: string, root: string): Promise<boolean> {
   if (!isWithin(missingPath, root)) return false;

@@ -22,7 +22,7 @@ export interface Revision extends Omit<Mount, "entries"> {
   readonly commit: string;
   /**
    * The paths in the working tree that were added, edited or deleted since the revision. A folder, such as a new
-   * submodule, stands for everything in it.
+   * submodule, means that everything in it has changed.
    */
   readonly changedFiles: readonly string[];
   /** The revision's symbolic links, as paths in the working tree. */

@@ -104,7 +104,7 @@ export interface Repository {
   listFiles(): Promise<readonly string[]>;
   /** Like `listFiles`, for files of any name. */
   listAllFiles(): Promise<readonly string[]>;
-  /** Reads a file that a build may read. An unsaved text stands in for the file. */
+  /** Reads a file that a build may read. Unsaved editor text takes precedence over the disk. */
   readText(file: string, maxBytes?: number): Promise<TextRead>;
   /** Finds deployer objects of a kind, unrendered, ordered by proximity to the given file. */
   findObjects(kind: string, name?: string): readonly Value[];

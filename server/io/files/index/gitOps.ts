@@ -56,11 +56,11 @@ export interface CommitView {
   /** The objects that the unit no longer has and does not delete, and that another unit of the commit takes over. */
   readonly adoptedObjects?: readonly ObjectKey[];
   /**
-   * Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that it changes all
-   * the same.
+   * Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that the commit
+   * changes outside those paths.
    */
   readonly unwatchedEdits?: readonly string[];
-  /** Set if the prediction only answers a question, and is not the unit's plan. Nothing is sent as a dry run for it. */
+  /** Set for a what-if prediction, which is not reported as the unit's plan. No dry run is sent for it. */
   readonly isProbe?: true;
 }
 

@@ -22,15 +22,15 @@ export interface KustomizationGraph {
 export interface InnerOverlay {
   readonly folder: string;
   /**
-   * Whether those who include it give its objects other namespaces or names, so that the cluster can show who applied
-   * what.
+   * Whether the kustomizations that include it change its objects' namespaces or names. Live objects can then show
+   * whether it is also applied directly.
    */
   readonly isRenamed: boolean;
   /** Whether it sets a namespace or a name affix. */
   readonly choosesIdentity: boolean;
   /** Whether it also builds on another kustomization, as an environment's overlay does. */
   readonly isEnvironment: boolean;
-  /** Whether those who include it apply its objects just as it renders them. */
+  /** Whether the kustomizations that include it leave its objects unmodified. */
   readonly isPassedOn: boolean;
 }
 

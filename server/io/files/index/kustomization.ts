@@ -84,7 +84,7 @@ interface KustomizationUsage {
 
 interface ParsedKustomization extends KustomizationSummary {
   readonly references: readonly KustomizationUsage[];
-  /** The paths below its folder that list entries in comments name. */
+  /** The paths below the kustomization's folder that are named by commented-out list entries. */
   readonly disabledPaths: readonly string[];
   readonly pluginConfigs: readonly string[];
   readonly isOpen: boolean;
@@ -188,9 +188,10 @@ export function createKustomizationIndex(
     isOutermost,
     listInnerOverlays: (file) =>
       listIncludingFolders(file).flatMap((folder) =>
-        getOrCompute(innerOverlaysByFolder, folder, () =>
-          isOutermost(folder) ? [] : [findInnerOverlay(folder, graph) ?? []].flat(),
-        ),
+        getOrCompute(innerOverlaysByFolder, folder, () => {
+          const overlay = isOutermost(folder) ? undefined : findInnerOverlay(folder, graph);
+          return overlay === undefined ? [] : [overlay];
+        }),
       ),
     isFragment: (file) => usagesByPath.get(file)?.every(({ isResource }) => !isResource) === true,
     findDisablingKustomization(file) {
@@ -248,7 +249,10 @@ const nonResourcePathFields: readonly string[] = [
 ];
 
 const pluginFields: readonly string[] = ["generators", "transformers", "validators"];
-/** The fields whose files are all in the index, or that name none. A kustomization with any other is open. */
+/**
+ * The kustomization fields that name no files, or only files that the index tracks. A kustomization with any other
+ * field is "open": it may read files that the index does not list.
+ */
 const closedFields: ReadonlySet<string> = new Set([
   ...[
     "apiVersion",
@@ -278,7 +282,8 @@ const closedFields: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The working tree and its base have mostly the same kustomizations, and the folders of one repository often do too.
+ * Caches parses by text, since the working tree, its base revision and sibling folders often have identical
+ * kustomizations.
  */
 const documentsByText = new LRUCache<string, readonly Value[]>({
   maxSize: maxBytes,
@@ -348,7 +353,8 @@ function listReferences(kustomization: Value, file: string, modifiesResources: b
 function listChartInputs(kustomization: Value): readonly string[] {
   const chartHome = stringAt(kustomization, "helmGlobals", "chartHome") || "charts";
   return listAt(kustomization, "helmCharts").flatMap((chart) => {
-    const [name = "", version] = [stringAt(chart, "name"), stringAt(chart, "repo") && stringAt(chart, "version")];
+    const name = stringAt(chart, "name") ?? "";
+    const version = stringAt(chart, "repo") && stringAt(chart, "version");
     const valuesFiles = listPathEntries([
       valueAt(chart, "valuesFile") ?? null,
       ...listAt(chart, "additionalValuesFiles"),

@@ -5,19 +5,19 @@
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 
 /**
- * Stands for a kind in the repository index: a ConfigMap or Secret that kustomize or a controller makes, such as from
+ * A pseudo-kind in the repository index: a ConfigMap or Secret that kustomize or a controller makes, such as from
  * an ExternalSecret.
  */
 export const generatedSourceKind = "GeneratedSource";
 /**
- * Stands for a kind in the repository index: a StorageClass that a manifest, a patch or a chart's values allow to
+ * A pseudo-kind in the repository index: a StorageClass that a manifest, a patch or a chart's values allow to
  * expand.
  */
 export const expandableClassKind = "ExpandableClass";
 
 const sourceKindPattern = /kind["']?: ?["']?\w{0,40}(?:Secret|ConfigMap|Certificate|Bundle|Password)/;
 const generatorPattern = /(?:secret|configMap)Generator|SecretToRef|OutputsToSecret/;
-/** Such a document is a ConfigMap or Secret itself, or only refers to one. */
+/** Matches a document that generates no ConfigMap or Secret: it is one itself, or only refers to one. */
 const noProviderPattern = /^kind: ?["']?(?:Secret|ConfigMap)\b|(?:values|substitute)From/m;
 const expansionPattern = /allowVolumeExpansion(?!["']?: ?false)/;
 
@@ -27,10 +27,9 @@ export function findProvidedNames(text: string): readonly string[] {
   return splitDocuments(text).flatMap(({ text: document }) => {
     const makesSource =
       generatorPattern.test(document) || (sourceKindPattern.test(document) && !noProviderPattern.test(document));
-    const kinds = [
-      ...(makesSource ? [generatedSourceKind] : []),
-      ...(expansionPattern.test(document) ? [expandableClassKind] : []),
-    ];
+    const kinds: string[] = [];
+    if (makesSource) kinds.push(generatedSourceKind);
+    if (expansionPattern.test(document)) kinds.push(expandableClassKind);
     if (kinds.length === 0) return [];
     const names = new Set(
       [...document.matchAll(/\b(?:name|secretName)["']?: ?["']?([\w.-]{1,253})/g)].map(([, name]) => name),

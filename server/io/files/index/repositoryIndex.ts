@@ -212,7 +212,8 @@ export function createRepositoryIndex({
       const filesKey = [...roots, ...filesWithObjects].join();
       if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey)
         return false;
-      [indexedFilesKey, hasListedFiles] = [filesKey, false];
+      indexedFilesKey = filesKey;
+      hasListedFiles = false;
       findRepository = createRepositoryFinder(roots, allowedRoots, async (folder, glob) => {
         hasListedFiles = true;
         const files = await findMatchingFiles({ globs: [glob], roots: [folder], allowedRoots }, onUnread);
@@ -299,7 +300,7 @@ export function createRepositoryIndex({
 
 /** Lists the repository folders and input files that a declaration's sources refer to. */
 export function listDeclaredPaths({ sources }: ApplyDeclaration): readonly string[] {
-  return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
+  return sources.flatMap(({ folder, inputs }) => (folder === undefined ? inputs : [folder, ...inputs]));
 }
 
 function hasLocalChartInput({ sources }: ApplyDeclaration): boolean {

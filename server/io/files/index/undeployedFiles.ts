@@ -35,7 +35,7 @@ export function explainUndeployedFile(
     const name = toSlashes(getDisplayName(folder, repositoryRoots));
     const reader = index.findNaming(folder).find((declaration) => readsManifests(declaration, folder));
     if (reader !== undefined) {
-      // An object that points at the folder around it is the one that is applied by hand.
+      // A deployer object whose source is a folder above its own file is a bootstrap object, which is applied by hand.
       const isBootstrap = declared.some(({ sources }) => sources.some((source) => source.folder === folder));
       const hasKustomization = index.existsIn(folder);
       return isBootstrap || (depth === 0 && !hasKustomization)
@@ -63,11 +63,17 @@ function explainUnreadSubfolder(
   hasKustomization: boolean,
 ): UndeployedFile {
   const reader = `${stringAt(value, "kind")} ${name}`;
-  const [reason, advice] =
-    tool === "argo" && !hasKustomization
-      ? [`${reader} reads ${folderName}, but not its subfolders`, "Add a source for it, or set directory.recurse: true"]
-      : [`${reader} builds ${folderName}, and no kustomization there lists it`, "List it under resources"];
-  return { reason, advice, isInSource: true };
+  if (tool === "argo" && !hasKustomization)
+    return {
+      reason: `${reader} reads ${folderName}, but not its subfolders`,
+      advice: "Add a source for it, or set directory.recurse: true",
+      isInSource: true,
+    };
+  return {
+    reason: `${reader} builds ${folderName}, and no kustomization there lists it`,
+    advice: "List it under resources",
+    isInSource: true,
+  };
 }
 
 function readsManifests({ deployer, sources }: ApplyDeclaration, folder: string): boolean {
