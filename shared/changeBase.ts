@@ -8,7 +8,9 @@ export type ReadGit = (args: readonly string[]) => Promise<string | undefined>;
 
 export interface ChangeBase {
   readonly ref: string;
-  /** Set if `ref` is the branch's own copy on a remote, so that what was pushed is no change. */
+  /**
+   * Set if `ref` is the current branch's own remote copy. Commits that are already pushed then do not count as changes.
+   */
   readonly coversOnlyUnpushed?: true;
 }
 
@@ -72,8 +74,8 @@ async function listParents(git: ReadGit, current: Branch, upstream: Branch | und
 }
 
 /**
- * An upstream of another name is either where the branch started, or where it was pushed to. The reflog tells them
- * apart.
+ * Whether the current branch started from its upstream branch. An upstream with another name may instead be the branch
+ * that it was pushed to, which the reflog shows.
  */
 async function isParent(git: ReadGit, current: Branch, { name, remote }: Branch): Promise<boolean> {
   if (remote === undefined || [...mainBranchNames, developBranchName].some((known) => name === `${remote}/${known}`))

@@ -185,8 +185,8 @@ function normalizeMap(
 }
 
 /**
- * A CRD's schema can have a megabyte, and is normalized by the deployer and by the server, for each cluster that gets
- * it.
+ * Normalizes the schema of a new CRD, with a cache: it can have a megabyte, and is normalized twice for each cluster
+ * that gets it (as the deployer sends it, and as the server stores it).
  */
 function normalizeNewSchema(value: ValueMap, ref: TypeRef, context: NormalizationContext): Value {
   const known = normalizedSchemas.get(value);
@@ -199,8 +199,8 @@ function normalizeNewSchema(value: ValueMap, ref: TypeRef, context: Normalizatio
 const normalizedSchemas = new WeakMap<ValueMap, { readonly schema: Schema; readonly normalized: Value }>();
 
 /**
- * Whether a struct's field is a `ResourceList` of core/v1. The schema has no name for that type: it is each map of
- * quantities there.
+ * Whether a struct's field is a `ResourceList`. The schema has no name for that type, so every map of quantities in
+ * core/v1 counts as one.
  */
 function isResourceList(struct: TypeRef, field: TypeRef): boolean {
   return (

@@ -170,7 +170,10 @@ function formatComparisonError(live: Value, object: Value, type: SchemaType): st
   return `failed to compare objects: ${problems.length > 0 ? printValidationProblems(problems) : "a list's items cannot be told apart"}`;
 }
 
-/** The type that a set is known to fit. The owners stay the same over many predictions. */
+/**
+ * Caches the type that each field set is known to match, so that unchanged owners are not reconciled with the schema on
+ * every prediction.
+ */
 const fittingTypeBySet = new WeakMap<FieldSet, SchemaType>();
 
 /** Reconciles each owner's set with the current schema of its version, or returns an error message. */

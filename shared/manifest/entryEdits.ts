@@ -20,7 +20,10 @@ import {
 } from "./writeValues.ts";
 
 export interface EditedSource extends YamlSource {
-  /** Whether a new value may take several lines. A block scalar takes in the comments and blank lines below it. */
+  /**
+   * Whether a new value may span several lines. That can be unsafe, since a block scalar would absorb the comments and
+   * blank lines below it.
+   */
   readonly allowsBlocks: boolean;
 }
 
@@ -99,8 +102,7 @@ export function findExtraItems(longer: ValueList, shorter: ValueList): readonly 
 const maxPairedItems = 500;
 
 /**
- * Finds the items that become another value, as opposed to those that go. Each pair has the item's index and its new
- * value.
+ * Finds the list items that are edited in place rather than removed. Each pair has the item's index and its new value.
  */
 export function pairChangedItems(items: ValueList, wanted: ValueList): readonly (readonly [number, Value])[] {
   if (Math.max(items.length, wanted.length) > maxPairedItems) return [];
@@ -120,7 +122,10 @@ export function pairChangedItems(items: ValueList, wanted: ValueList): readonly 
   });
 }
 
-/** Zero for two different items, so that the comments of one do not pass to the other. */
+/**
+ * Scores how likely `other` is an edited version of `item`. Maps with different names score 0, so that the YAML
+ * comments of one item do not move to another.
+ */
 function rateLikeness(item: Value, other: Value, isInSamePlace: boolean): number {
   if (!isMap(item) || !isMap(other)) return Number(isInSamePlace);
   if (!equalValues(valueAt(item, "name") ?? null, valueAt(other, "name") ?? null)) return 0;
@@ -170,7 +175,10 @@ function replaceValue(
   ];
 }
 
-/** Without blocks, a new entry is added empty, and the next round writes its value on one line. */
+/**
+ * Returns null in place of a collection or multi-line string if block style is not allowed. The entry is then added
+ * empty, and the next round of edits writes its value on one line.
+ */
 function asPrintable({ allowsBlocks }: EditedSource, value: Value): Value {
   return allowsBlocks || !(isCollection(value) || String(value).includes("\n")) ? value : null;
 }

@@ -33,7 +33,8 @@ export function parseGlob(glob: string): Glob {
   return {
     test: (path) =>
       alternatives.some((globSegments, index) => {
-        // A search tests every file of a repository, and most differ in their last characters.
+        // Check the literal ending first: a search tests every file of a repository, and most paths fail on their last
+        // characters.
         if (!path.endsWith(literalEndings[index] ?? "")) return false;
         const prefix = plainPrefixes[index];
         return prefix === undefined

@@ -36,7 +36,10 @@ export function splitSelectorRequirements(selector: string): readonly string[] {
   return selector.match(/[^,(]+(?:\([^()]*\))?/g) ?? [];
 }
 
-/** Undefined if the requirement does not parse, or compares numbers. */
+/**
+ * Whether the labels meet one requirement of a selector. Undefined if the requirement does not parse, or compares
+ * numbers.
+ */
 export function matchesSelectorRequirement(
   requirement: string,
   getValue: (key: string) => string | undefined,

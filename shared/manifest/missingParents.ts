@@ -28,7 +28,7 @@ export function addMissingParents(
   });
 }
 
-/** Builds the value at `depth` that has all of these writes, whose paths agree up to there. */
+/** Builds one nested value that contains all of these writes. Their paths must share the first `depth` elements. */
 export function nestValues(writes: readonly [Write, ...Write[]], depth: number): Value {
   const whole = writes.find(({ path }) => path.length === depth);
   if (whole !== undefined) return whole.value;
@@ -36,7 +36,7 @@ export function nestValues(writes: readonly [Write, ...Write[]], depth: number):
     (group) => ({
       element: group[0].path[depth],
       value: nestValues(group, depth + 1),
-      // A whole item is written as it is given, which may omit a key that has a default.
+      // A write of a whole list item gets no merge keys added, since it may deliberately omit a key that has a default.
       isWhole: group.some(({ path }) => path.length === depth + 1),
     }),
   );

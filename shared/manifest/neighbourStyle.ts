@@ -55,7 +55,7 @@ function startsWithPadding(text: string, node: YamlNode): boolean {
     : node.entries.some(({ value }) => startsWithPadding(text, value));
 }
 
-/** Where a new node stands. A flow collection needs quotes around more strings than a block does. */
+/** The context of a new YAML node. More strings need quotes in a flow collection than in a block. */
 interface Place {
   readonly isInFlow: boolean;
   readonly isItem: boolean;
@@ -95,8 +95,8 @@ function restyleLike(node: unknown, models: readonly YamlNode[], place: Place): 
 }
 
 /**
- * Quotes a string if the nearest neighbour that had the choice is quoted. Where none had, an item of a list still
- * follows its siblings, since they stand side by side. A string that needs quotes anyway gets the neighbours' kind.
+ * Quotes a new string like its neighbours. The nearest neighbour that would be valid without quotes decides. If there
+ * is none, a list item still follows its siblings. A string that needs quotes anyway gets the neighbours' quote style.
  */
 function quoteLike(node: Scalar, models: readonly YamlNode[], { isInFlow, isItem }: Place): void {
   const { value } = node;
@@ -120,7 +120,7 @@ function orderKeys(keys: readonly string[], neighbours: readonly (readonly strin
     .map((names) => names.filter((name) => ownKeys.has(name)))
     .sort((a, b) => b.length - a.length);
   const isShared = new Set(sharedKeys);
-  // Keys that already agree with the neighbour keep their places, which may be those of the API type.
+  // If the shared keys are already in the neighbour's order, keep the whole order, which may be that of the API type.
   const agrees =
     sharedKeys.length > 1 && keys.filter((key) => isShared.has(key)).every((key, index) => key === sharedKeys[index]);
   return new Map([...new Set(agrees ? keys : [...sharedKeys, ...keys])].map((key, index) => [key, index]));

@@ -1,11 +1,13 @@
-/** Tells the comment that describes one key from a file's header, a group's heading and commented-out YAML. */
+/**
+ * Distinguishes the YAML comment that describes one key from a file's header, a group's heading and commented-out YAML.
+ */
 
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { Range } from "./model.ts";
 
 /**
- * Extends the whole lines of a removed entry over the comment above them, if it names the key or can describe nothing
- * else.
+ * Extends the line range of a removed entry to include the comment above it, if that comment names the key or can
+ * describe no other entry.
  */
 export function includeOwnComment(text: string, range: Range, key: string): Range {
   if (range.start !== startOfLine(text, range.start)) return range;
@@ -28,7 +30,7 @@ export function includeOwnComment(text: string, range: Range, key: string): Rang
   return namesKey || (start > 0 && !headsOtherKeys) ? { start, end: range.end } : range;
 }
 
-/** Also true of a directive, such as `yaml-language-server: …`. */
+/** Whether a comment looks like commented-out YAML, or like a directive such as `yaml-language-server: …`. */
 function looksLikeYaml(comment: string): boolean {
   return comment.startsWith("- ") || (comment.split(" ", 1)[0] ?? "").endsWith(":");
 }

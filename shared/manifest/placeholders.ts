@@ -52,14 +52,14 @@ export function containsPlaceholder(object: ManifestObject): boolean {
 export function nameContainsPlaceholder(text: string): boolean {
   if (["${", "$(", "{{"].some((opening) => text.includes(opening))) return true;
   if (text.includes("<") && text.lastIndexOf(">") > text.indexOf("<") + 1) return true;
-  // Between two words, `__` separates the levels of a setting. A token for sed is a word of its own, as in
-  // `web-__ENV__`.
+  // `__` inside a word separates the levels of a setting, as in `Logging__Level`. A placeholder for sed is a whole
+  // word, as in `web-__ENV__`.
   return text.includes("__") && text.split(/\W/).some((word) => /^__[A-Za-z]\w*__$/.test(word));
 }
 
 /**
- * A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. Prometheus'
- * `__name__` is none.
+ * A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, by sed or by hand. Prometheus'
+ * lower-case `__name__` does not match.
  */
 const wholeValuePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Z]\w*__)$/;
 /** Template expressions specific to Helm. */

@@ -19,7 +19,7 @@ export function readPrintedDocument(text: string, value: Value): ManifestDocumen
   if (identity === undefined || text.length > maxDocumentLength || !isOrdinaryObject(value, identity))
     return parseDocument(text);
   const range = { start: text.lastIndexOf("\n", text.length - 2) + 1, end: text.length - 1 };
-  // The tree takes twenty times the memory of the text, and is rarely needed twice.
+  // Hold the syntax tree weakly: it takes twenty times the memory of the text, and is rarely needed twice.
   let lastRoot: WeakRef<MapNode> | undefined;
   const source = {
     text,

@@ -28,7 +28,8 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
     // Like a values file, a kustomization is not a Kubernetes object, but it holds chart values only under
     // `valuesInline`.
     const { kind, objects } = parseDocument(document);
-    // A document that does not parse may be anything, and values may hold templates.
+    // An unparsable document may be a Helm values file. So may a template outside `templates/`, since values can
+    // contain template expressions.
     const mayBeValues =
       kind === "other" || kind === "broken" || (kind === "template" && !/[\\/]templates[\\/]/.test(file));
     const isValuesFile = mayBeValues && !kustomizationNames.includes(getFileName(file));
@@ -51,8 +52,8 @@ function getFileName(file: string): string {
 }
 
 /**
- * Whether the line of an edit at these keys may hold a secret. Only the name or path that identifies something is known
- * not to, and a removal is located at a neighbouring line.
+ * Whether the source line of an edit at these keys may hold a secret. Only an identifying name or path outside Helm
+ * values is known to be safe. A removal never is, because it is located at a neighbouring line.
  */
 export function mayBeSecretEdit(keys: readonly string[], isRemoval: boolean): boolean {
   const isIdentity = !isRemoval && /^(?:name|namespace|path|releaseName|targetNamespace)$/.test(keys.at(-1) ?? "");

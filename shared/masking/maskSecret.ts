@@ -60,7 +60,7 @@ export function mentionsSecretKind({ entries }: MapNode): boolean {
   });
 }
 
-/** Like `mentionsSecretKind`, for a document whose syntax tree is not at hand. */
+/** Like `mentionsSecretKind`, but searches the text, for a document without a syntax tree. */
 export function hasSecretKindLine(documentText: string): boolean {
   return /^["']?kind["']?[ \t]*:[ \t]*["']?secrets?\b/im.test(documentText);
 }

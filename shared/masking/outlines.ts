@@ -52,7 +52,7 @@ export function outlineJsonnetFields(before: Scalars, after: Scalars, source: st
 }
 
 function outlineScalars(before: Scalars, after: Scalars, hasPublicKey: (key: string) => boolean): Outline {
-  // A key that only moved is no change, so both sides list the keys that they share in the new order.
+  // Both sides print their shared keys in the new order, so that a key that only moved does not show in the diff.
   const sharedKeys = [...after.keys()].filter((key) => before.has(key));
   const print = (scalars: Scalars, order = sharedKeys.values()): string =>
     Array.from(scalars.keys(), (writtenKey) => {

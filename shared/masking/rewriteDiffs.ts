@@ -12,7 +12,7 @@ export function createDiffLineRedactor(
   publicTexts: readonly string[],
 ): (line: number, originalLine: string) => string {
   const redactedLines = redactForCodeFrames(file, content, findings).split(/\r?\n/);
-  // A Secret's value may happen to be a part of a public text.
+  // Lines with a Secret's value stay hidden, even if that value happens to be part of one of the `publicTexts`.
   const linesWithoutSecrets = (/\bkind["']?: *["']?Secret\b/.test(content) ? redactSecrets(content) : content).split(
     /\r?\n/,
   );

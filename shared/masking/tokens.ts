@@ -46,7 +46,7 @@ export function isInvalidBase64(text: string): boolean {
   return decodeBase64Bytes(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
 }
 
-/** A text can have tokens anywhere: a last-applied annotation has them inside its JSON. */
+/** Replaces every mask token in a text. Tokens can be anywhere, as inside the JSON of a last-applied annotation. */
 export function replaceMaskTokens(text: string, describeByteCount: (bytes: number) => string): string {
   return text.includes("hidden:")
     ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount)))

@@ -10,7 +10,8 @@ const mask = "•••";
 const minMaskedLength = 4;
 
 /**
- * A shorter word of a longer secret is masked only where it stands alone, since it is part of other words by chance.
+ * A word of a secret that is shorter than this is masked only as a whole word, since it may occur inside other words by
+ * chance.
  */
 const minEmbeddedWordLength = 8;
 
@@ -96,7 +97,7 @@ function maskSecretWords(
 ): string {
   const listWords = (text: string): readonly string[] => text.match(wordPattern) ?? [];
   const secretWords = new Set(secrets.flatMap(listWords));
-  // A template may change the case of a value, which hides little of it.
+  // Search case-insensitively, since a template may change the case of a secret value.
   const lowerCaseMessage = message.toLowerCase();
   const longWords = [...secretWords].filter(
     (word) => word.length >= minEmbeddedWordLength && lowerCaseMessage.includes(word.toLowerCase()),

@@ -1,12 +1,12 @@
 /** Encodes text without Node's `Buffer`. */
 
-// Every runtime has these two, but `shared` is compiled without their types.
+// Every runtime has these two globals, but `shared` is compiled without the types of Node and the DOM.
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare function btoa(binaryText: string): string;
 
 const utf8Encoder = new TextEncoder();
 
-/** A call can take only a limited number of arguments. */
+/** Bytes are converted in chunks, because a function call can take only a limited number of arguments. */
 const bytesPerCall = 8192;
 
 export function encodeUtf8(text: string): Uint8Array {

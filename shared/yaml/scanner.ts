@@ -81,8 +81,8 @@ export class Scanner {
   next(): Token {
     const token = this.peek();
     if (token.kind === "end") return token;
-    // Frees the previous token, so that those of a long document die young. The last one may still be needed for an
-    // error.
+    // Release the previous token, so that a long document's tokens are garbage-collected early. The current one may
+    // still be needed for an error message.
     if (this.nextTokenIndex > 0) this.tokens[this.nextTokenIndex - 1] = consumedToken;
     this.nextTokenIndex++;
     this.peekedToken = undefined;
@@ -222,7 +222,10 @@ export class Scanner {
     this.insertEmptyToken(insertIndex, kind, start);
   }
 
-  /** The place is nearly always just before the last token, where moving by hand is much faster than `splice`. */
+  /**
+   * Inserts a zero-width token. `index` is nearly always just before the last token, where shifting in a loop is much
+   * faster than `splice`.
+   */
   private insertEmptyToken(index: number, kind: TokenKind, start: number): void {
     const { tokens } = this;
     for (let position = tokens.length; position > index; position--) tokens[position] = tokens[position - 1] as Token;

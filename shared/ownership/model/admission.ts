@@ -1,4 +1,4 @@
-/** What admission judges a pod by, and what it objects to. */
+/** Types and helpers for pod admission: the policies of a namespace, and a pod's violations of them. */
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isList, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -9,9 +9,9 @@ import { listValueChildren } from "../../typed/atPath.ts";
 export interface PodPolicies {
   readonly namespace: string;
   readonly before: readonly Value[];
-  /** As the commit leaves them. */
+  /** The policy objects after the commit has been applied. */
   readonly after: readonly Value[];
-  /** Unset if there may be further LimitRanges, whose defaults complete a pod. */
+  /** False if the namespace may have further LimitRanges, whose defaults would fill in a pod's resources. */
   readonly knowsLimitRanges: boolean;
   /** The API server's minor version, if it was read. */
   readonly serverMinor?: number | undefined;

@@ -37,12 +37,13 @@ export interface ComparisonPolicy {
   /** What the deployer last reported for the object, if it compared with the same options. */
   readonly reportedState?: "same" | "differs" | undefined;
   /**
-   * Set if the deployer's last apply corrected the object by itself. Whoever has changed it since has done so twice.
+   * Set if the deployer's last apply was an automatic correction of this object. A difference now means that another
+   * manager has changed the object a second time.
    */
   readonly wasJustCorrected?: boolean;
   /**
-   * Set if the object still differed from the very manifest that the last apply sent. `images` are those that it sent,
-   * if reported.
+   * Set if the object still differed from the manifest right after the last apply. `images` are the container images
+   * that this apply sent, if the deployer reports them.
    */
   readonly unsettledApply?: { readonly images: readonly string[] } | undefined;
   /** How to make the comparison include what admission changes, as a clause. */

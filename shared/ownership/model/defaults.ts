@@ -96,7 +96,7 @@ function applyDefaults(
   live?: Value,
   isInsideAtomic = false,
 ): Value {
-  // A new CRD's schema gets no defaults, and is too large to copy for nothing.
+  // Skip a subtree that equals the live one, and a new CRD's schema, which gets no defaults and is expensive to copy.
   if (value === live || (live === undefined && defaultsKey.endsWith(".JSONSchemaProps"))) return value;
   const atom = resolveSchemaType(type);
   const isAtomic = isInsideAtomic || (isList(value) ? atom?.list : atom?.map)?.relationship === "atomic";

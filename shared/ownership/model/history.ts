@@ -34,7 +34,7 @@ export interface CommitHistory {
   readonly isPinned: boolean;
   /** When the uncommitted changes were saved. Undefined if there are none, or if some are unsaved. */
   readonly savedAt: number | undefined;
-  /** Undefined until the commit has been read. */
+  /** The object as it is in a commit. Undefined until that commit has been read. */
   findVersion(commitId: string): CommittedVersion | undefined;
   /**
    * Whether a commit removes lines from any manifest, as one that moves an object does. Undefined until Git has been
@@ -54,6 +54,6 @@ export interface AppliedRevisions {
 export interface HistoryRequest {
   /** The commits whose version is needed, the most important first. */
   readonly versions: readonly string[];
-  /** The commits of which `removesLines` is asked. */
+  /** The commits for which `CommitHistory.removesLines` is needed. */
   readonly origins: readonly string[];
 }

@@ -56,8 +56,8 @@ export interface Snapshot {
   /** The object as it appears in the last Helm release, if known. */
   readonly released?: Value;
   /**
-   * If Helm's release is unread: a manifest that is closer to it than `object`, from Git or from before the edits that
-   * are being tried.
+   * An estimate of `released` if Helm's last release was not read: the manifest from Git, or from before the edits that
+   * are being simulated.
    */
   readonly likelyReleased?: Value | undefined;
   /** Whether the last Helm release contains the object; undefined if that release is unknown. */
@@ -206,8 +206,8 @@ export interface KindInfo {
    */
   readonly schemaSource: "bundled" | "server" | "workspace" | "deduced";
   /**
-   * The schema of a workspace CRD beside that of the cluster. Only open files have it: a batch run knows which of the
-   * two is in force.
+   * The schema of a workspace CRD, if the cluster has one too. Set only for open files, since a batch run knows which
+   * of the two applies.
    */
   readonly workspaceType?: SchemaType;
   /** The cluster's schema, if `type` is that of a CRD which the same apply changes. */
@@ -288,7 +288,7 @@ export type LiveLookupResult =
   | {
       readonly state: "off";
       readonly message: string;
-      /** Connecting to it would help. */
+      /** The context that the user could connect to in order to get the live object. */
       readonly connect?: ConnectableContext;
       /** Set if the message explains this object alone. */
       readonly nextStep?: string;
@@ -343,8 +343,8 @@ export type Applier =
        */
       readonly isMethodAssumed?: true;
       /**
-       * Set if the manager has none of the file's values, and so may only have taken its fields. The file's neighbours
-       * then decide.
+       * Set if none of the manager's values match the file, so it may have taken the fields from the real applier. The
+       * appliers of neighbouring files then decide.
        */
       readonly isInDoubt?: true;
       /** Whether the manager applies more fields than this file contains, if configured. */
@@ -395,7 +395,7 @@ export function decodeLiveObject(object: Value): LiveObject {
   return { object, managedFields: entries, problems };
 }
 
-/** Whether the answer comes from the base of a change, which stands in for a cluster. */
+/** Whether the live object was simulated from the base revision of a change, instead of being read from a cluster. */
 export function isSimulated(live: LiveLookupResult): boolean {
   return "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
 }

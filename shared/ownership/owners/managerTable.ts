@@ -287,7 +287,7 @@ const controllers: readonly ManagerProfile[] = [
   ...listRows("Azure AKS", { kind: "platform" }, "aks", { name: "admissionsenforcer", traits: ["aks-enforcer"] }),
 ];
 
-/** These names stand for many writers, so only an entry's fields can tell its role. */
+/** Manager names that many different programs use, so only an entry's fields can show its role. */
 const ambiguousNames: readonly ManagerProfile[] = [
   ...listRows("node-fetch/node-fetch", library, "node-fetch"),
   ...listRows("square/okhttp", library, "okhttp"),
@@ -308,7 +308,8 @@ const ambiguousNames: readonly ManagerProfile[] = [
 ];
 
 /**
- * Patterns that suggest only a category. An operator or controller with the word of a later row in its name stays one.
+ * Name patterns that suggest only a category. The operator and controller patterns come early, so they win if a name
+ * also matches a later row.
  */
 const usualNames: readonly ManagerProfile[] = [
   ...listRows("convention", { kind: "nobody", restoresBackups: true }, "*backup*", "*restore*"),
@@ -362,7 +363,7 @@ export const managerProfiles: readonly ManagerProfile[] = [
   ...usualNames,
 ];
 
-/** The words by which the name of a pipeline is told. */
+/** Words that mark a field manager's name as that of a CI/CD pipeline. */
 export const pipelineWords: readonly string[] = [
   "ci",
   "cd",

@@ -31,15 +31,15 @@ export interface RoleEvidence {
   readonly role: "deployer" | "controller";
   /** A few words about the manager: "holds a finalizer". */
   readonly text: string;
-  /** Set if it shows more than the role does. */
+  /** The manager's category, if the evidence is more specific than the role. */
   readonly kind?: ManagerKind;
   /** Set if managers of other roles leave the same trace. */
   readonly isGuess?: true;
 }
 
 /**
- * What only a running program writes. A manifest may have a finalizer or a caBundle too, so those count only in a
- * partial write.
+ * Finds fields in the entry that only a controller writes. A manifest may have a finalizer or a caBundle too, so those
+ * count only if the entry is a partial write.
  */
 export function findControllerEvidence(
   entry: ManagedFieldsEntry,
@@ -129,7 +129,7 @@ export function hasCreatedObject(entry: ManagedFieldsEntry, live: LiveObject | u
   if (subresource !== "") return false;
   if (creationPathsByGroup.get(group)?.some((path) => hasAtOrBelow(fields, path))) return true;
   if (group === "admissionregistration.k8s.io" && listFieldNames(fields).has("sideEffects")) return true;
-  // A plain request owns the maps that it creates, and not only their keys.
+  // An Update entry owns `spec` itself, and not only its fields, only if its request created `spec`.
   if (
     operation === "Update" &&
     has(fields, fieldPath("spec")) &&
@@ -146,7 +146,7 @@ export function hasCreatedObject(entry: ManagedFieldsEntry, live: LiveObject | u
 function holdsMostFields(entry: ManagedFieldsEntry, live: LiveObject | undefined): boolean {
   const count = size(toBodyFields(entry.fields));
   const entries = live?.managedFields ?? [entry];
-  // Another manager may have applied the same fields since.
+  // Other entries may be equally large, since another manager may have applied the same fields later.
   const holdsNoMore = (other: ManagedFieldsEntry): boolean =>
     size(toBodyFields(other.fields)) + Number(other.time === entry.time) <= count;
   return count > 0 && entries.every((other) => other.fields === entry.fields || holdsNoMore(other));
@@ -171,8 +171,8 @@ const listFieldNames = memoize(
 );
 
 /**
- * The names that say nothing by themselves, and that this object shows to be controllers. A library's name stands for
- * many programs.
+ * Lists the unknown manager names whose entries in this object show them to be controllers. Default names of HTTP
+ * libraries are excluded, since many programs share them.
  */
 export function listEvidentControllers(live: LiveObject): readonly string[] {
   return live.managedFields

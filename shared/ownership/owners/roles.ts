@@ -58,7 +58,7 @@ export interface RoleContext
     Partial<Pick<Snapshot, "applier" | "object" | "policy" | "evidentControllers">> {
   readonly kind?: ManifestKind;
   readonly live?: LiveLookupResult | LiveObject;
-  /** Those of `live`, where that is only the object. */
+  /** The observed ownership changes, for callers whose `live` is a bare object and so does not carry them. */
   readonly ownershipChanges?: readonly OwnershipChange[];
 }
 
@@ -96,7 +96,8 @@ function computeClassification(context: RoleContext, entry: ManagerEntry): Manag
   const judgement: Judgement =
     configuredRole === undefined ? judgeEntry(context, entry) : { role: configuredRole, text: "by your roles" };
   const { role, text: evidence, isGuess } = judgement;
-  // Evidence or a pattern gives a role, but no certain habits.
+  // Keep the behaviour that the manager table lists, unless the role contradicts it and the manager is either
+  // configured by the user or an identified tool.
   const keepsHabits = role === rolesByKind[habits.kind] || (configuredRole === undefined && !isIdentified(entry));
   const kind = judgement.kind ?? (keepsHabits ? undefined : defaultKindsByRole[role]);
   return {
@@ -160,12 +161,12 @@ function isIdentified(entry: ManagerEntry): boolean {
 function judgeEntry(context: RoleContext, entry: ManagerEntry): Judgement {
   if (isIdentified(entry)) return { role: findRoleOfTool(entry, readLiveObject(context)) };
   const typicalKind = getTypicalKind(entry);
-  // Such an entry holds everybody's fields.
+  // An anonymous entry, such as `before-first-apply` or that of a backup restore, may hold any manager's fields.
   if (typicalKind === "nobody") return { role: entry.subresource === "status" ? "controller" : "unknown" };
   const fullEntry = toFullEntry(entry);
   const live = readLiveObject(context);
   const controllerEvidence = findControllerEvidence(fullEntry, live);
-  // What the table knows of a program's habits is more exact than its fields.
+  // For a known program, the manager table describes its behaviour more exactly than the entry's fields do.
   const hasKnownHabits = typicalKind !== "library" && findKnownManager(entry) !== undefined;
   if (controllerEvidence !== undefined)
     return hasKnownHabits ? { role: "controller", text: controllerEvidence.text } : controllerEvidence;
@@ -228,12 +229,13 @@ function isReconcilingItsOwnKind(entry: ManagerEntry): boolean {
 }
 
 /**
- * One shared field is common between teams that share an object, so it counts only for a name that sounds like a
- * pipeline.
+ * Whether an entry's fields look like an earlier apply of this manifest. Teams that share an object often overlap in
+ * one field, so that is enough only if the manager is named like a pipeline.
  */
 function looksLikeEarlierApply(context: RoleContext, manager: string, fields: FieldSet): boolean {
   const { sharedCount, manifestCount, isLikeManifest } = measureOverlap(context, fields);
-  // The file may have grown since. An apply that only adds to a workload does not repeat its selector.
+  // An entry that owns the selector applied the whole workload, even if the file has grown since: a partial apply would
+  // not repeat the selector.
   if (sharedCount >= 3 && hasAtOrBelow(fields, selectorPath)) return true;
   return isLikeManifest && sharedCount * 2 >= manifestCount && (sharedCount >= 2 || isPipelineName(manager));
 }
@@ -252,12 +254,14 @@ export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEn
   if (findConfiguredRole(entry.manager, names) !== undefined) return true;
   if (policy?.succeedsOtherDeployers === false) return false;
   const { sharedCount, manifestCount, isLikeManifest } = measureOverlap(context, entry.fields);
-  // A creator may also be another team that shares the object. One that applied this manifest would be no guess.
+  // A manager that is only guessed to be a deployer may be another team that shares the object, so require an Update
+  // entry with several of the file's fields.
   if (isGuess) return entry.operation === "Update" && sharedCount >= 3;
   if (isLikeManifest) return true;
-  // A client-side apply sends whole objects, and so did the command that created this one.
+  // The manager wrote a whole object, as `kubectl create` does. A client-side applier does too, so both describe the
+  // same manifest.
   if (writesWholeObjects(entry.manager)) return applier?.decided === true && applier.with !== "server-side";
-  // A retirement leaves the replicas with the old entry.
+  // Retiring a former deployer leaves only `replicas` in its entry.
   if (equalSets(toBodyFields(entry.fields), replicasField)) return true;
   const hasRecord = findDeploymentRecord(entry) !== undefined;
   // An update owns only what it changed, so the entry of a deployer that adopted the object is small.
@@ -312,8 +316,8 @@ const compareBodyFields = memoize((manifestFields: FieldSet) =>
 const getBodyFieldsByKind = memoize((_: Snapshot["object"]) => new Map<ManifestKind, FieldSet>());
 
 /**
- * The names among these entries that `roles` could tell more about. A library's name stands for many programs, so it
- * gets no role.
+ * Lists the manager names that the user could classify with the `roles` setting. Default names of HTTP libraries are
+ * excluded, since many programs share them.
  */
 export function listUnknownManagers(context: RoleContext, entries: readonly ManagerEntry[]): readonly string[] {
   const isUnknown = (entry: ManagerEntry): boolean => {

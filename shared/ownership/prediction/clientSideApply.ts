@@ -176,13 +176,13 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
       likelyReleased === undefined ? snapshot : { ...snapshot, object: { ...object, value: likelyReleased } },
     ),
   );
-  // Helm takes the new manifest of an object that it adopts for the old one, and so deletes nothing.
+  // When Helm adopts an object, it uses the new manifest as the previous one too, and so deletes nothing.
   if (!isBuiltIn && helmEntry === undefined && readReleaseAnnotations(liveValue) === undefined)
     return asMap(getSentObject(snapshot));
   const estimate = (found: ValueMap, recorded: Value): ValueMap =>
     estimateLastSentManifest(manifest, { found, recorded: asMap(recorded), live: asMap(liveValue) });
-  // Another Helm client made the release. A custom resource's patch is computed from the last manifest alone, so it
-  // cannot be left out.
+  // Without an entry of this manager, another Helm client made the release. A custom resource still needs an estimate,
+  // since its patch is computed from the last manifest.
   if (helmEntry === undefined) return isBuiltIn ? undefined : estimate(new Map(), liveValue);
   const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
@@ -204,8 +204,8 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
 });
 
 /**
- * Helm owns under `data` what it sent as `stringData`. A release with `data` would make a chart without it delete every
- * key.
+ * Removes the manifest's `stringData` keys from the estimated release's `data`, where managedFields records them.
+ * Otherwise the patch would seem to delete them, since the chart has no such `data`.
  */
 function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueMap {
   const stringData = manifest.get("stringData");
@@ -247,7 +247,8 @@ export const findAnnotationSizeError: (snapshot: Snapshot) => string | undefined
   const { applier } = snapshot;
   if (!applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
   const sentObject = padMaskedSecretValues(getSentObject(snapshot));
-  // A character takes at most six bytes in JSON, and three more if it is in an annotation, which counts by itself too.
+  // Avoid serializing small objects. A character adds at most nine bytes: six as escaped JSON in the last-applied
+  // annotation, and three more if it is itself in an annotation.
   const isSurelyWithinLimit = countCharacters(sentObject) * 9 <= maxAnnotationBytes;
   return isSurelyWithinLimit ? undefined : refuseOversizedAnnotations(withLastApplied(sentObject));
 });

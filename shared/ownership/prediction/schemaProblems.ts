@@ -106,7 +106,8 @@ export function isDroppedByGoType(snapshot: Snapshot, { kind, path }: SchemaProb
   if (kind !== "undeclared" || policy?.roundTripsThroughGoTypes !== true || kindsSentAsWritten.includes(object.kind))
     return false;
   const bundledType = findBundledKind(object.apiVersion, object.kind)?.type;
-  // The deployer keeps a field of a newer Kubernetes, and an older server then refuses it.
+  // A field in the bundled schema is assumed to be in the deployer's Go type too, so it is sent, and an older server
+  // refuses it.
   if (bundledType === undefined || typeAtPath(bundledType, path) !== undefined) return false;
   return findValidationErrors(snapshot).every(
     (problem) => problem.kind !== "wrongType" && problem.kind !== "unreadable",

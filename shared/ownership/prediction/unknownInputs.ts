@@ -35,7 +35,8 @@ export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): 
   // If a list item's name depends on an unknown input, that item may turn out to be the missing one.
   const mayAddMissingItem = (field: string): boolean =>
     /^\/\d+\/name$/.test(field.slice(pointer.length)) && isWithin(field, pointer);
-  // A simulated base was rendered without a digest too.
+  // Ignore the chart's digest if the live object is simulated from a base revision, since both sides were then rendered
+  // without it.
   return inputs
     .filter(({ name }) => name !== chartDigestInputName || !isSimulated(snapshot.live))
     .find(
@@ -213,7 +214,10 @@ function differsOnlyByKubePatch(snapshot: Snapshot, path: FieldPath): boolean {
   return ["$1", "$1.0"].some((short) => value.replace(/(1\.\d{1,3})\.\d{1,3}/g, short) === liveValue);
 }
 
-/** Whether the live value has a digest and another version before it, so that it changes whatever the new digest is. */
+/**
+ * Whether the live value is another chart version with Flux's digest suffix, so that the field changes whatever the new
+ * digest is.
+ */
 function hasOtherFluxVersion(snapshot: Snapshot, path: FieldPath): boolean {
   const liveValue = valueAtPath(getUpToDateLiveObject(snapshot.live) ?? null, path, snapshot.kind.type);
   const hasDigest = typeof liveValue === "string" && /[+_][0-9a-f]{12}$/.test(liveValue);

@@ -49,7 +49,8 @@ export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean)
     );
   };
   const knownRemovals = findDroppedFields(snapshot).removed.map(({ path }) => path);
-  // What goes anyway, such as the keys below a null, does not depend on the release.
+  // Fields that the apply removes in any case, such as the keys below a null, do not depend on the last release and are
+  // filtered out.
   const objectAfter = predictObjectAfterApply(snapshot);
   return live.live.managedFields
     .filter(mayHaveTakenFields)

@@ -29,7 +29,8 @@ export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((sn
   const dryRun = withoutLateAdoption(snapshot);
   const recreatesIfInvalid = policy.recreation?.when === "invalid";
   if ((dryRun === snapshot && !recreatesIfInvalid) || listInvalidPaths(dryRun).length === 0) return snapshot;
-  // The server reports a wrong type as an internal error, which force does not answer.
+  // Flux's `force` recreates only objects that the server calls invalid. A wrong type is reported as an internal error
+  // instead.
   return policy.recreation && recreatesIfInvalid && predict(dryRun).verdict !== "refused"
     ? toCreation(policy.recreation.because, dryRun)
     : dryRun;

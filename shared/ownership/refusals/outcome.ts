@@ -112,8 +112,8 @@ export const findPendingCrdCaveat: (snapshot: Snapshot) => string | undefined = 
 });
 
 /**
- * Returns a caveat if the server refuses what the chart's defaults render. A conflict stands, since it holds for nearly
- * any value.
+ * Returns a caveat if the server refuses an object that was rendered with the chart's default values. Conflicts get no
+ * caveat, since they occur with nearly any value.
  */
 export function findGuessedValuesCaveat(snapshot: Snapshot): string | undefined {
   const isRefused = snapshot.renderFacts?.hasGuessedValues === true && computeOutcome(snapshot).verdict === "refused";

@@ -81,7 +81,7 @@ const fluxRows = (kind: string): readonly Row[] => [
   { at: "spec/postBuild/substituteFrom/*", isTyped: true, isBuildInput: true },
 ];
 
-/** By user, the kinds as "group/Kind" with their rows. */
+/** Each entry has the category of the referring object, a pattern for its "group/Kind", and its reference fields. */
 const table: readonly (readonly [Reference["user"], RegExp, readonly Row[]])[] = [
   ["pod", /^\/Pod$/, below("spec", podRows)],
   [
@@ -204,7 +204,10 @@ function collectFields(
     }
 }
 
-/** A placeholder or an encrypted value is no name. */
+/**
+ * Reads an object's name from a field. Undefined for text that cannot be a name, such as a placeholder or an encrypted
+ * value.
+ */
 function readName(value: Value | undefined): string | undefined {
   const text = typeof value === "string" || typeof value === "number" || typeof value === "bigint" ? String(value) : "";
   return /^[\w.-]{1,253}$/.test(text) ? text : undefined;
@@ -335,7 +338,7 @@ function readMadeKeys(object: Value): OfferedObject["parts"] {
 function readKeys(object: Value, paths: readonly string[]): OfferedObject["parts"] {
   const maps = paths.flatMap((path) => selectFields(object, path));
   const names = maps.flatMap(({ value }) => (isMap(value) ? [...value.keys()] : []));
-  // An empty one is there for a controller to fill.
+  // An object without keys is probably filled by a controller, so its keys count as unknown.
   return maps[0] && names.length > 0 ? { names, pointer: maps[0].pointer } : undefined;
 }
 

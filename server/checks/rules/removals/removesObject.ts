@@ -144,8 +144,8 @@ function getDataFate({ dataFate, live }: PrunedObject): DataFate {
 }
 
 /**
- * The hover text for a removed object, which no longer has a manifest. The finding's message stands above it, and has
- * the advice.
+ * The hover text for a removed object, which no longer has a manifest. It has no advice, since the finding's message is
+ * shown above it.
  */
 export function explainPrunedObject({ notPrunedReason, tool }: PrunedObject): string {
   return notPrunedReason === undefined

@@ -151,7 +151,7 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
   };
 }
 
-/** Withholding one field can reveal the harm of another. */
+/** Planning takes several rounds, because withholding one field can reveal that removing another does harm. */
 const maxPlanningRounds = 5;
 
 /**

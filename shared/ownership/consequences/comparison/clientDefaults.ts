@@ -27,7 +27,10 @@ export function addClientDefaults(
   };
 }
 
-/** Takes back the added zero values, such as `divisor: "0"`, and a claim template's apiVersion and kind. */
+/**
+ * Removes what only the server adds to a defaulted value: zero values such as `divisor: "0"`, and a claim template's
+ * apiVersion and kind.
+ */
 function withoutServerAdditions(
   defaulted: Value,
   original: Value | undefined,
@@ -55,7 +58,8 @@ function withoutServerAdditions(
     const reduce = (keeps: boolean): Value =>
       withoutServerAdditions(child, originalChild, getFieldType(type, key), keeps);
     const reducedChild = reduce(keepsZeroValues);
-    // The defaults arrive as a patch, which replaces a list without a merge key by its whole serialization.
+    // Argo CD adds the defaults by a patch, which replaces a changed list without a merge key as a whole. Such a list
+    // therefore keeps its zero values.
     const isReplaced =
       !keepsZeroValues &&
       isList(child) &&

@@ -65,7 +65,8 @@ export function compareWithObject(snapshot: Snapshot, live: LiveObject, policy: 
   const allDifferences = listDifferences({ path: [], ...sides }, kind.type);
   if (allDifferences.length === 0) return { state: "same" };
   if (policy.unmodelled !== undefined) return { state: "unknown", reason: policy.unmodelled };
-  // Without a schema, a list may be merged by key and keep what the manifest lacks.
+  // Without a schema, the server may merge a list by key and keep items that the manifest lacks, so extra live content
+  // does not count as a difference.
   const isListGuessed = kind.schemaSource === "deduced" && policy.method !== "three-way";
   const differences = allDifferences.filter(
     ({ path, live: liveValue, expected }) =>
@@ -101,7 +102,10 @@ function getDesiredObject(snapshot: Snapshot, live: Value): Value {
   );
 }
 
-/** The changed values that an ignored manager owns. Counterpart in Go: Argo CD's util/argo/managedfields. */
+/**
+ * Finds the differing fields that the comparison skips because an ignored field manager owns them. Counterpart in Go:
+ * Argo CD's util/argo/managedfields.
+ */
 function findTrustedFields(
   { kind }: Snapshot,
   desired: Value,

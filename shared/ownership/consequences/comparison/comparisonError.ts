@@ -23,8 +23,8 @@ export function findComparisonError(snapshot: Snapshot): ComparisonError | undef
 }
 
 /**
- * Argo CD never applies such an object, but compares it. The caller must check that the object exists, and is compared
- * by its schema.
+ * Finds a schema error in an object with the hook annotation `Skip`, which Argo CD compares although it never applies
+ * it. The caller must check that the object exists and is compared by its schema.
  */
 function findErrorOfSkippedObject({ applier, kind, object }: Snapshot): ComparisonError | undefined {
   const isSkipped =
@@ -38,7 +38,10 @@ function findErrorOfSkippedObject({ applier, kind, object }: Snapshot): Comparis
   };
 }
 
-/** All objects are compared before any is applied, so a CRD of the same apply is not yet in force. */
+/**
+ * Finds a comparison error under the cluster's current CRD. The deployer compares all objects before it applies any, so
+ * a CRD change in the same apply has no effect yet.
+ */
 function findErrorWithFormerSchema(snapshot: Snapshot): ComparisonError | undefined {
   const { kind } = snapshot;
   if (kind.typeBeforeApply === undefined) return undefined;

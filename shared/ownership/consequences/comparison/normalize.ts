@@ -39,7 +39,10 @@ export function remarshal(object: Value, type: SchemaType): Value {
   return isDecodable ? normalizeAsGoClientSends(dropUndeclaredFields(object, type), type) : object;
 }
 
-/** Evens out what a kind can write in two ways. */
+/**
+ * Normalizes equivalent spellings: a Secret's `stringData` becomes `data`, and an RBAC role's empty `rules` become
+ * null.
+ */
 export function normalizeKind(object: Value): Value {
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind");

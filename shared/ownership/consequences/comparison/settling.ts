@@ -57,8 +57,8 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
     ...listDifferencesFromStored(snapshot, comparison),
   ];
   if (differences.length === 0 || comparison.reportedState !== "same") return differences;
-  // The deployer sees no difference now, so options that are not known here hide those that the last apply already
-  // left.
+  // The deployer reports no difference now, so a difference that is computed for the current live object must be hidden
+  // by deployer options that were not read. Such differences are dropped.
   const currentPaths = new Set(getDifferences(compareAsDeployer(snapshot)).map(({ path }) => printPath(path)));
   // A rewritten field is Synced for a moment after each apply, so there only unknown ignore rules are a reason for
   // doubt.
@@ -108,8 +108,8 @@ export function isDiscardedField({ policy }: Snapshot, path: FieldPath): boolean
 }
 
 /**
- * Whether the field would keep the deployer from settling, should its owners, which are programs of unknown habits,
- * write it again.
+ * Whether the object would stay out of sync if the field's owners wrote it again. Only for owners that are programs not
+ * known to revert changes.
  */
 export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConflict): boolean {
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
@@ -134,7 +134,10 @@ const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, U
   return fieldsByPath;
 });
 
-/** The defaults of one list belong together, as do the parts of one field that another manager owns. */
+/**
+ * The path under which a remaining difference is reported. Defaults in one list share a path, as do the parts of one
+ * field that another manager owns.
+ */
 function locateCause(snapshot: Snapshot, { path, cause }: RemainingDifference): FieldPath {
   if (cause === "defaulted") return getOutermostAtomicList(path) ?? path.slice(0, -1);
   const wholeFields =
@@ -150,7 +153,8 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
   const { applier, policy, object, kind } = snapshot;
   const isDryRun = comparison.method === "dry-run";
   const keptLists = findListsWithLostEdits(snapshot);
-  // A dry run repeats a server-side apply, and drift correction patches whatever a dry run shows.
+  // The apply leaves nothing for a dry run to find if it is server-side, like the dry run, or if drift correction
+  // patches whatever the dry run shows.
   const agreesWithDryRun = (applier.decided && applier.with === "server-side") || policy?.correctsDrift;
   const discardsFields = (comparison.discardedFields ?? []).length > 0;
   if (isDryRun && agreesWithDryRun && keptLists.length === 0 && !discardsFields) return [];
@@ -160,7 +164,7 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
   };
   let differences = compareWithStored(snapshot);
   if (differences.length > 0 && kind.workspaceType !== undefined) {
-    // The same commit may apply the workspace's CRD first.
+    // The same commit may apply the workspace's CRD first, so keep only the differences that remain under both schemas.
     const otherDifferences = compareWithStored({ ...snapshot, kind: { ...kind, type: kind.workspaceType } });
     const otherPaths = new Set(otherDifferences.map(({ path }) => printPath(path)));
     differences = differences.filter(({ path }) => otherPaths.has(printPath(path)));
@@ -184,8 +188,8 @@ function classifyDifference(
 }
 
 /**
- * Whether an atomic list or map differs outside the parts that are ignored for its other manager's sake, which is taken
- * for an edit.
+ * Whether an atomic list or map has ignored parts and also differs outside them. The ignore rules cover the other
+ * manager's changes, so the remaining difference counts as the user's edit.
  */
 export function hasEditBesideIgnoredFields(snapshot: Snapshot, path: FieldPath): boolean {
   return (
@@ -220,8 +224,8 @@ function listRewrittenFields(
 }
 
 /**
- * An ApplicationSet that its controller has written back once is refreshed by a webhook, and so gets the empty
- * templates at each push.
+ * Lists the empty `template` fields that the ApplicationSet controller adds to generators. If it has done so once, a
+ * webhook refreshes the set, so the templates return after each push.
  */
 function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy): readonly RemainingDifference[] {
   const { live, object } = snapshot;
@@ -255,7 +259,8 @@ export function listSuspectedMutations(
 ): readonly { readonly difference: FieldDifference; readonly isSameValue: boolean }[] {
   const { live, applier, kind, object, policy } = snapshot;
   const { reportedState, method, unsettledApply } = policy?.comparison ?? {};
-  // A commit that changes how the deployer compares voids the reported state, but not what the last apply has shown.
+  // `reportedState` is unset if the commit changes the deployer's comparison options, but `unsettledApply` is still
+  // valid evidence then.
   if (
     (reportedState !== "differs" && unsettledApply === undefined) ||
     method === "dry-run" ||
@@ -267,7 +272,7 @@ export function listSuspectedMutations(
   const differences = getDifferences(compareAsDeployer(snapshot));
   const ownDifferences = differences.filter(({ path, live: liveValue, expected }) => {
     const owners = live.live.managedFields.filter((entry) => ownsField(entry, path));
-    // The last apply may have used another method, under the same name.
+    // Match the manager's name too, since the last apply may have used another apply method.
     const isOwn = (entry: ManagedFieldsEntry): boolean =>
       isEntryOfApplier(snapshot, entry) || entry.manager === applier.manager;
     return liveValue !== undefined && expected !== undefined && owners.length > 0 && owners.every(isOwn);
@@ -288,7 +293,8 @@ export function listSuspectedMutations(
     const { images } = unsettledApply;
     if (images.length > 0 && printPath(path.slice(-1)) === ".image")
       return images.includes(`${liveValue}`) ? [] : { difference, isSameValue: images.includes(`${expected}`) };
-    // Nothing records what a server-side apply sent, but something must have differed after it.
+    // No annotation records what a server-side apply sent. But the object differed after that apply, so a single
+    // difference must be the cause.
     return differences.length === 1 && reportedState === "differs" && applier.with === "server-side"
       ? { difference, isSameValue: false }
       : [];
@@ -317,7 +323,7 @@ function isNewInManifest(snapshot: Snapshot, { path, cause }: RemainingDifferenc
   const lastApplied = applier.with === "server-side" ? undefined : readLastAppliedObject(live.live);
   if (lastApplied !== undefined) return differsFrom(lastApplied);
   const isOwned = live.live.managedFields.some((entry) => isEntryOfApplier(snapshot, entry) && ownsField(entry, path));
-  // An applier that still shares a rewritten field has applied its live value.
+  // If the applier still co-owns the field, it last applied the live value, so the manifest's different value is new.
   if (cause === "rewritten") return isOwned;
   return (applier.with === "server-side" && !isOwned) || (snapshot.earlier?.() ?? []).some(differsFrom);
 }

@@ -36,7 +36,7 @@ export function mayHoldData(key: ObjectKey, evidence: DataEvidence = {}): boolea
   return findConfiguredAnswer(key, evidence) ?? (builtInModels.has(key.kind) || isCustomKind(key));
 }
 
-/** Stands in for an object that could not be read. It is judged by its kind alone. */
+/** Builds a stub for an object that could not be read, so that it is judged by its kind alone. */
 export function toUnreadObject({ apiVersion, kind }: ObjectKey): Value {
   return new Map([
     ["apiVersion", apiVersion],

@@ -1,5 +1,5 @@
 /**
- * Reads from the name and API group of a custom kind whether it stands for a database, bucket or volume, or only
+ * Infers from the name and API group of a custom kind whether it represents a database, bucket or volume, or only
  * configures one.
  */
 
@@ -38,7 +38,7 @@ export function isAuxiliaryKind(object: Value): boolean {
   );
 }
 
-/** Names the store that an object stands for, such as "a database"; undefined if its kind suggests none. */
+/** Names the data store that an object represents, such as "a database"; undefined if its kind suggests none. */
 export function nameDataStore(object: Value): string | undefined {
   const group = getApiGroup(stringAt(object, "apiVersion") ?? "");
   const kind = (stringAt(object, "kind") ?? "").replace(/Claim$/, "");
@@ -54,7 +54,10 @@ export function nameDataStore(object: Value): string | undefined {
   return isInCloud ? nameCloudStore(kind, fullName) : undefined;
 }
 
-/** In the cluster, a cache or broker keeps data only if it asks for storage. A managed one needs no such request. */
+/**
+ * Names the data that a managed cloud resource holds. Unlike an in-cluster cache or broker, a managed one keeps data
+ * without requesting storage.
+ */
 function nameCloudStore(kind: string, fullName: string): string | undefined {
   const isServer = serverKindPattern.test(kind) || /(?:Redis|Cache)$/.test(kind);
   if (isServer && cacheEnginePattern.test(fullName)) return "a database";

@@ -28,7 +28,10 @@ function deletesUnlessRetained(what: string): OperatorModel {
   };
 }
 
-/** The claims come from a StatefulSet, or are handled like that: they stay unless a setting says otherwise. */
+/**
+ * For operators whose PersistentVolumeClaims outlive the object, as a StatefulSet's do, unless a retention setting
+ * deletes them.
+ */
 const retainsClaimsByDefault: OperatorModel = (object) => {
   const requests = listStorageRequests(object);
   if (requests.length === 0) return noData;

@@ -47,7 +47,7 @@ export function readRetention(fields: ValueMap): Retention | undefined {
 function readSetting(key: string, value: Value): Retention | undefined {
   if (typeof value === "string" && policyKeyPattern.test(key))
     return { keepsData: keepingPolicyPattern.test(value), setting: `${key}: ${value}` };
-  // A flag that is off is often a default beside the one that the user has set, so it decides nothing.
+  // A "keep" flag that is false is ignored: it is often just a default beside another flag that the user has set.
   if (value === true && keepingFlagPattern.test(key)) return { keepsData: true, setting: `${key}: true` };
   if (typeof value === "boolean" && deletingFlagPattern.test(key))
     return { keepsData: !value, setting: `${key}: ${value}` };

@@ -8,8 +8,8 @@ import { type Retention, readObjectRetention, readRetention } from "./retention.
 
 export interface StorageRequest {
   /**
-   * The nearest retention setting at or above the request. One that stands elsewhere, as beside the backups, does not
-   * cover it.
+   * The nearest retention setting at or above the storage request. A setting elsewhere in the spec, such as in the
+   * backup section, does not apply to it.
    */
   readonly retention: Retention | undefined;
 }

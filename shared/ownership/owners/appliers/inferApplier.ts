@@ -87,8 +87,8 @@ function matchesLastApplied(overlap: ManifestOverlap): boolean {
 }
 
 /**
- * Whether an unknown manager may have taken the file's fields by force, and so erased the real applier's entry. An edit
- * of every one of these fields looks the same.
+ * Whether an unknown manager may have taken the file's fields by force, and so erased the real applier's entry. The
+ * same evidence appears if the user has edited all of these fields in the file.
  */
 function mayHaveTakenFields(candidate: ApplierCandidate, evidence: ApplierEvidence): boolean {
   const { entry, sharedFields, trackingFields } = candidate;

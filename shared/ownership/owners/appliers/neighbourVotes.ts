@@ -6,7 +6,10 @@ import type { Applier, DecidedApplier } from "../../model/snapshot.ts";
 import { clearMajorityShare } from "./folderVotes.ts";
 import { createDecidedApplier, maxPossibleAppliers } from "./inferApplier.ts";
 
-/** Whether the object's own managedFields leave a question that other objects can answer. */
+/**
+ * Whether the object's managedFields leave its applier in doubt, so that the appliers of neighbouring objects are
+ * consulted.
+ */
 export function needsNeighbours(applier: Applier): boolean {
   return applier.decided ? applier.isInDoubt === true : applier.ask;
 }

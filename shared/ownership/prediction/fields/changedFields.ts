@@ -83,7 +83,8 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
       listChangedFields(snapshot).flatMap((change) => (change.isLeaf && test(change) ? printPath(change.path) : [])),
     );
   const refilled = selectLeaves((change) => isRestoredByDefaulting(snapshot, change));
-  // Controllers compare pod templates semantically.
+  // A value that changes only in notation, such as 1Gi to 1024Mi, starts no rollout, because controllers compare pod
+  // templates semantically.
   const respelled = selectLeaves(
     ({ path, before, after }) => findNotationDifferences(snapshot, path, before, after) !== undefined,
   );

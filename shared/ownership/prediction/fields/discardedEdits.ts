@@ -26,7 +26,10 @@ import type { FieldConflict } from "../predict.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
 
 export interface DiscardedEdit extends FieldValueChange, Pick<FieldConflict, "managers"> {
-  /** False if the difference may be only the one that the rule is meant to hide. */
+  /**
+   * Whether the difference is known to be the user's edit, rather than the change in the cluster that the ignore rule
+   * is meant to hide.
+   */
   readonly isProven: boolean;
 }
 
@@ -96,7 +99,8 @@ function weighEvidence(
   if (sent === undefined) return "none";
   const history = listEarlierValues(snapshot, path);
   if (live !== undefined && history.some((value) => equalValues(value, live))) return "proven";
-  // A deployer also becomes the only owner of a value when it takes over kubectl's fields.
+  // Sole ownership suggests that the deployer applied the live value, but it may have adopted the field from kubectl.
+  // So the file counts as unedited if its recent commits all have the same value.
   if (isOnlyAppliers)
     return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
   const changes = compareCollections(live, sent);
@@ -110,7 +114,10 @@ function weighEvidence(
     : "possible";
 }
 
-/** Whether the applier's record of the object is still that of its creation, which no ignore rule touches. */
+/**
+ * Whether the applier has not written the object since it created it. Ignore rules do not apply to a creation, so the
+ * recorded values are those of the manifest.
+ */
 function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject): boolean {
   if (isSimulated(snapshot.live)) return true;
   const createdAt = stringAt(object, "metadata", "creationTimestamp");

@@ -264,7 +264,10 @@ const predictWithoutContestedFields: (snapshot: Snapshot) => Value | undefined =
   return result;
 });
 
-/** While a contested value is typed, the manifest without it stays the same. */
+/**
+ * Caches the last simulation per live object. While the user types a contested value, the manifest without that field
+ * stays the same.
+ */
 const lastSimulationByLive = new WeakMap<
   LiveObject,
   { readonly inputs: unknown; readonly result: Value | undefined }

@@ -15,13 +15,16 @@ import { listEarlierValues, showsRecentEdits } from "../history/earlierVersions.
 export interface ListIgnoredForManager {
   /** The entries for whose sake the list is ignored. */
   readonly managers: readonly ManagedFieldsEntry[];
-  /** Whether the file has an edit of the list. `possible`: it differs, and no earlier version tells by whose change. */
+  /**
+   * Whether the user has edited the list. `possible`: it differs from the live list, and no earlier version of the file
+   * shows who changed it.
+   */
   readonly edit: "proven" | "possible" | "none";
   /** The index of the file's first item that differs from the closest version, or from the live list. */
   readonly editedIndex: number;
   /**
-   * jq paths for what the managers have changed. Empty if that cannot be told from the user's changes, or cannot be
-   * selected.
+   * jq paths that select only what the managers have changed. Empty if their changes cannot be separated from the
+   * user's, or no jq path selects them.
    */
   readonly narrowerPaths: readonly string[];
 }
@@ -64,8 +67,8 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
 const writtenKeysByManager: ReadonlyMap<string, readonly string[]> = new Map([["rollouts-controller", ["weight"]]]);
 
 /**
- * Controllers add and change items, but seldom just drop one. `knownPaths`: the values that the manager changes, if
- * that is known.
+ * Guesses from the kinds of difference whether the user edited the list: controllers add and change items, but seldom
+ * only remove one. `knownPaths`: the values that the manager is known to change.
  */
 function weighWithoutHistory(changes: readonly Change[], knownPaths: readonly string[]): ListIgnoredForManager["edit"] {
   const kinds = new Set(changes.flatMap(({ kind, jqPath = "" }) => (knownPaths.includes(jqPath) ? [] : kind)));
@@ -98,7 +101,10 @@ function countEdits(changes: readonly Change[]): number {
 const maxItems = 500;
 const maxSelectors = 3;
 
-/** A rule that misses one of the changes would not hold. */
+/**
+ * Returns the distinct jq paths for an ignore rule. Empty if there are too many, or if a change has no path, since the
+ * rule must cover every change.
+ */
 function selectPaths(changedPaths: readonly (string | undefined)[]): readonly string[] {
   const jqPaths = [...new Set(changedPaths)];
   return jqPaths.length <= maxSelectors && jqPaths.every((jqPath) => jqPath !== undefined) ? jqPaths : [];

@@ -59,7 +59,8 @@ export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoiz
     coOwners: live.live.managedFields.filter((entry) => !holders.has(entry) && !isCurrentEntry(applier, entry)),
   };
   const leftoversByPath = new Map<string, Leftover>();
-  // A field that several hold is a deployer's first, because retiring it cures more than one field.
+  // Visit deployers before edits by hand, so that a shared field is attributed to the deployer: retiring a deployer
+  // removes many leftovers at once.
   for (const [owner, role] of [...holders].sort(([, a], [, b]) => Number(a === "hand") - Number(b === "hand")))
     for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
       const leftover = findLeftoverAt(search, leaf, owner, role);
@@ -67,7 +68,8 @@ export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoiz
         leftoversByPath.set(printPath(leftover.path), leftover);
     }
   const leftovers = [...leftoversByPath.values()];
-  // An edit by hand is in no file, whatever else the applier sends.
+  // If the manifest may be partial, a deployer's leftover may be in another file. Edits by hand are in no file, so they
+  // are always reported.
   return leftovers.every(({ role }) => role === "hand") || isWholeObjectKnown(snapshot)
     ? leftovers
     : leftovers.filter(({ role }) => role === "hand");
@@ -89,7 +91,7 @@ interface LeftoverSearch {
   readonly manifest: Value;
   /** The entries whose fields can be leftovers. */
   readonly holders: ReadonlyMap<ManagedFieldsEntry, Leftover["role"]>;
-  /** The entries that have a right to their fields, apart from the applier's. */
+  /** The entries, other than the applier's, whose fields are never leftovers, such as those of controllers. */
   readonly coOwners: readonly ManagedFieldsEntry[];
 }
 
@@ -148,7 +150,8 @@ function findLeftoverAt(
     objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
   // `removes-field` reports what an apply deletes without taking over an entry.
   if (fate !== "adopted" && !isInResult) return undefined;
-  // An entry that stays keeps the field, which is then reported as its leftover.
+  // If another entry that is not adopted also owns the field, the field stays, and is reported as that entry's leftover
+  // instead.
   const keepers = [...holders.keys()].filter(
     (other) => other !== owner && has(other.fields, leaf) && getEntryFate(snapshot, other) === "stays",
   );
@@ -196,7 +199,7 @@ function wasChosenByOwner(
   )
     return false;
   const alias = findDeprecatedAlias(snapshot, leaf);
-  // An apply that adopts only one of the two deletes nothing.
+  // The server restores a field from its deprecated alias, so an apply deletes it only if it adopts both.
   if (alias !== undefined)
     return (
       isMissingFromManifest(search, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays")
@@ -244,7 +247,7 @@ function findOmittedAncestor(
   ) {
     const path = leaf.slice(0, length);
     const element = leaf[length - 1];
-    // The items of a list, and single labels and annotations, say more than their container.
+    // Report list items, labels and annotations one by one, which is more informative than naming their container.
     if (
       isList(valueAtPath(live.object, path, kind.type)) ||
       (element?.kind === "field" && metadataKeys.includes(element.name))

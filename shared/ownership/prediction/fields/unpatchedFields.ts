@@ -43,8 +43,8 @@ export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly Fiel
 );
 
 /**
- * The other extreme of an unread release: it had none of the chart's values, so Helm 3's patch sends them all.
- * Undefined if that makes no difference.
+ * Returns the snapshot under the assumption that Helm's unread last release had none of the chart's values, so that
+ * Helm 3's patch sends them all. Undefined if that makes no difference.
  */
 export function assumeChartValuesAreNew(snapshot: Snapshot): Snapshot | undefined {
   if (snapshot.released !== undefined || findFieldsHelm3LeavesDrifted(snapshot).length === 0) return undefined;

@@ -12,16 +12,17 @@ import { findLastWrite, fitsLastWrite, type LastWrite, readEntryTime } from "./l
 export interface AppliedCommits {
   /** The versions that may be the base. A field on which they all agree has that value in the base. */
   readonly candidates: readonly Value[];
-  /** Names the candidates. Undefined if the base may be none of them. */
+  /** Names the candidate commits for a message. Undefined if the last applied version may be none of them. */
   readonly evidence: string | undefined;
   /**
-   * Every version since the object's first, if the history is known to be whole and the object to be this deployer's.
+   * Lists every version of the object. Undefined unless the Git history is complete and the object is known to be this
+   * deployer's.
    */
   readonly listAllVersions: () => readonly Value[] | undefined;
   readonly request: HistoryRequest;
 }
 
-/** The object's part of a history. Reading from it records what is missing. */
+/** The state of a search through one object's Git history. It collects the commits that are needed but not read yet. */
 interface Search {
   readonly snapshot: Snapshot;
   readonly history: CommitHistory;
@@ -148,8 +149,8 @@ function getCreationTime({ authoredAt, committedAt }: HistoryCommit): number {
 const maxCommitDelayMs = 24 * 60 * 60 * 1000;
 
 /**
- * A commit soon after a write may hold what it sent: if it is nearer to it than the commit before, or no later than the
- * others' writes.
+ * Whether `next`, a commit made soon after a write, may hold what the write sent. That is so if `next` is closer in
+ * time to the write than `previous` is, or is no later than another manager's write.
  */
 function mayRecordWrite(snapshot: Snapshot, next: HistoryCommit, previous: HistoryCommit, write: LastWrite): boolean {
   const createdAt = getCreationTime(next);
@@ -172,7 +173,7 @@ function isFirstAppliedVersion(search: Search, commit: HistoryCommit, write: Las
   if (write.by === "former" || !isFirstCommit(history, commit)) return false;
   // A repository that was imported or squashed long after the write may start with edits that were never applied.
   if (getCreationTime(commit) - write.latest > maxCommitDelayMs) return false;
-  // An apply that owns every field may also be the one that created the object, before anybody wrote this file.
+  // If this deployer has no entry, another applier may have created the object before the file was first committed.
   const hasOtherApplier =
     snapshot.live.state === "live" && snapshot.live.live.managedFields.some(({ operation }) => operation === "Apply");
   if (write.by === "vanished" && hasOtherApplier && commit.committedAt > write.earliest) return false;

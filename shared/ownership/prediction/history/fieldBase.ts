@@ -44,7 +44,8 @@ export interface FieldBase {
 
 export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase = memoizeByHistory((snapshot, path) => {
   const recorded = findRecordedBase(snapshot, path);
-  // A shared value is certain. It corrects a record that a failed upgrade has left behind.
+  // A value that the applier co-owns is certainly the one that it applied. It overrides the recorded manifest, which is
+  // out of date after a failed upgrade.
   const shared = findSharedBase(snapshot, path);
   const isRecordValid =
     recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
@@ -138,8 +139,8 @@ function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
 }
 
 /**
- * A server-side apply of the live value would still own it. So another value was applied, or others changed it and
- * changed it back.
+ * Whether the applier does not own a field whose live value equals the candidate `base`. A server-side apply of that
+ * value would own it, so either another value was applied, or another manager changed the field and changed it back.
  */
 function isLostThoughUnchanged(snapshot: Snapshot, path: FieldPath, base: Value): boolean {
   const { live, object, kind } = snapshot;
@@ -166,7 +167,7 @@ export function findCommittedManifest(snapshot: Snapshot): Value | undefined {
     : undefined;
 }
 
-/** A history grows while the snapshot stays the same, so both are keys. */
+/** Caches by snapshot and by history, because more commits can be read for the same snapshot. */
 function getAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
   return getOrCompute(getAppliedCommitsByHistory(snapshot), history, () => findAppliedCommits(snapshot, history));
 }

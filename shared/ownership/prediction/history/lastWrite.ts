@@ -50,7 +50,8 @@ export const findLastWrite: (snapshot: Snapshot) => LastWrite | undefined = memo
     findAppliersManagedFieldsEntry(snapshot) ?? entries.find((candidate) => isEntryOfApplier(snapshot, candidate));
   const entry = ownEntry ?? entries.find((candidate) => hasDeployedManifest(snapshot, candidate));
   if (entry === undefined) return findVanishedWrite(snapshot, live.live);
-  // An apply that only shared the values of a former deployer has no time, and sent what that one had.
+  // An apply that changed no value has no timestamp. It sent the same values as the former deployer, so use the time of
+  // that deployer's entry.
   const timedEntry =
     entry.time === undefined ? entries.find((candidate) => hasDeployedManifest(snapshot, candidate)) : entry;
   const time = timedEntry && readEntryTime(timedEntry);
@@ -76,7 +77,7 @@ function findVanishedWrite({ object, kind }: Snapshot, live: LiveObject): LastWr
   // A deployer that had applied the file would still own each value that nobody has changed.
   const isUnchanged = (path: FieldPath): boolean =>
     equalValues(valueAtPath(manifest, path, kind.type) ?? null, valueAtPath(live.object, path, kind.type) ?? null);
-  // Whoever creates an object by a plain request owns its top-level maps, and not only their keys.
+  // An entry that owns a top-level map itself, and not only its keys, shows that another manager created the object.
   const hasOtherCreator = (path: FieldPath): boolean =>
     path.length > 1 && live.managedFields.some(({ fields }) => has(fields, path.slice(0, 1)));
   if (paths.some(isUnchanged) || paths.some(hasOtherCreator)) return undefined;
@@ -130,7 +131,7 @@ function isSentAsWritten(snapshot: Snapshot, path: FieldPath): boolean {
   return !isFilledInLater(snapshot, path) && findIgnoredField(snapshot, path) === undefined;
 }
 
-/** Whether the manifest has a stand-in here for a value that only the deployer knows. */
+/** Whether the field holds a placeholder, or depends on an input that is known only at apply time. */
 export function isFilledInLater(snapshot: Snapshot, path: FieldPath): boolean {
   return (
     hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type) ||

@@ -1,5 +1,5 @@
 /**
- * Tells the user's changes of a field from those of other managers, and merges both. All answers rest on
+ * Separates the user's changes of a field from those of other managers, and merges both. All results depend on
  * `findFieldBase`.
  */
 
@@ -18,8 +18,8 @@ import { type BaseProof, type MergeResult, maxPairedItems, mergeThreeWays, pairI
 export { listEarlierValues, readRecordedManifest };
 
 /**
- * Whether the field differs from its base or the last commit. Without a commit, the text as opened stands in: it may be
- * an edit that was discarded since. An edited export of the live object counts too.
+ * Whether the field differs from its last applied value or from the last commit. Without a commit, it is compared with
+ * the text as opened, which may hold an edit that was discarded since. An edited export of the live object counts too.
  */
 export const isEditedByUser: (snapshot: Snapshot, path: FieldPath) => boolean = memoizeByHistory((snapshot, path) => {
   const { object, live, earlier, committed } = snapshot;
@@ -68,9 +68,11 @@ function computeMergeBase(
     .map((base) => {
       const items = toItems(base);
       const liveCount = items.filter((item) => liveItems.some((liveItem) => isSubsetOf(item, liveItem))).length;
-      // A text that equals the file proves nothing: the user's edit may be older than it.
+      // An earlier version that equals the current file is no evidence, since the user's edit may be older than that
+      // version.
       const fits = !equalValues(base, sent ?? null) && pairItems(items, liveItems).size === items.length;
-      // A saved merge is closer to the live value than the applied text is, but no longer shows what the user removed.
+      // Prefer a version that shows what the user removed. One that was saved after a merge is closer to the live
+      // value, but hides the removal.
       const showsRemoval = fits && pairItems(items, toItems(sent)).size < items.length;
       return { base, fits, showsRemoval, score: 2 * liveCount - (items.length - liveCount) };
     })

@@ -114,8 +114,8 @@ function mergeLists(merge: Merge, { path, base = [], file, live }: MergeInputs<V
     merge.proof === "applied" && !haveSameOrder(items, "base", "live") && haveSameOrder(items, "base", "file");
   if (holdsArguments(path)) {
     const takenChanges = items.filter((item) => valuesByItem.has(item) !== item.file >= 0);
-    // Only a self-contained flag can be inserted among arguments, or taken out. A bare one is, if no argument could be
-    // its value.
+    // Only a self-contained flag can be inserted into or removed from an argument list: `--name=value`, or a bare flag
+    // if all arguments are flags, so that none can be its value.
     const hasOnlyFlags = [...base, ...file, ...live].every((argument) => /^--?[a-z]/i.test(String(argument)));
     const isSelfContained = (item: ItemIndexes): boolean =>
       hasOnlyFlags || /^-[\w.-]+=/.test(String(live[item.live] ?? file[item.file]));
@@ -202,8 +202,8 @@ function orderItems(items: readonly ItemIndexes[], leader: Side, follower: Side)
 }
 
 /**
- * An edit of what identifies an item looks like a removal and an addition. So an item that both sides lack may live on
- * in a new one.
+ * Whether an item that both sides lack may have been edited rather than removed. Changing an item's identifying field
+ * looks like a removal plus an addition.
  */
 function mayHaveReplacedOneItem(items: readonly ItemIndexes[], base: ValueList): boolean {
   const lostItems = items.filter((item) => item.file < 0 && item.live < 0);
@@ -245,7 +245,10 @@ export function pairItems(
   return pairs;
 }
 
-/** A display name is cut short, so long texts and names are compared whole. */
+/**
+ * The key by which list items are paired. Strings and names are used whole, because `getItemIdentity` truncates long
+ * ones.
+ */
 function identifyItem(item: Value): Value {
   const name = isMap(item) ? item.get("name") : item;
   return typeof name === "string" && !/^[\w.-]+=/.test(name) ? name : getItemIdentity(item);

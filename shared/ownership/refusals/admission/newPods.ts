@@ -102,8 +102,8 @@ function failsToCreatePods(workload: Value): boolean {
 }
 
 /**
- * The time of the last write apart from the status, as an RFC 3339 text. Pods that started before a policy say nothing
- * about it.
+ * The RFC 3339 time of the object's last write, excluding status writes. Running pods show an exemption from a policy
+ * only if they started after it.
  */
 function findLastWrite(object: Value): string {
   const times = listAt(object, "metadata", "managedFields").flatMap((entry) =>

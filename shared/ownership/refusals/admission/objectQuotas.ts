@@ -124,7 +124,7 @@ function checkQuota(
   charges: readonly Charge[],
   replicas: number,
 ): readonly PodViolation[] {
-  // A scope selects pods, or claims by a class of attributes that may be set later.
+  // Skip scoped quotas. A scope selects either pods, or claims by their VolumeAttributesClass, which may be set later.
   const hasScope =
     listAt(policy, "spec", "scopes").length + listAt(policy, "spec", "scopeSelector", "matchExpressions").length > 0;
   if (stringAt(policy, "kind") !== "ResourceQuota" || hasScope) return [];

@@ -175,7 +175,10 @@ function* checkLimit({ policy, limit }: Limit, consumer: Consumer): Iterable<Pod
   }
 }
 
-/** False if that is not known: a default priority class, for example, is set by the server. */
+/**
+ * Whether the pod matches the quota's scopes. False if that is unknown, as when the server may set a default priority
+ * class.
+ */
 function isInScope(quota: Value, spec: Value | undefined, pod: Consumer): boolean {
   const amounts = ["cpu", "memory"].map((resource) => pod.getAmount("requests", resource) ?? 0);
   const isTerminating = valueAt(spec, "activeDeadlineSeconds") != null;

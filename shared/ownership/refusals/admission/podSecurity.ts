@@ -141,7 +141,10 @@ export function dependsOnServerVersion(template: PodField): boolean {
   });
 }
 
-/** Lists what the Namespace's level forbids in a pod template, and what it requires of each container in vain. */
+/**
+ * Lists a pod template's violations of the Namespace's Pod Security level: forbidden settings, and required ones that a
+ * container lacks.
+ */
 export function findSecurityViolations(
   template: PodField,
   namespace: Value,

@@ -44,7 +44,8 @@ export function findDoubtfulClaimGrowth(snapshot: Snapshot): ClaimGrowth | undef
   const claim = getUpToDateLiveObject(live);
   const claimAfter = predictObjectAfterApply(snapshot);
   const className = findClassOfGrowingClaim(claimAfter, claim);
-  // Validation comes first, and a deployer that answers it with a new claim expands nothing.
+  // Nothing is expanded if the claim is recreated, or if an immutable field changes: the server validates that before
+  // it checks the StorageClass.
   if (
     className === undefined ||
     policy?.recreation?.recreatesOnEveryApply ||
@@ -55,7 +56,10 @@ export function findDoubtfulClaimGrowth(snapshot: Snapshot): ClaimGrowth | undef
   return { from, to, className, obstacle: className === "" ? "none" : storageClass };
 }
 
-/** The server answers "forbidden", on which no deployer's force recreates the claim. */
+/**
+ * Whether the server forbids the expansion. A deployer's force option does not recreate the claim after a "forbidden"
+ * error.
+ */
 export function isGrowthRefused(growth: ClaimGrowth | undefined): boolean {
   return growth !== undefined && ["none", "fixed", "missing"].includes(growth.obstacle);
 }

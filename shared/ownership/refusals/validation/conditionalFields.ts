@@ -39,7 +39,7 @@ function validateItems(key: string, validator: StructValidator): StructValidator
     listItemsOfListField(node, key).flatMap((item) => (isMap(item.value) ? [...validator(item, item.value)] : []));
 }
 
-// An empty profile name passes for seccomp.
+// The server accepts an empty `localhostProfile` for seccomp, so only a missing one is reported.
 const requireLocalhostProfile = requireField(
   ["localhostProfile"],
   (profile) => profile.get("type") === "Localhost" && profile.get("localhostProfile") !== "",
@@ -89,7 +89,7 @@ export const conditionalValidatorsByStruct: ReadonlyMap<string, readonly StructV
       validateItems("volumeClaimTemplates", validateChild("spec", validateChild("dataSource", requireField(["kind"])))),
     ],
     "api.batch.JobSpec": [
-      // With neither of the two, both default to 1.
+      // If a new Job sets neither `completions` nor `parallelism`, both default to 1.
       requireField(
         ["completions"],
         (spec, { live }) => spec.get("completionMode") === "Indexed" && (spec.has("parallelism") || live !== undefined),

@@ -198,7 +198,7 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
       yield createMissingFieldError(node, field, serverError);
   }
   for (const [key, child] of value) {
-    // Most fields are the live object's own values, and a walk that ends at once still costs a generator.
+    // Skip unchanged fields here rather than in the recursive call, which would allocate a generator for each.
     if (path.length > 0 && isMap(live) && live.get(key) === child) continue;
     const childType = getFieldType(type, key);
     if (childType === undefined || (path.length === 0 && key === "status")) continue;
@@ -211,7 +211,10 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
   }
 }
 
-/** The schemas of new CRDs that were found valid. Each cluster of a repository gets the same megabytes of them. */
+/**
+ * Caches the schemas of new CRDs that passed validation. They can have megabytes, and are checked once for each cluster
+ * of a repository.
+ */
 const validSchemas = new WeakSet<ValueMap>();
 
 function walkNewSchema(node: FieldUnderValidation, schema: ValueMap): readonly InvalidField[] {

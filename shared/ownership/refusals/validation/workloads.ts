@@ -29,7 +29,10 @@ function createVolumeMountsValidator(...keysToPodSpec: readonly string[]): Struc
     validatePodMounts(keysToPodSpec.reduce<FieldUnderValidation | undefined>(findChildField, node), value);
 }
 
-/** Few pods have what a check is about, and the paths of their containers cost more than the check. */
+/**
+ * Lists a pod's containers only if one of them passes `isSuspect`. Few do, and building the containers' paths costs
+ * more than this test.
+ */
 function listContainersIfAny(
   podSpec: FieldUnderValidation | undefined,
   key: string,
