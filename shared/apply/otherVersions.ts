@@ -80,10 +80,8 @@ function isSameFieldAcrossVersions(
   atEntryVersion: ObjectAtVersion,
   isSameIfAbsent: boolean,
 ): boolean {
-  let [writeType, entryType]: [SchemaType | undefined, SchemaType | undefined] = [
-    atWriteVersion.type,
-    atEntryVersion.type,
-  ];
+  let writeType: SchemaType | undefined = atWriteVersion.type;
+  let entryType: SchemaType | undefined = atEntryVersion.type;
   if (!haveSameMergeSemantics(writeType, entryType)) return false;
   for (const element of path) {
     [writeType, entryType] = [

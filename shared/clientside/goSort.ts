@@ -185,7 +185,8 @@ function mergeAdjacentRanges<T>(items: T[], from: number, middle: number, to: nu
   }
   const midpoint = Math.floor((from + to) / 2);
   const mirrorIndexSum = midpoint + middle;
-  const [low, high] = middle > midpoint ? [mirrorIndexSum - to, midpoint] : [from, middle];
+  const low = middle > midpoint ? mirrorIndexSum - to : from;
+  const high = Math.min(middle, midpoint);
   const start = binarySearch(low, high, (index) => less(items[mirrorIndexSum - 1 - index] as T, items[index] as T));
   const end = mirrorIndexSum - start;
   if (start < middle && middle < end) swapAdjacentRanges(items, start, middle, end);

@@ -302,9 +302,8 @@ function applyDeleteFromPrimitiveList(
   const deletesFirstResult = mergeInOrder(true);
   if ("problem" in changesFirstResult && "problem" in deletesFirstResult)
     return rethrowPatchProblem(changesFirstResult.problem);
-  const [changesFirstList, deletesFirstList] = [changesFirstResult, deletesFirstResult].map((result) =>
-    "value" in result ? (result.value ?? null) : undefined,
-  );
+  const changesFirstList = "value" in changesFirstResult ? (changesFirstResult.value ?? null) : undefined;
+  const deletesFirstList = "value" in deletesFirstResult ? (deletesFirstResult.value ?? null) : undefined;
   if (
     changesFirstList === undefined ||
     deletesFirstList === undefined ||

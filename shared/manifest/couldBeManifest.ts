@@ -43,9 +43,8 @@ export function couldBeManifest(text: string): boolean {
     .map(stripLeadingCommentsAndIndent)
     .some((document) => {
       const keyPatterns = document.startsWith("{") ? flowStyleTypeMetaPatterns : blockStyleTypeMetaPatterns;
-      const [apiVersion, kind] = [keyPatterns.apiVersion, keyPatterns.kind].map(
-        (pattern) => pattern.exec(document)?.[1],
-      );
+      const apiVersion = keyPatterns.apiVersion.exec(document)?.[1];
+      const kind = keyPatterns.kind.exec(document)?.[1];
       return apiVersion !== undefined && kind !== undefined && !isLocalToolConfig(apiVersion, kind);
     });
 }

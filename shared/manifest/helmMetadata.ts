@@ -10,9 +10,8 @@ export const releaseNameAnnotation = "meta.helm.sh/release-name";
 export const releaseNamespaceAnnotation = "meta.helm.sh/release-namespace";
 
 export function readReleaseAnnotations(object: Value | undefined): HelmRelease | undefined {
-  const [name, namespace] = [releaseNameAnnotation, releaseNamespaceAnnotation].map((key) =>
-    stringAt(object, "metadata", "annotations", key),
-  );
+  const name = stringAt(object, "metadata", "annotations", releaseNameAnnotation);
+  const namespace = stringAt(object, "metadata", "annotations", releaseNamespaceAnnotation);
   return name === undefined || namespace === undefined ? undefined : { name, namespace };
 }
 
@@ -61,7 +60,8 @@ export function toReleaseRevisions(secrets: readonly Value[]): readonly ReleaseR
 
 /** Whether an object is one of the Secrets in which Helm stores this release. */
 export function isSecretOfRelease(object: Value, { name, namespace }: HelmRelease): boolean {
-  const [owner, releaseName] = ["owner", "name"].map((label) => stringAt(object, "metadata", "labels", label));
+  const owner = stringAt(object, "metadata", "labels", "owner");
+  const releaseName = stringAt(object, "metadata", "labels", "name");
   return (
     stringAt(object, "kind") === "Secret" &&
     owner === "helm" &&

@@ -13,7 +13,8 @@ import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "./setValue.ts
 /** The key path of a field; undefined if the value lacks the field. */
 export function toKeyPath(root: Value | undefined, path: FieldPath, rootType: SchemaType): KeyPath | undefined {
   const keys: (string | number)[] = [];
-  let [value, type]: [Value | undefined, SchemaType | undefined] = [root, rootType];
+  let value: Value | undefined = root;
+  let type: SchemaType | undefined = rootType;
   for (const element of path) {
     const children = listValueChildren(value, type);
     const index = children.findIndex((child) => comparePathElements(child.element, element) === 0);

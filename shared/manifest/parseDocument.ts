@@ -107,7 +107,8 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
  * or `metadata` too, so a document counts as an object only if it has most of its identity.
  */
 function listMissingIdentityFields(value: Value): readonly NonNullable<ManifestDocument["lacks"]>[] {
-  const [apiVersion = "", kind = ""] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
+  const apiVersion = stringAt(value, "apiVersion") ?? "";
+  const kind = stringAt(value, "kind") ?? "";
   if (isLocalToolConfig(apiVersion, kind)) return [];
   const items = valueAt(value, "items");
   if (isList(items)) {

@@ -253,7 +253,8 @@ class PathRulesReader {
     const method = applyMethods.find((knownMethod) => knownMethod === applyWith);
     if (applyWith !== undefined && method === undefined)
       this.reportError([...rulePath, field("applyWith")], `applyWith is ${applyMethods.join(", ")}`);
-    const [force, partial] = ["force", "partial"].map((key) => this.readBoolean(rulePath, item, key));
+    const force = this.readBoolean(rulePath, item, "force");
+    const partial = this.readBoolean(rulePath, item, "partial");
     const readIfSet = <T>(key: string, read: (settingPath: FieldPath, value: Value) => T): T | undefined =>
       item.has(key) ? read.call(this, [...rulePath, field(key)], item.get(key) ?? null) : undefined;
     const settings: { [Key in keyof PathRule]?: PathRule[Key] | undefined } = {

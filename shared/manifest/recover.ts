@@ -63,20 +63,18 @@ function listSyntaxErrorCandidateRanges(text: string, errorOffset: number): read
   const keyLength = /^[^"'#:]*:/.exec(line)?.[0].length ?? line.length;
   const previousContentOffset = text.slice(0, start).trimEnd().length - 1;
   const valueStart = start + keyLength + line.slice(keyLength).search(/\S|$/);
-  const openDelimiterOffsets = [
-    ...findOpenDelimiters(text, start),
-    ...(/["'[{]/.test(text.charAt(valueStart)) ? [valueStart] : []),
-  ];
-  return [
-    ...openDelimiterOffsets.flatMap((position) =>
-      [position + 1, endOfLine(text, position)].map((end) => ({ start: position, end })),
-    ),
-    ...(openDelimiterOffsets.includes(valueStart) || valueStart === start + line.length
-      ? []
-      : [{ start: valueStart, end: start + line.length }]),
-    getLineAndNestedBlockRange(text, start),
-    ...(previousContentOffset < 0 ? [] : [getLineAndNestedBlockRange(text, startOfLine(text, previousContentOffset))]),
-  ];
+  const lineEnd = start + line.length;
+  const openDelimiterOffsets = [...findOpenDelimiters(text, start)];
+  if (/["'[{]/.test(text.charAt(valueStart))) openDelimiterOffsets.push(valueStart);
+  const ranges: Range[] = [];
+  for (const offset of openDelimiterOffsets)
+    ranges.push({ start: offset, end: offset + 1 }, { start: offset, end: endOfLine(text, offset) });
+  if (!openDelimiterOffsets.includes(valueStart) && valueStart !== lineEnd)
+    ranges.push({ start: valueStart, end: lineEnd });
+  ranges.push(getLineAndNestedBlockRange(text, start));
+  if (previousContentOffset >= 0)
+    ranges.push(getLineAndNestedBlockRange(text, startOfLine(text, previousContentOffset)));
+  return ranges;
 }
 
 /** The offsets of the last multi-line quoted string and of the innermost bracket that is open at an offset. */

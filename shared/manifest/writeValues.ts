@@ -203,7 +203,8 @@ function detectYamlIndentation(text: string, root: YamlNode): YamlLayout {
     }
   };
   visit(root);
-  const [mapIndent = 2, listIndent = 0] = [indentsByNodeKind.get("map"), indentsByNodeKind.get("list")];
+  const mapIndent = indentsByNodeKind.get("map") ?? 2;
+  const listIndent = indentsByNodeKind.get("list") ?? 0;
   return { indent: mapIndent, indentSeq: listIndent > 0 };
 }
 

@@ -26,7 +26,7 @@ export function maskKustomizeError(message: string, layers: readonly LayerInputs
 
 function listSecretTexts(layers: readonly LayerInputs[]): readonly string[] {
   return layers.flatMap(({ fields, resources, inputs }) => {
-    const secrets = resources.flatMap(({ value }) => (hasSecretKind(value) ? [value] : []));
+    const secrets = resources.map(({ value }) => value).filter(hasSecretKind);
     const inlinePatches = patchFieldNames
       .flatMap((fieldName) => listScalarTexts(fields.get(fieldName)?.value))
       .flatMap((text) => readDocumentsAsKubectl(text).documents);

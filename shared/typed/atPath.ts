@@ -101,7 +101,8 @@ const itemIndexCache = new WeakMap<
 /** The field path of a JSON pointer. */
 export function jsonPointerToFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {
   const path: FieldPath[number][] = [];
-  let [currentValue, currentType]: [Value, SchemaType | undefined] = [object, type];
+  let currentValue: Value = object;
+  let currentType: SchemaType | undefined = type;
   for (const name of splitJsonPointer(pointer)) {
     const children = listValueChildren(currentValue, currentType);
     const child = isList(currentValue)

@@ -118,9 +118,8 @@ export function withoutManifestFields(snapshot: Snapshot, paths: readonly FieldP
 
 /** Whether applying the snapshot leaves the live value of a field as it is. */
 export function keepsLiveValue(snapshot: Snapshot, path: FieldPath): boolean {
-  const [liveValue, valueAfterApply] = [getUpToDateLiveObject(snapshot.live), predictObjectAfterApply(snapshot)].map(
-    (object) => valueAtPath(object, path, snapshot.kind.type),
-  );
+  const liveValue = valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
+  const valueAfterApply = valueAtPath(predictObjectAfterApply(snapshot), path, snapshot.kind.type);
   return liveValue !== undefined && valueAfterApply !== undefined && equalValues(liveValue, valueAfterApply);
 }
 

@@ -49,7 +49,8 @@ function proposeRemoval(snapshot: Snapshot, { path }: UnsettledField): FixPropos
 
 function storesSameObject(snapshot: Snapshot, edits: readonly TextEdit[]): boolean {
   const edited = edits.length === 0 ? undefined : simulateEdits([snapshot], edits)?.[0];
-  const [before, after] = [snapshot, edited].map((state) => state && predictStoredObject(state)?.object);
+  const before = predictStoredObject(snapshot)?.object;
+  const after = edited && predictStoredObject(edited)?.object;
   return (
     before !== undefined && after !== undefined && equalValues(withoutLastApplied(before), withoutLastApplied(after))
   );

@@ -170,7 +170,7 @@ export function selectHoverActions(
       if (live.state === "live" && live.stale !== undefined) return [...objectActions, "refresh"];
       if (hoverTarget === "field") return objectActions;
       const isVerifiable = applier.decided && applier.with === "server-side" && !containsPlaceholder(object);
-      return [...objectActions, ...(isVerifiable ? (["verify"] as const) : []), "refresh"];
+      return isVerifiable ? [...objectActions, "verify", "refresh"] : [...objectActions, "refresh"];
     }
     case "denied":
     case "signedOut":

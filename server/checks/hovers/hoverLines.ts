@@ -61,29 +61,23 @@ export function describeObject(
 ): string[] {
   const { live, namespaceProblem } = snapshot;
   const appliedBy = describeApplierOfObject(snapshot);
-  const appliedByNote = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
-  const verdict = findings.length > 0 ? [] : [describeVerdict?.() ?? []].flat();
+  const appliedByNotes = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
+  const verdict = findings.length > 0 ? undefined : describeVerdict?.();
+  const verdicts = verdict === undefined ? [] : [verdict];
   if (live.state === "absent" && namespaceProblem === undefined) {
-    return [...verdict, [describeMissingLiveObject(snapshot), ...appliedByNote].join(" · ")].map(escapeMarkdown);
+    return [...verdicts, [describeMissingLiveObject(snapshot), ...appliedByNotes].join(" · ")].map(escapeMarkdown);
   }
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
   const verdictLine =
     live.stale === undefined
-      ? escapeMarkdown(capitalize([...verdict, ...listUncheckedAspects(snapshot)].join(" · ")))
+      ? escapeMarkdown(capitalize([...verdicts, ...listUncheckedAspects(snapshot)].join(" · ")))
       : describeStaleObject(snapshot).join("");
-  const sourceText = `Compared with ${describeLiveSource(live.source)}`;
-  return [
-    ...(verdictLine === "" ? [] : [verdictLine]),
-    describeFieldCountsByOwner({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
-    escapeMarkdown(
-      [
-        live.stale === undefined
-          ? `${sourceText}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}`
-          : sourceText,
-        ...appliedByNote,
-      ].join(" · "),
-    ),
-  ];
+  const ownersLine =
+    describeFieldCountsByOwner({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live);
+  let sourceText = `Compared with ${describeLiveSource(live.source)}`;
+  if (live.stale === undefined) sourceText += `, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}`;
+  const sourceLine = escapeMarkdown([sourceText, ...appliedByNotes].join(" · "));
+  return verdictLine === "" ? [ownersLine, sourceLine] : [verdictLine, ownersLine, sourceLine];
 }
 
 /**
@@ -93,10 +87,10 @@ export function describeObject(
 function listUncheckedAspects(snapshot: Snapshot): string[] {
   const { applier, kind, object } = snapshot;
   const isPartialManifest = applier.decided && applier.with === "server-side" && applier.partial === true;
-  return [
-    ...(kind.schemaSource === "deduced" ? [`lists not checked: no schema found for ${object.kind}`] : []),
-    ...(isPartialManifest ? [`removals are not checked: "${applier.manager}" sends more than this file`] : []),
-  ];
+  const aspects: string[] = [];
+  if (kind.schemaSource === "deduced") aspects.push(`lists not checked: no schema found for ${object.kind}`);
+  if (isPartialManifest) aspects.push(`removals are not checked: "${applier.manager}" sends more than this file`);
+  return aspects;
 }
 
 /**

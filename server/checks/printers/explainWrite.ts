@@ -238,12 +238,11 @@ function listWrittenFields(
 
 /** Returns the fields that any manager gained or lost. */
 function findOwnershipChanges(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): FieldSet {
-  const [oldFields, newFields] = [before, after].map(
-    (entries) => new Map(entries.map((entry) => [serializeManagerIdentity(entry), entry.fields])),
-  );
-  return [...new Set([...(oldFields?.keys() ?? []), ...(newFields?.keys() ?? [])])].reduce((changedFields, id) => {
-    const oldSet = oldFields?.get(id) ?? emptySet;
-    const newSet = newFields?.get(id) ?? emptySet;
+  const oldFields = new Map(before.map((entry) => [serializeManagerIdentity(entry), entry.fields]));
+  const newFields = new Map(after.map((entry) => [serializeManagerIdentity(entry), entry.fields]));
+  return [...new Set([...oldFields.keys(), ...newFields.keys()])].reduce((changedFields, id) => {
+    const oldSet = oldFields.get(id) ?? emptySet;
+    const newSet = newFields.get(id) ?? emptySet;
     return union(changedFields, union(difference(oldSet, newSet), difference(newSet, oldSet)));
   }, emptySet);
 }
@@ -257,13 +256,13 @@ function describeConsequences(
   fields: readonly WrittenField[],
 ): readonly string[] {
   const changedFields = fields.filter((field) => !isValueUnchanged(field));
+  const sentences: string[] = [];
+  if (before.managedFields.length > 0 && after.managedFields.length === 0)
+    sentences.push("All managedFields entries are removed");
+  if (isHeldByFinalizer(before.object) && !isHeldByFinalizer(after.object))
+    sentences.push("The object is removed: it was being deleted, and this was its last finalizer");
   return [
-    ...(before.managedFields.length > 0 && after.managedFields.length === 0
-      ? ["All managedFields entries are removed"]
-      : []),
-    ...(isHeldByFinalizer(before.object) && !isHeldByFinalizer(after.object)
-      ? ["The object is removed: it was being deleted, and this was its last finalizer"]
-      : []),
+    ...sentences,
     ...describeNextApplies(snapshot, write, before, after, changedFields),
     ...describeRevertsByUpdaters(snapshot, before, changedFields),
   ];

@@ -18,26 +18,24 @@ import { composeDiff } from "./diffDocuments.ts";
 export function describeMigrationEffects(snapshot: Snapshot, migration: ServerSideMigration): readonly string[] {
   const { applier, conflicts, removedFields, changedPaths } = migration;
   const hasOnlySelfConflicts = applier.force !== true && conflictsOnlyWithMigratedEntries(migration);
-  const [selfConflicts, otherConflicts] = hasOnlySelfConflicts ? [conflicts, []] : [[], conflicts];
-  const selfConflictText = `${formatList(selfConflicts.map(({ path }) => formatShortFieldPath(path)))} ${pluralize(selfConflicts.length, "conflicts", "conflict")}`;
-  const omittedCount = otherConflicts.length - maxListedConflicts;
+  const effectTexts: string[] = [];
+  if (hasOnlySelfConflicts) {
+    const fieldNames = formatList(conflicts.map(({ path }) => formatShortFieldPath(path)));
+    const verb = pluralize(conflicts.length, "conflicts", "conflict");
+    effectTexts.push(`needs --force-conflicts: ${fieldNames} ${verb} only with your own earlier applies`);
+  }
+  const otherConflicts = hasOnlySelfConflicts ? [] : conflicts;
   const conflictPrefix = applier.force === true ? "will overwrite" : "will fail unless forced:";
+  for (const conflict of otherConflicts.slice(0, maxListedConflicts))
+    effectTexts.push(`${conflictPrefix} ${describeConflict(snapshot, conflict)}`);
+  const omittedCount = otherConflicts.length - maxListedConflicts;
+  if (omittedCount > 0) effectTexts.push(`${conflictPrefix} ${formatCount(omittedCount, "more field")}`);
+  for (const text of describeRemovals({ ...snapshot, applier }, removedFields)) effectTexts.push(`will ${text}`);
   const otherChanges = changedPaths.filter(
     (path) => !otherConflicts.some((conflict) => equalPaths(conflict.path, path)),
   );
-  const effectTexts = [
-    ...(hasOnlySelfConflicts
-      ? [`needs --force-conflicts: ${selfConflictText} only with your own earlier applies`]
-      : []),
-    ...otherConflicts
-      .slice(0, maxListedConflicts)
-      .map((conflict) => `${conflictPrefix} ${describeConflict(snapshot, conflict)}`),
-    ...(omittedCount > 0 ? [`${conflictPrefix} ${formatCount(omittedCount, "more field")}`] : []),
-    ...describeRemovals({ ...snapshot, applier }, removedFields).map((text) => `will ${text}`),
-    ...(otherChanges.length > 0
-      ? [`will change ${formatCount(otherChanges.length, "field")} to what the file says`]
-      : []),
-  ];
+  if (otherChanges.length > 0)
+    effectTexts.push(`will change ${formatCount(otherChanges.length, "field")} to what the file says`);
   return effectTexts.length > 0 ? effectTexts : ["will change nothing but managedFields"];
 }
 

@@ -24,9 +24,8 @@ export function findFlippingField(snapshot: Snapshot, path: FieldPath): FieldCon
     })
     .map((manager) => ({ ...manager, fields: emptySet }));
   if (managers.length === 0) return undefined;
-  const [liveValue, sent] = [getUpToDateLiveObject(live), object.value].map((root) =>
-    valueAtPath(root, path, kind.type),
-  );
+  const liveValue = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
+  const sent = valueAtPath(object.value, path, kind.type);
   return sent === undefined || hasChildren(sent)
     ? undefined
     : { path, managers, live: liveValue, sent, certainty: { kind: "certain" } };

@@ -3,6 +3,7 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { type FieldResolutions, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
+import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
@@ -148,7 +149,7 @@ function formatValues({ snapshot, field }: Dispute): DisputeWords["values"] {
   const { object } = snapshot;
   const { live, sent } = field;
   if (live === undefined || sent === undefined || isCollection(live) || isCollection(sent)) return undefined;
-  if (object.kind === "Secret" || object.hasMaskedValues || isInjectedValue(snapshot, field)) return undefined;
+  if (hasSecretValues(object) || isInjectedValue(snapshot, field)) return undefined;
   const [liveText, sentText] = shortenDifferingValues(live, sent, maxValueLength);
   return { live: liveText, sent: sentText };
 }

@@ -87,10 +87,10 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
   const steps = optOutAnnotation === undefined ? {} : { writes: [optOutAnnotation] };
   if (kind === "overwrite") return [steps];
   const formerName = findFormerManagerName(dispute);
-  return [
-    ...(getForceOption(snapshot) === undefined ? [] : [{ ...steps, options: [force] }]),
-    ...(formerName === undefined ? [] : [{ options: [{ kind: "field-manager", manager: formerName } as const] }]),
-  ];
+  const alternatives: Steps[] = [];
+  if (getForceOption(snapshot) !== undefined) alternatives.push({ ...steps, options: [force] });
+  if (formerName !== undefined) alternatives.push({ options: [{ kind: "field-manager", manager: formerName }] });
+  return alternatives;
 }
 
 /**

@@ -30,9 +30,8 @@ export function includesAutoscaler(context: RoleContext, managers: readonly Mana
 /** Whether a new cluster would lack items of the file's list or map if the file left it to its controller. */
 export function hasItemsToKeep(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, live, kind } = snapshot;
-  const [sent, liveValue] = [object.value, getUpToDateLiveObject(live)].map((value) =>
-    valueAtPath(value, path, kind.type),
-  );
+  const sent = valueAtPath(object.value, path, kind.type);
+  const liveValue = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
   return hasChildren(sent) && (!isReplacedMap(sent, liveValue) || isEditedByUser(snapshot, path));
 }
 

@@ -46,7 +46,8 @@ export function findNewlyReplacedSecretName(manifest: Value | undefined, live: V
 /** The name of the ExternalSecret that is the Secret's controller, which it is under the policy `Owner`. */
 export function findOwningExternalSecret(secret: Value | undefined): string | undefined {
   const reference = findControllerReference(secret);
-  const [apiVersion = "", kind = ""] = [stringAt(reference, "apiVersion"), stringAt(reference, "kind")];
+  const apiVersion = stringAt(reference, "apiVersion") ?? "";
+  const kind = stringAt(reference, "kind") ?? "";
   return isExternalSecret({ apiVersion, kind }) ? stringAt(reference, "name") : undefined;
 }
 

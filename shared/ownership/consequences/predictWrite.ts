@@ -267,7 +267,8 @@ export function dropUndeclaredFields(value: Value, type: SchemaType): Value {
 
 /** Rejects a body that identifies a different object than the request's target. */
 function refuseIdentityMismatch(body: Value, { object, live }: WriteTarget): WriteRefusal | undefined {
-  const [apiVersion = "", kind = ""] = [stringAt(body, "apiVersion"), stringAt(body, "kind")];
+  const apiVersion = stringAt(body, "apiVersion") ?? "";
+  const kind = stringAt(body, "kind") ?? "";
   if (apiVersion !== object.apiVersion || kind !== object.kind)
     return createRefusal(400, `invalid object type: ${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`);
   const name = stringAt(body, "metadata", "name") ?? "";
@@ -286,12 +287,10 @@ function refuseStaleWrite(
   fullObject: Value,
 ): WriteRefusal | undefined {
   if (live === undefined) return undefined;
-  const [uid, liveUid] = [fullObject, live.object].map(
-    (candidateObject) => stringAt(candidateObject, "metadata", "uid") ?? "",
-  );
-  const [sentResourceVersion, liveResourceVersion] = [fullObject, live.object].map(
-    (candidateObject) => stringAt(candidateObject, "metadata", "resourceVersion") ?? "",
-  );
+  const uid = stringAt(fullObject, "metadata", "uid") ?? "";
+  const liveUid = stringAt(live.object, "metadata", "uid") ?? "";
+  const sentResourceVersion = stringAt(fullObject, "metadata", "resourceVersion") ?? "";
+  const liveResourceVersion = stringAt(live.object, "metadata", "resourceVersion") ?? "";
   const hasUidMismatch = uid !== "" && liveUid !== "" && uid !== liveUid;
   if (hasUidMismatch && writeMethod === "replace")
     return createRefusal(
@@ -402,7 +401,8 @@ const replicasPath = fieldPath("spec", "replicas");
  * fails on a version conversion.
  */
 function formatScaleApplyError(body: Value): string {
-  const [namespace = "", name = ""] = [stringAt(body, "metadata", "namespace"), stringAt(body, "metadata", "name")];
+  const namespace = stringAt(body, "metadata", "namespace") ?? "";
+  const name = stringAt(body, "metadata", "name") ?? "";
   const reason = "request to convert CR to an invalid group/version: autoscaling/v1";
   return `failed to convert new object (${namespace}/${name}; autoscaling/v1, Kind=Scale) to proper version: ${reason}`;
 }

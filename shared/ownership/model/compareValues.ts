@@ -105,7 +105,9 @@ function findStringNotationDifference(
 ): NotationDifference | undefined {
   if (typeof live !== "string" || typeof sent !== "string") return undefined;
   if (isBase64Field && live.replace(lineBreakPattern, "") === sent.replace(lineBreakPattern, "")) return "bytes";
-  const [liveNanos, sentNanos] = isCustomResource ? [parseDuration(live), parseDuration(sent)] : [undefined, undefined];
+  if (!isCustomResource) return undefined;
+  const liveNanos = parseDuration(live);
+  const sentNanos = parseDuration(sent);
   return liveNanos !== undefined && liveNanos === sentNanos ? "duration" : undefined;
 }
 
@@ -260,8 +262,9 @@ function quantityRoundsUpTo(sent: string, live: string): boolean {
 
 /** Whether two base64 strings, or masked tokens, differ only in line breaks. */
 function areSameBase64(a: string, b: string): boolean {
-  const [left, right] = [a, b].map((text) => text.replace(/[\r\n]/g, ""));
-  return left !== undefined && left === right && (readMaskedByteLength(left) !== undefined || base64Pattern.test(left));
+  const left = a.replace(/[\r\n]/g, "");
+  const right = b.replace(/[\r\n]/g, "");
+  return left === right && (readMaskedByteLength(left) !== undefined || base64Pattern.test(left));
 }
 
 const base64Pattern = /^(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/](?:=|[A-Za-z0-9+/]))$/;

@@ -164,7 +164,8 @@ export function composeAdviceWithCommand(
   { advice, command }: Advice,
   describeCommand: (command: AdvisedCommand) => string = describeAdvisedCommand,
 ): string | undefined {
-  return command === undefined ? advice : [advice ?? [], describeCommand(command)].flat().join(". ");
+  if (command === undefined) return advice;
+  return advice === undefined ? describeCommand(command) : `${advice}. ${describeCommand(command)}`;
 }
 
 /** The message followed by its command. */

@@ -409,9 +409,8 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
     const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
     const path = findExistingPathPrefix(object.value, leaf, kind.type);
-    const [liveValue, storedValue] = [live.live.object, result.object].map((value) =>
-      valueAtPath(value, path, kind.type),
-    );
+    const liveValue = valueAtPath(live.live.object, path, kind.type);
+    const storedValue = valueAtPath(result.object, path, kind.type);
     // An empty string is not stored, but still overwrites the live value.
     const sentValue =
       storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;

@@ -67,7 +67,9 @@ export function listRegeneratedFields(snapshot: Snapshot): readonly FieldPath[] 
   const isReplaced = (livePath: FieldPath): boolean =>
     valueAtPath(liveObject, livePath, snapshot.kind.type) !== undefined &&
     findIgnoredField(snapshot, livePath)?.isApplied !== false;
-  return listRandomFields(snapshot).flatMap(({ path, livePath }) => (isReplaced(livePath) ? [path] : []));
+  return listRandomFields(snapshot)
+    .filter(({ livePath }) => isReplaced(livePath))
+    .map(({ path }) => path);
 }
 
 /** Lists the fields that each rendering gives another value, with the path at which the server stores them. */

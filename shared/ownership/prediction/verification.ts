@@ -115,9 +115,9 @@ function diffAcceptedDryRun(
   );
   const defaulted = withDefaults(snapshot, [], result.object);
   const explainDifference = (path: FieldPath): DryRunDifference => {
-    const [predictedValue, defaultedValue, serverValue] = [result.object, defaulted.value, object].map((root) =>
-      valueAtPath(root, path, type),
-    );
+    const predictedValue = valueAtPath(result.object, path, type);
+    const defaultedValue = valueAtPath(defaulted.value, path, type);
+    const serverValue = valueAtPath(object, path, type);
     const values = { path, predictedValue, serverValue };
     if (serverValue === undefined && [...iteratePaths(resetFields)].some((root) => isAtOrBelow(path, root)))
       return { cause: "reset", ...values };

@@ -214,7 +214,8 @@ function readName(value: Value | undefined): string | undefined {
 }
 
 export function listReferences(object: Value): readonly Reference[] {
-  const [apiVersion = "", ownKind = ""] = [stringAt(object, "apiVersion"), stringAt(object, "kind")];
+  const apiVersion = stringAt(object, "apiVersion") ?? "";
+  const ownKind = stringAt(object, "kind") ?? "";
   const [user, , rows] = findTableEntry(apiVersion, ownKind) ?? [];
   if (user === undefined || rows === undefined) return [];
   const isIdle = valueAt(object, "spec", "suspend") === true || readName(valueAt(object, "spec", "replicas")) === "0";

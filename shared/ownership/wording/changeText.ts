@@ -28,12 +28,11 @@ export function describeValueChange(context: DefaultsContext, change: FieldValue
   const changes = compareCollections(live, sent);
   if (changes === undefined) return formatLiveAndFileValues(live, sent);
   const { lacks, addedNames, changeDescriptions } = changes;
-  const phrases = [
-    ...(lacks.length > 0 ? [`is missing ${describeItemsOrKeys(changes, lacks)}`] : []),
-    ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(changes, addedNames)}`] : []),
-    ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(changes, changeDescriptions)}`] : []),
-    ...describeDroppedItemFields(context, change.path, changes),
-  ];
+  const phrases: string[] = [];
+  if (lacks.length > 0) phrases.push(`is missing ${describeItemsOrKeys(changes, lacks)}`);
+  if (addedNames.length > 0) phrases.push(`adds ${describeItemsOrKeys(changes, addedNames)}`);
+  if (changeDescriptions.length > 0) phrases.push(`changes ${describeItemsOrKeys(changes, changeDescriptions)}`);
+  phrases.push(...describeDroppedItemFields(context, change.path, changes));
   if (phrases.length > 0) return `the file ${formatList(phrases, 4)}`;
   return changes.isReordered ? "the file has the same items in another order" : formatLiveAndFileValues(live, sent);
 }
@@ -85,10 +84,11 @@ function listMissingKeys(live: Value | undefined, sent: Value | undefined): read
 
 /** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
 export function formatLiveAndFileValues(live: Value | undefined, sent: Value | undefined): string {
-  const [liveText, manifestText] =
-    live === undefined || sent === undefined
-      ? [live, sent].map((value) => (value === undefined ? "none" : formatShortValue(value, 40)))
-      : shortenDifferingValues(live, sent);
+  if (live === undefined || sent === undefined) {
+    const format = (value: Value | undefined): string => (value === undefined ? "none" : formatShortValue(value, 40));
+    return `live ${format(live)}, file ${format(sent)}`;
+  }
+  const [liveText, manifestText] = shortenDifferingValues(live, sent);
   return `live ${liveText}, file ${manifestText}`;
 }
 

@@ -108,7 +108,8 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
     (field) => !remainingFields.some(({ path }) => isAtOrBelow(field.path, path)),
   );
 
-  const [chosen, omitted]: [LiveField[], OmittedField[]] = [[], []];
+  const chosen: LiveField[] = [];
+  const omitted: OmittedField[] = [];
   for (const field of [...coveredFields, ...remainingFields]) {
     const { path, sent, managers, isMoving } = field;
     const isOthersValue =

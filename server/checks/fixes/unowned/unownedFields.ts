@@ -225,9 +225,8 @@ function findLiveChangesIfRemoved(
   const isReleaseUnknown =
     applier.decided && applier.with === "helm3" && released === undefined && !isExportedFromCluster(snapshot);
   for (const { path, cause } of candidates) {
-    const [liveValue, predictedValue] = [liveObject, defaultedObject].map((object) =>
-      valueAtPath(object, path, kind.type),
-    );
+    const liveValue = valueAtPath(liveObject, path, kind.type);
+    const predictedValue = valueAtPath(defaultedObject, path, kind.type);
     if (cause === "serverSet" || liveValue === undefined) continue;
     if (predictedValue === undefined) reasonsByPath.set(path, "without it the next apply deletes it from the cluster");
     else if (!equalValues(liveValue, predictedValue))

@@ -74,7 +74,8 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
   const manifest = snapshot.object.value;
   const liveObject = getUpToDateLiveObject(snapshot.live);
   // A new object starts with the file's count, even if another manager scaled the old one.
-  const [liveReplicas = 0, newReplicas = liveReplicas] = [readReplicas(liveObject), readReplicas(manifest)];
+  const liveReplicas = readReplicas(liveObject) ?? 0;
+  const newReplicas = readReplicas(manifest) ?? liveReplicas;
   if (newReplicas < liveReplicas && deletesClaims(manifest, "whenScaled"))
     return {
       advice: `Keep the live value, or set replicas: ${liveReplicas} before you recreate it: with fewer, whenScaled deletes claims`,
@@ -84,15 +85,14 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
   const recreateAdvice = deletesClaims(liveObject, "whenDeleted") ? undefined : snapshot.policy?.advice?.recreate;
   const sentences = [
     `To recreate it and keep the pods running, delete it with --cascade=orphan and ${describeNextApply(snapshot)}`,
-    ...(newReplicas < liveReplicas ? [`That cuts replicas from ${liveReplicas} to ${newReplicas}`] : []),
-    ...(change.immutablePath === ".spec.volumeClaimTemplates" ? ["Existing claims don't change"] : []),
-    ...(label === undefined
-      ? []
-      : [
-          `Then delete any old ${snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods"} that the new selector misses`,
-        ]),
-    ...(recreateAdvice === undefined ? [] : [`${recreateAdvice} (this stops the pods)`]),
   ];
+  if (newReplicas < liveReplicas) sentences.push(`That cuts replicas from ${liveReplicas} to ${newReplicas}`);
+  if (change.immutablePath === ".spec.volumeClaimTemplates") sentences.push("Existing claims don't change");
+  if (label !== undefined) {
+    const dependents = snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods";
+    sentences.push(`Then delete any old ${dependents} that the new selector misses`);
+  }
+  if (recreateAdvice !== undefined) sentences.push(`${recreateAdvice} (this stops the pods)`);
   return {
     advice: sentences.join(". "),
     command: buildKubectlPipeline(
@@ -113,9 +113,8 @@ export function findNewSelectorLabel(
   { object, live }: Snapshot,
   { immutablePath }: ImmutableFieldChange,
 ): string | undefined {
-  const [manifestLabels, liveLabels] = [object.value, getUpToDateLiveObject(live)].map((value) =>
-    valueAt(value, "spec", "selector", "matchLabels"),
-  );
+  const manifestLabels = valueAt(object.value, "spec", "selector", "matchLabels");
+  const liveLabels = valueAt(getUpToDateLiveObject(live), "spec", "selector", "matchLabels");
   if (immutablePath !== ".spec.selector" || !isMap(manifestLabels)) return undefined;
   return [...manifestLabels].find(([key, value]) => valueAt(liveLabels, key) !== value)?.[0];
 }

@@ -41,9 +41,8 @@ function listLosses(manifest: Value, live: Value): readonly string[] {
       ? []
       : `drop ${droppedField.slice(1) || "the undeclared fields"} from all objects`;
   });
-  const [bundle, liveBundle] = [manifest, live].map((crd) =>
-    stringAt(crd, "spec", "conversion", "webhook", "clientConfig", "caBundle"),
-  );
+  const bundle = stringAt(manifest, "spec", "conversion", "webhook", "clientConfig", "caBundle");
+  const liveBundle = stringAt(live, "spec", "conversion", "webhook", "clientConfig", "caBundle");
   return bundle !== undefined && liveBundle && bundle !== liveBundle
     ? [...versionLosses, "overwrite the caBundle"]
     : versionLosses;

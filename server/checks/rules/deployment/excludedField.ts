@@ -29,7 +29,8 @@ export const excludedField: Rule = {
         keepers.length === 0
           ? "nobody has set it, so no apply removes it"
           : `${formatOwnerNames(snapshot, keepers)} set it`;
-      const [sentField, liveField] = [path, stays].map((field) => formatShortFieldPath(field));
+      const sentField = formatShortFieldPath(path);
+      const liveField = formatShortFieldPath(stays);
       if (mayBeRemoved) {
         const detail = `unless the last release had ${liveField}: ${reason}, and ${sentField} can't be combined with it`;
         report({

@@ -65,11 +65,12 @@ function describeDuplicateItemDamage(
 ): string | undefined {
   const listPath = path.slice(0, -1);
   const listType = typeAtPath(kind.type, listPath);
-  const [manifestItems = [], patchedItems = []] = [object.value, patchedObject].map((value) =>
-    listValueChildren(valueAtPath(value, listPath, kind.type), listType).filter(({ element }) =>
+  const listItemsWithKey = (root: Value | undefined) =>
+    listValueChildren(valueAtPath(root, listPath, kind.type), listType).filter(({ element }) =>
       equalPaths([...listPath, element], path),
-    ),
-  );
+    );
+  const manifestItems = listItemsWithKey(object.value);
+  const patchedItems = listItemsWithKey(patchedObject);
   if (patchedItems.length < manifestItems.length) return "lose one of two equal items";
   const areItemsMixedUp = manifestItems.some(
     ({ value, type: itemType }, index) =>

@@ -39,9 +39,9 @@ export const reordersList: Rule = {
       .flatMap((entry) => [...findListsWithSeveralItems(entry.fields)].map((path) => ({ path, entry })));
     for (const group of groupBy(lists, ({ path }) => printPath(path)).values()) {
       const [{ path }] = group;
-      const [written, before, after] = [object.value, live.live.object, result.object].map((value) =>
-        valueAtPath(value, path, kind.type),
-      );
+      const written = valueAtPath(object.value, path, kind.type);
+      const before = valueAtPath(live.live.object, path, kind.type);
+      const after = valueAtPath(result.object, path, kind.type);
       if (
         !isList(written) ||
         written.length < 2 ||

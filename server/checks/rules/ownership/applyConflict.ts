@@ -163,13 +163,12 @@ export function describeConflict(
       ? `${ownerNames} removed ${items} from ${fieldName}`
       : `${ownerNames} set ${fieldName} as a whole, and may have removed ${items}`;
   }
-  const changePhrases = [
-    ...(lacks.length > 0 && !isProven ? [`is missing ${describeItemsOrKeys(itemDiff, lacks)}`] : []),
-    ...(removedNames.length > 0 ? [`removes ${describeItemsOrKeys(itemDiff, removedNames)}`] : []),
-    ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, addedNames)}`] : []),
-    ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`] : []),
-    ...droppedFieldPhrases,
-  ];
+  const changePhrases: string[] = [];
+  if (lacks.length > 0 && !isProven) changePhrases.push(`is missing ${describeItemsOrKeys(itemDiff, lacks)}`);
+  if (removedNames.length > 0) changePhrases.push(`removes ${describeItemsOrKeys(itemDiff, removedNames)}`);
+  if (addedNames.length > 0) changePhrases.push(`adds ${describeItemsOrKeys(itemDiff, addedNames)}`);
+  if (changeDescriptions.length > 0) changePhrases.push(`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`);
+  changePhrases.push(...droppedFieldPhrases);
   const summary =
     lacks.length === 0 || !isProven
       ? `${ownerNames} set ${fieldName} as a whole`

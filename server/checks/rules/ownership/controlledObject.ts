@@ -40,7 +40,8 @@ export const controlledObject: Rule = {
     );
     if (controllerRef === undefined) return reportPlatformFields(snapshot, report);
     if (!isClusterExport && (verdict === "unchanged" || findControllerReference(object.value) !== undefined)) return;
-    const [kind = "", name = ""] = [stringAt(controllerRef, "kind"), stringAt(controllerRef, "name")];
+    const kind = stringAt(controllerRef, "kind") ?? "";
+    const name = stringAt(controllerRef, "name") ?? "";
     // A ReplicaSet is named `<Deployment name>-<pod-template-hash>`, so removing the hash gives the Deployment's name.
     const hashSuffix = `-${stringAt(liveObject, "metadata", "labels", "pod-template-hash") ?? ""}`;
     const objectToEdit =

@@ -30,7 +30,8 @@ export const imageRollback: Rule = {
     const { live, object, kind } = snapshot;
     if (verdict !== "changes" || live.state !== "live") return;
     for (const path of listImagePaths(snapshot)) {
-      const [running, applied] = [live.live.object, result?.object].map((value) => valueAtPath(value, path, kind.type));
+      const running = valueAtPath(live.live.object, path, kind.type);
+      const applied = valueAtPath(result?.object, path, kind.type);
       if (typeof running !== "string" || typeof applied !== "string" || running === applied) continue;
       const order = compareImageVersions(applied, running);
       if (order > 0 || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;

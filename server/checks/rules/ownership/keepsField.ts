@@ -86,9 +86,8 @@ function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
   return [...iteratePaths(leaves(difference(applierEntry.fields, manifestFields)))].flatMap((listPath) => {
     const type = typeAtPath(kind.type, listPath);
     const listSchema = type && resolveSchemaType(type)?.list;
-    const [liveList, manifestList] = [live.live.object, object.value].map((value) =>
-      valueAtPath(value, listPath, kind.type),
-    );
+    const liveList = valueAtPath(live.live.object, listPath, kind.type);
+    const manifestList = valueAtPath(object.value, listPath, kind.type);
     if (type === undefined || listSchema?.relationship !== "associative" || getListItemType(type) === undefined)
       return [];
     if (

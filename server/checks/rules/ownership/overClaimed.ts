@@ -24,9 +24,8 @@ export const overClaimed: Rule = {
     const { object, kind } = snapshot;
     if (findServerSetFields(snapshot).length < 2) return;
     for (const path of iteratePaths(computeAppliedLeafFields([object.value], kind))) {
-      const [value, siblings] = [path, path.slice(0, -1)].map((lookupPath) =>
-        valueAtPath(object.value, lookupPath, kind.type),
-      );
+      const value = valueAtPath(object.value, path, kind.type);
+      const siblings = valueAtPath(object.value, path.slice(0, -1), kind.type);
       if (value === undefined || !isMap(siblings)) continue;
       const serverDefault = findServerDefault(snapshot, path, siblings);
       if (serverDefault === "none" || serverDefault === "unknown" || !equalValues(serverDefault.value, value)) continue;

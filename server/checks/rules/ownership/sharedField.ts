@@ -29,9 +29,8 @@ export const sharedField: Rule = {
     for (const path of iteratePaths(computeAppliedLeafFields([object.value], kind))) {
       const managers = others.filter(({ fields }) => has(fields, path));
       if (managers.length === 0) continue;
-      const [manifestValue, liveValue] = [object.value, live.live.object].map((value) =>
-        valueAtPath(value, path, kind.type),
-      );
+      const manifestValue = valueAtPath(object.value, path, kind.type);
+      const liveValue = valueAtPath(live.live.object, path, kind.type);
       if (manifestValue === undefined || liveValue === undefined || !equalValues(manifestValue, liveValue)) continue;
       if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
       const detail = `Works until you change it: ${formatOwnerNames(snapshot, managers)} ${conjugateSetForManagers(snapshot, managers)} ${formatShortFieldPath(path)} to the same value`;

@@ -104,7 +104,8 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
       verdict: "changesRepeatedly",
       detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})`,
     };
-  const [verb, reverseVerb] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];
+  const verb = sent < live ? "cut" : "raise";
+  const reverseVerb = sent < live ? "raises" : "lowers";
   return {
     verdict: "changesRepeatedly",
     detail: `${verb} ${fieldName} from ${live} to ${sent} until ${ownerNames} ${reverseVerb} it again`,

@@ -108,7 +108,8 @@ function listChangedKeys(snapshot: Snapshot, keys?: readonly FilledSecretKey[]):
     return [];
   const { result } = predict(snapshot);
   if (result === undefined || getFinalApplyOutcome(snapshot).verdict === "refused") return [];
-  const [sent, stored] = [object.value, result.object].map((value) => valueAt(mergeStringDataIntoData(value), "data"));
+  const sent = valueAt(mergeStringDataIntoData(object.value), "data");
+  const stored = valueAt(mergeStringDataIntoData(result.object), "data");
   return (keys ?? listFilledSecretKeys(getUpToDateLiveObject(live))).flatMap((filled) => {
     const { key, value, owners } = filled;
     const isUnknown =

@@ -137,7 +137,8 @@ function explainRemoval(
 }
 
 function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFinding, fieldCount: number): RuleFinding {
-  const [subject, pronoun] = fieldCount === 1 ? ["It stays", "it"] : ["They stay", "them"];
+  const subject = fieldCount === 1 ? "It stays" : "They stay";
+  const pronoun = fieldCount === 1 ? "it" : "them";
   const revision = failedRevision === undefined ? "a failed upgrade" : `the failed revision ${failedRevision.number}`;
   return {
     ...finding,

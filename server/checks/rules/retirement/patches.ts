@@ -160,9 +160,9 @@ function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): re
  */
 function findStoredIndex(storedEntries: readonly Value[], entry: ManagedFieldsEntry): number {
   const matches = (stored: Value): boolean => {
-    const [manager = "", apiVersion = "", subresource = ""] = ["manager", "apiVersion", "subresource"].map((key) =>
-      stringAt(stored, key),
-    );
+    const manager = stringAt(stored, "manager") ?? "";
+    const apiVersion = stringAt(stored, "apiVersion") ?? "";
+    const subresource = stringAt(stored, "subresource") ?? "";
     const operation = stringAt(stored, "operation") === "Apply" ? "Apply" : "Update";
     return (
       serializeManagerIdentity({ manager, operation, apiVersion, subresource }) === serializeManagerIdentity(entry)
@@ -227,15 +227,19 @@ export function buildRemovalPatch(
     undoOperations: lastFirst.toReversed().flatMap(({ path, keys, value }, index, firstFirst) => {
       const parentKeys = keys.slice(0, -1);
       const emptyParent = findEmptiedParent(live.object, keys, firstFirst.slice(0, index), fields);
-      return [
-        // The server drops a list or map when its last item is removed, so the undo must recreate it first.
-        ...(emptyParent === undefined
-          ? []
-          : [...testAbsence(path.slice(0, -1), parentKeys), createPatchOperation("add", parentKeys, emptyParent)]),
+      const operations: Value[] = [];
+      // The server drops a list or map when its last item is removed, so the undo must recreate it first.
+      if (emptyParent !== undefined)
+        operations.push(
+          ...testAbsence(path.slice(0, -1), parentKeys),
+          createPatchOperation("add", parentKeys, emptyParent),
+        );
+      operations.push(
         ...createMergeKeyTests(live.object, path.slice(0, -1), keys),
         ...testAbsence(path, keys),
         createPatchOperation("add", keys, value),
-      ];
+      );
+      return operations;
     }),
   };
 }

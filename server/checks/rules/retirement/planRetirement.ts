@@ -224,7 +224,8 @@ function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: Managed
   const manifest = mergeStringDataIntoData(object.value);
   const isAtOtherVersion = entry.apiVersion !== object.apiVersion;
   return [...iteratePaths(leaves(entry.fields))].flatMap((path) => {
-    const [isLive, isSent] = [live.object, manifest].map((value) => valueAtPath(value, path, kind.type) !== undefined);
+    const isLive = valueAtPath(live.object, path, kind.type) !== undefined;
+    const isSent = valueAtPath(manifest, path, kind.type) !== undefined;
     const conflict = isSent ? findConflict(snapshot, path) : undefined;
     const harm = isSent
       ? conflict && describeForceDamage(snapshot, conflict)

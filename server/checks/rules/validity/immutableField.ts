@@ -135,8 +135,6 @@ function describeLiveVersusFile(snapshot: Snapshot, { path, live, sent }: Immuta
  * ignored.
  */
 function changesImmutableFieldItself({ path, immutablePath }: ImmutableFieldChange): boolean {
-  const [changedPattern, immutablePattern] = [printPath(path), immutablePath].map((text) =>
-    text.replaceAll(/\[[^[\]]*\]/g, "[]"),
-  );
-  return changedPattern === immutablePattern;
+  const withoutListKeys = (text: string): string => text.replaceAll(/\[[^[\]]*\]/g, "[]");
+  return withoutListKeys(printPath(path)) === withoutListKeys(immutablePath);
 }

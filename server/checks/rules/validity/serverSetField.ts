@@ -42,9 +42,8 @@ export const serverSetField: Rule = {
         });
       else reportField(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }
-    const [uid, liveUid] = [object.value, getUpToDateLiveObject(live)].map((value) =>
-      stringAt(value, "metadata", "uid"),
-    );
+    const uid = stringAt(object.value, "metadata", "uid");
+    const liveUid = stringAt(getUpToDateLiveObject(live), "metadata", "uid");
     const hasUidMismatch = uid !== undefined && liveUid !== undefined && uid !== liveUid;
     const rejectUid = (detail: string): void =>
       reportField(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail, ...adviseFieldRemoval() });

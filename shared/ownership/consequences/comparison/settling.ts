@@ -317,7 +317,8 @@ function isNewInManifest(snapshot: Snapshot, { path, cause }: RemainingDifferenc
   const { live, applier, object, kind } = snapshot;
   if (live.state !== "live" || !applier.decided) return true;
   const differsFrom = (other: Value): boolean => {
-    const [value, otherValue] = [object.value, other].map((manifest) => valueAtPath(manifest, path, kind.type));
+    const value = valueAtPath(object.value, path, kind.type);
+    const otherValue = valueAtPath(other, path, kind.type);
     return value === undefined || otherValue === undefined ? value !== otherValue : !equalValues(value, otherValue);
   };
   const lastApplied = applier.with === "server-side" ? undefined : readLastAppliedObject(live.live);

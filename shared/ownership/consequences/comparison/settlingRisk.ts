@@ -55,5 +55,7 @@ export function listComparedRandomFields(snapshot: Snapshot): readonly FieldPath
     snapshot.live.state === "live"
       ? findIgnoredField(snapshot, livePath) === undefined
       : !selectors.some(([key]) => typeof key !== "string" || isAtOrBelow(livePath, fieldPath(key)));
-  return listRandomFields(snapshot).flatMap(({ path, livePath }) => (isCompared(livePath) ? [path] : []));
+  return listRandomFields(snapshot)
+    .filter(({ livePath }) => isCompared(livePath))
+    .map(({ path }) => path);
 }

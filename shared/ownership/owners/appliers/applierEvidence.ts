@@ -236,7 +236,8 @@ export interface ApplierCandidate extends EntryOverlap {
  * manifest's scalar values. List keys and indexes are ignored.
  */
 export function manifestResemblesLiveObject(manifest: Value, live: Value): boolean {
-  const [selector, liveSelector] = [manifest, live].map((object) => valueAt(object, "spec", "selector"));
+  const selector = valueAt(manifest, "spec", "selector");
+  const liveSelector = valueAt(live, "spec", "selector");
   if (isMap(selector) && selector.size > 0 && equalValues(selector, liveSelector ?? null)) return true;
   const liveValues = new Set(listScalarAssignments(live, ""));
   const values = listScalarAssignments(manifest, "").filter(

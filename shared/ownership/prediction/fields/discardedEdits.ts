@@ -37,7 +37,8 @@ export function listDiscardedEdits(snapshot: Snapshot): readonly DiscardedEdit[]
   const { live, object, kind, applier, policy } = snapshot;
   if (live.state !== "live" || live.stale !== undefined) return [];
   return listKeptFields(snapshot, live.live).flatMap((path) => {
-    const [liveValue, sent] = [live.live.object, object.value].map((value) => valueAtPath(value, path, kind.type));
+    const liveValue = valueAtPath(live.live.object, path, kind.type);
+    const sent = valueAtPath(object.value, path, kind.type);
     const change = { path, live: liveValue, sent };
     if (
       (sent !== undefined && isSatisfiedByLive(sent, liveValue)) ||
@@ -131,8 +132,7 @@ function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject):
 function changeDifferentItems(base: Value | undefined, live: Value | undefined, sent: Value): boolean {
   if (!isList(base) || !isList(live) || !isList(sent) || equalValues(base, live) || base.length > maxFields)
     return false;
-  const [lostInCluster = [], lostInFile = []] = [live, sent].map((items) =>
-    base.filter((item) => !items.some((other) => equalValues(item, other))),
-  );
+  const lostInCluster = base.filter((item) => !live.some((other) => equalValues(item, other)));
+  const lostInFile = base.filter((item) => !sent.some((other) => equalValues(item, other)));
   return lostInCluster.length === 0 || !equalValues(lostInCluster, lostInFile);
 }

@@ -37,7 +37,8 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
   const managers = live.live.managedFields.filter(
     (entry) => ignoredNames.includes(entry.manager) && has(entry.fields, path) && !isEntryOfApplier(snapshot, entry),
   );
-  const [liveList, sent] = [live.live.object, object.value].map((value) => valueAtPath(value, path, kind.type));
+  const liveList = valueAtPath(live.live.object, path, kind.type);
+  const sent = valueAtPath(object.value, path, kind.type);
   if (managers.length === 0 || !isList(liveList) || !isList(sent)) return undefined;
   const compareWithLive = (list: ValueList): readonly Change[] => listChanges(list, liveList, toJqPath(path));
   const sentChanges = compareWithLive(sent);

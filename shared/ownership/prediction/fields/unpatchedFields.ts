@@ -35,7 +35,8 @@ export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly Fiel
     if (objectAfter === undefined) return [];
     const invalidPaths = findValidationErrors(snapshot).map(getValidationErrorPath);
     return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].flatMap((path) => {
-      const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
+      const sentValue = valueAtPath(object.value, path, kind.type) ?? null;
+      const live = valueAtPath(objectAfter, path, kind.type);
       if (isSatisfiedByLive(sentValue, live) || hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
       return invalidPaths.some((invalidPath) => pathsOverlap(path, invalidPath)) ? [] : { path, live, sent: sentValue };
     });

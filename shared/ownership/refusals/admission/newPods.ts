@@ -106,8 +106,10 @@ function failsToCreatePods(workload: Value): boolean {
  * only if they started after it.
  */
 function findLastWrite(object: Value): string {
-  const times = listAt(object, "metadata", "managedFields").flatMap((entry) =>
-    valueAt(entry, "subresource") === "status" ? [] : (stringAt(entry, "time") ?? []),
-  );
+  const times: string[] = [];
+  for (const entry of listAt(object, "metadata", "managedFields")) {
+    const time = stringAt(entry, "time");
+    if (time !== undefined && valueAt(entry, "subresource") !== "status") times.push(time);
+  }
   return times.sort().at(-1) ?? stringAt(object, "metadata", "creationTimestamp") ?? "";
 }

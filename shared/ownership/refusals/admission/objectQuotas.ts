@@ -154,9 +154,8 @@ function checkLimitRange(policy: Value, charges: readonly Charge[]): readonly Po
   const sizes = charges.filter(({ resource, amount }) => resource === storageResource && amount > 0);
   return limits.flatMap((limit) =>
     sizes.flatMap(({ amount, field }) => {
-      const [min = 0, max = Number.POSITIVE_INFINITY] = ["min", "max"].map((key) =>
-        readAmount(valueAt(limit, key, "storage")),
-      );
+      const min = readAmount(valueAt(limit, "min", "storage")) ?? 0;
+      const max = readAmount(valueAt(limit, "max", "storage")) ?? Number.POSITIVE_INFINITY;
       if (!(amount < min || amount > max)) return [];
       const bound =
         amount < min ? `at least ${formatAmount(min, "storage")}` : `at most ${formatAmount(max, "storage")}`;

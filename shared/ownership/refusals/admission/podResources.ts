@@ -146,10 +146,8 @@ function* checkLimit({ policy, limit }: Limit, consumer: Consumer): Iterable<Pod
       if (side !== undefined) yield violate(side, resource, `requires ${side}.${resource} of ${target}`, target);
     }
   for (const [resource, ratio] of listAmounts(valueAt(limit, "maxLimitRequestRatio"))) {
-    const [request = 0, maximum = 0] = [
-      consumer.getAmount("requests", resource),
-      consumer.getAmount("limits", resource),
-    ];
+    const request = consumer.getAmount("requests", resource) ?? 0;
+    const maximum = consumer.getAmount("limits", resource) ?? 0;
     const target = `at most ${ratio / 1000} times requests.${resource}`;
     if (request === 0 || maximum === 0 || maximum * 1000 > request * ratio)
       yield violate(
@@ -161,10 +159,8 @@ function* checkLimit({ policy, limit }: Limit, consumer: Consumer): Iterable<Pod
   }
   // The default limit can make a valid container invalid.
   for (const [resource] of listAmounts(valueAt(limit, "default"))) {
-    const [request = 0, maximum = 0] = [
-      consumer.getAmount("requests", resource),
-      consumer.getAmount("limits", resource),
-    ];
+    const request = consumer.getAmount("requests", resource) ?? 0;
+    const maximum = consumer.getAmount("limits", resource) ?? 0;
     if (request > maximum && consumer.locate("limits", resource).value == null) {
       const rule = `sets limits.${resource} to ${formatAmount(maximum, resource)}, which requests.${resource} must not exceed`;
       yield {

@@ -134,10 +134,9 @@ export function mayDependOnServerVersion(text: string): boolean {
 export function dependsOnServerVersion(template: PodField): boolean {
   return ["baseline", "restricted"].some((level) => {
     const namespace = fromPlainJson({ kind: "Namespace", metadata: { labels: { [enforceLabel]: level } } });
-    const [oldest, newest] = [oldestServerMinor, undefined].map((serverMinor) =>
-      findSecurityViolations(template, namespace, { namespace: "", serverMinor }).map(({ reason }) => reason),
-    );
-    return oldest?.join() !== newest?.join();
+    const listReasons = (serverMinor: number | undefined): readonly string[] =>
+      findSecurityViolations(template, namespace, { namespace: "", serverMinor }).map(({ reason }) => reason);
+    return listReasons(oldestServerMinor).join() !== listReasons(undefined).join();
   });
 }
 

@@ -21,11 +21,12 @@ export interface ClaimGrowth {
  * Returns the class of a live claim that the manifest enlarges. Undefined if it does not, or if the class is not known.
  */
 export function findClassOfGrowingClaim(manifest: Value | undefined, claim: Value | undefined): string | undefined {
-  const [size, liveSize] = [manifest, claim].map((object) => String(valueAt(object, ...sizeKeys)));
+  const size = String(valueAt(manifest, ...sizeKeys));
+  const liveSize = String(valueAt(claim, ...sizeKeys));
   const phase = stringAt(claim, "status", "phase");
   // Validation refuses any other size for a claim that is not bound.
   if (stringAt(claim, "kind") !== "PersistentVolumeClaim" || (phase ?? "Bound") !== "Bound") return undefined;
-  if ((compareQuantities(size ?? "", liveSize ?? "") ?? 0) <= 0) return undefined;
+  if ((compareQuantities(size, liveSize) ?? 0) <= 0) return undefined;
   const name = stringAt(claim, "metadata", "annotations", "volume.beta.kubernetes.io/storage-class");
   // A claim without a status was never stored, so it may yet get the default class.
   return name ?? stringAt(claim, "spec", "storageClassName") ?? (phase === undefined ? undefined : "");
@@ -52,7 +53,8 @@ export function findDoubtfulClaimGrowth(snapshot: Snapshot): ClaimGrowth | undef
     findImmutableFieldChanges(snapshot).length > 0
   )
     return undefined;
-  const [from = null, to = null] = [claim, claimAfter].map((version) => valueAt(version, ...sizeKeys));
+  const from = valueAt(claim, ...sizeKeys) ?? null;
+  const to = valueAt(claimAfter, ...sizeKeys) ?? null;
   return { from, to, className, obstacle: className === "" ? "none" : storageClass };
 }
 

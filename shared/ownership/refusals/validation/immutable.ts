@@ -112,7 +112,8 @@ function findClearedImmutableFields(
 
 /** The server generates a Job's selector only when it creates the Job, so a replace cannot leave it out. */
 function findErasedJobSelector({ object, live }: WrittenAndLiveObject, objectAfter: Value): readonly ErasedLiveValue[] {
-  const [selector, selectorAfter] = [live, objectAfter].map((job) => valueAt(job, "spec", "selector"));
+  const selector = valueAt(live, "spec", "selector");
+  const selectorAfter = valueAt(objectAfter, "spec", "selector");
   const isErased =
     object.apiVersion === "batch/v1" && object.kind === "Job" && selector !== undefined && selectorAfter === undefined;
   return isErased ? [{ path: fieldPath("spec", "selector"), live: selector, sent: undefined }] : [];

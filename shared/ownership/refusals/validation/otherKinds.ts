@@ -119,12 +119,10 @@ function* validateStorageRequest(node: FieldUnderValidation, value: ValueMap): I
  */
 function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const storageRequestKeys = ["spec", "resources", "requests", "storage"];
-  const [requestedSize, liveRequestedSize, capacity, phase] = [
-    valueAt(value, ...storageRequestKeys),
-    ...[storageRequestKeys, ["status", "capacity", "storage"], ["status", "phase"]].map((keys) =>
-      valueAt(node.live, ...keys),
-    ),
-  ];
+  const requestedSize = valueAt(value, ...storageRequestKeys);
+  const liveRequestedSize = valueAt(node.live, ...storageRequestKeys);
+  const capacity = valueAt(node.live, "status", "capacity", "storage");
+  const phase = valueAt(node.live, "status", "phase");
   // Skip a StatefulSet's volumeClaimTemplates, which are not claims yet.
   if (node.path.length > 0 || requestedSize === undefined || liveRequestedSize === undefined || phase === undefined)
     return;

@@ -173,10 +173,8 @@ function* validateHpaResourceTarget(node: FieldUnderValidation, value: ValueMap)
 
 /** A Job's completions are immutable unless it is an Indexed Job. Those in a CronJob's template may change. */
 function* validateJobCompletions(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const [newCompletions = null, liveCompletions] = [
-    value.get("completions"),
-    valueAt(node.live ?? null, "completions"),
-  ];
+  const newCompletions = value.get("completions") ?? null;
+  const liveCompletions = valueAt(node.live ?? null, "completions");
   if (
     node.name !== "spec" ||
     isCollection(newCompletions) ||
