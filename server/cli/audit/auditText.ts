@@ -29,7 +29,10 @@ interface Section {
   readonly lines: readonly string[];
 }
 
-/** Some controllers take a new manager name for each object. */
+/**
+ * The fewest rows that a truncated manager table shows. The table is truncated because some controllers use a new
+ * manager name for each object.
+ */
 const minManagerRows = 100;
 const maxManagerWidth = 60;
 
@@ -88,7 +91,10 @@ function describeEditedFields({ fields, fieldCount }: HandEdit): string {
   return `${paths.slice(0, maxShownFields - 1).join(", ")} and ${fieldCount - maxShownFields + 1} more fields`;
 }
 
-/** A move between tools leaves the same two managers on many objects, so those are told once. */
+/**
+ * Describes the objects with two deployers, grouped by their managers: a move between tools leaves the same pair on
+ * many objects.
+ */
 function describeSharedDeployments(findings: readonly SharedDeployment[], context: TextContext): readonly Section[] {
   const groups = groupFindings(
     findings,
@@ -122,7 +128,7 @@ function describeGoneVersions(findings: readonly GoneVersion[], context: TextCon
   );
 }
 
-/** The largest group comes first. Without a limit, every finding stands alone. */
+/** Groups findings by key, the largest group first. If all of them fit within `--limit`, each is listed by itself. */
 function groupFindings<Finding>(
   findings: readonly Finding[],
   getKey: (finding: Finding) => readonly string[],
@@ -141,9 +147,12 @@ function describeList<Item>(
 ): readonly Section[] {
   if (items.length === 0) return [];
   const shownItems = items.slice(0, options.limit);
-  const lines = shownItems
-    .map(describeItem)
-    .flatMap(([text, command]) => [`  ${text}`, ...(command === undefined ? [] : [`    ${command}`])]);
+  const lines: string[] = [];
+  for (const item of shownItems) {
+    const [text, command] = describeItem(item);
+    lines.push(`  ${text}`);
+    if (command !== undefined) lines.push(`    ${command}`);
+  }
   return [{ heading: `${title}:`, lines: [...lines, ...describeRest(items.length - shownItems.length)] }];
 }
 
@@ -152,12 +161,9 @@ function describeGapSection(title: string, gaps: readonly AuditGap[], { options 
   const maxNames = Math.max(options.limit, 2);
   const reasons = describeGaps(gaps, maxNames);
   const isShortened = [...groupBy(gaps, ({ message }) => message).values()].some(({ length }) => length > maxNames);
-  return [
-    {
-      heading: `${title}:`,
-      lines: [...reasons, ...(isShortened ? ["--limit 0 names all"] : [])].map((line) => `  ${line}`),
-    },
-  ];
+  const lines = reasons.map((reason) => `  ${reason}`);
+  if (isShortened) lines.push("  --limit 0 names all");
+  return [{ heading: `${title}:`, lines }];
 }
 
 function describeVerdict(audit: Audit): string {
@@ -173,20 +179,19 @@ function describeVerdict(audit: Audit): string {
 
 function listFindingCounts({ handEdits, sharedDeployments, goneVersions }: Audit): readonly string[] {
   const goneCount = new Set(goneVersions.map(({ object }) => object)).size;
-  return [
-    ...(handEdits.length === 0 ? [] : [`${formatCount(handEdits.length, "edit")} by hand`]),
-    ...(sharedDeployments.length === 0 ? [] : [`${sharedDeployments.length} with two deployers`]),
-    ...(goneCount === 0 ? [] : [`${goneCount} with an API version that is gone`]),
-  ];
+  const counts: string[] = [];
+  if (handEdits.length > 0) counts.push(`${formatCount(handEdits.length, "edit")} by hand`);
+  if (sharedDeployments.length > 0) counts.push(`${sharedDeployments.length} with two deployers`);
+  if (goneCount > 0) counts.push(`${goneCount} with an API version that is gone`);
+  return counts;
 }
 
 function countGaps(gaps: readonly AuditGap[]): readonly string[] {
   const kindCount = new Set(gaps.flatMap(({ kind }) => kind ?? [])).size;
   const apiCount = gaps.filter(({ kind }) => kind === undefined).length;
-  const counts = [
-    ...(kindCount === 0 ? [] : [formatCount(kindCount, "kind")]),
-    ...(apiCount === 0 ? [] : [formatCount(apiCount, "API")]),
-  ];
+  const counts: string[] = [];
+  if (kindCount > 0) counts.push(formatCount(kindCount, "kind"));
+  if (apiCount > 0) counts.push(formatCount(apiCount, "API"));
   return counts.length === 0 ? [] : [`${formatList(counts)} not checked`];
 }
 

@@ -52,8 +52,8 @@ export function findHandEdits(object: AuditedObject, entries: readonly Classifie
 }
 
 /**
- * One tool may write under several names. Flux's two controllers share a display name, but their kinds of manager
- * differ.
+ * Reports an object that two different deployment tools have written. Managers are compared by tool, since one tool may
+ * write under several names. Flux's two controllers count as two tools.
  */
 export function findSharedDeployments(
   object: AuditedObject,
@@ -108,7 +108,7 @@ function isRoutineField(path: FieldPath): boolean {
   return isEmptyAnnotationMap || (isBookkeepingField(path) && !isTrackingLabel(path) && !isDeletionProtection(path));
 }
 
-/** An item of a set is named by its value, so its path ends at the set. */
+/** Formats an edited field's path. It is cut before a set item, whose path element would reveal the item's value. */
 function toEditedField(fullPath: FieldPath): EditedField {
   const valueIndex = fullPath.findIndex(({ kind }) => kind === "value");
   const path = valueIndex < 0 ? fullPath : fullPath.slice(0, valueIndex);

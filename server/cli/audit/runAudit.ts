@@ -9,7 +9,10 @@ import type { Audit, AuditGap, AuditScope } from "./model.ts";
 import type { AuditOptions } from "./options.ts";
 import { type AuditProblem, isGapAccepted, selectKinds } from "./selectKinds.ts";
 
-/** As many as the connection has request slots. More would only queue, and all fail together during a backoff. */
+/**
+ * The number of requests that the cluster connection runs at once. More lists would only queue, and all fail together
+ * during a backoff.
+ */
 const maxConcurrentLists = 4;
 const neverAborted = new AbortController().signal;
 

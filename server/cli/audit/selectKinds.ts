@@ -56,7 +56,7 @@ export function isGapAccepted({ apiVersion, kind, cause }: AuditGap, name: strin
   );
 }
 
-/** Nobody writes computed kinds, such as metrics. */
+/** Whether a kind can be written. Read-only kinds, such as metrics, have no field managers to audit. */
 function isWritable({ verbs }: ServedKind): boolean {
   return ["create", "update", "patch"].some((verb) => verbs.includes(verb));
 }

@@ -145,10 +145,9 @@ function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewr
 
 function summarizeFixRun({ plans }: PlanRun, fileCount: number, isWritten: boolean, refusedCount: number): string {
   const { notChecked } = countActions(plans);
-  const remarks = [
-    ...(refusedCount > 0 ? [`${formatCount(refusedCount, "live value")} not kept`] : []),
-    ...(notChecked > 0 ? [`${notChecked} not checked`] : []),
-  ];
+  const remarks: string[] = [];
+  if (refusedCount > 0) remarks.push(`${formatCount(refusedCount, "live value")} not kept`);
+  if (notChecked > 0) remarks.push(`${notChecked} not checked`);
   const suffix = remarks.length > 0 ? ` (${remarks.join(", ")})` : "";
   if (isWritten) return `Changed ${formatCount(fileCount, "file")}${suffix}`;
   return fileCount === 0

@@ -84,7 +84,9 @@ function readOptions(parsedFlags: ParsedFlags): MigrateOptions {
     ...sharedFlags.read(parsedFlags),
     undoScriptPath: parsedFlags.getString("undo"),
   };
-  const [manager, object, scriptPath] = ["retire", "object", "script"].map((name) => parsedFlags.getString(name));
+  const manager = parsedFlags.getString("retire");
+  const object = parsedFlags.getString("object");
+  const scriptPath = parsedFlags.getString("script");
   if (manager === "") throw new UsageError("--retire needs a field manager, a tool, or all");
   const strayFlag =
     manager === undefined ? retireOnlyFlags.find((name) => parsedFlags.getString(name) !== undefined) : undefined;
@@ -140,18 +142,17 @@ function dropMigratedObjects(plan: Plan, { objects }: MigrationPlan): Plan {
   return {
     ...plan,
     notes: plan.notes?.filter((note) => note !== estimatedRemovalsNote) ?? [],
-    objects: plan.objects.flatMap(({ snapshot: _, ...plannedObject }) =>
-      migratedKeys.has(formatObjectKey(plannedObject.object)) ? [] : plannedObject,
-    ),
+    objects: plan.objects
+      .filter(({ object }) => !migratedKeys.has(formatObjectKey(object)))
+      .map(({ snapshot: _, ...plannedObject }) => plannedObject),
   };
 }
 
 /** Formats the plan: the verdict first, then the steps. */
 function printMigrationPlan(plan: MigrationPlan, undoScriptName: string | undefined): string {
-  const steps =
-    undoScriptName === undefined
-      ? []
-      : [describeUndo(plan, undoScriptName), ["To do it, run in this order:", ...plan.commands].join("\n")];
-  const lines = [formatMigrationPlan(plan), ...steps].join("\n\n").split("\n");
+  const sections = [formatMigrationPlan(plan)];
+  if (undoScriptName !== undefined)
+    sections.push(describeUndo(plan, undoScriptName), ["To do it, run in this order:", ...plan.commands].join("\n"));
+  const lines = sections.join("\n\n").split("\n");
   return `${lines.map(sanitizeLine).join("\n")}\n`;
 }

@@ -104,7 +104,7 @@ function findPositionalSource({ completion, flags }: CliCommand): CompletionSour
   return completion ?? (flags.some(({ name }) => name === "filename") ? "files" : []);
 }
 
-/** A shell hands over `~/` as it was typed. */
+/** Parses the cluster flags that are typed so far. Expands `~/`, which a shell does not do for completion. */
 function readClusterOptions(
   args: readonly string[],
   flags: readonly CliFlag[],

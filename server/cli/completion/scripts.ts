@@ -77,7 +77,7 @@ else
 fi
 `;
 
-/** fish adds no space after a slash by itself. */
+/** The script for fish. It ignores `noSpace`, because fish adds no space after a slash anyway. */
 const fish = `function __kubectl_ownership_complete
     set -l words (commandline --current-process --tokenize --cut-at-cursor)
     set -l word (commandline --current-token --cut-at-cursor)

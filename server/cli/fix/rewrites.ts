@@ -134,7 +134,10 @@ export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<rea
   return problems.length > 0 ? problems : replaceFiles([...replacementsByRealPath.values()]);
 }
 
-/** It is synchronous so that neither a signal handler nor a closed pipe can end the process between two files. */
+/**
+ * Replaces all files, or rolls back. Synchronous, so that neither a signal handler nor a closed pipe can end the
+ * process between two files.
+ */
 function replaceFiles(replacements: readonly Replacement[]): readonly WriteProblem[] {
   const stagedFiles: StagedFile[] = [];
   const problems: WriteProblem[] = [];

@@ -19,30 +19,24 @@ export function describeUnownedFields(
       .filter(({ id, state }) => state !== "ticked" && !resolvedIds.has(id))
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
     // The diff of a values file hides the values, since any of them may be a secret.
-    const editNotes = fields.flatMap(({ state, name, object, instruction }) =>
-      state === "ticked" && instruction !== undefined
-        ? [`to leave ${name} of ${object} to its owner: ${instruction}`]
-        : [],
-    );
-    return [
-      ...new Set([...editNotes, ...keptFieldNotes]),
-      ...(fields.some(({ state }) => state === "ticked") ? [describeWhatNewClusterLacks(fields)] : []),
-    ].map((line) => `${getFileName(file)}: ${line}`);
+    const editNotes = fields
+      .filter(({ state, instruction }) => state === "ticked" && instruction !== undefined)
+      .map(({ name, object, instruction }) => `to leave ${name} of ${object} to its owner: ${instruction}`);
+    const notes = [...new Set([...editNotes, ...keptFieldNotes])];
+    if (fields.some(({ state }) => state === "ticked")) notes.push(describeWhatNewClusterLacks(fields));
+    return notes.map((line) => `${getFileName(file)}: ${line}`);
   });
 }
 
 /** These notes come last, since an apply without their commands resets the removed fields. */
 export function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): readonly string[] {
-  const notes = rewrites
-    .flatMap(({ fields }) => fields)
-    .flatMap(({ state, command, name, object }) =>
-      state === "ticked" && command !== undefined
-        ? [
-            `warning: the next apply resets ${name} of ${object} unless you first run this${command.lacksContext ? " against its cluster" : ""}: ${command.line}`,
-          ]
-        : [],
-    );
-  return [...new Set(notes)];
+  const notes = new Set<string>();
+  for (const { state, command, name, object } of rewrites.flatMap(({ fields }) => fields)) {
+    if (state !== "ticked" || command === undefined) continue;
+    const place = command.lacksContext ? " against its cluster" : "";
+    notes.add(`warning: the next apply resets ${name} of ${object} unless you first run this${place}: ${command.line}`);
+  }
+  return [...notes];
 }
 
 /**
@@ -59,7 +53,7 @@ export function describeUnitOutcomes(
       if (unowned === undefined) return [];
       const { disputes, verdict, file } = unowned;
       const resolutionNotes = disputes.flatMap(({ finding: { object, dispute } }) => {
-        // The notes about the fields name what is left to its owner.
+        // Skip a "leave" resolution: `describeUnownedFields` already names the fields that are left to their owners.
         const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen && intent !== "leave");
         return resolution === undefined ? [] : `${formatObjectKey(object)}: ${composeResolutionTitle(resolution)}`;
       });

@@ -71,15 +71,18 @@ export interface CheckOptions extends ClusterFlags {
 
 /** The options for which a command has no flags. The field manager and apply method are detected. */
 export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterFlags | "inputs"> = {
-  ...{
-    recursive: false,
-    kustomize: undefined,
-    chart: undefined,
-    fieldManager: undefined,
-    applyWith: undefined,
-    released: undefined,
-  },
-  ...{ readRelease: false, forceConflicts: false, verify: false, strict: false, output: "text", color: "never" },
+  recursive: false,
+  kustomize: undefined,
+  chart: undefined,
+  fieldManager: undefined,
+  applyWith: undefined,
+  released: undefined,
+  readRelease: false,
+  forceConflicts: false,
+  verify: false,
+  strict: false,
+  output: "text",
+  color: "never",
 };
 
 /** The flags that describe a Helm release. */

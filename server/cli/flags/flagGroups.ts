@@ -170,11 +170,9 @@ function readImpersonation(parsedFlags: ParsedFlags): Pick<ClusterFlags, "impers
     parsedFlags.list(name).some((value) => /[^ -~]/.test(value)),
   );
   if (unsendableFlag !== undefined) throw new UsageError(`--${unsendableFlag} takes printable ASCII characters only`);
-  const [user = "", uid = "", groups] = [
-    parsedFlags.getString("as"),
-    parsedFlags.getString("as-uid"),
-    parsedFlags.list("as-group"),
-  ];
+  const user = parsedFlags.getString("as") ?? "";
+  const uid = parsedFlags.getString("as-uid") ?? "";
+  const groups = parsedFlags.list("as-group");
   return user === "" && uid === "" && groups.length === 0 ? {} : { impersonation: { user, uid, groups } };
 }
 

@@ -44,7 +44,7 @@ export function putInSection(section: HelpSection, flags: readonly CliFlag[]): r
   return flags.map((flag) => ({ ...flag, section }));
 }
 
-/** Flags that several commands share, and the options that they stand for. */
+/** Flags that several commands share, and the function that converts them to options. */
 export interface FlagGroup<Options> {
   readonly flags: readonly CliFlag[];
   /** Converts the parsed flags to options. Throws a `UsageError` for values that contradict each other. */

@@ -6,32 +6,38 @@ import type { Release } from "../../repository/render/public.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 
 const switches = [
-  ...[
-    "wait-for-jobs",
-    "atomic",
-    "rollback-on-failure",
-    "cleanup-on-fail",
-    "dependency-update",
-    "hide-notes",
-    "hide-secret",
-    "debug",
-  ],
-  ...["render-subchart-notes", "disable-openapi-validation", "enable-dns", "recreate-pods", "force", "force-replace"],
-  ...["no-hooks", "skip-crds", "skip-schema-validation", "devel"],
+  "wait-for-jobs",
+  "atomic",
+  "rollback-on-failure",
+  "cleanup-on-fail",
+  "dependency-update",
+  "hide-notes",
+  "hide-secret",
+  "debug",
+  "render-subchart-notes",
+  "disable-openapi-validation",
+  "enable-dns",
+  "recreate-pods",
+  "force",
+  "force-replace",
+  "no-hooks",
+  "skip-crds",
+  "skip-schema-validation",
+  "devel",
 ];
 const flagsWithValue = [
-  ...[
-    "timeout",
-    "history-max",
-    "description",
-    "burst-limit",
-    "qps",
-    "repo",
-    "set-file",
-    "post-renderer",
-    "post-renderer-args",
-  ],
-  ...["keyring", "repository-cache", "content-cache"],
+  "timeout",
+  "history-max",
+  "description",
+  "burst-limit",
+  "qps",
+  "repo",
+  "set-file",
+  "post-renderer",
+  "post-renderer-args",
+  "keyring",
+  "repository-cache",
+  "content-cache",
 ];
 /** These flags say how Helm reaches a registry or a repository. A download by `--fetch` does not use them. */
 const downloadFlags: readonly Omit<CliFlag, "description">[] = [
@@ -69,7 +75,7 @@ const ownSpellings: ReadonlyMap<string, string> = new Map([
   ["--kube-as-group", "--as-group"],
 ]);
 
-/** Beside `--helm`, these flags mean what they mean to Helm. */
+/** If `--helm` is given, rewrites Helm's spellings of flags to this program's, such as `-f` to `--values`. */
 export function translateHelmSpellings(args: readonly string[]): readonly string[] {
   if (!args.some((arg) => /^--helm(?:=|$)/.test(arg))) return args;
   // Helm's --server-side takes a value, which may be the next argument.
@@ -107,19 +113,18 @@ export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
 }
 
 function listPassedFlags(parsedFlags: ParsedFlags, flags: readonly Pick<CliFlag, "name">[]): readonly string[] {
-  return flags.flatMap(({ name }) => (parsedFlags.list(name).length > 0 ? `--${name}` : []));
+  return flags.filter(({ name }) => parsedFlags.list(name).length > 0).map(({ name }) => `--${name}`);
 }
 
 export function listPassedDownloadFlags(parsedFlags: ParsedFlags): readonly string[] {
   return listPassedFlags(parsedFlags, downloadFlags);
 }
 
-/** Lists the passed flags that some Helm refuses. */
+/** Lists the passed flags that Helm may refuse, depending on its version or on the other flags. */
 export function listRefusableFlags(parsedFlags: ParsedFlags): readonly string[] {
   const names = ["force", "force-replace", "force-conflicts", "server-side", "rollback-on-failure", "recreate-pods"];
-  return [
-    ...names.flatMap((name) => (parsedFlags.getBoolean(name) ? `--${name}` : [])),
-    ...(parsedFlags.getString("server-side") === "false" ? ["--server-side=false"] : []),
-    ...(/^(?:|true|false)$/.test(parsedFlags.getString("wait") ?? "") ? [] : ["--wait=STRATEGY"]),
-  ];
+  const passedFlags = names.filter((name) => parsedFlags.getBoolean(name)).map((name) => `--${name}`);
+  if (parsedFlags.getString("server-side") === "false") passedFlags.push("--server-side=false");
+  if (!/^(?:|true|false)$/.test(parsedFlags.getString("wait") ?? "")) passedFlags.push("--wait=STRATEGY");
+  return passedFlags;
 }

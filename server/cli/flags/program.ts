@@ -37,7 +37,7 @@ export function parseCommandLine(givenArgs: readonly string[], commands: readonl
     return {
       kind: "usageError",
       message: error.message,
-      helpCommand: [programName, command?.name ?? [], "--help"].flat().join(" "),
+      helpCommand: command === undefined ? `${programName} --help` : `${programName} ${command.name} --help`,
     };
   }
 }

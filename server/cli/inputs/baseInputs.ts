@@ -29,7 +29,7 @@ interface OpenBase extends BaseOfChange {
   close(): void;
 }
 
-/** A revision includes its submodules, so these count as part of the repository that has them. */
+/** Merges the roots into one if they are a repository and its submodules, since a revision includes its submodules. */
 export async function mergeSubmoduleRoots(roots: readonly string[], cwd: string): Promise<readonly string[]> {
   for (const root of roots.length > 1 ? [findRepositoryRoot(cwd) ?? cwd, ...roots] : []) {
     const { repositories } = await listSubmodules(root);
@@ -80,10 +80,11 @@ export async function openBase(
       values: listExistingValues(toBasePaths(chart.values)),
     },
   };
-  // What cannot be read in the base is new, or was a problem then.
+  // Read errors in the base are not reported: such an input is either new in the change, or was unreadable before.
   const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
   const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
-  // The base's messages have absolute paths. A path that the user typed must be readable in any case.
+  // A read error of a path that the user typed counts even if the base has it too. Match it by the absolute path,
+  // which the base's messages use.
   const isAboutArgument = (problem: string): boolean =>
     baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
   const formerProblems = new Set(

@@ -61,14 +61,14 @@ export async function planInputs(
   environment: CliEnvironment,
   request: PlanRequest = {},
 ): Promise<PlanRun | undefined> {
-  // The memo is process-wide, so it needs a process that does nothing else. Downloads change the cache folder during
-  // the plan.
+  // Cache disk reads only if the process does nothing else, since that cache is process-wide. Exempt the source cache
+  // folder, which downloads change during the plan.
   const cacheFolder = getSourceCacheFolder({ ...process.env, ...environment.variables });
   const forgetDiskReads = allowsBlocking() ? rememberDiskReads(cacheFolder) : undefined;
   return planAgainstLiveSource(options, environment, request).finally(forgetDiskReads);
 }
 
-/** Chooses what stands for the cluster: the base, saved objects, a saved cluster or the real one. */
+/** Chooses the source of live objects: the base revision, saved objects, a saved cluster or the real cluster. */
 async function planAgainstLiveSource(
   options: CheckOptions,
   environment: CliEnvironment,
@@ -147,7 +147,7 @@ async function planWithSavedLiveFiles(
   const base = await openBase(options, repositoryRoots, environment);
   if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
   const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
-  // The inputs of -k are the files that its build reads, and that reports them itself.
+  // With -k, skip the refused inputs: they are the files that the build reads, and the build reports them itself.
   const refusalProblems = [
     ...(base === undefined ? [] : await listLinkedRootProblems(base.revision, environment)),
     ...(options.kustomize === undefined ? screened.problems : []),
@@ -184,7 +184,8 @@ async function planWithSavedLiveFiles(
   if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
   const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
-  const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];
+  const unaffectedPlans: Plan[] = [];
+  const plansOfOldFindings: Plan[] = [];
   let changedFiles: readonly ChangedFile[] = [];
   const caveat = base?.isSimulated ? { caveat: describeSimulation(base.name) } : {};
   try {
@@ -297,7 +298,9 @@ function explainUnrenderable({ objects, findings, gaps }: Plan): string | undefi
   if (objects.length > 0) return undefined;
   const failure = findings.find(({ code }) => code === buildFails.code);
   const gap = gaps.find(({ cause }) => cause !== "encrypted" && cause !== "stale");
-  return failure?.detail ?? (gap && [gap.reason, gap.nextStep ?? []].flat().join(". "));
+  if (failure !== undefined) return failure.detail;
+  if (gap === undefined) return undefined;
+  return gap.nextStep === undefined ? gap.reason : `${gap.reason}. ${gap.nextStep}`;
 }
 
 function hasProblems(plan: Plan): boolean {

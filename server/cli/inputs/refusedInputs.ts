@@ -40,9 +40,9 @@ export async function listLinkedRootProblems({ root }: Revision, { cwd }: CliEnv
 
 /** `isUserSupplied` is as in `ReadScope`. */
 export async function screenInputs(files: readonly InputFileText[], isUserSupplied = false): Promise<ScreenedInputs> {
-  const inputs = [] as InputFileText[];
-  const problems = [] as string[];
-  const refused = [] as RefusedInput[];
+  const inputs: InputFileText[] = [];
+  const problems: string[] = [];
+  const refused: RefusedInput[] = [];
   for (const input of files) {
     const { name, path: file, isNamed, text } = input;
     const refusal =

@@ -90,11 +90,9 @@ function printRetirements(
 ): string {
   const subject = manager === allManagers ? "a former deployer" : `a former deployer named ${manager}`;
   const scope = notCheckedCount === 0 ? "no object" : "no object that was checked";
-  const sections = [
-    objects.length === 0 ? `Nothing to retire: ${scope} has ${subject}` : formatRetirements(objects),
-    ...(notCheckedCount === 0 ? [] : [`${notCheckedCount} not checked, and therefore not covered`]),
-    ...(files === undefined ? [] : describeSteps(objects, files)),
-  ];
+  const sections = [objects.length === 0 ? `Nothing to retire: ${scope} has ${subject}` : formatRetirements(objects)];
+  if (notCheckedCount > 0) sections.push(`${notCheckedCount} not checked, and therefore not covered`);
+  if (files !== undefined) sections.push(...describeSteps(objects, files));
   return `${sections.join("\n\n").split("\n").map(sanitizeLine).join("\n")}\n`;
 }
 
@@ -103,7 +101,8 @@ function describeSteps(
   { script, line, undoLine }: RetirementFiles,
 ): readonly string[] {
   if (script !== undefined) return [`To undo it before the next apply, run: ${undoLine}`, `To do it, run:\n${line}`];
-  // The server's answer to a failed test names neither the object nor the reason. A script adds them by itself.
+  // Explain a rejection in advance: the server's error for a failed JSON patch `test` names neither the object nor the
+  // reason. A script prints both itself.
   const objectNames = objects.flatMap(({ patch }) => (patch === undefined ? [] : formatObjectKey(patch.object)));
   return [
     `To undo it before the next apply, run:\n${undoLine}`,

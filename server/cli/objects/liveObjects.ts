@@ -112,9 +112,8 @@ async function readObjectsOfTypes(
   // An object that was deleted since the list is no longer selected.
   const remaining = snapshots.filter(({ live }) => live.state !== "absent");
   if (remaining.length + failures.length === 0) {
-    const selection = [query.types.join(","), ...(query.selector === undefined ? [] : [`with ${query.selector}`])].join(
-      " ",
-    );
+    const typeList = query.types.join(",");
+    const selection = query.selector === undefined ? typeList : `${typeList} with ${query.selector}`;
     return fail(environment, `found no ${selection} in ${place}`, exitCodes.findings);
   }
   const { objects, exitCode } = collectLiveObjects(remaining, options, environment);
@@ -160,7 +159,7 @@ async function readObjectsOfFiles(
     : collectLiveObjects(snapshots, options, environment);
 }
 
-/** The session supplies only the schemas. */
+/** Uses the objects of `-f`, which have managedFields, as the live objects. The session supplies only their schemas. */
 async function readSavedObjects(
   savedObjects: readonly { readonly name: string; readonly value: Value }[],
   options: ClusterFlags,

@@ -28,7 +28,7 @@ export interface TypeListing {
   readonly place: string;
 }
 
-/** Each listed object is then read whole, and held in memory. */
+/** Limits a list, because each listed object is then read whole and held in memory. */
 const maxObjectsPerKind = 5_000;
 
 export async function listObjectsOfTypes(

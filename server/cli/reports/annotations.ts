@@ -190,7 +190,8 @@ function draftStatement(
 }
 
 function draftNotChecked(gap: Omit<NotCheckedReason, "cause"> & SourceLocation, subject: string): AnnotationDraft {
-  return draftStatement(notCheckedCode, locateStart(gap), subject, [gap.reason, gap.nextStep ?? []].flat().join(". "));
+  const statement = gap.nextStep === undefined ? gap.reason : `${gap.reason}. ${gap.nextStep}`;
+  return draftStatement(notCheckedCode, locateStart(gap), subject, statement);
 }
 
 const asError = (draft: AnnotationDraft): AnnotationDraft => ({ ...draft, severity: "error" });

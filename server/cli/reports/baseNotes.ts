@@ -11,12 +11,11 @@ export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
     preexisting.length,
     preexisting.every(({ isUnaffected }) => isUnaffected) ? "unaffected apply unit" : "apply unit",
   );
-  const lines = [
-    preexisting.length > 0 &&
-      `Not counted: problems that the base already had, in ${units} (${names}); -o json lists them`,
-    caveat,
-  ];
-  return lines.flatMap((line) => (line ? `${sanitizeLine(line)}\n` : [])).join("");
+  const lines: string[] = [];
+  if (preexisting.length > 0)
+    lines.push(`Not counted: problems that the base already had, in ${units} (${names}); -o json lists them`);
+  if (caveat) lines.push(caveat);
+  return lines.map((line) => `${sanitizeLine(line)}\n`).join("");
 }
 
 /** A code quality report has nothing but issues, so the caveat becomes one, at the first unit. */

@@ -15,7 +15,7 @@ import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { type MarkdownSection, toCodeSpan } from "./markdownText.ts";
 
-/** The JSON report lists all. */
+/** The most changed files that the text report lists. The JSON report lists all of them. */
 const maxTextLines = 30;
 
 /** The block of the text report; none if there is no such file. */
@@ -26,9 +26,8 @@ export function printChangedFiles({ changedFiles, getFileName }: PlanRun): reado
     `Not checked: ${reason}`,
     ...group.map((entry) => `  ${getFileName(entry.file)} (${describeFileChange(entry, getFileName)})`),
   ]);
-  const omission =
-    listedFiles.length > maxTextLines ? [`and ${listedFiles.length - maxTextLines} more; -o json lists all`] : [];
-  return [[...lines, ...omission].map(sanitizeLine).join("\n")];
+  if (listedFiles.length > maxTextLines) lines.push(`and ${listedFiles.length - maxTextLines} more; -o json lists all`);
+  return [lines.map(sanitizeLine).join("\n")];
 }
 
 export function listChangedFileSections({ plans, changedFiles, repositoryRoots }: PlanRun): readonly MarkdownSection[] {

@@ -5,7 +5,7 @@ import { groupBy } from "../../../shared/util/collections.ts";
 import { type FindingOccurrence, listOccurrences } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding } from "../../unit/types/public.ts";
 
-/** The first occurrence stands for the group. */
+/** Findings with one cause. Reports print the first in full, and list the others as repeats. */
 export type FindingGroup = readonly [FindingOccurrence, ...FindingOccurrence[]];
 
 /** Groups all findings except hints, in the order of their first occurrences. */

@@ -9,9 +9,12 @@ import type { InputChange } from "../../unit/types/public.ts";
  * a chart.
  */
 export function listImageChanges(before: Value | undefined, after: Value | undefined, key = ""): readonly string[] {
-  const [oldImage, newImage] = key === "image" || key === "imageName" ? [before, after].map(readImage) : [];
-  if (oldImage !== undefined && newImage !== undefined)
-    return oldImage === newImage ? [] : [describeChange(oldImage, newImage)];
+  if (key === "image" || key === "imageName") {
+    const oldImage = readImage(before);
+    const newImage = readImage(after);
+    if (oldImage !== undefined && newImage !== undefined)
+      return oldImage === newImage ? [] : [describeChange(oldImage, newImage)];
+  }
   if (isMap(before) && isMap(after))
     return [...after].flatMap(([name, child]) => listImageChanges(before.get(name), child, name));
   if (!isList(before) || !isList(after)) return [];
@@ -25,7 +28,7 @@ export function listImageChanges(before: Value | undefined, after: Value | undef
   );
 }
 
-/** The same for an input that was not rendered. Of a chart's values, each reads "app.image.tag: 1.0 → 1.1". */
+/** Like `listImageChanges`, for an input that was not rendered. A chart value reads "app.image.tag: 1.0 → 1.1". */
 export function listImageValueChanges({ before, after }: InputChange): readonly string[] {
   const formerObjects = indexObjects(before);
   if (formerObjects.size > 0)

@@ -61,7 +61,7 @@ interface CommentItem {
   readonly topic: Topic;
   readonly text: string;
   readonly help?: string | undefined;
-  /** How many findings or gaps the item stands for. */
+  /** How many findings or gaps the item covers. */
   readonly count: number;
 }
 
@@ -101,16 +101,23 @@ export function printMarkdown(
   const isEmpty = run.isComplete && !hasActions && isAtRest && items.every(({ topic }) => topic === "notes");
   const headline = printHeadline(run, countOf, options.changedSince !== undefined || run.preexisting !== undefined);
   const otherClusters = describeOtherClusters(run.plans);
-  const caveat = [
-    run.caveat,
-    describeWrongCluster(run.plans),
-    otherClusters && `Not checked: ${otherClusters}`,
-  ].flatMap((text) => (text === undefined ? [] : `> ${toCodeSpan(text)}`));
-  // Below a deletion, "No sync starts" of a unit that has no part in it would read as if the deletion did not happen.
+  const caveats = [run.caveat, describeWrongCluster(run.plans), otherClusters && `Not checked: ${otherClusters}`]
+    .filter((text) => text !== undefined)
+    .map((text) => `> ${toCodeSpan(text)}`);
+  // If anything changes, leave out idle units: their "No sync starts" would read as if that change did not happen.
   const verdicts = groupUnitsByVerdict(hasActions ? run.plans.filter((plan) => !isIdle(plan)) : run.plans).map(
     ({ label, names }) => `**${label}:** ${listFirst(names)}`,
   );
-  return `${[headline, ...caveat, ...describeUnfetched(withoutOldGaps(run.plans)), ...verdicts, ...sections, ...describeOldGaps(run), ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
+  const paragraphs = [
+    headline,
+    ...caveats,
+    ...describeUnfetched(withoutOldGaps(run.plans)),
+    ...verdicts,
+    ...sections,
+    ...describeOldGaps(run),
+  ];
+  if (isEmpty) paragraphs.push(emptyPlanMarker);
+  return `${paragraphs.join("\n\n")}\n`;
 }
 
 function isIdle(plan: Plan): boolean {
@@ -121,17 +128,15 @@ function isIdle(plan: Plan): boolean {
   );
 }
 
-/** Names the one flag that renders all that was not fetched, outside of the fold. */
+/** Names the `--fetch` flag that would render all unfetched units. Shown outside the folded "not checked" section. */
 function describeUnfetched(plans: readonly Plan[]): readonly string[] {
   const listHosts = ({ gaps }: Plan): readonly string[] =>
     gaps.flatMap(({ nextStep = "" }) => /--fetch=(\S+)/.exec(nextStep)?.[1]?.split(",") ?? []);
   const unfetched = plans.filter((plan) => listHosts(plan).length > 0);
+  if (unfetched.length === 0) return [];
   const flag = `--fetch=${[...new Set(unfetched.flatMap(listHosts))].join(",")}`;
-  return unfetched.length === 0
-    ? []
-    : [
-        `> To see the objects of ${listFirst(listTitles(unfetched.map(({ unit, environment }) => ({ title: unit.name, environment }))))}, add ${toCodeSpan(flag)}`,
-      ];
+  const titles = listTitles(unfetched.map(({ unit, environment }) => ({ title: unit.name, environment })));
+  return [`> To see the objects of ${listFirst(titles)}, add ${toCodeSpan(flag)}`];
 }
 
 /** Items in a row that have the same advice show it once. */
@@ -177,11 +182,10 @@ function printHeadline(
 }
 
 function describeRestarts(plans: readonly Plan[]): readonly string[] {
-  const names = plans.flatMap(({ objects }) =>
-    objects.flatMap(({ object, action, restartsPods, fate }) =>
-      restartsPods && action === "update" && fate?.when !== "later" ? formatObjectKey(object) : [],
-    ),
-  );
+  const names = plans
+    .flatMap(({ objects }) => objects)
+    .filter(({ action, restartsPods, fate }) => restartsPods && action === "update" && fate?.when !== "later")
+    .map(({ object }) => formatObjectKey(object));
   return names.length === 0 ? [] : [`The pods of ${listFirst([...new Set(names)])} will restart.\n`];
 }
 

@@ -85,8 +85,9 @@ function printChange({ diffs }: SharedChange, lines: readonly string[], isOpen: 
   const titles = listTitles(diffs);
   const diffBlock = toCodeBlock(lines, "diff");
   if (titles.length <= 3) return fold(`${label}: ${listFirst(titles, toCodeElement)}`, diffBlock, isOpen);
-  const omission = titles.length > maxListedTitles ? [`and ${titles.length - maxListedTitles} more`] : [];
-  const titleList = fold("Which objects", toCodeBlock([...titles.slice(0, maxListedTitles), ...omission]));
+  const listedTitles = titles.slice(0, maxListedTitles);
+  if (titles.length > maxListedTitles) listedTitles.push(`and ${titles.length - maxListedTitles} more`);
+  const titleList = fold("Which objects", toCodeBlock(listedTitles));
   const environments = describeEnvironments(diffs).trim();
   return fold(
     `${label}: the same in ${titles.length} objects${environments && ` ${toCodeElement(environments)}`}`,

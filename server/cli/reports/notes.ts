@@ -48,11 +48,10 @@ export function listStderrNotes(
     ...suggestScope(sentObjects),
   ];
   const wrongCluster = describeWrongCluster(allPlans);
-  return [
-    ...(needsShortReport(allPlans) ? shortenNotes(notes) : notes),
-    ...(otherClusters === undefined ? [] : [`not checked: ${otherClusters}`]),
-    ...(wrongCluster === undefined ? [] : [`warning: ${wrongCluster}`]),
-  ];
+  const lines = [...(needsShortReport(allPlans) ? shortenNotes(notes) : notes)];
+  if (otherClusters !== undefined) lines.push(`not checked: ${otherClusters}`);
+  if (wrongCluster !== undefined) lines.push(`warning: ${wrongCluster}`);
+  return lines;
 }
 
 /** A role that may not read a kind is often intended, so the way to accept that is named once. */
@@ -85,10 +84,7 @@ function groupNotes(notes: readonly StderrNote[]): string[] {
   });
 }
 
-/**
- * A client-side apply that has nothing to report is what plain kubectl does anyway, so that assumption goes without
- * saying.
- */
+/** Whether the inferred applier deserves a note. An uneventful client-side apply does not: it is kubectl's default. */
 function dependsOnApplier({ applier, action, findings }: SentObject): boolean {
   const isUneventful =
     (action === "unchanged" || action === "update") && findings.every(({ severity }) => severity === "hint");
@@ -123,7 +119,8 @@ function noteMissingLiveObject(
   { object, live, notChecked, findings }: SentObject,
   savedLivePath: string | undefined,
 ): StderrNote[] {
-  // The finding says the same, unless the server offers the kind in other versions.
+  // Skip the note if an `unknown-kind` finding says the same. The note adds something only if the server serves the
+  // kind in other API versions.
   if (
     live.state === "noSuchKind" &&
     live.message.endsWith(object.apiVersion) &&

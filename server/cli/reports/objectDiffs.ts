@@ -45,7 +45,7 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: Reporte
       for (const plannedObject of format === "blocks" ? mergeRehashedObjects(plan.objects) : plan.objects) {
         const diff = printObjectDiff(plan, plannedObject, format);
         if (diff === undefined) continue;
-        // Only its folder tells where a plain manifest goes.
+        // A plain manifest has no environment, so label its diff with its folder instead.
         const folder = plan.unit.source.kind === "files" ? toSlashes(dirname(getFileName(plannedObject.file))) : ".";
         onDiff(folder === "." ? diff : { ...diff, environment: folder });
       }

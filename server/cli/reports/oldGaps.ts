@@ -1,6 +1,6 @@
 /**
- * What the base left unchecked too, and the change does not touch. A comment has one line for all of it, since it is
- * the same in each.
+ * Drops the gaps that the base has too and that the change does not touch. They repeat in every pull request, so a
+ * comment sums them up in one line (`describeOldGaps`).
  */
 
 import type { Plan } from "../../unit/types/public.ts";

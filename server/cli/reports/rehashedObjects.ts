@@ -14,7 +14,8 @@ const trackingKeyPattern = /^(?:kustomize\.toolkit\.fluxcd\.io\/name(?:space)?|a
 export function mergeRehashedObjects(objects: readonly PlannedObject[]): readonly PlannedObject[] {
   const groups = groupBy(objects, ({ object }) => `${object.namespace} ${getIdentityWithoutHash(object)}`);
   return [...groups.values()].flatMap((group): readonly PlannedObject[] => {
-    const [created, deleted] = ["create", "delete"].map((action) => group.find((planned) => planned.action === action));
+    const created = group.find(({ action }) => action === "create");
+    const deleted = group.find(({ action }) => action === "delete");
     const before = deleted?.states?.before;
     const states = created?.states;
     if (group.length > 2 || !created || !before || !states?.after || created.object.name === deleted?.object.name)
@@ -30,7 +31,7 @@ export function mergeRehashedObjects(objects: readonly PlannedObject[]): readonl
   });
 }
 
-/** The prediction of a new object lacks the marks of its deployer. */
+/** Removes Flux's and Argo CD's tracking metadata, which the deleted object has and the predicted new one lacks. */
 function withoutTracking(object: Value): Value {
   const metadata = [...asMap(valueAt(object, "metadata") ?? null)]
     .map(

@@ -145,23 +145,21 @@ function formatFindingGroup(
       repeatedObject === undefined ? describeUnit(repeat.plan) : formatObjectKey(repeatedObject) + unitSuffix;
     return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(subject)}`;
   };
-  return [
+  const lines = [
     `${prefix} ${styles.strong(sanitizeLine(composeFindingHeadline(finding)))} ${styles.faint(`[${code}]`)}`,
-    ...(object === undefined
-      ? []
-      : [styles.faint(`  ${sanitizeLine(`${formatObjectKey(object)} ${printPath(finding.path)}`)}`)]),
-    ...(plan.environment === undefined ? [] : [styles.faint(`  in ${sanitizeLine(plan.environment)}`)]),
-    ...formatCodeFrame(plan.texts.redactedLines(file), range, {
-      gutter: styles.faint,
-      squiggle: (text) => styles.severity(severity, text),
-    }),
-    ...[advice, commandHelp].flatMap((help) =>
-      help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`,
-    ),
-    ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
-    ...repeats.slice(0, listedCount).map(formatRepeat),
-    ...(repeats.length > listedCount ? [`  and for ${repeats.length - listedCount} more; -o json lists all`] : []),
-  ].join("\n");
+  ];
+  if (object !== undefined)
+    lines.push(styles.faint(`  ${sanitizeLine(`${formatObjectKey(object)} ${printPath(finding.path)}`)}`));
+  if (plan.environment !== undefined) lines.push(styles.faint(`  in ${sanitizeLine(plan.environment)}`));
+  const frameStyle = { gutter: styles.faint, squiggle: (text: string) => styles.severity(severity, text) };
+  lines.push(...formatCodeFrame(plan.texts.redactedLines(file), range, frameStyle));
+  for (const help of [advice, commandHelp])
+    if (help !== undefined) lines.push(`  ${styles.strong("help:")} ${sanitizeLine(help)}`);
+  for (const note of finding.related)
+    lines.push(`${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`);
+  lines.push(...repeats.slice(0, listedCount).map(formatRepeat));
+  if (repeats.length > listedCount) lines.push(`  and for ${repeats.length - listedCount} more; -o json lists all`);
+  return lines.join("\n");
 }
 
 function formatLocation({ getFileName }: PlanRun, { texts }: Plan, { file, range }: SourceLocation): string {
@@ -194,14 +192,11 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   ]
     .filter(Boolean)
     .join(", ");
-  const findingsText = [
-    errors > 0 ? styles.severity("error", formatCount(errors, "error")) : [],
-    warnings > 0 ? styles.severity("warning", formatCount(warnings, "warning")) : [],
-    information > 0 ? styles.severity("information", formatCount(information, "note")) : [],
-    ...describeDryRuns(run.plans),
-  ]
-    .flat()
-    .join(", ");
+  const findingCounts: string[] = [];
+  if (errors > 0) findingCounts.push(styles.severity("error", formatCount(errors, "error")));
+  if (warnings > 0) findingCounts.push(styles.severity("warning", formatCount(warnings, "warning")));
+  if (information > 0) findingCounts.push(styles.severity("information", formatCount(information, "note")));
+  const findingsText = [...findingCounts, ...describeDryRuns(run.plans)].join(", ");
   const joinNonEmpty = (separator: string, ...parts: readonly string[]): string =>
     parts.filter((part) => part !== "").join(separator);
   if (counts.fail > 0)

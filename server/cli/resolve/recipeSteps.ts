@@ -26,7 +26,7 @@ export function createCheckRequest(tries: ResolutionRequest["tries"]): Resolutio
     tries,
     choose: ({ severity }) => (severity === "error" ? "recommended" : undefined),
     admits(unitId, disputeCount) {
-      // A unit may be planned again for its commit.
+      // Count per unit, so that a unit which is planned again as part of its commit counts once.
       countsByUnit.set(unitId, disputeCount);
       return [...countsByUnit.values()].reduce((sum, count) => sum + count, 0) <= maxTriedDisputes;
     },
@@ -34,8 +34,8 @@ export function createCheckRequest(tries: ResolutionRequest["tries"]): Resolutio
 }
 
 /**
- * Whether every disputed field was tried. Which units are tried otherwise depends on their timing, so no report uses
- * those.
+ * Whether every disputed field was tried. Above the limit, timing decides which units were tried, so reports then show
+ * no resolutions at all.
  */
 export function areAllDisputesTried(plans: readonly Plan[]): boolean {
   return listFindings(plans).filter(mayBeDisputed).length <= maxTriedDisputes;
@@ -52,14 +52,11 @@ export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand
   const conflictCount = isTried ? fields.length : errors.filter(mayBeDisputed).length;
   if (conflictCount === 0) return "";
   const otherErrorCount = errors.length - conflictCount;
-  const steps = [
-    ...(otherErrorCount > 0
-      ? [`Correct the ${otherErrorCount === 1 ? "other error" : `${otherErrorCount} other errors`} above`]
-      : []),
-    ...(isTried
-      ? listSteps(fields, getFileName)
-      : [`Choose for ${formatCount(conflictCount, "conflict")}, or take the recommendations`]),
-  ];
+  const steps: string[] = [];
+  if (otherErrorCount > 0)
+    steps.push(`Correct the ${otherErrorCount === 1 ? "other error" : `${otherErrorCount} other errors`} above`);
+  if (isTried) steps.push(...listSteps(fields, getFileName));
+  else steps.push(`Choose for ${formatCount(conflictCount, "conflict")}, or take the recommendations`);
   const unitCount = new Set(fields.map(({ plan }) => plan)).size;
   const lines = [
     `To get ${unitCount > 1 ? "these applies" : "this apply"} through:`,
@@ -120,30 +117,26 @@ function describeApply(recipes: readonly Preview[], choices: readonly DisputedFi
 
 /** The flags whose values are safe to print again. Any other, such as `--set`, may hold a secret. */
 const repeatableFlags: readonly string[] = [
-  ...[
-    "filename",
-    "recursive",
-    "kustomize",
-    "helm",
-    "release",
-    "values",
-    "version",
-    "helmfile",
-    "namespace",
-    "context",
-    "kubeconfig",
-  ],
-  ...[
-    "use-file-context",
-    "live",
-    "crds",
-    "field-manager",
-    "server-side",
-    "force-conflicts",
-    "apply-with",
-    "released",
-    "read-release",
-  ],
+  "filename",
+  "recursive",
+  "kustomize",
+  "helm",
+  "release",
+  "values",
+  "version",
+  "helmfile",
+  "namespace",
+  "context",
+  "kubeconfig",
+  "use-file-context",
+  "live",
+  "crds",
+  "field-manager",
+  "server-side",
+  "force-conflicts",
+  "apply-with",
+  "released",
+  "read-release",
 ];
 
 /** The `resolve` command with the inputs of this command line; undefined if they cannot be repeated. */

@@ -73,7 +73,8 @@ export function parseSavedCluster(text: string): SavedCluster | { readonly probl
   if (!text.startsWith(`${savedFilePrefix}1,`))
     return { problem: "a newer version saved it. Update kubectl-ownership" };
   const { value } = parseJson(text);
-  const [encodedAnswers = "", items] = [stringAt(value, "fieldOwnership", "answers"), listAt(value, "items")];
+  const encodedAnswers = stringAt(value, "fieldOwnership", "answers") ?? "";
+  const items = listAt(value, "items");
   if (stringAt(value, "fieldOwnership", "sha256") !== computeChecksum(encodedAnswers, items))
     return { problem: "it is cut off or was edited. Run save again" };
   return { ...JSON.parse(encodedAnswers, jsonReviver), items };
@@ -105,5 +106,7 @@ export function toRequestId(...parts: readonly string[]): string {
 }
 
 export function toListId({ apiVersion, kind, isWhole }: ListableCustomResource, namespace: string | undefined): string {
-  return toRequestId(...(isWhole ? ["whole"] : []), apiVersion, kind, ...(namespace === undefined ? [] : [namespace]));
+  const parts = isWhole ? ["whole", apiVersion, kind] : [apiVersion, kind];
+  if (namespace !== undefined) parts.push(namespace);
+  return toRequestId(...parts);
 }

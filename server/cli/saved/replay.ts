@@ -110,7 +110,7 @@ export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan
       serverMessage: undefined,
       notChecked,
       notJudged: [notChecked.reason],
-      // That finding rests on the names of the keys alone.
+      // Keep the finding that a controller reverts the Secret: it depends only on key names, which are not masked.
       findings: plannedObject.findings.filter(
         ({ code, verdict }) => code === controlledObject.code && verdict === "reverted",
       ),

@@ -47,7 +47,7 @@ function describeValues({ before, after }: WatchedValueChange): string {
   return `${clip(textBefore)} → ${clip(textAfter)}`;
 }
 
-/** No object is longer. */
+/** Larger than any stored object, so that `formatShortValue` cuts nothing off. */
 const maxPrintedLength = 4 * 1024 * 1024;
 
 function printValue(value: Value | undefined): string {

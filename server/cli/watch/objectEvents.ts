@@ -15,7 +15,7 @@ export type WatchEvent =
   | WatchedValueChange
   | OwnerChange
   | Fight
-  /** The object changed while it was not watched, so the events that follow may stand for several writes. */
+  /** The object changed while it was not watched, so the events that follow may combine several writes. */
   | { readonly type: "gap" }
   | { readonly type: "deleted" }
   | { readonly type: "created"; readonly managers: readonly Manager[] };
@@ -39,10 +39,10 @@ export function createObjectEventReader(type: SchemaType): ObjectEventReader {
       return [...changes, ...trackFights(before.live, after.live, valueChanges)];
     }
     trackFights = createFightTracker();
-    return [
-      ...(before.state === "live" ? [{ type: "deleted" } as const] : []),
-      ...(after.state === "live" ? [{ type: "created", managers: after.live.managedFields } as const] : []),
-    ];
+    const events: WatchEvent[] = [];
+    if (before.state === "live") events.push({ type: "deleted" });
+    if (after.state === "live") events.push({ type: "created", managers: after.live.managedFields });
+    return events;
   }
 
   return {
@@ -53,10 +53,12 @@ export function createObjectEventReader(type: SchemaType): ObjectEventReader {
       // A restarted watch may begin with a version from a cache that lags behind.
       if (before !== undefined && hasOlderResourceVersion(after, before)) return [];
       const isAfterGap = mayHaveSkipped;
-      [last, mayHaveSkipped] = [after, false];
+      last = after;
+      mayHaveSkipped = false;
       if (before === undefined) return after.state === "absent" ? [{ type: "deleted" }] : [];
       if (isSameAnswer(before, after)) return [];
-      return [...(isAfterGap ? [{ type: "gap" } as const] : []), ...compare(before, after)];
+      const events = compare(before, after);
+      return isAfterGap ? [{ type: "gap" }, ...events] : events;
     },
     markRestart() {
       mayHaveSkipped = true;

@@ -4,7 +4,7 @@ import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpat
 import type { Manager } from "./attribution.ts";
 import type { WatchEvent } from "./objectEvents.ts";
 
-/** Stands for all status updates of these writers, from now on. */
+/** Announces that these managers update the status. Their later status updates are not printed. */
 export interface FoldedStatus {
   readonly type: "foldedStatus";
   readonly writers: readonly Manager[];

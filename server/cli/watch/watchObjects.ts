@@ -66,7 +66,7 @@ function createJsonPrinter(key: ObjectKey, { stdout }: CliEnvironment): EventPri
   };
 }
 
-/** `labels` stand between the time and the event. */
+/** Prints each event as one line, with `labels` between the time and the event's text. */
 function createTextPrinter(
   labels: readonly string[],
   { showsStatus }: WatchOptions,

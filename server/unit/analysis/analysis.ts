@@ -247,9 +247,11 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     const { live } = snapshot;
     if (live.state === "pending") return;
     const { verdict, uncertain } = getFinalApplyOutcome(snapshot);
+    let reasons: readonly string[] = [];
     // Leave out a stale object's age, which would produce a new log line every minute.
     const failure = live.state === "live" ? live.stale : "message" in live ? live : undefined;
-    const reasons = failure !== undefined ? [failure.message] : verdict === "undecided" ? uncertain : [];
+    if (failure !== undefined) reasons = [failure.message];
+    else if (verdict === "undecided") reasons = uncertain;
     const objectKey = `${uri}\n${getObjectNameWithoutContext(snapshot)}`;
     const reasonText = reasons.join("; ");
     if (reasonText !== "" && reasonText !== loggedReasons.get(objectKey))

@@ -156,7 +156,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
     // applied it last.
     const deployersInCluster = deployers.filter(isInCluster);
     // A file's only deployer also applies the object if the cluster does not have that deployer yet, as after a rename.
-    const [onlyKey] = deployers.length === 1 ? deployers.map(getControllerKey) : [];
+    const onlyKey = deployers.length === 1 && deployers[0] ? getControllerKey(deployers[0]) : undefined;
     if (onlyKey !== undefined && live.answer(target, onlyKey).state === "absent") return deployers[0];
     return deployersInCluster.length === 1 ? deployersInCluster[0] : findTrackingController(deployersInCluster, object);
   }

@@ -75,7 +75,8 @@ export function collectApplySetIds({ files, documentCache, isSingleCommand }: Fi
     if (seenIds.has(id) && mayBeDuplicate(summary, file)) duplicateIds.add(id);
     seenIds.add(id);
   }
-  // kubectl keeps the order of files and documents, whereas other tools sort.
+  // Find the objects that precede their Namespace. That matters only for kubectl, which applies files and documents in
+  // their order. Other tools sort by kind.
   const beforeNamespace = new Set<string>();
   for (const [position, { file, summary }] of objects.entries()) {
     const declaration = firstDeclarationById.get(toNamespaceId(summary.key.namespace ?? file.target.namespace ?? ""));

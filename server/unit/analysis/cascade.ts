@@ -78,7 +78,12 @@ export function findCascadedRemovals(
         cause: `it goes with ${ownerName}`,
         cascades: hasCascadingDeletion(object),
         ...(race && { race }),
-        ...{ key, live: object, source: answer.source, successor: undefined, file, ...(range && { range }) },
+        key,
+        live: object,
+        source: answer.source,
+        successor: undefined,
+        file,
+        ...(range && { range }),
       });
     }
   }

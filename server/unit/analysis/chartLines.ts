@@ -39,11 +39,10 @@ export function locateChartLine({ chart, remote }: Release, files: Rendering["fi
 export function listIncludedCharts({ release, rendering }: RenderedUnit): readonly IncludedChart[] {
   const { files, objects } = rendering;
   if (release === undefined) {
-    return [
-      ...new Set(
-        objects.flatMap(({ chartEntry }) => (chartEntry === undefined || chartEntry.isFetched ? [] : chartEntry.file)),
-      ),
-    ]
+    const kustomizationFiles = new Set<string>();
+    for (const { chartEntry } of objects)
+      if (chartEntry !== undefined && !chartEntry.isFetched) kustomizationFiles.add(chartEntry.file);
+    return [...kustomizationFiles]
       .flatMap((file) => itemsAt(parseFile(files, file), "helmCharts"))
       .map((entry) => toIncludedChart(entry, false));
   }

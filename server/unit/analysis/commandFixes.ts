@@ -48,10 +48,6 @@ export function joinCommandsToRunFirst(
 ): string {
   const earlierLines = findings.flatMap(({ command }) => (command?.runsFirst ? command.line : []));
   const otherLines = lines.filter((line) => !earlierLines.includes(line));
-  return [
-    ...new Set([
-      ...earlierLines.filter((earlier) => !otherLines.some((line) => line.includes(earlier))),
-      ...otherLines,
-    ]),
-  ].join(" && ");
+  const stillNeededLines = earlierLines.filter((earlier) => !otherLines.some((line) => line.includes(earlier)));
+  return [...new Set([...stillNeededLines, ...otherLines])].join(" && ");
 }

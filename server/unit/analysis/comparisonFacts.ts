@@ -103,7 +103,8 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
  */
 function collectStoredData(snapshot: Snapshot): Pick<ObjectOutcome, "storedData"> {
   const { object, live, applier } = snapshot;
-  const [written, liveData] = [object.value, getUpToDateLiveObject(live)].map((value) => valueAt(value, "data"));
+  const written = valueAt(object.value, "data");
+  const liveData = valueAt(getUpToDateLiveObject(live), "data");
   if (!isMap(liveData) || object.hasMaskedValues) return {};
   if (!applier.decided) return applier.isExempt ? { storedData: liveData } : {};
   const keptEntries = [...liveData].filter(

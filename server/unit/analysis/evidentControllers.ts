@@ -26,7 +26,7 @@ export function createEvidentControllerStore({
 }: SessionSources): EvidentControllerStore {
   const published = graph.input<readonly string[]>([], hasSameElements);
   const namesByUri = new Map<string, readonly string[]>();
-  // A plain file is read as saved, so that a keystroke costs nothing here.
+  // Use a plain file's saved text, so that typing does not recompute the names.
   const deriveNames = memoize((file: OpenFile) =>
     graph.derived<readonly string[]>(() => {
       const summaries = documentCache.listSummaries(file.rendered === undefined ? file.savedParts : file.parts);

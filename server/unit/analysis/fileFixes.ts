@@ -69,9 +69,8 @@ export function listFixesInRange(
     const findingsInRange = documentFindings
       .filter((finding) => rangesTouch(finding.range, range))
       .slice(0, maxFindings);
-    for (const target of findingsInRange.length === 0
-      ? []
-      : listFixTargets(analysis, file, document, findingsInRange)) {
+    if (findingsInRange.length === 0) continue;
+    for (const target of listFixTargets(analysis, file, document, findingsInRange)) {
       for (const offer of listFixOffers({ ...target, ...context })) {
         const fix = locateFix(file, document, offer, findingsByKey);
         fixesByKey.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
@@ -146,13 +145,12 @@ export function describeFileForCommand(
   source: SavedFile["source"] | undefined,
 ): SavedFile | undefined {
   const isAppliedAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
-  const cannotBeNamed =
-    source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable);
-  const locatedObjects = cannotBeNamed ? [] : listObjectsOfFile(analysis, file);
+  if (source === undefined || !isAppliedAlone) return undefined;
+  if (file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable)) return undefined;
+  const locatedObjects = listObjectsOfFile(analysis, file);
   const snapshots = locatedObjects.flatMap((object) => analysis.getSnapshot(object) ?? []);
-  return source === undefined || snapshots.length === 0 || snapshots.length < locatedObjects.length
-    ? undefined
-    : { source, objects: snapshots };
+  if (snapshots.length === 0 || snapshots.length < locatedObjects.length) return undefined;
+  return { source, objects: snapshots };
 }
 
 /** Whether a YAML document is half-typed or broken. kubectl stops at such a document and applies nothing after it. */
@@ -160,7 +158,7 @@ function isUnparsable({ lastValidParse, summary }: YamlDocument): boolean {
   return lastValidParse != null || summary?.kind === "broken";
 }
 
-/** A finding has few fixes that edit the text. */
+/** The size of the simulation cache. It can be small, since one finding has few fixes that edit the text. */
 const maxSimulations = 4;
 const maxTextLength = 50_000;
 
@@ -178,7 +176,7 @@ const simulationsByText = new LRUCache<string, CachedFixSimulation>({ max: maxSi
  */
 export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit[]): Snapshot | undefined {
   const { document, object, earlier, committed, ...otherInputs } = snapshot;
-  // A Secret's text must not outlive its file.
+  // Do not cache a Secret, whose text would stay in memory after its file closes, or a large or multi-object document.
   if (hasSecretValues(object) || document.objects.length > 1 || document.text.length > maxTextLength)
     return simulateEdits([snapshot], edits)?.[0];
   const text = applyEdits(document.text, edits);

@@ -23,9 +23,9 @@ export function needsBase({ code }: Finding): boolean {
   return codesNeedingBase.has(code);
 }
 
-/** Undefined if there is no object, so that not even the commits need to be listed. */
+/** Returns the Git history that the snapshots need. Undefined if none needs any, so that Git is not run at all. */
 export function requestHistory(snapshots: readonly Snapshot[]): HistoryRequest | undefined {
-  // A simulated cluster was made from a rendering, and no commit has been deployed to it.
+  // Skip rendered objects that are compared with a simulated cluster (`--base`): no commit was ever deployed to it.
   const deployed = snapshots.filter(({ rendered, live }) => rendered === undefined || !isSimulated(live));
   return combineRequests(deployed.map(findHistoryRequest));
 }

@@ -62,7 +62,7 @@ export function getHookAnswer(
   return { state: "absent", source: source.from === "cluster" ? { ...source, namespace: key.namespace } : source };
 }
 
-/** Gives a hook with `generateName` a stand-in name, since the deployer generates one before it sends the hook. */
+/** Gives a hook with `generateName` a placeholder name, since the deployer generates one before it sends the hook. */
 export function withHookName(object: ManifestObject): ManifestObject {
   const { name, generateName, value } = object;
   const metadata = valueAt(value, "metadata");

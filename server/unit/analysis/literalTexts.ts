@@ -1,4 +1,4 @@
-/** Finds the evidence that a text which looks like a placeholder is really sent as it is written. */
+/** Decides which strings that look like template placeholders, such as `${VAR}`, are sent to the cluster literally. */
 
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";

@@ -23,7 +23,7 @@ function findCrdKey(
     listOtherApiVersions(live.answer(target, key), key).length === 0
   )
     return undefined;
-  // The cluster's CRD decides nothing if the same commit replaces it first.
+  // The live CRD is irrelevant if an earlier unit of the same commit replaces it.
   if (crds.findKindAppliedEarlier(apiVersion, kind) !== undefined) return undefined;
   const plural =
     (kinds.getClusterKind(target, apiVersion, kind) ?? crds.findCustomKind(apiVersion, kind))?.resource ??

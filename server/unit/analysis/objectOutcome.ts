@@ -64,8 +64,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   const release = findHelm3ReleaseOfObject(snapshot);
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const missingKey = findMissingRequiredSecretKey(snapshot);
-  const [possibleReset] =
-    release === undefined ? [] : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot));
+  const possibleReset =
+    release === undefined ? undefined : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot))[0];
   return {
     action,
     ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
@@ -73,7 +73,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "fail" &&
       isRecreatedByDeployer(snapshot) &&
       predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
-    // After a move to another namespace, only the chart shows what is deleted.
+    // List what a reinstall deletes, unless the release moves to another namespace: only the rendered chart shows that.
     ...(snapshot.reinstall &&
       snapshot.reinstall.newNamespace === undefined && {
         uninstalledKeys: snapshot.reinstall.deletedObjects.flatMap(({ key, live }) => (live ? key : [])),
@@ -153,13 +153,12 @@ function listCaveats(
     });
   const [removablePath] = listFieldsHelm3MayRemove(snapshot, action === "update");
   const unservedVersion = findUnservedVersionOfRelease(snapshot);
-  const releaseQuestions = [
-    removablePath === undefined
-      ? []
-      : `Helm 3 deletes ${formatShortFieldPath(removablePath)} if its last release had it`,
-    unservedVersion === undefined ? [] : `the upgrade fails if Helm's last release still has ${unservedVersion}`,
-  ];
-  for (const question of releaseQuestions.flat())
+  const releaseQuestions: string[] = [];
+  if (removablePath !== undefined)
+    releaseQuestions.push(`Helm 3 deletes ${formatShortFieldPath(removablePath)} if its last release had it`);
+  if (unservedVersion !== undefined)
+    releaseQuestions.push(`the upgrade fails if Helm's last release still has ${unservedVersion}`);
+  for (const question of releaseQuestions)
     caveats.push({
       cause: "unknown-input",
       reason: `${question}, and that release was not read`,

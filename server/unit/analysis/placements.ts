@@ -30,7 +30,7 @@ export interface PlacementResolver {
   findOtherCluster(file: OpenFile): OtherCluster | undefined;
   /** Lists the file's deployers, except those for other clusters. */
   listPossibleDeployers(file: OpenFile): readonly DeployerObject[];
-  /** Records what other units show about a build, for the target with this ID. */
+  /** Records whether a comparison with other units showed that this build is for another cluster than `targetId`. */
   setOtherCluster(file: OpenFile, targetId: string, otherCluster: OtherCluster | undefined): void;
   /** Compares the destinations of the file's deployers with its kubeconfig context. Sends no request. */
   matchContext(file: OpenFile): Promise<void>;
@@ -54,9 +54,7 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
     return key && live.answer(target, key);
   }
 
-  /**
-   * Whether any live object in this cluster has the deployer's tracking label. One is enough to place all its objects.
-   */
+  /** Whether any live object in this cluster has the deployer's tracking label, which proves that it deploys here. */
   function tracksLiveObject(target: ClusterTarget, deployer: DeployerObject): boolean {
     const id = getDeployerId(target, deployer);
     const hasTrackedObject = (file: OpenFile): boolean =>
@@ -137,9 +135,8 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
         const destination = findDestination(deployer.value);
         if (destination === undefined) continue;
         const description = await clusters.openTarget(target).catch(() => undefined);
-        const [ownContext, deployerContext] = [path, deployer.file].map(
-          (file) => file && files.getRules(file)?.context,
-        );
+        const ownContext = path && files.getRules(path)?.context;
+        const deployerContext = deployer.file && files.getRules(deployer.file)?.context;
         const isMatch =
           description !== undefined &&
           // A context that is set for the whole repository does not tell one destination from another.

@@ -72,14 +72,12 @@ export function collectPodPolicies(
     getUpToDateLiveObject(live.answer(target, getNamespaceKey(namespace))) ??
     namespaces.findByName(target, namespace) ??
     (isBase ? crds.findNamespace(namespace) : undefined);
-  const before = [
-    ...(liveNamespace === undefined ? [] : [liveNamespace]),
-    ...resourcePolicyKinds.flatMap(
-      (kind) =>
-        resourcePolicies.get(target, namespace, kind) ??
-        live.listSavedObjects(target, kind).filter((policy) => stringAt(policy, "metadata", "namespace") === namespace),
-    ),
-  ];
+  const livePolicies = resourcePolicyKinds.flatMap(
+    (kind) =>
+      resourcePolicies.get(target, namespace, kind) ??
+      live.listSavedObjects(target, kind).filter((policy) => stringAt(policy, "metadata", "namespace") === namespace),
+  );
+  const before = liveNamespace === undefined ? livePolicies : [liveNamespace, ...livePolicies];
   const removed = before.some((policy) => policy !== liveNamespace) ? pruning.listPruneCandidates(file) : [];
   const changes = [
     ...removed.flatMap(({ key }) => (isPodPolicy(key) ? toPodPolicyChange(key, namespace, undefined) : [])),
@@ -93,9 +91,9 @@ export function collectPodPolicies(
   for (const { kind, name, value } of changes)
     if (kind !== "Namespace" || hasLevel(value) || !hasLevelSetByHand(liveNamespace))
       policiesByName.set(`${kind} ${name}`, value);
-  const after = [...policiesByName.values()].flatMap((policy) =>
-    policy === undefined || (stringAt(policy, "kind") === "Namespace" && !hasLevel(policy)) ? [] : [policy],
-  );
+  const after = [...policiesByName.values()]
+    .filter((policy) => policy !== undefined)
+    .filter((policy) => stringAt(policy, "kind") !== "Namespace" || hasLevel(policy));
   // If listing LimitRanges failed, one may be missing. Without a cluster, assume that the saved files include them.
   const isFromCluster = "source" in ownAnswer && ownAnswer.source.from === "cluster";
   const knowsLimitRanges = !isFromCluster || resourcePolicies.get(target, namespace, "LimitRange") !== undefined;

@@ -211,7 +211,7 @@ export function createPruneAnalyzer(
       };
       const asRendered =
         successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
-      // Stored values often switch on an object that the defaults leave out.
+      // If the release's stored values were not read, they may enable an object that the chart's defaults leave out.
       const mayBeEnabled = summary.hasGuessedValues && location.successor === undefined;
       const doubt = mayBeEnabled
         ? { race: "It stays if the release's own values, which were not read, enable it" }
@@ -346,7 +346,7 @@ export function mergeCascadedRemovals(
   const cascaded = judged.objects.slice(removals.length);
   const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean =>
     isRehashed === true && leftover === undefined;
-  // An exempt deletion keeps its finding, which shows that the project config let it pass.
+  // A deletion that the project config exempts from data loss keeps its finding, so that the exemption is visible.
   const isReported = (removal: RemovedObject): boolean =>
     deletionLosesData(removal) || removal.dataFate?.kind === "exempt";
   return {

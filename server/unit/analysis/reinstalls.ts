@@ -36,11 +36,9 @@ export function findReinstall(
     .flatMap((memberKey) => {
       const answer = live.answer(target, memberKey);
       const object = getUpToDateLiveObject(answer);
-      return answer.state === "absent" ||
-        answer.state === "noSuchKind" ||
-        (object !== undefined && cascade?.deletesObject(object) === false)
-        ? []
-        : { key: memberKey, live: object };
+      if (answer.state === "absent" || answer.state === "noSuchKind") return [];
+      if (object !== undefined && cascade?.deletesObject(object) === false) return [];
+      return { key: memberKey, live: object };
     });
   return { ...decision.uninstall, deletedObjects };
 }

@@ -134,7 +134,7 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
         ...(source?.file ? toSourceLocation(source) : defaultLocation),
       };
     });
-  // An encrypted manifest is an object of its own, and no generator's input.
+  // A SOPS-encrypted manifest is rendered as an object of its own, so it does not affect a generator's name hash.
   const encryptedManifests = new Set(
     members.flatMap(({ value, sources }) => (valueAt(value, "sops") ? (sources.get("")?.file ?? []) : [])),
   );
@@ -195,8 +195,9 @@ export function createRemovalFindings(
         : removal.successor.file !== file.path && mayBeRemovedByEditIn(file, removal);
     return getRemovals(appliedFile).flatMap((removal) => {
       const finding = belongsInFile(removal) ? createRemovalFinding(file, removal) : undefined;
+      if (finding === undefined) return [];
       const homeFile = removal.successor?.file ?? removal.file;
-      return finding === undefined || homeFile === file.path ? (finding ?? []) : { ...finding, homeFile };
+      return homeFile === file.path ? finding : { ...finding, homeFile };
     });
   }
 

@@ -26,7 +26,7 @@ import { belongsToRelease } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 
-/** The objects to read once those of the file have been. */
+/** Lists the objects that may reveal a second owner. Call it after the file's own live objects have been read. */
 export function listSecondOwnerReads(sources: SessionSources, file: OpenFile): readonly ObjectKey[] {
   const externalSecrets = file.text.includes("ExternalSecret")
     ? sources.documentCache.findManifests(file, isExternalSecret)
@@ -39,7 +39,9 @@ export function listSecondOwnerReads(sources: SessionSources, file: OpenFile): r
     : [];
   const externalSecretKeys = objects.flatMap(({ key }) => findWritingExternalSecretKey(sources, file, key) ?? []);
   const trace = findHelmReleaseTrace(sources, file);
-  return [...secretKeys, ...externalSecretKeys, ...(trace === undefined ? [] : [trace.helmReleaseKey])];
+  const keys = [...secretKeys, ...externalSecretKeys];
+  if (trace !== undefined) keys.push(trace.helmReleaseKey);
+  return keys;
 }
 
 /** Returns the key of the Secret that an ExternalSecret newly takes over. One that it already writes is not read. */

@@ -171,10 +171,10 @@ function findHookApplier(
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
 function listShownTimestamps({ live, readAt, ...answer }: LiveAnswerWithObject): readonly (string | number)[] {
   const deletedAt = stringAt(live.object, "metadata", "deletionTimestamp");
-  return [
-    ...(deletedAt === undefined ? [] : [deletedAt]),
-    ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : []),
-  ];
+  const timestamps: (string | number)[] = [];
+  if (deletedAt !== undefined) timestamps.push(deletedAt);
+  if (answer.state === "live" && answer.stale !== undefined) timestamps.push(readAt);
+  return timestamps;
 }
 
 export function collectSnapshotFacts(

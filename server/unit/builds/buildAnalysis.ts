@@ -32,7 +32,9 @@ export function extendAnalysisWithBuilds({ sources, analysis, builds }: Analyzed
       return [
         analysis.dependencies(file),
         builds.listOverlayPaths(file),
-        ...[file.levels, file.ignores, file.outOfScope],
+        file.levels,
+        file.ignores,
+        file.outOfScope,
         ...units.flatMap(listUnitParts),
         ...listBuilds(units).flatMap(listBuildDependencies),
       ];

@@ -13,7 +13,8 @@ import {
 import type { RenderProblem } from "../../repository/render/public.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
-  return [rendering.refusal ?? [], rendering.leftOut ?? []].flat();
+  const { refusal, leftOut = [] } = rendering;
+  return refusal === undefined ? leftOut : [refusal, ...leftOut];
 }
 
 /** Locates a problem in a file. One that names only a folder is reported where the unit is declared. */
@@ -69,7 +70,7 @@ function nameOperation({ unit, release }: RenderedUnit): UnitFindingDraft["opera
   return release?.operation === "install" ? "Install" : "Upgrade";
 }
 
-/** An empty range has no visible squiggle. */
+/** Returns the range from `start` to the end of its line, since the editor draws no squiggle for an empty range. */
 function widenToLine(text: string, start: number): SourceLocation["range"] {
   return { start, end: start + (/^[^\r\n]*/.exec(text.slice(start))?.[0].length ?? 0) };
 }

@@ -119,10 +119,10 @@ function recoverDirectiveComments({ sources }: RenderedObject, { files }: Render
     ...parseDirectiveComments(text),
     ...parseDirectiveComments(text.slice(documentStart, source.value.start)),
   };
-  return [
-    ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
-    ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),
-  ].join("");
+  let comments = "";
+  if (manager !== undefined) comments += `# field-manager: ${manager}\n`;
+  if (applyWith !== undefined) comments += `# apply-with: ${applyWith}\n`;
+  return comments;
 }
 
 /** A new chart version changes the deployer's decision, even if it renders the same objects. */

@@ -133,8 +133,8 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     }));
 
   /**
-   * The file's own units, as far as the live objects tell: they confirm included overlays, and may single out one
-   * candidate.
+   * The file's own units, narrowed by the live objects. These show whether an overlay that another one includes is also
+   * applied by itself, and may single out one of several candidate overlays.
    */
   const deriveOwnUnits = memoize((file: OpenFile) =>
     graph.derived<readonly FileUnit[]>(() => {
@@ -281,7 +281,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       return file;
     },
     async withTemporaryBuild(rendered, sourceFile, use) {
-      // As a partial build, it is not taken for a second copy of the unit's objects.
+      // Open it as a partial build, so that its objects are not reported as duplicates of the unit's real build.
       const file = buildFiles.open(
         `${partialBuildUriPrefix}${rendered.unit.id}#temporary-${++temporaryBuildCount}`,
         rendered,

@@ -43,21 +43,23 @@ export interface TracedFinding {
 
 /** The rules that only tell a chart's author how to write it, unless the apply fails or other managers are affected. */
 const authoringRuleCodes: ReadonlySet<string> = new Set([
-  ...[
-    "null-value",
-    "unknown-field",
-    "duplicate-item",
-    "yaml-duplicate-key",
-    "partial-key",
-    "generate-name",
-    "reorders-list",
-  ],
+  "null-value",
+  "unknown-field",
+  "duplicate-item",
+  "yaml-duplicate-key",
+  "partial-key",
+  "generate-name",
+  "reorders-list",
 ]);
 
 /** The rules whose advice is to correct the text of the manifest. */
 const correctionRuleCodes: ReadonlySet<string> = new Set([
   ...authoringRuleCodes,
-  ...["wrong-type", "missing-merge-key", "yaml-problem", "same-object-twice", "server-set-field"],
+  "wrong-type",
+  "missing-merge-key",
+  "yaml-problem",
+  "same-object-twice",
+  "server-set-field",
 ]);
 
 /** Whether a finding is about the internals of a remote or packed chart, and is neither a risk nor actionable. */

@@ -56,7 +56,7 @@ function judgeMissingKind(
     (unit.deployer === undefined ||
       listUnitAndAncestors(unit).some(({ deployer }) => valueAt(deployer?.value, "spec", "dependsOn") !== undefined) ||
       (!missingKind.isInChartCrds && sources.crds.hasCrdForKind(missingKind.apiVersion, missingKind.kind) !== false));
-  // The stored values may switch the call off.
+  // On an upgrade, the release's unread stored values may disable the template's `lookup` call.
   return mayBeInstalledFirst || (isUpgrade && rendering.storedValues === "unread")
     ? withoutCertainty(problem)
     : problem;
@@ -83,7 +83,7 @@ function judgeRequiredObject(
   });
   const advice = "Create it, correct the name, or set optional: true";
   if (answer.state === "absent") {
-    // An operator that a new unit waits for may generate its credentials.
+    // For a unit that is not deployed yet, an operator in its `dependsOn` may still create the missing Secret.
     const awaitsOperator =
       key.kind === "Secret" &&
       liveController === undefined &&

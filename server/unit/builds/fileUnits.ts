@@ -129,10 +129,8 @@ export function toOwnUnits(lookup: UnitLookup, path: string, openBuild: BuildOpe
       build: openBuild(release === undefined ? keepObjects(candidate, isSetInFile) : candidate, path),
     };
   });
-  return [
-    ...(units.length > 0 ? units : [{ relation, unit: createSingleFileUnit(path), problem } as const]),
-    ...innerUnits,
-  ];
+  if (units.length === 0) units.push({ relation, unit: createSingleFileUnit(path), problem });
+  return [...units, ...innerUnits];
 }
 
 export function toConfiguredUnits(

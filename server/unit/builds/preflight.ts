@@ -41,7 +41,8 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     managerNames: file.names,
     dataKinds: file.dataKinds,
     passedFlags: upgradeFlags?.passed ?? [],
-    // A client-side upgrade leaves no trace in the objects that it does not change.
+    // Prefer the release's own record, and then any client-side evidence: a client-side upgrade leaves no managedFields
+    // entry on objects that it does not change.
     lastMethod: lastRelease?.method ?? liveMethods.find((method) => method === "helm3") ?? liveMethods[0],
     release,
     rendering,

@@ -47,8 +47,10 @@ export function findRenderedFieldAt(
       const range = { start: location.key?.start ?? location.value.start, end: location.value.end };
       if (offset < range.start || offset > range.end) continue;
       const size = range.end - range.start + (documentsWithFindings.has(index) ? 0 : 0.5);
-      if (size < smallestSize)
-        [innermostField, smallestSize] = [{ index, pointer, source, sourceRange: location.key ?? range }, size];
+      if (size < smallestSize) {
+        innermostField = { index, pointer, source, sourceRange: location.key ?? range };
+        smallestSize = size;
+      }
     }
   }
   // In a chart, most lines belong to no single object, so don't fall back to one.

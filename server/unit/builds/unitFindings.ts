@@ -27,7 +27,7 @@ const checkDeployer: UnitCheck = ({ deployerFindings = [] }) => deployerFindings
 const unitChecks: readonly UnitCheck[] = [checkBuild, checkDeployer, runPreflight, listHookFindings];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
-  // Of a unit for another cluster, only the build can be judged.
+  // For a unit that deploys to another cluster, skip the checks that need live objects.
   return (sources.placements.findOtherCluster(build.file) ? [checkBuild, checkDeployer] : unitChecks)
     .flatMap((check) => check(build, sources))
     .flatMap((draft) => createUnitFinding(draft, build.file, build.rendering.files.get(draft.file)) ?? []);

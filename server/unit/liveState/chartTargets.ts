@@ -209,7 +209,8 @@ async function readSavedNeighbours(
 ): Promise<NonNullable<ReleaseReadResult["neighbours"]>> {
   const secretsByName = new Map<string, Value>();
   for (const secret of files.findSavedMentioning(releaseSecretPrefix)) {
-    const [name = ownName, status] = ["name", "status"].map((label) => stringAt(secret, "metadata", "labels", label));
+    const name = stringAt(secret, "metadata", "labels", "name") ?? ownName;
+    const status = stringAt(secret, "metadata", "labels", "status");
     if (name !== ownName && status === "deployed" && isSecretOfRelease(secret, { name, namespace }))
       secretsByName.set(name, secret);
   }

@@ -72,10 +72,8 @@ export function createClusterAccess(
       if ("problem" in description) return description;
       const { context, server, identity, allowed } = consent.describeConnection(target, description);
       const { chosenBy } = target;
-      const detailLines = [
-        ...(chosenBy === undefined ? [] : [describeWorkspaceChoice(chosenBy)]),
-        ...describeConnection(server, description.reach),
-      ];
+      const detailLines = [...describeConnection(server, description.reach)];
+      if (chosenBy !== undefined) detailLines.unshift(describeWorkspaceChoice(chosenBy));
       return {
         context,
         server,
@@ -122,13 +120,14 @@ function describeConnection(
       .map((argument) => (/^[^\s"']+$/.test(argument) ? argument : JSON.stringify(argument)))
       .join(" ");
   const envNote = runs === undefined || runs.env.length === 0 ? "" : `, with ${truncate(runs.env.join(", "))} set`;
-  return [
+  const lines = [
     `Live objects are read from ${truncate(server)}${checksCertificate ? "" : ", whose certificate isn't checked"}. Nothing is changed there.`,
-    ...(proxy === undefined ? [] : [`All of it goes through the proxy ${truncate(proxy)}.`]),
-    ...(commandLine === undefined ? [] : [`To sign in this is run: ${truncate(commandLine)}${envNote}`]),
-    ...(reads.length === 0 ? [] : [`To connect these files are read: ${truncate(reads.join(", "))}`]),
-    `Kubeconfig: ${truncate(kubeconfigs.join(", "))}`,
   ];
+  if (proxy !== undefined) lines.push(`All of it goes through the proxy ${truncate(proxy)}.`);
+  if (commandLine !== undefined) lines.push(`To sign in this is run: ${truncate(commandLine)}${envNote}`);
+  if (reads.length > 0) lines.push(`To connect these files are read: ${truncate(reads.join(", "))}`);
+  lines.push(`Kubeconfig: ${truncate(kubeconfigs.join(", "))}`);
+  return lines;
 }
 
 /** Truncates long text so that it can't push other text off screen, and states how much was cut. */

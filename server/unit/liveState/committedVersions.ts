@@ -82,7 +82,8 @@ export function createUnitSource(
     [...build.rendering.files].filter(([file]) => path.isAbsolute(file) && isWithin(file, root)),
   );
   if (currentTexts.size > maxUnitFiles) return undefined;
-  // A partial build lacks objects, and one that typing has patched is only an estimate.
+  // The existing rendering can be reused only if it is complete, and not merely patched with the user's latest
+  // keystrokes.
   const isRenderingCurrent = !build.omittedObjectCount && !build.rendering.hasPendingEdits;
   let renderCount = 0;
   let renderingMs = 0;
@@ -102,7 +103,8 @@ export function createUnitSource(
     readsAllVersions: false,
     isPinned: build.isPinned === true,
     async readVersion(committedTexts, trackedFiles) {
-      // A render falls back to the disk, so a file that was added after this commit is replaced by an empty text.
+      // Give empty texts to the files that were added after this commit. The renderer would otherwise read them from
+      // disk.
       const texts = new Map([...[...trackedFiles].map((file): [string, string] => [file, ""]), ...committedTexts]);
       const key = createHash("sha256")
         .update(JSON.stringify([...texts]))
@@ -134,7 +136,7 @@ async function usesOnlyCommittedInputs(
   texts: ReadonlyMap<string, string>,
 ): Promise<boolean> {
   const { unit, release, rendering } = rendered;
-  // Git does not record the flags of a command.
+  // A release that only a helm command line describes is not exact: Git records neither its flags nor its remote chart.
   if (
     unit.declaration === undefined &&
     release !== undefined &&
@@ -143,7 +145,8 @@ async function usesOnlyCommittedInputs(
     return false;
   // A packed chart is always rendered as it is on disk.
   if (release?.chart.endsWith(".tgz") && !(await isSameOnDisk(release.chart, texts.get(release.chart)))) return false;
-  // A file that is not on disk was generated from the others.
+  // A repository file that is on disk but not in the commit makes the result inexact. One that is not on disk was
+  // generated from the other inputs.
   for (const file of rendering.files.keys())
     if (!texts.has(file) && isWithin(file, root) && (await findStats(file)) !== undefined) return false;
   return true;

@@ -50,7 +50,7 @@ export function createConsent({
     { chosenBy }: ClusterTarget,
     { reach: { kubeconfigs, runs } }: ResolvedTargetDescription,
   ): boolean {
-    const files = [...kubeconfigs, ...(runs === undefined ? [] : [runs.program])];
+    const files = runs === undefined ? kubeconfigs : [...kubeconfigs, runs.program];
     return (
       chosenBy?.of === "kubeconfig" ||
       files.some((file) => getPolicy().folders.some(({ path }) => isWithin(file, path)))
@@ -69,28 +69,28 @@ export function createConsent({
 
   /** Pins the target to its current identity, or returns why access is refused. */
   function checkConsent(cluster: Cluster, target: ClusterTarget): ConsentResult {
-    if (getPolicy().mode === "off") return { refusal: { state: "off", message: connectOffMessage } };
+    if (getPolicy().mode === "off") return { kind: "refused", refusal: { state: "off", message: connectOffMessage } };
     const description = cluster.describe(target);
     onTargetQueried(target, description);
-    if ("problem" in description) return { refusal: { state: "off", message: description.problem } };
+    if ("problem" in description) return { kind: "refused", refusal: { state: "off", message: description.problem } };
     const { allowed, ...connect } = describe(target, description);
-    if (allowed) return { target: { ...target, identity: description.identity } };
+    if (allowed) return { kind: "allowed", target: { ...target, identity: description.identity } };
     const remedy = canConnect
       ? 'run "Field Ownership: Connect to Cluster"'
       : 'set fieldOwnership.cluster.connect to "auto"';
     const message = `not connected to context ${connect.context}: ${remedy}`;
-    return { refusal: { state: "off", message, connect } };
+    return { kind: "refused", refusal: { state: "off", message, connect } };
   }
 
   /** Wraps a method of the cluster. Without consent it is not called, and `refuse` gives the answer. */
   function guard<Args extends unknown[], Result>(
     cluster: Cluster,
     method: (target: ClusterTarget, ...args: Args) => Promise<Result>,
-    refuse: (refusal: NonNullable<ConsentResult["refusal"]>) => NoInfer<Result>,
+    refuse: (refusal: ConsentRefusal) => NoInfer<Result>,
   ): typeof method {
     return async (requestedTarget, ...args) => {
-      const { target, refusal } = checkConsent(cluster, requestedTarget);
-      return target === undefined ? refuse(refusal) : method.call(cluster, target, ...args);
+      const consent = checkConsent(cluster, requestedTarget);
+      return consent.kind === "refused" ? refuse(consent.refusal) : method.call(cluster, consent.target, ...args);
     };
   }
 
@@ -103,18 +103,19 @@ export function createConsent({
       describe: (target) => cluster.describe(target),
       listContexts: (kubeconfig) => cluster.listContexts(kubeconfig),
       async get(requestedTarget, key, signal) {
-        const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return (
-          refusal ?? addKubeconfigProvenance(await cluster.get(target, key, signal), target, cluster.describe(target))
-        );
+        const consent = checkConsent(cluster, requestedTarget);
+        if (consent.kind === "refused") return consent.refusal;
+        const { target } = consent;
+        return addKubeconfigProvenance(await cluster.get(target, key, signal), target, cluster.describe(target));
       },
       prioritize(requestedTarget, key) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        if (target !== undefined) cluster.prioritize(target, key);
+        const consent = checkConsent(cluster, requestedTarget);
+        if (consent.kind === "allowed") cluster.prioritize(consent.target, key);
       },
       watch(requestedTarget, key, listener) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        if (target !== undefined) {
+        const consent = checkConsent(cluster, requestedTarget);
+        if (consent.kind === "allowed") {
+          const { target } = consent;
           const answer = (clusterAnswer: ObjectReadResult): void =>
             listener.onAnswer(addKubeconfigProvenance(clusterAnswer, target, cluster.describe(target)));
           return cluster.watch(target, key, { ...listener, onAnswer: answer });
@@ -138,9 +139,11 @@ export function createConsent({
   };
 }
 
+type ConsentRefusal = Extract<LiveLookupResult, { readonly state: "off" }>;
+
 type ConsentResult =
-  | { readonly target: ClusterTarget; readonly refusal?: undefined }
-  | { readonly target?: undefined; readonly refusal: Extract<LiveLookupResult, { readonly state: "off" }> };
+  | { readonly kind: "allowed"; readonly target: ClusterTarget }
+  | { readonly kind: "refused"; readonly refusal: ConsentRefusal };
 
 /** Adds to an answer's source whether its kubeconfig, context and namespace were configured or are defaults. */
 function addKubeconfigProvenance(

@@ -97,17 +97,11 @@ function hasNoOwnableFields(object: Value): boolean {
   const isNamespace = stringAt(object, "kind") === "Namespace";
   const omitKeys = (value: Value | undefined, keys: readonly string[]): Value =>
     isMap(value) ? new Map([...value].filter(([key]) => !keys.includes(key))) : (value ?? null);
-  const ownableContent = omitKeys(object, [
-    "apiVersion",
-    "kind",
-    "metadata",
-    "status",
-    ...(isNamespace ? ["spec"] : []),
-  ]);
-  const metadata = omitKeys(valueAt(object, "metadata"), [
-    ...unownableMetadataKeys,
-    ...(isNamespace ? ["labels"] : []),
-  ]);
+  const unownableKeys = ["apiVersion", "kind", "metadata", "status"];
+  if (isNamespace) unownableKeys.push("spec");
+  const ownableContent = omitKeys(object, unownableKeys);
+  const metadataKeys = isNamespace ? [...unownableMetadataKeys, "labels"] : unownableMetadataKeys;
+  const metadata = omitKeys(valueAt(object, "metadata"), metadataKeys);
   return isEmpty(ownableContent) && isEmpty(metadata);
 }
 
@@ -146,7 +140,8 @@ export function isSameAnswer(before: LiveLookupResult, after: LiveLookupResult):
 export function hasOlderResourceVersion(answer: LiveLookupResult, cachedAnswer: LiveLookupResult): boolean {
   if (answer.state !== "live" || cachedAnswer.state !== "live" || getUid(answer.live) !== getUid(cachedAnswer.live))
     return false;
-  const [version = "", cachedVersion = ""] = [getResourceVersion(answer.live), getResourceVersion(cachedAnswer.live)];
+  const version = getResourceVersion(answer.live) ?? "";
+  const cachedVersion = getResourceVersion(cachedAnswer.live) ?? "";
   return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(cachedVersion) && BigInt(version) < BigInt(cachedVersion);
 }
 

@@ -101,7 +101,7 @@ export function createLiveObjectCache(
     recordWatchUpToDate(read);
     read.answeredAt = now();
     const mergedAnswer = mergeIntoCachedAnswer(read.answer, answer);
-    // A half-open connection keeps a watch open without delivering events.
+    // If a read finds the cluster unreachable, stop trusting the watch: a half-open connection delivers no events.
     if (read.watch !== undefined && isUnreachable(mergedAnswer)) read.watch.isHealthy = false;
     storeAnswer(read, mergedAnswer);
   }

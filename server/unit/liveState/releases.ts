@@ -142,7 +142,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       if ("problem" in answer) return answer.problem;
       const releaseIdentity = { name, namespace, target };
       const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
-      // An object of the manifest may have lost the release's annotations.
+      // Fall back on the release's manifest, since a live object may have lost Helm's release annotations.
       const findOwner = (object: ClusterObjectKey): TrackingOwner | undefined =>
         readReleaseAnnotations(findLiveObject(object)?.object) ??
         (parsedRelease.findManifest(object.key) === undefined ? undefined : releaseIdentity);
@@ -173,7 +173,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         { name, namespace },
         AbortSignal.timeout(10_000),
       );
-      // An earlier answer is not kept after a failure, since a pending state may be over within seconds.
+      // After a failure, drop the earlier list of revisions: a pending state in it may be over within seconds.
       revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions ?? "unavailable");
     },
     findOtherListingRelease: (release, { target, key }) =>

@@ -14,12 +14,12 @@ export interface ResourcePolicyStore {
   /** Undefined unless the list was read. */
   get(target: ClusterTarget, namespace: string, kind: ListedKind): readonly Value[] | undefined;
   isDenied(target: ClusterTarget, namespace: string, kind: ListedKind): boolean;
-  /** An empty `namespace` stands for all. */
+  /** Lists the PersistentVolumeClaims of `namespace`, or of all namespaces if it is empty. */
   fetchClaims(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   /** The minor version of the API server, which limits the Pod Security Standard. Undefined unless it was read. */
   getServerMinor(target: ClusterTarget): number | undefined;
-  /** The cluster client caches the version. */
+  /** Reads the API server's version. Repeated calls are cheap, because the cluster client caches it. */
   fetchServerMinor(target: ClusterTarget): Promise<void>;
   clear(): void;
 }

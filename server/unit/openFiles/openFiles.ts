@@ -143,9 +143,9 @@ export function listDeployerKeys({ target, deployers, unit }: OpenFile): readonl
   const keys = deployers
     .slice(0, maxDeployerObjectsPerFile)
     .flatMap((deployer) => [getControllerKey(deployer), ...Object.values(getSettingsObjectKeys(deployer))]);
-  return [...keys, ...listNamesakeAncestors(unit).map(getControllerKey)].flatMap((key) =>
-    key === undefined ? [] : [{ target, key }],
-  );
+  return [...keys, ...listNamesakeAncestors(unit).map(getControllerKey)]
+    .filter((key) => key !== undefined)
+    .map((key) => ({ target, key }));
 }
 
 /** Compares deployer objects by identity, since they all serialize to the same JSON. */

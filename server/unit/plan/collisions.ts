@@ -54,7 +54,7 @@ export async function findCollisions(
   { live, objectLists }: { readonly live: LiveObjectStore; readonly objectLists: LiveObjectListCache },
 ): Promise<readonly Collision[]> {
   const removals = objects.filter(({ planned, key }) => planned.removal !== undefined && holderKinds.has(key.kind));
-  // Without an inventory, only the cluster knows the predecessor.
+  // kubectl keeps no inventory of what it applied, so the predecessor can be found only by listing the cluster.
   const { keepsInventory, prunesOnRequest } = getToolProfile(unit);
   const copies = findCopiedNodePorts(unit, objects);
   if (keepsInventory && removals.length === 0) return copies;
@@ -96,14 +96,16 @@ export async function findCollisions(
         return everywhere.length > 0 ? everywhere : list(object, resource, key.namespace);
       }),
     );
-    // Another tool may delete its object first, and KEDA's own autoscaler goes with its ScaledObject.
+    // Ignore a holder that another deployer tracks, which may delete it first, or that has an owner: KEDA's autoscaler,
+    // for example, is deleted with its ScaledObject.
     const isManaged = (one: Value): boolean =>
       listAt(one, "metadata", "ownerReferences").length > 0 ||
       deployers.some((deployer) => deployer.findTrackingOwner(one, {}));
     const isOutsidePlan = (one: Value): boolean => !plannedNames.has(formatObjectKey(readObjectKey(one)));
     return listed
       .flat()
-      .flatMap((one) => (listKeyIds(one).includes(id) && isOutsidePlan(one) && !isManaged(one) ? { live: one } : []));
+      .filter((one) => listKeyIds(one).includes(id) && isOutsidePlan(one) && !isManaged(one))
+      .map((one) => ({ live: one }));
   }
 
   async function isServedByNginx(object: LinkedObject, className: string | undefined): Promise<boolean> {

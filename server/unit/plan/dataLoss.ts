@@ -36,7 +36,9 @@ export function findDataLoss(
     .toSorted((a, b) => Number(isClaim(b)) - Number(isClaim(a)))
     .map((object) => formatObjectKey(isClaim(object) ? { ...object, kind: "claim" } : object));
   const isUnnamedLoss = (finding: PlanFinding): boolean => losses.has(finding) && finding.lostObjects === undefined;
-  const unitNames = plans.flatMap((plan) => (plan.findings.some(isUnnamedLoss) ? `the data of ${plan.unit.name}` : []));
+  const unitNames = plans
+    .filter((plan) => plan.findings.some(isUnnamedLoss))
+    .map(({ unit }) => `the data of ${unit.name}`);
   const [first = "data", ...others] = [...names, ...new Set(unitNames)];
   return {
     subject: others.length === 0 ? first : `${first} and ${others.length} more`,

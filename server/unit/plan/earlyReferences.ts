@@ -74,13 +74,15 @@ export async function findEarlyReferences(
     const advice = sequence?.findWait(getStep(), provider.getStep());
     if (advice === undefined || !(await isMissingNow(reference, provider))) return;
     const isHook = getStep().role === "hook";
-    // A cluster may override the health of a workload. Without one, it is not known whether Argo CD only adopts the
-    // target.
+    // The failure is certain only for a hook, since Argo CD's health check of a workload can be overridden. Without a
+    // cluster, even an Argo CD hook is uncertain: the referenced object may exist already and only be adopted.
     const isCertain = isHook && (links.context !== undefined || sequence?.operation !== "Sync");
     const site = provider.isAbsent ? reference.site : (reference.partSite ?? reference.site);
     return createFindingAt(site, brokenReference, planned.object, {
       ...(isCertain ? { verdict: "fails", severity: "error" } : { verdict: "possiblyFails" }),
-      ...{ unitName, advice, operation: sequence?.operation },
+      unitName,
+      advice,
+      operation: sequence?.operation,
       detail: `${describeTarget(reference, !provider.isAbsent)} is created only after this ${isHook ? "hook, which" : "wave, whose pods"} cannot start without it`,
     });
   }
@@ -88,7 +90,7 @@ export async function findEarlyReferences(
   const findings = objects.flatMap(
     (user) => links.objects.get(user.planned.object)?.references.map((one) => check(user, one)) ?? [],
   );
-  const found = (await Promise.all(findings)).flatMap((finding) => finding ?? []);
+  const found = (await Promise.all(findings)).filter((finding) => finding !== undefined);
   return [...new Map(found.map((finding) => [`${finding.object.name} ${finding.detail}`, finding])).values()];
 }
 

@@ -82,10 +82,8 @@ function foldLoss(
   const namedObjects = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
   const furtherNames = lostObjects.map(formatObjectKey).filter((name) => !namedObjects.has(name));
   const verb = otherLosses.every(isCertainLoss) ? "is" : "may be";
-  const notes = [
-    ...(first.notes ?? []),
-    ...(furtherNames.length === 0 ? [] : [`The data of ${formatList(furtherNames)} ${verb} lost too`]),
-  ];
+  const notes = [...(first.notes ?? [])];
+  if (furtherNames.length > 0) notes.push(`The data of ${formatList(furtherNames)} ${verb} lost too`);
   const related =
     output === "editor"
       ? summarizeDeletions(first, deletions, plans)
@@ -110,10 +108,8 @@ function foldOthers(
 ): ObjectFinding<PlanFinding> {
   // A reinstall finding is on the HelmRelease but about its release's objects, so it does not count as another object.
   const count = others.filter(({ code }) => code !== reinstallsRelease.code).length;
-  const notes = [
-    ...(first.notes ?? []),
-    ...(count === 0 ? [] : [`It also affects ${formatCount(count, "more object")}`]),
-  ];
+  const notes = [...(first.notes ?? [])];
+  if (count > 0) notes.push(`It also affects ${formatCount(count, "more object")}`);
   return {
     ...rewordFinding(first, { notes }),
     related: [...first.related, ...others.map((other) => toRelated(first, other, plan))],

@@ -105,7 +105,13 @@ export function linkObjects(
     }
 
     return {
-      ...{ planned, file, build, source, getLive, getManifest, locate },
+      planned,
+      file,
+      build,
+      source,
+      getLive,
+      getManifest,
+      locate,
       key: { ...planned.object, namespace },
       isAbsent: status.state === "absent",
       getLinks: (isChanged) =>
@@ -137,7 +143,7 @@ interface FieldQuery {
   readonly objectIndex: number;
   readonly pointer: string;
   readonly type: SchemaType;
-  /** Stands in for a field that is not written. */
+  /** The range to report if the manifest does not contain the field. */
   readonly objectRange: Range;
 }
 

@@ -27,14 +27,12 @@ export function describeOpenChanges(plans: readonly Plan[], files: readonly Chan
   const editCount = unapplied.length - removedCount;
   const fileCount = selectUncountedFiles(files).length;
   const acceptedCount = files.filter(({ status }) => status === "outOfScope").length;
-  return [
-    removedCount > 0 ? `${removedCount} removed from the files` : [],
-    editCount > 0 ? `${formatCount(editCount, "edit")} not applied` : [],
-    fileCount > 0 ? `${formatCount(fileCount, "changed file")} not checked` : [],
-    acceptedCount > 0 ? `${formatCount(acceptedCount, "changed file")} out of scope` : [],
-  ]
-    .flat()
-    .join(", ");
+  const phrases: string[] = [];
+  if (removedCount > 0) phrases.push(`${removedCount} removed from the files`);
+  if (editCount > 0) phrases.push(`${formatCount(editCount, "edit")} not applied`);
+  if (fileCount > 0) phrases.push(`${formatCount(fileCount, "changed file")} not checked`);
+  if (acceptedCount > 0) phrases.push(`${formatCount(acceptedCount, "changed file")} out of scope`);
+  return phrases.join(", ");
 }
 
 /** Such as "deleted; loses ConfigMap shop/settings". `getFileName` names a file for the reader. */
@@ -49,14 +47,12 @@ export function describeFileChange(changedFile: ChangedFile, getFileName: (file:
 
 function describeCascade({ cascade }: ChangedFile): readonly string[] {
   if (cascade === undefined) return [];
-  const [withData, others] = [cascade.withData, cascade.others].map((keys) =>
-    formatList(keys.map(formatObjectKey), maxNamedObjects),
-  );
-  const effects = [
-    withData ? `may lose the data of ${withData}` : [],
-    others ? `also deletes ${others}` : [],
-    cascade.isIncomplete ? "deletes objects that could not be rendered" : [],
-  ].flat();
+  const withData = formatList(cascade.withData.map(formatObjectKey), maxNamedObjects);
+  const others = formatList(cascade.others.map(formatObjectKey), maxNamedObjects);
+  const effects: string[] = [];
+  if (withData) effects.push(`may lose the data of ${withData}`);
+  if (others) effects.push(`also deletes ${others}`);
+  if (cascade.isIncomplete) effects.push("deletes objects that could not be rendered");
   return [`a deletion in the cluster ${effects.join(", and ")}`];
 }
 

@@ -33,7 +33,11 @@ export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = 
   // A broken build is broken in every cluster.
   const buildFailures = plan.findings.filter(({ code, verdict }) => code === buildFails.code && verdict === "fails");
   return {
-    ...{ unit, texts, warnings, objects, placement },
+    unit,
+    texts,
+    warnings,
+    objects,
+    placement,
     ...(keepsValidation ? { findings: plan.findings } : { findings: buildFailures, isSetAside: true }),
     gaps: action === "notChecked" ? gaps : [],
     outOfScope: action === "notChecked" ? [] : gaps,
@@ -49,7 +53,7 @@ export function isForOtherCluster({ placement }: Plan): boolean {
 /** The one line about all units that were set aside; undefined if there are none. */
 export function describeOtherClusters(plans: readonly Plan[]): string | undefined {
   const units = plans.flatMap(({ unit, placement }) => (placement?.runsHere === false ? { ...placement, unit } : []));
-  const [first = units[0]] = units.filter(({ evidence }) => evidence !== "parent");
+  const first = units.find(({ evidence }) => evidence !== "parent") ?? units[0];
   if (first === undefined) return undefined;
   const advice = first.isChosenByUser ? "" : `. ${adviseOnOtherCluster(first)}`;
   if (units.length === 1) return `${first.reason}${advice}`;

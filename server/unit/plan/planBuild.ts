@@ -180,7 +180,10 @@ function reportStoredHelmValues(
   return { notes: [], gaps: [{ cause: "unknown-input", reason, shortReason, nextStep, ...unit.declaredAt }] };
 }
 
-/** The templates of a fetched or packed chart, and those of dependencies, are not among the rendering's files. */
+/**
+ * Whether the chart may read `.Values`. True for a fetched or packed chart and for one with dependencies, whose
+ * templates are not among the rendering's files and so cannot be searched.
+ */
 function mayReadValues({ remote, chart }: Release, { files }: Rendering): boolean {
   return (
     remote !== undefined ||

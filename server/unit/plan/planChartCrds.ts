@@ -47,7 +47,10 @@ export function planChartCrds(
 
   return listChartCrds(sources, build).flatMap((crd): PlannedObject | readonly never[] => {
     const planAsNotChecked = (notChecked: NotCheckedReason): PlannedObject => ({
-      ...{ object: crd.key, action: "notChecked", findings: [], notChecked },
+      object: crd.key,
+      action: "notChecked",
+      findings: [],
+      notChecked,
       ...unit.declaredAt,
     });
     const liveAnswer = sources.live.answer(file.target, crd.key);
@@ -90,7 +93,8 @@ export function planChartCrds(
  * Whether the chart's CRD changes the live spec. `versions` is atomic, so a field that only the live one has counts.
  */
 function hasOtherSpec(crd: Value, live: Value): boolean {
-  const [spec = null, liveSpec] = [crd, live].map((object) => valueAt(object, "spec"));
+  const spec = valueAt(crd, "spec") ?? null;
+  const liveSpec = valueAt(live, "spec");
   return (
     !isSatisfiedByLive(spec, liveSpec) ||
     !isSatisfiedByLive(valueAt(liveSpec, "versions") ?? null, valueAt(spec, "versions"))
@@ -99,7 +103,8 @@ function hasOtherSpec(crd: Value, live: Value): boolean {
 
 /** The chart's spec over the live one, which keeps the server's defaults. */
 function mergeCrdSpec(live: Value, crd: Value): Value {
-  const [liveSpec, spec] = [live, crd].map((object) => valueAt(object, "spec"));
+  const liveSpec = valueAt(live, "spec");
+  const spec = valueAt(crd, "spec");
   if (!isMap(liveSpec) || !isMap(spec)) return spec ?? null;
   return new Map([
     ...liveSpec,

@@ -48,7 +48,7 @@ export function planRemovedObjects(
   options: PlanOptions,
 ): readonly PlannedObject[] {
   const expectedRemovals = new Set(removals.expected);
-  // The status item names lost data, so keep those findings even with `objectFindings: false`.
+  // The status bar item names lost data, so keep data loss findings even with `objectFindings: false`.
   const reported = new Set(
     removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)),
   );

@@ -80,8 +80,10 @@ export function planFile(
   const isOutline = options.objectFindings === false;
   const skippedDocuments = file.parts.flatMap((yamlDocument, document) => {
     const cachedObjects = isOutline ? recallOutline(context, yamlDocument, analyzedDocuments[document]) : undefined;
-    for (const object of cachedObjects ?? []) objects.push(object);
-    if (cachedObjects !== undefined) return [];
+    if (cachedObjects !== undefined) {
+      for (const object of cachedObjects) objects.push(object);
+      return [];
+    }
     const locatedObjects = analysis.listObjects(file, yamlDocument);
     const firstIndex = objects.length;
     const allFindings = locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
@@ -118,6 +120,8 @@ export function planFile(
       attachedReasons.has(skipReason) ? [] : { ...skipReason, ...sourceMap.locateObject(document, skipReason.range) },
     );
   });
+  const hasUnreadRelease = objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live");
+  const schemaNotes = noteMissingSchemas(objects);
   return {
     objects,
     gaps: [
@@ -126,12 +130,7 @@ export function planFile(
       ),
       ...objects.filter(({ caveats }) => caveats?.length).flatMap(listCaveatGaps),
     ],
-    notes: [
-      ...(objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live")
-        ? [estimatedRemovalsNote]
-        : []),
-      ...noteMissingSchemas(objects),
-    ],
+    notes: hasUnreadRelease ? [estimatedRemovalsNote, ...schemaNotes] : schemaNotes,
     leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),
     warnings: file.configWarnings,
     texts: sourceMap.texts,

@@ -79,7 +79,10 @@ export function findOldErrors(plan: Plan, basePlan: Plan, base: Revision): Reado
   );
 }
 
-/** Says of these errors that the change does not cause them. They still count, since they stop its apply. */
+/**
+ * Adds a note to the errors that the base has too, saying that the change does not cause them. They still count as
+ * errors, since they block the change's apply.
+ */
 export function noteOldErrors(plan: Plan, oldErrors: ReadonlySet<PlanFinding>): Plan {
   if (oldErrors.size === 0) return plan;
   const note = <F extends PlanFinding>(finding: F): F =>
@@ -97,6 +100,8 @@ export function splitPreexisting(plan: Plan): readonly [change: Plan, preexistin
     return { ...plan, findings: plan.findings.filter(isSelected), objects };
   }
   const old = select(true);
-  const objects = old.objects.flatMap(({ notChecked: _, ...object }) => (object.findings.length > 0 ? object : []));
+  const objects = old.objects
+    .filter(({ findings }) => findings.length > 0)
+    .map(({ notChecked: _, ...object }) => object);
   return [select(false), { ...old, objects, gaps: [], leftOut: [], notes: [] }];
 }

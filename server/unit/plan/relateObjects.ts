@@ -44,7 +44,7 @@ export async function relateObjects(
     (sequence ??= createSequence
       ? createSequence(config, listSteps())
       : build?.release && createHelmSequence(listSteps()));
-  // An uninstall deletes the predecessors first.
+  // A reinstall has no collisions, because its uninstall deletes the old objects before the new ones are created.
   const collisions = config.decision?.uninstall
     ? []
     : await findCollisions(plan.unit, objects, getSequence, { live, objectLists });

@@ -158,7 +158,7 @@ function recordRun(
   settings: RuleSettings,
 ): Pick<PredictedUnit, "objects" | "findings"> {
   const removalsById = new Map(
-    unit.objects.flatMap((object) => (object.removal ? [[getObjectId(object.object), object] as const] : [])),
+    unit.objects.filter(({ removal }) => removal).map((object) => [getObjectId(object.object), object]),
   );
   /** An object without a step shares the fate of the removed object that deployed it. */
   function findDecidingStep(object: PlannedObject): ApplyStep | undefined {

@@ -138,7 +138,8 @@ function countRecreatedMoves(plans: readonly Plan[]): number {
 export function formatActionCounts(counts: ActionCounts): string {
   const actions = Object.keys(actionLabels) as PlanAction[];
   return actions
-    .flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`))
+    .filter((action) => counts[action] !== 0)
+    .map((action) => `${counts[action]} ${actionLabels[action]}`)
     .join(", ");
 }
 
@@ -183,11 +184,13 @@ export function listSentObjects(plans: readonly Plan[]): readonly SentObject[] {
 
 /** One reason for each object and each gap that was not checked. */
 export function listReasonsNotChecked(plans: readonly Plan[]): readonly string[] {
-  return plans.flatMap(({ objects, gaps }) =>
-    [...objects.flatMap(({ action, notChecked }) => (action === "notChecked" && notChecked) || []), ...gaps].map(
-      ({ reason }) => reason,
-    ),
-  );
+  const reasons: string[] = [];
+  for (const { objects, gaps } of plans) {
+    for (const { action, notChecked } of objects)
+      if (action === "notChecked" && notChecked) reasons.push(notChecked.reason);
+    for (const { reason } of gaps) reasons.push(reason);
+  }
+  return reasons;
 }
 
 /** Everything among a unit's inputs that was not compared with a live object, with the reason. */

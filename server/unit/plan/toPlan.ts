@@ -46,7 +46,7 @@ export function withSafeAdvice<F extends Finding>(finding: F, damage: string | u
   return rewordFinding(finding, { advice, isFromResolutions, contested: contested && { ...contested, offers } });
 }
 
-/** Words a predicted finding for what becomes of its object. Undefined if it does not hold then. */
+/** Rewords a finding for its object's fate, such as a deferred apply. Undefined if the fate makes it irrelevant. */
 export function wordFinding<F extends Finding>(
   object: PlannedObject,
   finding: F,
@@ -82,7 +82,8 @@ function wordByFate<F extends Finding>(
   levels: RuleSettings["levels"],
 ): F | undefined {
   if (fate === undefined) return finding;
-  // A hook is checked like a new object, and the notes about a first apply would come back at every sync.
+  // Drop the informational findings of an Argo CD hook. A hook is checked like a new object, so notes about a first
+  // apply would return at every sync.
   const isOfSync = ["sync", "in-sync", "sync-stopped"].includes(fate.cause);
   if (isOfSync && hook !== undefined && action !== "create" && finding.severity === "information") return undefined;
   switch (fate.cause) {

@@ -114,7 +114,7 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
     };
   }
   const own = { ...nothing, offers: [{ ...key, pointer: "" }] };
-  // A Job that has run starts no further pod.
+  // An unchanged Job starts no further pod, so the objects that it refers to no longer matter.
   if (key.kind === "Job" && !isChanged) return own;
   if (!hasLinks(key) && !(isChanged && isOperated(key))) return own;
 
@@ -127,7 +127,7 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
     const names = new Set(offer?.parts?.names ?? former.parts?.names);
     return offer === undefined || former.parts?.names.some((name) => !names.has(name)) === true;
   };
-  // A key that the manifest lacks may stay, because another manager sets it.
+  // A key that the manifest drops may stay because another manager owns it, so predict the result in that case.
   const dropsAny = liveOffers.some((offer) => isMissingFrom(writtenOffers, offer));
   const result = !dropsAny ? undefined : isChanged ? object.predictResult() : liveObject;
   const arePartsKnown = (!dropsAny || result !== undefined) && planned.action !== "notChecked";

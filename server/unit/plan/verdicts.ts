@@ -74,10 +74,10 @@ function joinWithCommas(...texts: readonly string[]): string {
 }
 
 function listFailureCounts({ errors, conflicts }: ApplyExtent): readonly string[] {
-  return [
-    errors > 0 ? formatCount(errors, "error") : [],
-    conflicts > 0 ? formatCount(conflicts, "apply conflict") : [],
-  ].flat();
+  const counts: string[] = [];
+  if (errors > 0) counts.push(formatCount(errors, "error"));
+  if (conflicts > 0) counts.push(formatCount(conflicts, "apply conflict"));
+  return counts;
 }
 
 /** A unit's name with its cluster, as in "apps (clusters/prod)". */

@@ -16,7 +16,8 @@ export function listScopes(context: QueryContext, file: OpenFile): readonly FixS
   const builds = listBuilds(units, "applies", "candidate", "configures");
   const isPlain =
     !units.some(isOwnUnit) && (builds.length === 0 || listObjectsOfFile(context.analysis, file).length > 0);
-  return [...(isPlain ? [undefined] : []), ...builds].map((build) => ({ context, file, build }));
+  const buildScopes = builds.map((build) => ({ context, file, build }));
+  return isPlain ? [{ context, file, build: undefined }, ...buildScopes] : buildScopes;
 }
 
 export function getUnitId({ file, build }: FixScope): string {

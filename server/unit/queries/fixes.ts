@@ -40,7 +40,7 @@ export function findFixAll(
   return mergeFixes(listSafeFixesForSourceFile({ analysis, build, file }, isExplicit));
 }
 
-/** One line of a template may cause several findings, which then have the same fixes. */
+/** Merges identical fixes into one. A template line may cause several findings, which then have the same fixes. */
 function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
   const fixesByKey = new Map<string, FileFix>();
   for (const fix of fixes) {

@@ -48,7 +48,9 @@ export async function planKeepLiveRewrites(
     return snapshot !== undefined && (pathTexts.length > 0 || findManualEdits(snapshot).length > 0);
   });
   await analysis.waitForHistory(file, editedObjects);
-  const [targets, outcomes, matchedPaths]: [Target[], KeepLiveOutcome[], string[]] = [[], [], []];
+  const targets: Target[] = [];
+  const outcomes: KeepLiveOutcome[] = [];
+  const matchedPaths: string[] = [];
   for (const object of listObjectsOfFile(analysis, file)) {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) continue;
@@ -64,12 +66,9 @@ export async function planKeepLiveRewrites(
     outcomes.push(...[...omitted, ...unsafeFields].map((field) => describeOmitted(snapshot, field)));
     matchedPaths.push(...matchedTexts);
   }
-  const rewrites =
-    targets.length === 0
-      ? []
-      : build === undefined
-        ? [keepInFile(file, targets)]
-        : await keepInUnit(analysis, fileAt, build, targets);
+  let rewrites: readonly FileRewrite[] = [];
+  if (targets.length > 0)
+    rewrites = build === undefined ? [keepInFile(file, targets)] : await keepInUnit(analysis, fileAt, build, targets);
   return [...rewrites, { ...toRewrite(noFile, "", [], []), keptLive: { outcomes, matchedPaths } }];
 }
 
@@ -96,7 +95,8 @@ function keepInFile(file: OpenFile, targets: readonly Target[]): FileRewrite {
   const outcomes: KeepLiveOutcome[] = [];
   const edits = [...groupBy(targets, ({ document }) => document)].flatMap(([document, documentTargets]) => {
     const originals = [...new Set(documentTargets.map(({ snapshot }) => snapshot))];
-    let [snapshots, text]: [readonly Snapshot[], string] = [originals, document.text];
+    let snapshots: readonly Snapshot[] = originals;
+    let { text } = document;
     for (const target of documentTargets) {
       const snapshot = snapshots[originals.indexOf(target.snapshot)];
       const fieldEdits = snapshot && buildLiveValueEdits(snapshot, target.field);
@@ -110,7 +110,8 @@ function keepInFile(file: OpenFile, targets: readonly Target[]): FileRewrite {
         );
         continue;
       }
-      [snapshots, text] = [editedSnapshots, applyEdits(text, fieldEdits)];
+      snapshots = editedSnapshots;
+      text = applyEdits(text, fieldEdits);
       outcomes.push(describeKept(target, []));
     }
     return text === document.text ? [] : shiftEdits([computeSpanningEdit(document.text, text)], document.start);
@@ -135,7 +136,8 @@ async function keepInUnit(
     return { file: result.file, outcome: describeKept(target, result.sideEffects) };
   });
   return [...groupBy(outcomes, ({ file }) => file)].map(([file, fileOutcomes]) => {
-    const [text = "", editedText] = [textsBefore.get(file), texts.get(file)];
+    const text = textsBefore.get(file) ?? "";
+    const editedText = texts.get(file);
     const edits = editedText === undefined ? [] : [computeSpanningEdit(text, editedText)];
     return toRewrite(
       file,
@@ -160,16 +162,15 @@ function describeKept(
   sideEffects: readonly string[],
 ): KeepLiveOutcome {
   const ownerNames = formatOwnerNames(snapshot, managers);
+  const warnings: string[] = [];
+  if (isMoving)
+    warnings.push("this pins a value that a controller keeps changing. To leave it to the controller, use --unowned");
+  if (sideEffects.length > 0) warnings.push(`the edit also changes ${formatList(sideEffects)}`);
   return {
     state: "kept",
     subject: nameField(snapshot, path),
     detail: `${formatShortValue(live)}${managers.length === 0 ? "" : `, from ${ownerNames}`}`,
-    warnings: [
-      ...(isMoving
-        ? ["this pins a value that a controller keeps changing. To leave it to the controller, use --unowned"]
-        : []),
-      ...(sideEffects.length > 0 ? [`the edit also changes ${formatList(sideEffects)}`] : []),
-    ],
+    warnings,
     publicTexts: [...listScalarTexts(live), ...listScalarTexts(sent)],
   };
 }

@@ -153,7 +153,8 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     const { unit, relation, build, failed } = fileUnit;
     if (relation === "unindexed") return [];
     const fragments = listFragments(fileUnit);
-    // An overlay that changes the file may be among what the index left out.
+    // The repository index skipped some paths. One of them may hold an overlay that changes this file, so add their
+    // gaps.
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
     const isExcerpt = build !== undefined && builds.isPartial(build.file) && build.omittedObjectCount !== 0;

@@ -39,7 +39,7 @@ export async function planFileRewrites(
   const isSource = (path: string): boolean =>
     build?.rendering.objects.some((object) => hasFieldSetInFile(object, path)) === true;
   const files = build
-    ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : []))
+    ? [...build.rendering.files].filter(([path]) => isSource(path)).map(([path, text]) => fileAt(path, text))
     : [appliedFile];
   const rewrites = files.map((file): FileRewrite => {
     const fixes =

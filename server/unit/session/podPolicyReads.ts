@@ -68,8 +68,8 @@ export async function fetchPodPolicies(
 const maxRefusals = 2;
 
 /**
- * Lets the units of one run share these reads: each Namespace is read once, and from the second namespace on, one list
- * of the whole cluster stands in for those of the others.
+ * Lets the units of one run share their reads of Namespaces, ResourceQuotas and LimitRanges. Each Namespace is read
+ * once, and after the first namespace, one cluster-wide list replaces the lists per namespace.
  */
 export function sharePodPolicyReads(cluster: Cluster): Cluster {
   const namespacesById = new Map<string, Promise<ObjectReadResult>>();

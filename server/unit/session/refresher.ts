@@ -45,9 +45,10 @@ export function createRefresher(
         objectLists.getCachedAndRefresh(targets.resolve(file, disk.getRules(file)), resource),
     });
   const diskScanner = createDiskScanner(async () => {
-    // Typing changes nothing on disk.
+    // A background scan is triggered by typing, which changes nothing on disk, so it only renders.
     if (!diskScanner.isInBackground()) {
-      // Without the index, a file that Flux builds would be checked as written, in the wrong namespace.
+      // Wait for the repository index: without it, a file that Flux builds would be checked as written, in the wrong
+      // namespace.
       const maxWaitMs = disk.index.hasCompletedFirstScan() ? diskTimeoutMs / 2 : 10 * diskTimeoutMs;
       if (openFiles.listAll().some(({ path }) => path !== undefined)) await crds.scanDeployerObjects(maxWaitMs);
       await refreshFilesFromDisk();

@@ -48,7 +48,7 @@ export interface UnitSession extends SessionHost, UnitPlanner, ObjectQueries {
 export function createUnitSession(options: SessionOptions): UnitSession {
   const sessionSources = createSessionSources(options, {
     onGitOpsChange: () => refresher.scan([]),
-    // A kind that was missing may have been installed.
+    // A new schema may mean that a missing CRD was installed, so its objects can now be read.
     onSchemaChange: () => scheduler.scheduleAllLiveReads(maxLiveAgeMs.view),
     onObjectListChange: () => refresher.scan(),
   });
@@ -283,7 +283,7 @@ function createWaits(parts: SessionParts): Waits {
     if (file === undefined) return;
     if (sources.isBatch) await scheduler.consultNeighbours(file);
     await analysis.bringUpToDate(file);
-    // Outside the editor, the analysis has waited for the history.
+    // Only the editor's analysis reads the Git history in the background. Elsewhere, `bringUpToDate` has waited for it.
     if (sources.keepsFresh)
       for (const appliedFile of [file, ...builds.listAllBuilds(file).map((build) => build.file)])
         await analysis.waitForHistory(appliedFile);

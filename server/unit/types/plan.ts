@@ -155,7 +155,7 @@ export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;
 
 /** Something that cannot be known about an apply. A failure that is certain is a finding instead. */
 export interface Gap extends NotCheckedReason, SourceLocation {
-  /** Stands for `reason` in the summary line, if that quotes a tool's error: "helm fails". */
+  /** Replaces `reason` in the summary line if `reason` quotes a tool's error. For example, "helm fails". */
   readonly shortReason?: string;
   /**
    * Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the
@@ -204,7 +204,7 @@ export interface ObjectOutcome {
   readonly failsOnlyWhileLive?: true;
   /** Set if the deployer undoes a change made in the cluster, or fails to, even without an upgrade. */
   readonly hasCorrectedDrift?: true;
-  /** While no upgrade starts: the names of the controllers whose values one would overwrite. */
+  /** Set if no Helm upgrade starts: the names of the controllers whose values an upgrade would overwrite. */
   readonly overwrittenControllers?: string;
   /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */
   readonly notChecked?: NotCheckedReason;
@@ -377,7 +377,7 @@ export interface BeforeAfterStates {
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
 export type RewriteKind = "preferred" | "unowned" | KeepLiveRewrite;
 
-/** Writes live values back: those at the paths, or without any the edits by hand. */
+/** Asks to write live values into the files: the fields at `keepLivePaths`, or if it is empty, the manual edits. */
 export interface KeepLiveRewrite {
   readonly keepLivePaths: readonly string[];
 }

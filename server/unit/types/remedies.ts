@@ -12,7 +12,7 @@ export interface FileChange {
   readonly renamedFrom?: string;
 }
 
-/** By path. */
+/** The changes to make, by file path. */
 export type FileChanges = ReadonlyMap<string, FileChange>;
 
 /** Makes one edit on top of earlier ones. Undefined if it cannot be made safely. */

@@ -84,9 +84,8 @@ function addValuesToSource(
   const fieldWrites = concatIfAllDefined(
     changes.map(({ jsonPointer, value }) => {
       const path = jsonPointerToFieldPath(fixedObject, jsonPointer, type);
-      const [valueInFile = null, renderedValue = null] = [written.value, object.value].map((root) =>
-        valueAtPath(root, path, type),
-      );
+      const valueInFile = valueAtPath(written.value, path, type) ?? null;
+      const renderedValue = valueAtPath(object.value, path, type) ?? null;
       // A patch can't remove a list item by omitting it, because the item is merged back in from the base.
       const losesItems =
         isList(renderedValue) &&

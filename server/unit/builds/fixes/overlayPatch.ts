@@ -86,7 +86,10 @@ export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts
   return appendPatch(overlay, { target: { kind, name: writtenName ?? name }, patch: printJsonPatch(fix) }, texts);
 }
 
-/** Patches run before the overlay's own prefix and suffix are added. */
+/**
+ * Returns the kind and name by which a patch selects a rendered object. Kustomize runs patches before it adds the
+ * overlay's `namePrefix` and `nameSuffix`, so these are stripped.
+ */
 export function toOverlayPatchTarget(overlay: Value, object: Value): { readonly kind: string; readonly name: string } {
   const prefix = stringAt(overlay, "namePrefix") ?? "";
   const suffix = stringAt(overlay, "nameSuffix") ?? "";
@@ -129,7 +132,9 @@ function buildPatchHeader({ build: { rendering }, object, snapshot }: OverlayCha
       origin && parseYamlDocumentAt(rendering.files.get(origin.file) ?? "", origin.value.start)?.value;
     return stringAt(sourceManifest, "kind") === kind ? valueAt(sourceManifest, "metadata") : undefined;
   };
-  const [name, namespace] = ["name", "namespace"].map((key) => stringAt(readSourceMetadata(object), key));
+  const sourceMetadata = readSourceMetadata(object);
+  const name = stringAt(sourceMetadata, "name");
+  const namespace = stringAt(sourceMetadata, "namespace");
   if (name === undefined) return undefined;
   const similarlyNamedObjects = rendering.objects.filter(
     ({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name")?.includes(name),

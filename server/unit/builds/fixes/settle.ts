@@ -35,7 +35,7 @@ export async function listControllerFixes(
   earlierTexts: CandidateTexts,
 ): Promise<readonly ControllerFix[]> {
   if (findDeployer({ controller: knownUnit.deployer })?.listSettlingEdits === undefined) return [];
-  // The known rendering may hold only some objects.
+  // Render the unit again, since `knownUnit` may hold only some of its objects.
   const unit = await knownUnit.renderEdited({ texts: earlierTexts, trace: "objects" });
   const fixes: ControllerFix[] = [];
   for (const { candidates, ...fix } of listProposals(unit, snapshot, field)) {
@@ -108,7 +108,7 @@ function findKeys({ object, kind }: Snapshot, path: FieldPath): KeyPath | undefi
 }
 
 function rendersSameObjects(before: RenderedUnit, after: RenderedUnit): boolean {
-  // An Application may be one of its own objects.
+  // Skip objects of the deployer's own kind: an Application that manages itself would differ by the edit being tried.
   const listValues = ({ rendering, deployer }: RenderedUnit): Value =>
     rendering.objects
       .map(({ value }) => value)

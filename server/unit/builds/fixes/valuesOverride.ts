@@ -46,7 +46,8 @@ export function writeFixAsChartValues(
       : locateReleaseValues(build, build.release);
   const valueEdits = fix.changes.map((change) => toChartValueEdit(fix, change));
   if (valuesLocation === undefined || !valueEdits.every((valueEdit) => valueEdit !== undefined)) return undefined;
-  // A parameter or another file may take precedence over the target.
+  // Give up if a value comes from a Helm parameter or another values file, which may take precedence over the file to
+  // edit.
   if (
     valueEdits.some(
       ({ source }) => source.isText || (!source.chartValue?.isChartDefault && source.file !== valuesLocation.file),

@@ -103,7 +103,10 @@ async function readRenderedScope(
 
 const creation: Consequence = { category: "value", path: [], text: "creates the object" };
 
-/** A plain manifest may lack the namespace that its deployer's rendering has. */
+/**
+ * Finds the candidate with this kind and name, and removes it from the set. The namespace only breaks ties, since a
+ * plain manifest may lack the one that its deployer's rendering has.
+ */
 function takeCounterpart(
   candidates: Set<LocatedObject>,
   { kind, name, namespace }: ObjectKey,
@@ -114,7 +117,7 @@ function takeCounterpart(
   return counterpart;
 }
 
-/** Generators end a name with a hash of the content. */
+/** Whether a new object has this name with another hash suffix, as a kustomize generator gives it after a change. */
 function hasGeneratedSuccessor({ kind, name }: ObjectKey, newObjects: ReadonlySet<LocatedObject>): boolean {
   const withoutHash = (text: string): string => text.slice(0, text.lastIndexOf("-") + 1);
   return (

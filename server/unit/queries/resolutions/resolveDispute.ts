@@ -53,7 +53,7 @@ export async function resolveDispute(
     !passed.has(intent) && !failures.has(intent) && listProposals(dispute, intent).length > 0;
   const wanted = request.choose(finding);
   const listRisky = (): readonly Intent[] =>
-    [...passed].flatMap(([intent, result]) => (isSafeToRecommend(result) ? [] : intent));
+    [...passed].filter(([, result]) => !isSafeToRecommend(result)).map(([intent]) => intent);
   const advise = (): AdvisedIntents => selectAdvisedIntents(dispute, { failures, risky: listRisky() });
   const listNeededIntents = (): readonly Intent[] =>
     request.tries === "all" ? intents : [...advise().intents, ...intents.filter((intent) => intent === wanted)];

@@ -79,11 +79,8 @@ export async function tryChoices(
   const objects = coversWholeApply || !choices.every(staysInObject) ? unitObjects : choices.map(({ object }) => object);
   const edited = await readEditedObjects(objects, written.files);
   if ("failure" in edited) return edited;
-  const options = [
-    ...new Map(
-      written.choices.flatMap(({ proposal }) => proposal.options ?? []).map((option) => [option.kind, option]),
-    ).values(),
-  ];
+  const allOptions = written.choices.flatMap(({ proposal }) => proposal.options ?? []);
+  const options = [...new Map(allOptions.map((option) => [option.kind, option])).values()];
   const choicesByObject = groupBy(written.choices, ({ object }) => object);
   const isReached = (object: UnitObject): boolean => {
     const { action } = object.planned;
@@ -175,9 +172,8 @@ function tryObject(
   if (ownCommands === undefined || commands === undefined || commanded === undefined)
     return { failure: "no command was found that the API server accepts" };
   const isChosen = (path: FieldPath): boolean => choices.some(({ dispute }) => equalPaths(dispute.field.path, path));
-  const openPaths = keepsConflictsOpen
-    ? predict(commanded).conflicts.flatMap(({ path }) => (isChosen(path) ? [] : [path]))
-    : [];
+  const conflictPaths = keepsConflictsOpen ? predict(commanded).conflicts.map(({ path }) => path) : [];
+  const openPaths = conflictPaths.filter((path) => !isChosen(path));
   const prepared = withApplyOptions(withLiveValues(commanded, openPaths), options);
   const [harm] = ownCommands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
   if (harm !== undefined) return { failure: `its command would ${harm}` };
@@ -192,9 +188,9 @@ function tryObject(
     return { failure: `the apply of ${formatObjectKey(key)} would fail` };
   const { verdict } = getFinalApplyOutcome(prepared);
   const consequences = verdict === "refused" && choices.length === 0 ? [] : listConsequencesOfApply(snapshot, applied);
-  const destroyedPaths = consequences.flatMap(({ isDestructive, path }) =>
-    isDestructive && isHeldByOthers(snapshot, path) ? [path] : [],
-  );
+  const destroyedPaths = consequences
+    .filter(({ isDestructive, path }) => isDestructive && isHeldByOthers(snapshot, path))
+    .map(({ path }) => path);
   return {
     choices: triedChoices,
     commands,

@@ -57,7 +57,7 @@ export function getSnapshot({ scope, located }: UnitObject): Snapshot | undefine
 export function listDisputes(object: UnitObject): readonly UnitDispute[] {
   const findings = object.planned.findings.filter(mayBeDisputed);
   const snapshot = findings.length === 0 ? undefined : getSnapshot(object);
-  // The managedFields of a simulated base are not those of any cluster.
+  // Report no dispute against a simulated base (`--base`): its managedFields are made up, not read from a cluster.
   if (snapshot === undefined || isSimulated(snapshot.live)) return [];
   return findings.flatMap((finding) => {
     const dispute = findDispute(snapshot, finding);

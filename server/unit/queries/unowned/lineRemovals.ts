@@ -216,7 +216,7 @@ function planObjectFieldRemoval(
     const isTicked = !disputedIds?.has(id) && isRemovalChosen(review, id, isSafeToRemove);
     return [{ ...row, reason, isSafeToRemove, state: isTicked ? "ticked" : "unticked" }];
   });
-  const { edits } = fieldEditor.removeFields(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));
+  const { edits } = fieldEditor.removeFields(fields.filter(({ state }) => state === "ticked").map(({ path }) => path));
   return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, pending };
 }
 

@@ -71,11 +71,11 @@ export async function leavePendingFields(
       command,
       lack: keepsField ? undefined : row.lack,
     });
-    for (const [path, text] of isTicked ? texts : [])
-      filesByPath.set(
-        path,
-        toFileEdits(context, path, filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "", text),
-      );
+    if (!isTicked) continue;
+    for (const [path, text] of texts) {
+      const originalText = filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "";
+      filesByPath.set(path, toFileEdits(context, path, originalText, text));
+    }
   }
   return { rowsById, files: [...filesByPath.values()] };
 }

@@ -13,7 +13,7 @@ import type { Plan } from "../../types/plan.ts";
 import { describeOptionStep } from "../resolutions/resolutionText.ts";
 import type { Steps } from "../resolutions/trial.ts";
 
-/** What stands between a unit and an apply that works. */
+/** The problems that keep a unit's apply from succeeding, or from being fully checked. */
 export interface Obstacles {
   /** The fields that still conflict. */
   readonly conflicts: readonly string[];
@@ -55,15 +55,12 @@ export function describePlan(subject: string, plan: Plan, options: readonly Opti
     return { outcome: "fails", text: `${subject} will still fail: ${reason}` };
   }
   if (!summary.isConclusive) {
-    const [reason = describeSummary(summary)] = [
-      ...listReasonsNotChecked([plan]),
-      ...listSkippedInputs(plan).map((input) => input.reason),
-    ];
+    const reason = listReasonsNotChecked([plan])[0] ?? listSkippedInputs(plan)[0]?.reason ?? describeSummary(summary);
     return { outcome: "notChecked", text: `${subject} is not fully checked: ${reason}` };
   }
-  const deletedNames = plan.objects.flatMap(({ action, object }) =>
-    action === "delete" ? formatObjectKey(object) : [],
-  );
+  const deletedNames = plan.objects
+    .filter(({ action }) => action === "delete")
+    .map(({ object }) => formatObjectKey(object));
   const condition = options.length === 0 ? "" : ` if you ${options.map(describeOptionStep).join(", and ")}`;
   return {
     outcome: "succeeds",

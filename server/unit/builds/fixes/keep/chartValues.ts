@@ -47,7 +47,7 @@ interface ProbedField extends ChartField {
   readonly valuesByKey: ReadonlyMap<string, Value>;
 }
 
-/** Each guess costs one run of Helm. */
+/** Limits the candidate edits of chart values, since verifying each one runs Helm. */
 const maxGuesses = 12;
 
 export function guessChartValueEdits(chartField: ChartField): readonly EditedText[] {
@@ -130,7 +130,8 @@ function listDifferingValues(before: Value | undefined, after: Value | undefined
 }
 
 /**
- * Tries the values that give a part of a list around the field, such as `extraArgs` after the template's own arguments.
+ * Guesses writes to chart values that supply part of a list around the field, such as `extraArgs`, which a template
+ * appends to its own arguments.
  */
 function listWritesIntoLists(field: ProbedField): readonly Guess[] {
   const { object, fixedObject, change, type, valuesByKey } = field;
@@ -224,8 +225,8 @@ function listWritesInto(keys: KeyPath, current: Value, below: FieldPath, live: V
     const value = valueAt(item, "value");
     return name === undefined || value === undefined ? [] : [{ keys: [...keys, name], value }];
   });
-  return [
-    ...(current === null || isList(current) ? [asList] : []),
-    ...((current === null || isMap(current)) && asMap.length === items.length ? [asMap] : []),
-  ];
+  const guesses: Guess[] = [];
+  if (current === null || isList(current)) guesses.push(asList);
+  if ((current === null || isMap(current)) && asMap.length === items.length) guesses.push(asMap);
+  return guesses;
 }

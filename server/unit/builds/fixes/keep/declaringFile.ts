@@ -11,7 +11,7 @@ import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../../repository/render/public.ts";
 import type { EditedText } from "../renderedFix.ts";
 
-/** Each document costs one rendering. */
+/** Limits the YAML documents in which an edit is tried, since verifying each edit renders the unit. */
 const maxDocuments = 4;
 
 export function listDeclaringFileEdits(
@@ -53,8 +53,8 @@ export function listDeclaringFileEdits(
 }
 
 /**
- * Changes the written value as the rendered one must change. Undefined if that would touch a part which rendering
- * computes.
+ * Applies the change from `rendered` to `wanted` to the value as the source file has it (`written`). Undefined if the
+ * change touches a part that differs between source and rendering, such as a template's output.
  */
 function transferChange(written: Value | undefined, rendered: Value | undefined, wanted: Value): Value | undefined {
   if (written === undefined || rendered === undefined) return written === rendered ? wanted : undefined;

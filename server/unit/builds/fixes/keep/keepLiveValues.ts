@@ -96,7 +96,7 @@ interface VerifiedEdit extends Candidate {
   readonly sideEffects: readonly string[];
 }
 
-/** Each field costs at least one rendering. */
+/** Limits the fields changed in one run, since each one renders the unit at least once. */
 const maxFields = 50;
 
 /** Changes the fields one after another, each on the texts that the fields before it produced. */
@@ -149,7 +149,10 @@ function render({ build, earlierTexts }: KeepScope, ...edits: readonly Candidate
   });
 }
 
-/** Renders one candidate after another. One that puts a new item elsewhere in its list is the last resort. */
+/**
+ * Renders the candidate edits in turn, and returns the first that gives the wanted value. An edit that adds a list item
+ * at another position than in the live object is returned only if no other works.
+ */
 async function searchEdit(
   scope: KeepScope,
   change: PendingChange,
@@ -282,8 +285,9 @@ function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: Pending
     ...fix,
     changes: field.live === undefined ? listExactRemoval(change) : changes.flatMap(splitAddedMap),
   };
-  const overrides = [buildOverlayOrValuesEdit(overrideFix, files) ?? []].flat();
-  // Rendering shows whether something undoes a patch, so one is tried even where that cannot be ruled out beforehand.
+  const override = buildOverlayOrValuesEdit(overrideFix, files);
+  const overrides = override === undefined ? [] : [override];
+  // Try a patch even if a later transformer might override it: the trial rendering will show that.
   const mayPatch = !isChart && (!snapshot.object.hasMaskedValues || field.live === undefined);
   const patches = mayPatch ? [writeOverlayPatch(overrideFix, files), writeOverlayJsonPatch(overrideFix, files)] : [];
   const prefersOverride =
@@ -351,18 +355,18 @@ function listOtherChanges(
     const isOwn = object === ownObject;
     const edited = isOwn ? findCounterpart(build, objectIndex, after) : findSameObject(after, object.value);
     if (edited === undefined) return [nameObject(object.value)];
-    return [
-      ...splitDifference(
-        { path: [], before: object.value, after: edited.value },
-        isOwn ? snapshot.kind.type : deducedType,
-        () => true,
-      ),
-    ]
+    const differences = splitDifference(
+      { path: [], before: object.value, after: edited.value },
+      isOwn ? snapshot.kind.type : deducedType,
+      () => true,
+    );
+    return [...differences]
       .filter(({ path, after: value }) => !isOwn || !isIntended(path, value))
       .map(({ path }) => `${formatShortFieldPath(path)} of ${nameObject(object.value)}`);
   });
-  const addsObjects = after.rendering.objects.length > before.rendering.objects.length;
-  return [...new Set([...changedFields, ...(addsObjects ? ["which objects are rendered"] : [])])];
+  if (after.rendering.objects.length > before.rendering.objects.length)
+    changedFields.push("which objects are rendered");
+  return [...new Set(changedFields)];
 }
 
 function describeMissingEdit(

@@ -12,7 +12,7 @@ import type { ChartSwitch, Release } from "../../../../repository/render/public.
 import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
 import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
-/** Each switch costs one run of Helm. */
+/** Limits the chart values that are tried for turning a field off, since each trial runs Helm. */
 const maxSwitches = 8;
 
 export function listValueEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
@@ -110,7 +110,7 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
     true,
   );
   const instruction = `print it in ${templateName} only without ${key}, and set that in ${path.basename(location.file)}`;
-  return [...(texts === undefined ? [] : [{ instruction, texts, neutralFile: file }]), removal];
+  return texts === undefined ? [removal] : [{ instruction, texts, neutralFile: file }, removal];
 }
 
 /** Edits the template of a local chart so that upgrades leave the field out. */
@@ -164,7 +164,7 @@ function includeEmptiedParent(text: string, lines: Range): Range {
   const indentation = /^( *)[\w.-]+:\s*$/.exec(text.slice(parentStart, lines.start))?.[1];
   if (indentation === undefined) return lines;
   const nextLine = /^ *(?=\S)/m.exec(text.slice(lines.end));
-  // An action can print further entries, whatever its own indentation.
+  // A `{{ }}` action on the next line can print further entries of the map, whatever its own indentation.
   const isOnlyEntry =
     nextLine === null ||
     (nextLine[0].length <= indentation.length &&

@@ -24,10 +24,9 @@ export function findFieldHandover({
   snapshot,
   path: fieldPath,
 }: RenderedField): FieldHandover {
-  const { ignore, ...removals } =
-    (deployer &&
-      findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys })) ??
-    {};
+  const handover =
+    deployer && findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys });
+  const { ignore, ...removals } = handover ?? {};
   return ignore === undefined || hasPendingEdit(snapshot, fieldPath) ? removals : { ...removals, ignore };
 }
 
@@ -55,10 +54,10 @@ export function addToController(
   if (controller === undefined || additions.length === 0) return [candidate];
   return listControllerFiles(unit, candidate.texts).flatMap((file) => {
     const texts = editFile(unit, candidate.texts, file, (text) => writeAdditions(text, unit, additions));
-    const instruction = [candidate.instruction || [], `add ${name} in ${path.basename(file)}`].flat().join(", and ");
-    return texts === undefined
-      ? []
-      : [{ ...candidate, texts, instruction, additions: [...(candidate.additions ?? []), ...additions] }];
+    if (texts === undefined) return [];
+    const step = `add ${name} in ${path.basename(file)}`;
+    const instruction = candidate.instruction === "" ? step : `${candidate.instruction}, and ${step}`;
+    return { ...candidate, texts, instruction, additions: [...(candidate.additions ?? []), ...additions] };
   });
 }
 
@@ -114,8 +113,8 @@ function writeAdditions(fileText: string, unit: RenderedUnit, additions: readonl
     const { keys, item } = addition;
     const { length } = readList(written.value, addition);
     // A list in a patch replaces the list of the base, so a new one repeats the items of the base.
-    const [keysToSet, value] =
-      length > 0 ? [[...keys, length], item] : [keys, [...readList(unit.deployer?.value, addition), item]];
+    const keysToSet = length > 0 ? [...keys, length] : keys;
+    const value = length > 0 ? item : [...readList(unit.deployer?.value, addition), item];
     text = text && setValueInYamlText(text, written.start, [...written.keys, ...keysToSet], value);
   }
   return text;

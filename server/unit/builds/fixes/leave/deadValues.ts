@@ -11,7 +11,7 @@ import type { GivenValue } from "../../../../repository/render/public.ts";
 import type { YamlLocation } from "../valuesLocation.ts";
 import { type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
-/** Each file costs two runs of Helm. */
+/** Limits the values files that are cleaned up, since each one takes two runs of Helm. */
 const maxValuesFiles = 4;
 
 /**

@@ -50,7 +50,7 @@ export async function searchLeavingEdit(
   request: SearchRequest,
   earlierTexts: CandidateTexts,
 ): Promise<SearchResult> {
-  // The known rendering may hold only some objects, and no source locations.
+  // Render the unit again: `knownUnit` may hold only some of its objects, and no source locations.
   const unit = {
     ...knownUnit,
     ...(await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" })),
@@ -229,11 +229,7 @@ export function findSameObject({ rendering }: RenderedUnit, value: Value): Rende
 }
 
 function identifyObject(value: Value, withNamespace: boolean): string {
-  const keyPaths = [
-    ["apiVersion"],
-    ["kind"],
-    ["metadata", "name"],
-    ...(withNamespace ? [["metadata", "namespace"]] : []),
-  ];
+  const keyPaths = [["apiVersion"], ["kind"], ["metadata", "name"]];
+  if (withNamespace) keyPaths.push(["metadata", "namespace"]);
   return JSON.stringify(keyPaths.map((keys) => stringAt(value, ...keys)));
 }
