@@ -1,6 +1,8 @@
 import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { nativeSources } from "./test/support/nativeSources.ts";
+import { createProgressReporter } from "./test/support/progress.ts";
 import { SlowFirstSequencer } from "./test/support/slowFirst.ts";
 
 /** Left out on Windows, because they run shell scripts or make pipes and devices. */
@@ -21,17 +23,27 @@ function findShebangTests(): string[] {
   return tests.filter((file) => /support\/helm\.ts|#!(?:\/|\$\{)/.test(readFileSync(file, "utf8")));
 }
 
-/** Unit, wire and vector tests. The suites that need a real server or a real editor have their own commands. */
-export default defineConfig({
-  test: {
-    include: ["test/**/*.test.ts"],
-    exclude: [
-      ...["test/cluster/**", "test/editor/**", "test/hostile/**", "**/node_modules/**"],
-      ...(process.platform === "win32" ? [...unixOnly, ...findShebangTests()] : []),
-    ],
-    globalSetup: ["test/support/temporaryRoot.ts"],
-    setupFiles: ["test/support/seedProperties.ts", "test/support/shortRunSetup.ts"],
-    sequence: { sequencer: SlowFirstSequencer },
+/** These spy on exports of the sources, which only vitest's module runner allows. */
+const spying = [
+  "test/server/commit/changes/outOfReach.test.ts",
+  "test/server/commit/planner/repeatedWork.test.ts",
+  "test/server/unit/plan/unplannedInputs.test.ts",
+];
+
+const exclude = [
+  ...["test/cluster/**", "test/editor/**", "test/hostile/**", "**/node_modules/**"],
+  ...(process.platform === "win32" ? [...unixOnly, ...findShebangTests()] : []),
+];
+
+/**
+ * Unit, wire and vector tests. The suites that need a real server or a real editor have their own commands.
+ * `--mode=short`, which `npm test` passes, selects the short run unless `TEST_SHORT` is set.
+ */
+export default defineConfig(({ mode }) => {
+  const TEST_SHORT = process.env.TEST_SHORT ?? (mode === "short" ? "1" : "0");
+  const common = {
+    env: { TEST_SHORT },
+    setupFiles: ["seedProperties", "shortRunSetup", "removeFoldersSetup"].map((name) => `test/support/${name}.ts`),
     tags: [
       {
         name: "cpu-ratio",
@@ -43,9 +55,27 @@ export default defineConfig({
     hookTimeout: 300_000,
     // Nothing is global, so files share a worker and what it has loaded: isolated ones took twice the time.
     isolate: false,
-    // A green run says how many tests passed, and no more.
-    reporters: ["minimal"],
-    // More than there are cores: many tests wait for a program or a socket.
-    maxWorkers: availableParallelism() + 1,
-  },
+  };
+  return {
+    test: {
+      globalSetup: ["test/support/temporaryRoot.ts"],
+      sequence: { sequencer: SlowFirstSequencer },
+      reporters: ["minimal", createProgressReporter({ isSampled: TEST_SHORT === "1" })],
+      // More than there are cores: many tests wait for a program or a socket.
+      maxWorkers: availableParallelism() + 1,
+      projects: [
+        { extends: false, test: { ...common, name: "spying", include: spying, exclude } },
+        {
+          extends: false,
+          test: {
+            ...common,
+            name: "unit",
+            include: ["test/**/*.test.ts"],
+            exclude: [...exclude, ...spying],
+            server: { deps: { external: nativeSources } },
+          },
+        },
+      ],
+    },
+  };
 });

@@ -1,6 +1,7 @@
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { nativeSources } from "../support/nativeSources.ts";
 import { SlowFirstSequencer } from "../support/slowFirst.ts";
 
 const all = ["test/cluster/**/*.test.ts"];
@@ -27,6 +28,7 @@ const common = {
   },
   setupFiles: ["test/support/shortRunSetup.ts", "test/cluster/fileSetup.ts"],
   isolate: false,
+  server: { deps: { external: nativeSources } },
   // Tests wait for events: this only ends one that would wait for ever.
   testTimeout: 300_000,
   hookTimeout: 300_000,

@@ -22,8 +22,17 @@ export function folderWith(files: Readonly<Record<string, string>> = {}): {
 }
 
 const roots: string[] = [];
-// For suites with isolated test files. Without isolation this runs for a worker's first file only, and temporaryRoot.ts
-// removes the rest.
-afterAll(() => {
-  for (const root of roots.splice(0)) rmSync(root, { recursive: true, force: true });
-});
+
+/** Removes the folders made so far. If a program still writes to one, temporaryRoot.ts removes it later. */
+export function removeFolders(): void {
+  for (const root of roots.splice(0)) {
+    try {
+      rmSync(root, { recursive: true, force: true });
+    } catch {
+      // The folder stays until the end of the run.
+    }
+  }
+}
+
+// For suites with isolated test files. Without isolation this runs for a worker's first file only.
+afterAll(removeFolders);
