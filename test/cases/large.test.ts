@@ -138,10 +138,11 @@ describe("C39: a file of many documents", () => {
     return answer;
   };
 
-  const big = documents.join("---\n");
-  const typed = big.replace(/web:1\n$/, "web:12\n");
+  const editLast = (text: string): string => text.replace(/web:1\n$/, "web:12\n");
 
   test("editing the last of 2,500 documents costs a fraction of opening them", { tags: "cpu-ratio" }, async () => {
+    const big = documents.join("---\n");
+    const typed = editLast(big);
     const starting = started(big);
     const opening = await work(1, () => starting);
     const { session } = await starting;
@@ -153,18 +154,19 @@ describe("C39: a file of many documents", () => {
     expect(taken / opening).toBeLessThan(0.1);
   });
 
-  test("editing the last of 2,500 documents reanalyses and requests only that one", async () => {
-    const { session, asked } = await started(big);
+  test("editing the last of 500 documents reanalyses and requests only that one", async () => {
+    const text = some.join("---\n");
+    const { session, asked } = await started(text);
     const before = { found: await session.getDiagnostics(uri), asked: asked.length };
     // Only some objects of a long file are requested, and all share one namespace.
     expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(50);
     expect(asked.length).toBeLessThan(60);
-    session.change(uri, typed, 2);
+    session.change(uri, editLast(text), 2);
     await session.waitForLiveReads(uri);
     // The findings are identical by reference, so the rule did not run again.
     const found = (await session.getDiagnostics(uri)).slice(0, 50);
     expect(found.every(({ managers }, index) => managers === before.found[index]?.managers)).toBe(true);
-    expect(asked.slice(before.asked)).toEqual(["test: web-2499"]);
+    expect(asked.slice(before.asked)).toEqual(["test: web-499"]);
   });
 
   test("a merge conflict skips only its document, and the other diagnostics keep their ranges", async () => {

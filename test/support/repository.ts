@@ -24,7 +24,8 @@ export function repositoryIn({ root, write }: Pick<Repository, "root" | "write">
   const git = (...args: readonly string[]): string =>
     execFileSync("git", [...args], { cwd: root, env, encoding: "utf8" });
   const as = ["-c", "user.name=Tester", "-c", "user.email=tester@example.org"];
-  git("init", "--quiet", "--initial-branch=main");
+  // Copying the sample hooks, and removing them later, would cost more than the rest of `init`.
+  git("init", "--quiet", "--initial-branch=main", "--template=");
   const repository = {
     root,
     write,

@@ -1,14 +1,20 @@
+import { cpSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { ObjectReadResult } from "../../../server/io/cluster/ports.ts";
-import { cli } from "../../support/cli.ts";
+import { cli as runCli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const source = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: false } as const;
 const examples = "check -f examples/shop --live examples/live";
+
+// In place, each check of the examples would index this whole repository.
+const copy = folderWith().root;
+cpSync(path.resolve(import.meta.dirname, "../../../examples"), path.join(copy, "examples"), { recursive: true });
+const cli: typeof runCli = (line, world) => runCli(line, { cwd: copy, ...world });
 
 describe("the examples", () => {
   test("have a conflict wherever the API server refused them", async () => {
