@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isInSample } from "./support/shortRun.ts";
+import { isAboutSafety, isInSample } from "./support/shortRun.ts";
 
 test.each([
   { count: 1, stride: 5 },
@@ -13,3 +13,10 @@ test.each([
   expect(samples.filter((sample) => sample.length === 0)).toEqual([]);
   expect(new Set(samples.flat())).toEqual(new Set(cases));
 });
+
+test.each([
+  ["the last commit that built names the lost claim", true],
+  ["a PersistentVolumeClaim is replaced", true],
+  ["a Secret's value stays hidden", true],
+  ["a closed file keeps its metadata", false],
+])('"%s" is about safety: %s', (title, expected) => expect(isAboutSafety(title)).toBe(expected));

@@ -6,6 +6,7 @@
 
 import { describe, expect, test } from "vitest";
 import { sampleInShortRun } from "../support/shortRun.ts";
+import type { Outcome } from "./model.ts";
 import { pinnedRaces } from "./pinned.ts";
 import { frontEnds } from "./replay/parity.ts";
 import { readKnownDifferences, readRecordings, toRecordingFile } from "./replay/recordings.ts";
@@ -17,15 +18,27 @@ const known = readKnownDifferences();
 const recordings = tools.flatMap(({ name }) => readRecordings(toRecordingFile(name)));
 const races = recordings.filter(({ tool, recipe }) => pinnedRaces[tool]?.[recipe.seed] !== undefined);
 const replayed = [
-  ...sampleInShortRun(
-    "recorded commits",
-    recordings.filter((recording) => !races.includes(recording)),
-    3,
-  ),
-  ...sampleInShortRun("recorded races", races, races.length),
+  ...new Set([
+    ...sampleInShortRun(
+      "recorded commits",
+      recordings.filter((recording) => !races.includes(recording)),
+      4,
+    ),
+    ...sampleInShortRun("recorded races", races, races.length),
+    ...recordings.filter(losesData),
+  ]),
 ];
 const ofControllers = replayed.filter(({ commit }) => commit.command === undefined);
-const inEachFrontEnd = new Set(sampleInShortRun("recorded commits in each front end", ofControllers, 4));
+const inEachFrontEnd = new Set(sampleInShortRun("recorded commits in each front end", ofControllers, 8));
+
+/** Whether the real tool deleted or replaced a claim, a Namespace or a CRD. */
+function losesData({ before, after }: Outcome): boolean {
+  const keptUids = new Set(after.map(({ metadata }) => metadata.uid));
+  return before.objects.some(
+    ({ kind, metadata }) =>
+      ["PersistentVolumeClaim", "Namespace", "CustomResourceDefinition"].includes(kind) && !keptUids.has(metadata.uid),
+  );
+}
 
 describe.concurrent("recorded commits", () => {
   for (const recording of replayed) {

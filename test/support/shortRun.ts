@@ -1,5 +1,5 @@
 /**
- * The short run, which `.ci/run` selects with `TEST_SHORT=1`: of a costly list of cases it plays every nth.
+ * The short run, which `npm test` and `.ci/run` select with `TEST_SHORT=1`: of a costly list it plays every nth case.
  * `TEST_SAMPLE` decides which case is the first. `.ci/run` takes it from the commit, so each commit plays another
  * sample, and the same one again when it is rerun. Without `TEST_SHORT` every suite plays all of its cases.
  */
@@ -13,6 +13,11 @@ if (!Number.isSafeInteger(sample) || sample < 0)
 /** Whether a sample of every nth case has this one. It has at least one case of any list that is not empty. */
 export function isInSample(index: number, count: number, stride: number, sampleNumber: number = sample): boolean {
   return index % stride === sampleNumber % Math.min(stride, count);
+}
+
+/** Whether a test's title speaks of data, its loss or Secrets. No sample of `npm test` leaves out such a test. */
+export function isAboutSafety(title: string): boolean {
+  return /\b(?:secret|claim|volume|data\b|los[est]|delet|prun|destr|hostile|bounded)|PersistentVolume/i.test(title);
 }
 
 /** Returns the cases to play, and prints how many are left to the long run. */

@@ -1,6 +1,6 @@
 /** A vitest setup file: in the short run, each file below runs every nth test. The others are reported as skipped. */
 import { beforeEach, type RunnerTask } from "vitest";
-import { isInSample, isShortRun } from "./shortRun.ts";
+import { isAboutSafety, isInSample, isShortRun } from "./shortRun.ts";
 
 /**
  * The costly files by their n. No test in them may depend on another. A file that is not listed runs whole, and those
@@ -12,9 +12,11 @@ const filesByStride: Readonly<Record<number, string>> = {
       cluster/remoteCharts cluster/renderErrors`,
   3: `cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
       cluster/removeUnowned server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
-      server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase`,
+      server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase
+      server/checks/fixes/sequences.property server/cli/refusals server/editor/lsp/oneAnswer server/unit/plan/samePlan`,
   4: `cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
-      cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits cluster/rulePages`,
+      cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits cluster/rulePages
+      server/cli/argoSync server/commit/changes/changedFiles server/editor/lsp/changes`,
   5: "cluster/chartCrds cluster/helmfileServerSide server/checks/fixes/fixes.property",
   8: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/verdicts",
   10: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
@@ -33,6 +35,7 @@ function listTests(task: RunnerTask): readonly RunnerTask[] {
 beforeEach(({ task, skip }) => {
   const stride = isShortRun ? strides.get(task.file.name) : undefined;
   if (stride === undefined) return;
+  if (!task.file.name.startsWith("test/cluster/") && isAboutSafety(task.fullTestName)) return;
   const tests = listTests(task.file);
   if (!isInSample(tests.indexOf(task), tests.length, stride)) skip("left to .ci/run --long");
 });
