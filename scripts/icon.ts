@@ -11,11 +11,9 @@ interface Shape {
 }
 
 const size = 256;
-const [blue, white, amber] = [
-  [38, 84, 166],
-  [255, 255, 255],
-  [255, 186, 59],
-] as const;
+const blue = [38, 84, 166] as const;
+const white = [255, 255, 255] as const;
+const amber = [255, 186, 59] as const;
 
 /** A line: a dot for who sets it, and the field. */
 function line(x: number, y: number, width: number, color: Shape["color"]): readonly Shape[] {

@@ -37,7 +37,7 @@ export function decodePng(file: Buffer): Picture {
   let above = new Uint8Array(width * channels);
   for (let y = 0; y < height; y++) {
     const start = y * (width * channels + 1);
-    const row = unfiltered(rows.subarray(start + 1, start + 1 + width * channels), above, rows[start] ?? 0, channels);
+    const row = unfilterRow(rows.subarray(start + 1, start + 1 + width * channels), above, rows[start] ?? 0, channels);
     for (let x = 0; x < width; x++) pixels.set(row.subarray(x * channels, (x + 1) * channels), (y * width + x) * 4);
     above = row;
   }
@@ -55,7 +55,7 @@ function chunksOf(file: Buffer): { readonly type: string; readonly data: Buffer 
 }
 
 /** PNG stores a row as differences to what its neighbours let expect, in one of five ways. */
-function unfiltered(row: Uint8Array, above: Uint8Array, way: number, channels: number): Uint8Array<ArrayBuffer> {
+function unfilterRow(row: Uint8Array, above: Uint8Array, way: number, channels: number): Uint8Array<ArrayBuffer> {
   const result = new Uint8Array(row.length);
   const expected = expectations[way] ?? (() => 0);
   for (let index = 0; index < row.length; index++) {
@@ -108,7 +108,7 @@ export function encodePng(frames: readonly (Picture & { readonly milliseconds?: 
   for (const [index, { milliseconds = 0 }] of frames.entries()) {
     const now = indexed[index] as Uint8Array;
     const area = index === 0 ? whole : differing(indexed[index - 1] as Uint8Array, now, first.width);
-    const data = compressed(now, first.width, area);
+    const data = compressArea(now, first.width, area);
     if (frames.length > 1) {
       const place = numbers(sequence++, area.width, area.height, area.x, area.y);
       parts.push(
@@ -131,7 +131,7 @@ function chunk(type: string, ...data: readonly Buffer[]): Buffer {
   return Buffer.concat([numbers(content.length - 4), content, numbers(crc32(content))]);
 }
 
-function compressed(indexes: Uint8Array, width: number, { x, y, ...size }: Area): Buffer {
+function compressArea(indexes: Uint8Array, width: number, { x, y, ...size }: Area): Buffer {
   const rows = Buffer.alloc(size.height * (size.width + 1));
   for (let row = 0; row < size.height; row++) {
     const start = (y + row) * width + x;

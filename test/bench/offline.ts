@@ -102,8 +102,8 @@ export async function smallFile(): Promise<readonly Row[]> {
   const editors = await openInEachServer(manifest);
   for (const { document } of editors) await document.untilFindings();
   const runs = await takeTurns(editors, warmUp + samples, async ({ document }) => ({
-    diagnostics: await timed(() => document.diagnosticsAfterKeystroke()),
-    hover: await timed(() => document.hoverAfterKeystroke()),
+    diagnostics: await measureDuration(() => document.diagnosticsAfterKeystroke()),
+    hover: await measureDuration(() => document.hoverAfterKeystroke()),
   }));
   for (const { client } of editors) await client.stop();
   const warmRuns = runs.map((times) => times.slice(warmUp));
@@ -123,7 +123,7 @@ export async function longFile(): Promise<readonly Row[]> {
   const editors = await openInEachServer(join(workspace, "shop", "long.yaml"), longText());
   for (const { document } of editors) await document.diagnostics();
   const type = (count: number) =>
-    takeTurns(editors, count, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
+    takeTurns(editors, count, ({ document }) => measureDuration(() => document.diagnosticsAfterKeystroke()));
   const firstTimes = await type(longEdits);
   const memory = editors.slice(0, 1).map(({ pid }) => residentMiB(pid));
   // The median of so few keystrokes varies by more than the allowed slowdown.
@@ -140,7 +140,7 @@ export async function previewAndViews(): Promise<readonly Row[]> {
   const opening = await takeTurns(bundles, startCount, async (bundle) => {
     const { client } = await startServer(bundle);
     await (await openDocument(client, manifest)).untilFindings();
-    const time = await timed(() => requestPreview(client, pathToFileURL(manifest).href));
+    const time = await measureDuration(() => requestPreview(client, pathToFileURL(manifest).href));
     await client.stop();
     return time;
   });
@@ -148,11 +148,11 @@ export async function previewAndViews(): Promise<readonly Row[]> {
   const editors = await openInEachServer(file, `${longText()}---\n${readFileSync(manifest, "utf8")}`);
   for (const { document } of editors) await document.untilFindings();
   const [without = []] = await takeTurns(editors, 2 * longEdits, ({ document }) =>
-    timed(() => document.diagnosticsAfterKeystroke()),
+    measureDuration(() => document.diagnosticsAfterKeystroke()),
   );
   const withViews = await takeTurns(editors, longEdits, async ({ client, document }) => ({
-    refresh: await timed(() => refreshViews(client, pathToFileURL(file).href, 50_000)),
-    keystroke: await timed(() => document.diagnosticsAfterKeystroke()),
+    refresh: await measureDuration(() => refreshViews(client, pathToFileURL(file).href, 50_000)),
+    keystroke: await measureDuration(() => document.diagnosticsAfterKeystroke()),
   }));
   for (const { client } of editors) await client.stop();
   const ratio = percentile(pickTimes(withViews, "keystroke")[0] ?? [], 0.5) / percentile(without.slice(longEdits), 0.5);
@@ -204,7 +204,7 @@ export async function overlay(): Promise<readonly Row[]> {
     await document.untilFindings();
     const first = performance.now() - start;
     const keys: number[] = [];
-    for (let key = 0; key < 30; key++) keys.push(await timed(() => document.diagnosticsAfterKeystroke()));
+    for (let key = 0; key < 30; key++) keys.push(await measureDuration(() => document.diagnosticsAfterKeystroke()));
     await client.stop();
     return { first, keys };
   });
@@ -264,7 +264,7 @@ async function openDocument(
   };
 }
 
-async function timed(action: () => Promise<unknown>): Promise<number> {
+async function measureDuration(action: () => Promise<unknown>): Promise<number> {
   const start = performance.now();
   await action();
   return performance.now() - start;

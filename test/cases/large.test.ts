@@ -17,7 +17,7 @@ import { now, objectOf } from "../support/snapshots.ts";
 
 const uri = "web.yaml";
 
-async function opened(text: string, live: (name: string) => Value | undefined) {
+async function openInSession(text: string, live: (name: string) => Value | undefined) {
   const kind = (apiVersion: string, name: string) => {
     const found = findBundledKind(apiVersion, name);
     return found && { ...found, resource: name, verbs: ["get", "patch"] };
@@ -71,7 +71,7 @@ describe("C28: 40 managers with 500 keys each", () => {
   let took: number;
   beforeAll(async () => {
     const before = held();
-    ({ session } = await opened(text, (name) => (name === "big" ? live : undefined)));
+    ({ session } = await openInSession(text, (name) => (name === "big" ? live : undefined)));
     await session.getDiagnostics(uri);
     took = held() - before;
   });
@@ -122,7 +122,7 @@ describe("C28: 40 managers with 500 keys each", () => {
 });
 
 describe("C39: a file of many documents", () => {
-  const documents = Array.from({ length: 2_500 }, (_, index) => named(`web-${index}`));
+  const documents = Array.from({ length: 2_500 }, (_, index) => renameManifest(`web-${index}`));
   const some = documents.slice(0, 500);
   const markers = "<<<<<<< HEAD\n  replicas: 2\n=======\n  replicas: 3\n>>>>>>> other\n";
   const conflicted = [some[0], markers + some[1], ...some.slice(2)].join("---\n");
@@ -133,7 +133,7 @@ describe("C39: a file of many documents", () => {
     for (const session of sessions) session.dispose();
   });
   const started = async (text: string) => {
-    const answer = await opened(text, live);
+    const answer = await openInSession(text, live);
     sessions.push(answer.session);
     return answer;
   };
@@ -201,6 +201,6 @@ describe("C39: a file of many documents", () => {
   });
 });
 
-function named(name: string): string {
+function renameManifest(name: string): string {
   return manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
 }

@@ -98,7 +98,7 @@ describe("all recorded cases", () => {
   const icons = new Set<string | undefined>();
   afterAll(() => expect([...icons]).toEqual(expect.arrayContaining(["unchanged", "changes", "fails", "information"])));
 
-  test.each(inputs)("%s", async (_, input) => {
+  test.each(inputs)("%s has the same verdict in the editor and the command line", async (_, input) => {
     const { plans, status, lenses, hovers, diagnostics, tree, preview, text, stderr, json } =
       await showEverywhere(input);
     icons.add(status?.icon);
@@ -172,7 +172,7 @@ test("a document that is not checked is counted as in the tree and the reports",
   expect(lenses).toEqual(["ConfigMap a is unchanged · 1 unchanged, 1 not checked"]);
 });
 
-test("that Helm 3 may reset the replicas is in every format", async () => {
+test("every format says that Helm 3 may reset the replicas", async () => {
   const manifest = `# apply-with: helm3
 apiVersion: apps/v1
 kind: Deployment

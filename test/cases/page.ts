@@ -191,9 +191,9 @@ async function findingText(finding: FileFinding, { session, uri, text }: Asked):
     findings.some((one) => isSame(one, finding)),
   );
   return [
-    marked(text, range),
+    markRange(text, range),
     `${severity} ${code}${unsure}: ${message}`,
-    ...related.map((other) => `  see ${marked(text, other.range)}: ${other.message}`),
+    ...related.map((other) => `  see ${markRange(text, other.range)}: ${other.message}`),
     ...fixes.map(({ id, title, preferred }) => `  ${preferred ? "★" : "-"} ${id}: ${title}`),
   ].join("\n");
 }
@@ -202,7 +202,7 @@ function isSame(a: FileFinding, b: FileFinding): boolean {
   return a.code === b.code && a.range.start === b.range.start && a.range.end === b.range.end;
 }
 
-function marked(text: string, { start, end }: Range): string {
+function markRange(text: string, { start, end }: Range): string {
   const before = text.slice(text.lastIndexOf("\n", start - 1) + 1, start);
   const after = text.slice(end).split("\n", 1)[0] ?? "";
   return `${lineAt(text, start)} ${`${before}[${text.slice(start, end)}]${after}`.trim()}`;

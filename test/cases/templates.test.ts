@@ -28,7 +28,7 @@ describe.each(["C34a", "C34b"])("%s", (id) => {
       { place, tree: {} },
       { place, tree: chart },
     ]),
-  )("at $place, $tree", async ({ place, tree }) => {
+  )("gets no finding, fix, owner or cluster request at $place in the tree $tree", async ({ place, tree }) => {
     const { cluster, asked } = createFakeCluster();
     const { session, open } = startSession(tree, { cluster, debounceMs: 0 });
     stops.push(() => session.dispose());

@@ -20,7 +20,7 @@ import { listSnapshots } from "../support/plans.ts";
 
 /** The prediction for the only object of a manifest. */
 export function predictionOf(kubeconfig: string, text: string): Promise<Prediction> {
-  return asked(kubeconfig, text, {}, async (session, uri) => {
+  return askSession(kubeconfig, text, {}, async (session, uri) => {
     const [snapshot, ...more] = await listSnapshots(session, uri);
     if (snapshot === undefined || more.length > 0) throw new Error("one object was expected");
     return predict(snapshot);
@@ -33,7 +33,7 @@ export function migrationFor(
   text: string,
   manager = "kubectl",
 ): Promise<ReturnType<typeof predictMigration>> {
-  return asked(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
+  return askSession(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
     const [snapshot] = await listSnapshots(session, uri);
     return snapshot && predictMigration(snapshot);
   });
@@ -46,12 +46,12 @@ export function findingsFor(
   apply: { readonly force: "on" | "off" },
   tree: Readonly<Record<string, string>> = {},
 ): Promise<readonly FileFinding[]> {
-  return asked(kubeconfig, text, { apply }, (session, uri) => session.getDiagnostics(uri), tree);
+  return askSession(kubeconfig, text, { apply }, (session, uri) => session.getDiagnostics(uri), tree);
 }
 
 /** The hover on a word of the manifest, links included. */
 export function hoverFor(kubeconfig: string, text: string, word: string): Promise<string> {
-  return asked(kubeconfig, text, {}, async (session, uri) => {
+  return askSession(kubeconfig, text, {}, async (session, uri) => {
     const hover = await session.hoverAt(uri, text.indexOf(word));
     return [hover?.markdown, ...(hover?.fixes ?? []).map(({ title }) => title)].join("\n");
   });
@@ -64,7 +64,7 @@ export function fixedText(
   apply: { readonly force: "on" | "off" },
   fix: string,
 ): Promise<string> {
-  return asked(kubeconfig, text, { apply }, async (session, uri) => {
+  return askSession(kubeconfig, text, { apply }, async (session, uri) => {
     const [finding] = await session.getDiagnostics(uri);
     const offered = finding === undefined ? [] : await listMenu(session, uri, finding.range);
     return applied(text, offered.find(({ id }) => id === fix)?.edits ?? []);
@@ -80,7 +80,7 @@ export function fixesFor(
   text: string,
   { apply, us = [], code }: FixQuestion,
 ): Promise<readonly FixResult[]> {
-  return asked(
+  return askSession(
     kubeconfig,
     text,
     { apply },
@@ -115,7 +115,7 @@ export interface FixResult {
   readonly copies?: string;
 }
 
-async function asked<T>(
+async function askSession<T>(
   kubeconfig: string,
   text: string,
   settings: object,

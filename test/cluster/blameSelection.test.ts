@@ -60,7 +60,7 @@ test.each([
   "configmaps",
   "cm -l size>1",
   `ns -l suite=${namespace}`,
-])("blame %s", async (line) =>
+])("blame %s selects the same objects as kubectl", async (line) =>
   expect(await listBlamed(line.split(" "))).toEqual(await listWithKubectl(line.split(" "))),
 );
 
@@ -73,7 +73,7 @@ test.each([
   "app in (web, api) ,!size",
   "app notin (web)",
   "example.test/tier=",
-])("the selector %s, in the cluster and among saved objects", async (selector) => {
+])("the selector %s selects as kubectl does, in the cluster and among saved objects", async (selector) => {
   const args = ["cm,secret", "-l", selector];
   const expected = await listWithKubectl(args);
   expect([await listBlamed(args), await listBlamed([...args, "--live", savedFile])]).toEqual([expected, expected]);

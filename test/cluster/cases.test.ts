@@ -18,7 +18,7 @@ const cluster = sharedServer();
  * Left out: texts without an object, cases without a live object, and Deployments that the server refuses because of
  * their selector.
  */
-const told = cases.filter((id) => !applierOf(id).offline && !/^C(32|34)/.test(id));
+const comparableCases = cases.filter((id) => !applierOf(id).offline && !/^C(32|34)/.test(id));
 /** Cases with managedFields that no server stores: an empty list, an entry without fields, one of an unknown type. */
 const unstorable = ["C26b", "C26c", "C26d"];
 /** Still refused after "fix all that is safe", because the user has to decide. */
@@ -36,7 +36,7 @@ beforeAll(async () => {
   for (const definition of definitions.split("---\n")) await define(cluster, definition);
 });
 
-test.each(told)("%s", async (id) => {
+test.each(comparableCases)("%s", async (id) => {
   const { manager, force } = applierOf(id);
   const live = has(id, "live.yaml") ? await store(readCase(id, "live.yaml")) : undefined;
   if (unstorable.includes(id)) {
@@ -44,7 +44,7 @@ test.each(told)("%s", async (id) => {
     return;
   }
   expect(live?.isAsGiven ?? true).toBe(true);
-  const object = completed(readCase(id, has(id, "manifest.json") ? "manifest.json" : "manifest.yaml"));
+  const object = completeDeployment(readCase(id, has(id, "manifest.json") ? "manifest.json" : "manifest.yaml"));
   if (live?.givenUid !== undefined && object.metadata.uid === live.givenUid)
     Object.assign(object.metadata, { uid: live.uid });
   const path = await cluster.pathOf(object);
@@ -69,7 +69,7 @@ test.each(told)("%s", async (id) => {
     const fixed = safe.startsWith("the manifest of ")
       ? readCase(safe.slice("the manifest of ".length), "manifest.yaml")
       : safe;
-    expect((await apply(completed(fixed))).message === undefined).toBe(!undecided.includes(id));
+    expect((await apply(completeDeployment(fixed))).message === undefined).toBe(!undecided.includes(id));
   }
   for (const [question, answer] of page) {
     if (!question.startsWith("afterwards ")) continue;
@@ -81,7 +81,7 @@ test.each(told)("%s", async (id) => {
 async function store(
   text: string,
 ): Promise<{ readonly isAsGiven: boolean; readonly givenUid: unknown; readonly uid: unknown }> {
-  const object = completed(text);
+  const object = completeDeployment(text);
   const { managedFields, uid: givenUid, resourceVersion: _, creationTimestamp: __, ...metadata } = object.metadata;
   const path = await cluster.pathOf(object);
   await cluster.request({ method: "DELETE", path });
@@ -109,15 +109,15 @@ async function patch(path: string, body: readonly object[]): Promise<void> {
 function withoutTimes(records: unknown): readonly string[] | undefined {
   if (!Array.isArray(records)) return undefined;
   const others = records.filter(({ manager }: Record<string, unknown>) => manager !== "kube-apiserver");
-  return others.map(({ time: _, ...record }: Record<string, unknown>) => JSON.stringify(sorted(record))).sort();
+  return others.map(({ time: _, ...record }: Record<string, unknown>) => JSON.stringify(sortKeys(record))).sort();
 }
 
-function sorted(value: unknown): unknown {
+function sortKeys(value: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(
     Object.entries(value)
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, inner]) => [key, sorted(inner)]),
+      .map(([key, inner]) => [key, sortKeys(inner)]),
   );
 }
 
@@ -125,7 +125,7 @@ function sorted(value: unknown): unknown {
  * The text as kubectl reads it: the last of duplicate keys counts, `<<` merges. A Deployment gets the selector that it
  * needs.
  */
-function completed(text: string): ClusterObject {
+function completeDeployment(text: string): ClusterObject {
   const object = parse(text, { uniqueKeys: false, merge: true }) as ClusterObject;
   if (object.kind !== "Deployment") return object;
   const labels = { app: object.metadata.name };

@@ -85,7 +85,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     return result;
   }
 
-  test("the cluster's version and API versions", async () => {
+  test("a chart is rendered with the cluster's version and API versions", async () => {
     const project = createHelmProject(cluster, helm, "capabilities");
     project.write(
       "chart/templates/version.yaml",
@@ -105,7 +105,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     expect(gaps).toEqual(scaleGaps);
   });
 
-  test("a packed chart with a packed subchart", async () => {
+  test("a finding in a packed chart with a packed subchart is located at the archive", async () => {
     const project = createHelmProject(cluster, helm, "packed-subchart");
     await project.helm("package chart");
     await project.helm(install);
@@ -150,7 +150,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
   test.each([
     ["--reuse-values", "unchanged"],
     ["--reset-then-reuse-values", "update"],
-  ])("%s with a changed default", async (flag, action) => {
+  ])("%s with a changed default is planned as Helm upgrades it", async (flag, action) => {
     const project = createHelmProject(cluster, helm, "values-reused");
     await project.helm(`${install} --set a=b`);
     project.write("chart/values.yaml", "replicas: 5\n");

@@ -85,7 +85,7 @@ test("a silent proxy does not keep the process alive after the request timeout",
   expect(seconds).toBeLessThan(20);
 }, 60_000);
 
-test("the same as JSON", async () => {
+test("the JSON report has each object's verdict, and the conflict message that kubectl prints", async () => {
   const { code, stdout } = await check(
     "-f",
     "refused.yaml",

@@ -10,7 +10,8 @@ export async function runInProcess(
   args: readonly string[],
   stdin: string,
 ): Promise<ProgramResult> {
-  const [stdout, stderr]: [string[], string[]] = [[], []];
+  const stdout: string[] = [];
+  const stderr: string[] = [];
   const code = await runCommandLine(args, {
     cwd: import.meta.dirname,
     variables: {},

@@ -49,16 +49,16 @@ echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","s
         { name: "", cluster, user: exec({ provideClusterInfo }), files: { plugin } },
         server,
       );
-      const told = (sent: Record<string, string> | string): unknown => {
+      const decodeToken = (sent: Record<string, string> | string): unknown => {
         const { authorization = "" } = sent as Record<string, string>;
         return JSON.parse(Buffer.from(authorization.replace("Bearer ", ""), "base64").toString("utf8"));
       };
-      const byKubectl = told(await askedByKubectl(kubeconfig));
+      const byKubectl = decodeToken(await askedByKubectl(kubeconfig));
       const connection = connectTo(kubeconfig);
       if ("problem" in connection) throw new Error(connection.problem);
       await connection.value.get("/version", new AbortController().signal);
       connection.value.close();
-      expect(told(sentTo(server))).toEqual(byKubectl);
+      expect(decodeToken(sentTo(server))).toEqual(byKubectl);
     }
   }
 });

@@ -10,7 +10,7 @@ import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
 
-const keyed = (...keys: readonly string[]): string =>
+const printListKeys = (...keys: readonly string[]): string =>
   `x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [${keys}], `;
 const atomic = "x-kubernetes-list-type: atomic, ";
 
@@ -33,7 +33,7 @@ const changes: readonly Change[] = [
   {
     title: "a keyed list becomes atomic",
     kind: "Keyed",
-    was: keyed("name"),
+    was: printListKeys("name"),
     is: atomic,
     words: "applies that set an item of it will fail",
     held: { a: "[{name: x, v: '1'}]", b: "[{name: y, v: '1'}]" },
@@ -46,7 +46,7 @@ const changes: readonly Change[] = [
     title: "an atomic list becomes keyed",
     kind: "Whole",
     was: atomic,
-    is: keyed("name"),
+    is: printListKeys("name"),
     words: "what the next apply lacks will stay in the list",
     held: { a: "[{name: x, v: '1'}, {name: y, v: '1'}]" },
     afterwards: [
@@ -58,8 +58,8 @@ const changes: readonly Change[] = [
   {
     title: "a keyed list gets another key",
     kind: "Rekeyed",
-    was: keyed("name"),
-    is: keyed("name", "port"),
+    was: printListKeys("name"),
+    is: printListKeys("name", "port"),
     words: "the old managedFields entries match no item",
     held: { a: "[{name: x, v: '1'}, {name: y, v: '1'}]" },
     afterwards: [

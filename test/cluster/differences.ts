@@ -9,14 +9,14 @@ export function differences(
   at = "",
 ): readonly string[] {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return isSame(a, b) ? [] : [at];
-  const one = keyed(a);
-  const other = keyed(b);
+  const one = indexChildren(a);
+  const other = indexChildren(b);
   return [...new Set([...one.keys(), ...other.keys()])].flatMap((key) =>
     differences(one.get(key), other.get(key), isSame, `${at}/${key}`),
   );
 }
 
-function keyed(value: object): ReadonlyMap<string, unknown> {
+function indexChildren(value: object): ReadonlyMap<string, unknown> {
   const nameOf = (item: unknown, index: number): string =>
     (item as { readonly name?: string } | null)?.name ?? String(index);
   return new Map(

@@ -20,7 +20,7 @@ import { sharedServer } from "./sharedServer.ts";
 const seed = Number(process.env.SEED ?? 1);
 const numRuns = Number(process.env.RUNS ?? 4);
 const cluster = sharedServer();
-const customKinds = definitions.flatMap((definition) => readCrdKinds(parsed(JSON.stringify(definition))));
+const customKinds = definitions.flatMap((definition) => readCrdKinds(parseValue(JSON.stringify(definition))));
 
 const ofManyVersions = new Set(everyKind.map(({ kind }) => kind).filter((name, at, all) => all.indexOf(name) !== at));
 
@@ -31,7 +31,7 @@ beforeAll(async () => {
 const answers = { accepted: 0, conflict: 0, refused: 0, undecided: 0 };
 
 test.each(everyKind)(
-  "$apiVersion $kind",
+  "random applies of $apiVersion $kind are predicted as the server answers",
   async (kind) => {
     const before = answers.accepted;
     for (const steps of fc.sample(randomSteps(kind), { seed, numRuns })) {
@@ -87,7 +87,7 @@ async function applyAndCompare(
   });
   // The object of this subresource does not exist.
   if (reply.status === 404) return;
-  const outcome = predict(kind, step, parsed(JSON.stringify(body)), live);
+  const outcome = predict(kind, step, parseValue(JSON.stringify(body)), live);
   answers[outcome.verdict] += 1;
   // There are managedFields entries at another version of the kind, which only the server can convert.
   if (outcome.verdict === "undecided" && ofManyVersions.has(kind.kind)) return;
@@ -109,7 +109,7 @@ function predict(
     findBundledKind(apiVersion, kind) ??
     customKinds.find((custom) => custom.apiVersion === apiVersion && custom.kind === kind);
   if (known?.type === undefined) throw new Error(`${apiVersion} ${kind} is not known`);
-  const object = text === undefined ? undefined : parsed(text);
+  const object = text === undefined ? undefined : parseValue(text);
   const { entries, problems } = decodeManagedFields(object ?? null);
   const subresource = step.status ? "status" : "";
   return predictApply({
@@ -136,7 +136,7 @@ function comparable(outcome: ApplyOutcome, { status }: ClusterReply): object {
 }
 
 function answerOf(reply: ClusterReply, outcome: ApplyOutcome): object {
-  const answer = parsed(reply.text);
+  const answer = parseValue(reply.text);
   if (reply.status === 409 && valueAt(answer, "details", "causes") !== undefined)
     return { conflict: stringAt(answer, "message") };
   if (reply.status >= 300) return { refused: true };
@@ -153,6 +153,6 @@ function recordsOf(list: Value | undefined): readonly string[] {
     .sort();
 }
 
-function parsed(text: string): Value {
+function parseValue(text: string): Value {
   return parseJson(text).value;
 }

@@ -78,7 +78,7 @@ test.each([
   { name: "export-applied", create: clientSide, apply: clientSide },
   { name: "export-new", create: ["create"], apply: clientSide },
 ])(
-  "objects from kubectl $create",
+  "cleaned exports of objects from kubectl $create give the same objects as the originals",
   async ({ name, create, apply }) => {
     const originals = await drawObjects(name);
     expect(originals.length).toBeGreaterThan(kinds.length * 0.8);

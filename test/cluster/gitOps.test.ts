@@ -25,7 +25,7 @@ const places: Readonly<Record<string, string>> = {
   "/metadata/namespace": `${apps}/player/ks.yaml:12 media`,
 };
 
-test("a Flux repository", { timeout: 600_000 }, async () => {
+test("the rendered fields of a Flux repository are traced to their source lines", { timeout: 600_000 }, async () => {
   vi.stubEnv("PATH", path.dirname(inject("clusterAddress").kubectlPath));
   const { root } = folderWith();
   cpSync(repository, root, { recursive: true });

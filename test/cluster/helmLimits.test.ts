@@ -28,7 +28,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     return { ...project, compare };
   }
 
-  test("the size of the release", async () => {
+  test("a release that is too large after compression is an error, until .helmignore excludes the file", async () => {
     const { root, write, compare } = await install();
     write("chart/docs/notes.txt", "This compresses well.\n".repeat(100_000));
     writeFileSync(path.join(root, "chart/docs/backup.bin"), createNoise(740_000));
@@ -39,7 +39,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     expect(await compare()).toEqual([]);
   });
 
-  test("flags", async () => {
+  test("a flag that this Helm refuses is an error, and ordinary flags are accepted", async () => {
     const { write, compare } = await install();
     write("prod.yaml", "a: c\n");
     expect(

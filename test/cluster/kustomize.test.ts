@@ -62,7 +62,7 @@ test.each(kustomizations)("%s", { timeout }, async (folder) => {
     );
     for (const { source, value } of edits.sort((a, b) => b.source.value.start - a.source.value.start)) {
       const text = texts.get(source.file) ?? readFileSync(source.file, "utf8");
-      texts.set(source.file, edited(text, source, value));
+      texts.set(source.file, editValue(text, source, value));
     }
     for (const field of changed.flat()) expected.set(field.at, changedValue(field));
     for (const [file, text] of texts) writeFileSync(file, text);
@@ -178,7 +178,7 @@ function withoutHash(value: Value): Value {
 }
 
 /** Appends two letters to a string, and changes a number or a boolean. */
-function edited(text: string, { value: { start, end } }: FieldSource, value: Value): string {
+function editValue(text: string, { value: { start, end } }: FieldSource, value: Value): string {
   const written = text.slice(start, end);
   const quote = /["']$/.exec(written)?.[0] ?? "";
   const next =

@@ -15,7 +15,7 @@ import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
 
-test("a CRD that embeds a Deployment", async () => {
+test("the update of a CRD that embeds a Deployment's schema is predicted", async () => {
   const { components } = (await cluster.must({ path: "/openapi/v3/apis/apps/v1" })) as {
     components: { schemas: Record<string, Schema> };
   };

@@ -69,7 +69,7 @@ async function change(server: ClusterClient, name: string, inNamespace: string, 
 }
 
 /** The server's own count of requests for ConfigMaps, by verb. */
-async function counted(server: ClusterClient): Promise<Readonly<Record<string, number>>> {
+async function countRequests(server: ClusterClient): Promise<Readonly<Record<string, number>>> {
   const { text } = await server.request({ path: "/metrics" });
   const counts: Record<string, number> = {};
   for (const [, labels = "", count = ""] of text.matchAll(/^apiserver_request_total\{(.*)\} (\S+)$/gm)) {
@@ -96,19 +96,19 @@ describe("500 objects in one file", () => {
     await namespace(shared, "many");
     for (let at = 0; at < names.length; at += 20)
       await Promise.all(names.slice(at, at + 20).map((name) => put(shared, name, "many")));
-    const before = await counted(shared);
+    const before = await countRequests(shared);
     const start = performance.now();
     const session = await open(shared, "reader", text);
     console.info(`500 objects were read in ${Math.round(performance.now() - start)} ms`);
     expect(await states(session)).toEqual(["live"]);
     expect(await session.getDiagnostics(uri)).toHaveLength(500);
-    const after = await counted(shared);
+    const after = await countRequests(shared);
     expect((after.LIST ?? 0) - (before.LIST ?? 0)).toBe(5);
     expect((after.GET ?? 0) - (before.GET ?? 0)).toBe(0);
 
     await change(shared, "many-321", "many", "file");
     await vi.waitFor(async () => expect(await session.getDiagnostics(uri)).toHaveLength(499), { timeout: 100_000 });
-    expect(((await counted(shared)).GET ?? 0) - (before.GET ?? 0)).toBe(0);
+    expect(((await countRequests(shared)).GET ?? 0) - (before.GET ?? 0)).toBe(0);
   });
 
   test("are read one by one by a user who may not list", async () => {
@@ -117,7 +117,7 @@ describe("500 objects in one file", () => {
   });
 });
 
-test("one object in each of 50 namespaces", async () => {
+test("one object in each of 50 namespaces is read and checked", async () => {
   const namespaces = Array.from({ length: 50 }, (_, index) => `among-${index}`);
   await Promise.all(namespaces.map((name) => namespace(shared, name)));
   await Promise.all(namespaces.map((name) => put(shared, "one", name)));

@@ -47,7 +47,7 @@ async function runRepair(text: string): Promise<void> {
   await project.runCommand(finding?.command?.line);
 }
 
-test("managedFields at a CRD version that is served, then unserved, then removed", async () => {
+test("managedFields at an unserved CRD version block no apply, and at a removed one they do until repaired", async () => {
   await define(cluster, definition("name: v2, served: true, storage: false"));
   await vi.waitUntil(async () => (await kubectlApply(cluster, object("v2", "{a: x}"), "old")).code === 0, {
     timeout: 100_000,

@@ -85,7 +85,7 @@ test("applications with the same names and generators share a few runs", async (
   expect(await expectSameAsAlone(ordinaryTrees, "fields")).toBeLessThanOrEqual(ordinaryTrees.length);
 });
 
-test("unusual, broken and random kustomizations among ordinary ones", async () => {
+test("unusual, broken and random kustomizations render among ordinary ones as they do alone", async () => {
   const randomTrees = fc.sample(mutationLists, { numRuns, seed }).map(mutateTree);
   await expectSameAsAlone([...ordinaryTrees, ...unusualTrees, ...randomTrees], "objects");
 });

@@ -36,7 +36,7 @@ test.each([
   ["missing", "namespace-missing", 404, workload("nowhere")],
   ["going", "namespace-terminating", 403, configMap("going")],
   ["going", "namespace-terminating", 403, workload("going")],
-])("a namespace that is %s", async (_, code, status, manifest) => {
+])("an apply into a namespace that is %s is refused with the predicted message", async (_, code, status, manifest) => {
   const verdict = await verdictOf(cluster, manifest, "ci");
   expect(verdict.status).toBe(status);
   expect(await predictionOf(cluster.kubeconfig, manifest)).toMatchObject({
@@ -49,7 +49,7 @@ test.each([
 });
 
 test.each(["nowhere", "going"])("a dry run in namespace %s matches the prediction", async (namespace) =>
-  expect(await checked(workload(namespace), "--verify")).toContain("As expected, the cluster would refuse it"),
+  expect(await runCheck(workload(namespace), "--verify")).toContain("As expected, the cluster would refuse it"),
 );
 
 test("an existing object in a terminating namespace can still be updated", async () => {
@@ -85,10 +85,10 @@ test("a mismatch of -n and the manifest's namespace is reported exactly when kub
 });
 
 async function mismatches(manifest: string): Promise<number> {
-  return (await checked(manifest, "-n", "kube-system")).match(/\[namespace-mismatch\]/g)?.length ?? 0;
+  return (await runCheck(manifest, "-n", "kube-system")).match(/\[namespace-mismatch\]/g)?.length ?? 0;
 }
 
-async function checked(manifest: string, ...flags: readonly string[]): Promise<string> {
+async function runCheck(manifest: string, ...flags: readonly string[]): Promise<string> {
   let stdout = "";
   await runCommandLine(["check", "-f", "-", "--kubeconfig", cluster.kubeconfig, "--field-manager", "ci", ...flags], {
     cwd: cluster.folder,

@@ -173,7 +173,10 @@ beforeAll(async () => {
 afterAll(() => vi.unstubAllEnvs());
 
 /** Queries a session about all files of an overlay. */
-async function asked<T>(overlay: string, ask: (session: Session, files: readonly string[]) => Promise<T>): Promise<T> {
+async function askSession<T>(
+  overlay: string,
+  ask: (session: Session, files: readonly string[]) => Promise<T>,
+): Promise<T> {
   const folder = path.join(root, "overlays", overlay);
   const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   const session = createSession({
@@ -207,7 +210,7 @@ interface Found {
 }
 
 function findings(overlay: string): Promise<readonly Found[]> {
-  return asked(overlay, async (session, files) => {
+  return askSession(overlay, async (session, files) => {
     const found: Found[] = [];
     for (const file of files) {
       for (const finding of await session.getDiagnostics(file))
@@ -268,7 +271,7 @@ test.each([
   const file = path.join(root, name);
   const text = readFileSync(file, "utf8");
   const shorter = text.replace(line, "");
-  const [fix] = await asked("prod", async (session) => {
+  const [fix] = await askSession("prod", async (session) => {
     session.change(file, shorter, 2);
     await session.waitForLiveReads(file);
     expect((await session.getDiagnostics(file)).map(({ code }) => code)).toEqual(["removes-field"]);

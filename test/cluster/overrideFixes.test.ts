@@ -319,7 +319,7 @@ ${helm}  destination: {namespace: ${namespace}, server: "https://kubernetes.defa
       ["spec", "source", "helm", "values"],
     ],
   ])(
-    "a fetched chart, %s",
+    "a fetched chart is fixed in the values of its deployer: %s",
     async (release, declare, keys) => {
       const repository = await startChartRepository();
       onTestFinished(() => repository.close());

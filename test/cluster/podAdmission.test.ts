@@ -75,26 +75,29 @@ const standards = ["baseline", "restricted"].flatMap((level) =>
   ["latest", "v1.30", "v1.21"].map((version) => [level, version] as const),
 );
 
-test.each(standards)("Pod Security %s:%s", async (level, version) => {
-  const name = `pods-${seed}-${level}-${version.replace(".", "-")}`;
-  const labels = { [enforceLabel]: level, [`${enforceLabel}-version`]: version };
-  const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } };
-  await cluster.create(namespace);
-  const answers = new Set<number>();
-  for (const pod of fc.sample(securedPod.map(toPod), { seed: seed + name.length, numRuns: 60 })) {
-    const { status, text } = await createInDryRun(name, pod);
-    // An invalid pod never reaches admission.
-    if (status === 422) continue;
-    const reasons = findSecurityViolations(toTemplate(pod), toValue(namespace), { namespace: name }).map(
-      ({ reason }) => reason,
-    );
-    expect(reasons.length > 0, `${JSON.stringify(pod)}\n${text}\n${reasons}`).toBe(
-      text.includes("violates PodSecurity"),
-    );
-    answers.add(status);
-  }
-  expect([...answers].sort()).toEqual([201, 403]);
-});
+test.each(standards)(
+  "random pods violate Pod Security %s:%s exactly when the server says so",
+  async (level, version) => {
+    const name = `pods-${seed}-${level}-${version.replace(".", "-")}`;
+    const labels = { [enforceLabel]: level, [`${enforceLabel}-version`]: version };
+    const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } };
+    await cluster.create(namespace);
+    const answers = new Set<number>();
+    for (const pod of fc.sample(securedPod.map(toPod), { seed: seed + name.length, numRuns: 60 })) {
+      const { status, text } = await createInDryRun(name, pod);
+      // An invalid pod never reaches admission.
+      if (status === 422) continue;
+      const reasons = findSecurityViolations(toTemplate(pod), toValue(namespace), { namespace: name }).map(
+        ({ reason }) => reason,
+      );
+      expect(reasons.length > 0, `${JSON.stringify(pod)}\n${text}\n${reasons}`).toBe(
+        text.includes("violates PodSecurity"),
+      );
+      answers.add(status);
+    }
+    expect([...answers].sort()).toEqual([201, 403]);
+  },
+);
 
 const amounts = (resource: string, request?: string, limit?: string) => ({
   requests: { [resource]: request },
@@ -148,38 +151,42 @@ test.each<{
     { hard: { pods: "0" }, scopes: ["Terminating"] },
     { hard: { "limits.cpu": "1500m", memory: "2Gi" }, limits: [defaults] },
   ].map((policies, index) => ({ index, ...policies })),
-)("quotas and LimitRanges $index", async ({ index, limits, hard, scopes }) => {
-  const namespace = `pods-${seed}-sized-${index}`;
-  const metadata = { name: "policy", namespace };
-  const policies = [
-    ...(limits ? [{ apiVersion: "v1", kind: "LimitRange", metadata, spec: { limits } }] : []),
-    ...(hard ? [{ apiVersion: "v1", kind: "ResourceQuota", metadata, spec: { hard, scopes } }] : []),
-  ];
-  for (const object of [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, ...policies])
-    await cluster.create(object);
-  if (hard !== undefined) {
-    // The server enforces a quota's status, which the controller manager would write.
-    const body = { status: { hard, used: Object.fromEntries(Object.keys(hard).map((key) => [key, "0"])) } };
-    const path = `/api/v1/namespaces/${namespace}/resourcequotas/policy/status`;
-    await cluster.must({ method: "PATCH", path, contentType: "application/merge-patch+json", body });
-    const containers = [{ name: "a", image: "a", resources: { limits: { cpu: "9", memory: "9Gi" } } }];
-    const oversized = toPod({ containers, activeDeadlineSeconds: scopes?.includes("Terminating") ? 1 : undefined });
-    await vi.waitUntil(async () => (await createInDryRun(namespace, oversized)).text.includes("exceeded quota"), {
-      timeout: 60_000,
-    });
-  }
-  const answers = new Set<boolean>();
-  for (const pod of fc.sample(sizedPod.map(toPod), { seed: seed + index, numRuns: 40 })) {
-    const { status, text } = await createInDryRun(namespace, pod);
-    const violations = findResourceViolations(
-      toTemplate(pod),
-      { after: policies.map(toValue), knowsLimitRanges: true },
-      1,
-    );
-    expect(violations.length === 0, `${JSON.stringify(pod)}\n${text}\n${violations.map(({ reason }) => reason)}`).toBe(
-      status === 201,
-    );
-    answers.add(status === 201);
-  }
-  expect(answers.size).toBe(2);
-});
+)(
+  "random pods violate quotas and LimitRanges exactly when the server refuses them: $index",
+  async ({ index, limits, hard, scopes }) => {
+    const namespace = `pods-${seed}-sized-${index}`;
+    const metadata = { name: "policy", namespace };
+    const policies = [
+      ...(limits ? [{ apiVersion: "v1", kind: "LimitRange", metadata, spec: { limits } }] : []),
+      ...(hard ? [{ apiVersion: "v1", kind: "ResourceQuota", metadata, spec: { hard, scopes } }] : []),
+    ];
+    for (const object of [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, ...policies])
+      await cluster.create(object);
+    if (hard !== undefined) {
+      // The server enforces a quota's status, which the controller manager would write.
+      const body = { status: { hard, used: Object.fromEntries(Object.keys(hard).map((key) => [key, "0"])) } };
+      const path = `/api/v1/namespaces/${namespace}/resourcequotas/policy/status`;
+      await cluster.must({ method: "PATCH", path, contentType: "application/merge-patch+json", body });
+      const containers = [{ name: "a", image: "a", resources: { limits: { cpu: "9", memory: "9Gi" } } }];
+      const oversized = toPod({ containers, activeDeadlineSeconds: scopes?.includes("Terminating") ? 1 : undefined });
+      await vi.waitUntil(async () => (await createInDryRun(namespace, oversized)).text.includes("exceeded quota"), {
+        timeout: 60_000,
+      });
+    }
+    const answers = new Set<boolean>();
+    for (const pod of fc.sample(sizedPod.map(toPod), { seed: seed + index, numRuns: 40 })) {
+      const { status, text } = await createInDryRun(namespace, pod);
+      const violations = findResourceViolations(
+        toTemplate(pod),
+        { after: policies.map(toValue), knowsLimitRanges: true },
+        1,
+      );
+      expect(
+        violations.length === 0,
+        `${JSON.stringify(pod)}\n${text}\n${violations.map(({ reason }) => reason)}`,
+      ).toBe(status === 201);
+      answers.add(status === 201);
+    }
+    expect(answers.size).toBe(2);
+  },
+);

@@ -73,7 +73,7 @@ beforeAll(async () => {
 afterAll(() => server?.stop());
 
 test("preferred fixes do not change the objects created on an empty cluster", async () => {
-  const given: Given[] = [...examples(), ...reported(), ...recorded(), ...(await edits())];
+  const given: Given[] = [...examples(), ...listReportedCases(), ...listRecordedApplies(), ...(await edits())];
   for (const [index, scenario] of sampleInShortRun("scenarios of preferred fixes", scenarios, 8).entries()) {
     await playHistory(server, scenario);
     const live = await readLive(server, scenario.manifest).catch(() => undefined);
@@ -118,7 +118,7 @@ function examples(): readonly Given[] {
   });
 }
 
-function reported(): readonly Given[] {
+function listReportedCases(): readonly Given[] {
   return cases.map((id) => {
     const { manager, force } = applierOf(id);
     const text = readCase(id, has(id, "manifest.json") ? "manifest.json" : "manifest.yaml");
@@ -127,7 +127,7 @@ function reported(): readonly Given[] {
   });
 }
 
-function recorded(): readonly Given[] {
+function listRecordedApplies(): readonly Given[] {
   return readdirSync(path.join(data, "applies")).map((id) => {
     return {
       id,
@@ -181,7 +181,7 @@ async function preferredTexts({
 }: Given): Promise<readonly { readonly text: string; readonly asked: boolean }[]> {
   const liveOf = ({ kind, name }: { readonly kind: string; readonly name: string }): Value | undefined =>
     live.find((one) => kind === stringAt(one, "kind") && name === stringAt(one, "metadata", "name"));
-  const { cluster } = liveCluster(liveOf, described, now);
+  const { cluster } = liveCluster(liveOf, findKind, now);
   const { session, open } = startSession({}, { settings: { apply }, cluster, debounceMs: 0, now: () => now });
   try {
     open("a.yaml", text);
@@ -207,7 +207,7 @@ const scenarioKinds = scenarios.flatMap(({ definitions: texts = [] }) =>
   texts.flatMap((text) => parseCrds(text, undefined).definitions),
 );
 
-function described(apiVersion: string, kind: string) {
+function findKind(apiVersion: string, kind: string) {
   const own = findKindInCrds(scenarioKinds, apiVersion, kind);
   return describedKind(apiVersion, kind) ?? (own && { ...own, resource: kind, verbs: ["get", "patch"] });
 }
@@ -253,7 +253,7 @@ function secondsOf(text: string): number {
 /** The objects of a text, as kubectl reads and sends them. */
 function objectsIn(text: string): readonly ClusterObject[] {
   return documentsOf(text).flatMap(({ objects }) =>
-    objects.map(({ value }) => completed(JSON.parse(printJson(value)))),
+    objects.map(({ value }) => addPodTemplate(JSON.parse(printJson(value)))),
   );
 }
 
@@ -263,7 +263,7 @@ async function applyTo(
   object: ClusterObject,
   { dryRun, manager = "ci" }: { readonly dryRun: boolean; readonly manager?: string },
 ): Promise<ClusterObject | string> {
-  const body = moved(object, space);
+  const body = moveToNamespace(object, space);
   const request = {
     method: "PATCH",
     path: await server.pathOf(body),
@@ -280,7 +280,7 @@ async function applyTo(
 }
 
 /** Adds the pod template that an example leaves out to be short. */
-function completed(object: ClusterObject): ClusterObject {
+function addPodTemplate(object: ClusterObject): ClusterObject {
   const spec = object.spec as Record<string, unknown> | undefined;
   if (!/^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind)) return object;
   const template = (spec?.template ?? {}) as {
@@ -305,7 +305,7 @@ function completed(object: ClusterObject): ClusterObject {
  * The object with a new identity: its own namespace, name, or CRD group. Webhooks select no object, so they are never
  * called.
  */
-function moved(object: ClusterObject, space: string): ClusterObject {
+function moveToNamespace(object: ClusterObject, space: string): ClusterObject {
   const { group } = (object.spec ?? {}) as { readonly group?: string };
   if (object.kind === "CustomResourceDefinition")
     return JSON.parse(JSON.stringify(object).replaceAll(`${group}`, `${space}.${group}`));

@@ -82,7 +82,9 @@ export const randomKinds: readonly RandomKind[] = [
   kind("v1", "Service", {
     spec: object(
       {
-        ports: items("port", [80, 443, 53], object({ targetPort: one(1, 2) }, { protocol: one("TCP") }), 1).map(named),
+        ports: items("port", [80, 443, 53], object({ targetPort: one(1, 2) }, { protocol: one("TCP") }), 1).map(
+          namePorts,
+        ),
       },
       { selector: labels, externalIPs: some("1.2.3.4", "1.2.3.5"), sessionAffinity: one("None", "ClientIP") },
     ),
@@ -132,6 +134,6 @@ function kind(apiVersion: string, name: string, body: Fields): RandomKind {
 }
 
 /** If a Service has several ports, they need names. */
-function named(ports: unknown): unknown {
+function namePorts(ports: unknown): unknown {
   return (ports as { port: number }[]).map((port) => ({ ...port, name: `p${port.port}` }));
 }

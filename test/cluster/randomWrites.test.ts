@@ -21,7 +21,7 @@ interface Run {
   readonly manager: string;
 }
 
-test.each(randomKinds)("$kind", async (kind) => {
+test.each(randomKinds)("conflicts after random writes are predicted with the server's message: $kind", async (kind) => {
   if (kind.kind === "Widget") await define(cluster, widgets);
   const answers = { refused: 0, accepted: 0 };
   for (const { history, manifest, manager } of fc.sample(runs(kind), { seed, numRuns: runsPerKind })) {

@@ -78,7 +78,7 @@ test("Helm cannot rename a Service that has a node port, until the old one is de
   await project.helm("upgrade edge ./edge --values edge/values.yaml");
 });
 
-test("neither can kubectl", async () => {
+test("kubectl cannot rename a Service that has a node port, until the advice is followed", async () => {
   const project = await startProject();
   project.write("service.yaml", withoutNamespace(service("old", { nodePort: 30081 })));
   await project.kubectl("apply -f service.yaml");
@@ -90,7 +90,7 @@ test("neither can kubectl", async () => {
   await project.kubectl("apply -f service.yaml");
 });
 
-test("a chart that switches from an autoscaler to KEDA", async () => {
+test("a chart that switches from an autoscaler to KEDA gets a collision warning, until the advice is followed", async () => {
   const project = await startProject();
   await project.kubectl("apply -f autoscaler/crds.yaml");
   await project.helm("install packer autoscaler/packer");
@@ -106,20 +106,23 @@ test.each([
   ["helm3", "orders-db", -1, true],
   ["helm4", "orders-db", 0, true],
   ["helm4", "settings", 0, false],
-] as const)("%s: a hook and the ConfigMap %s of weight %s", async (helm, name, weight, comesFirst) => {
-  const { root, write, check, tryHelm, kubectl } = await startProject(helm);
-  const hook = `  annotations: {helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "${weight}"}\n`;
-  for (const file of ["orders/templates/settings.yaml", "orders/templates/schema.yaml"]) {
-    const text = readFileSync(path.join(root, file), "utf8").replace("orders-db", name);
-    write(file, weight === undefined ? text : text.replace(/^data:/m, `${hook}data:`));
-  }
-  const { findings } = await check("--helm orders --release orders");
-  expect(findings).toEqual(comesFirst ? [] : ["orders/templates/schema.yaml:15 error broken-reference"]);
-  // No Job ends without a node, so Helm always gives up.
-  const { stderr } = await tryHelm("install orders ./orders --timeout 1s");
-  expect(await explain(stderr)).toContain("gave up waiting for a hook");
-  expect(await kubectl("get configmaps -o name")).toBe(comesFirst ? `configmap/${name}\n` : "");
-});
+] as const)(
+  "%s: a hook that needs the ConfigMap %s of weight %s is an error unless Helm creates that first",
+  async (helm, name, weight, comesFirst) => {
+    const { root, write, check, tryHelm, kubectl } = await startProject(helm);
+    const hook = `  annotations: {helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "${weight}"}\n`;
+    for (const file of ["orders/templates/settings.yaml", "orders/templates/schema.yaml"]) {
+      const text = readFileSync(path.join(root, file), "utf8").replace("orders-db", name);
+      write(file, weight === undefined ? text : text.replace(/^data:/m, `${hook}data:`));
+    }
+    const { findings } = await check("--helm orders --release orders");
+    expect(findings).toEqual(comesFirst ? [] : ["orders/templates/schema.yaml:15 error broken-reference"]);
+    // No Job ends without a node, so Helm always gives up.
+    const { stderr } = await tryHelm("install orders ./orders --timeout 1s");
+    expect(await explain(stderr)).toContain("gave up waiting for a hook");
+    expect(await kubectl("get configmaps -o name")).toBe(comesFirst ? `configmap/${name}\n` : "");
+  },
+);
 
 test("an autoscaler finds its target only under the nearest name", async () => {
   const { write, check, kubectl } = await startProject();
@@ -209,7 +212,7 @@ test("a node port is taken in all namespaces, and also by a Service of the same 
 test.each([
   ["hook-succeeded", false],
   ["before-hook-creation", true],
-])("a workload and a ConfigMap that is a hook with the delete policy %s", async (deletePolicy, isKept) => {
+])("a reference to a ConfigMap hook is broken only if Helm deletes the hook: %s", async (deletePolicy, isKept) => {
   const { write, check, helm, kubectl } = await startProject();
   const hook = configMap("settings", undefined, {
     "helm.sh/hook": "pre-install",

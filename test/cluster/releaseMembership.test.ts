@@ -87,17 +87,20 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
       ],
       3,
     ),
-  )("an object that becomes the hook $hook", async ({ hook, isAnnotated, isReported, survives }) => {
-    const project = await install(helm, configMap("settings"));
-    if (isAnnotated) await project.kubectl("annotate configmap settings helm.sh/resource-policy=keep");
-    project.write("chart/templates/all.yaml", configMap("settings", hook));
-    const result = await project.check(check);
-    expect(result.findings).toEqual(isReported ? ["chart/templates/all.yaml:7 warning removes-object"] : []);
-    // Annotating the live object helps only if the upgrade does not run the hook.
-    expect(findFinding(result, "removes-object")?.command !== undefined).toBe(hook.includes("pre-install"));
-    await project.helm("upgrade shop chart");
-    expect(await exists(project, "configmap/settings")).toBe(survives);
-  });
+  )(
+    "whether an upgrade deletes an object that becomes a hook is predicted: $hook",
+    async ({ hook, isAnnotated, isReported, survives }) => {
+      const project = await install(helm, configMap("settings"));
+      if (isAnnotated) await project.kubectl("annotate configmap settings helm.sh/resource-policy=keep");
+      project.write("chart/templates/all.yaml", configMap("settings", hook));
+      const result = await project.check(check);
+      expect(result.findings).toEqual(isReported ? ["chart/templates/all.yaml:7 warning removes-object"] : []);
+      // Annotating the live object helps only if the upgrade does not run the hook.
+      expect(findFinding(result, "removes-object")?.command !== undefined).toBe(hook.includes("pre-install"));
+      await project.helm("upgrade shop chart");
+      expect(await exists(project, "configmap/settings")).toBe(survives);
+    },
+  );
 
   test("a hook that becomes an ordinary object is adopted by the command", async () => {
     const project = await install(helm, configMap("other") + configMap("settings", "helm.sh/hook: pre-install"));

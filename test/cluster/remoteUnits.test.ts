@@ -120,7 +120,9 @@ async function observe(namespace: string, apply: () => Promise<unknown>): Promis
         .map(({ metadata, data }) => [metadata.name, JSON.stringify(data)]),
     );
   };
-  const [before, , after] = [await read(), await apply(), await read()];
+  const before = await read();
+  await apply();
+  const after = await read();
   const actionOf = (name: string): string =>
     !before[name] ? "create" : !after[name] ? "delete" : before[name] === after[name] ? "unchanged" : "update";
   return Object.fromEntries(Object.keys({ ...before, ...after }).map((name) => [name, actionOf(name)]));
@@ -196,7 +198,9 @@ test("a value from a Secret or SOPS stays unknown, and the rest is checked", { t
   expect(results.slice(1).map(({ actions }) => actions.same)).toEqual(["unchanged", "unchanged"]);
 });
 
-test("a Kustomization for a folder of another Git repository", { timeout: 120_000 }, async () => {
+test("the plan of a Kustomization for a folder of another Git repository is what the apply does", {
+  timeout: 120_000,
+}, async () => {
   const { namespace, git } = await createNamespace();
   const files = (version: string): Files => ({
     "source.yaml": deployerObject("GitRepository", "other", `url: ${git}`, `ref: {tag: ${version}}`),

@@ -39,7 +39,8 @@ async function fixInEditor(root: string, name: string): Promise<string | undefin
     ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
   });
   onTestFinished(() => session.dispose());
-  const [file, text = ""] = [path.join(root, name), readFilesBelow(root)[name]];
+  const file = path.join(root, name);
+  const text = readFilesBelow(root)[name] ?? "";
   session.open({ uri: file, path: file, text, version: 1 });
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);

@@ -124,8 +124,8 @@ describe.each(names)("%s", (name) => {
   test("unsaved edits give the expected diagnostics", async () => {
     const { editor, expected, folder, compared } = it;
     for (const edit of expected.inFiles) await editor.change(edit.file, (text) => edited(text, edit));
-    const wanted = sorted(expected.afterInFiles);
-    await editor.squigglesUntil(compared, (found) => isDeepStrictEqual(sorted(found), wanted));
+    const wanted = sortMessages(expected.afterInFiles);
+    await editor.squigglesUntil(compared, (found) => isDeepStrictEqual(sortMessages(found), wanted));
     for (const { file } of expected.inFiles) await editor.change(file, () => readFileSync(join(folder, file), "utf8"));
   });
 
@@ -137,8 +137,8 @@ describe.each(names)("%s", (name) => {
     }
     const { findings } = await check(programs);
     await programs.must("git", ["checkout", "--quiet", "."]);
-    expect(sorted(findings.map(({ file, code, path }) => ({ file, code, path })))).toEqual(
-      sorted(expected.afterInFilesOnDisk ?? expected.afterInFiles),
+    expect(sortMessages(findings.map(({ file, code, path }) => ({ file, code, path })))).toEqual(
+      sortMessages(expected.afterInFilesOnDisk ?? expected.afterInFiles),
     );
   });
 
@@ -151,7 +151,7 @@ describe.each(names)("%s", (name) => {
       path,
       managers: managers.map(({ manager }) => manager),
     }));
-    expect(sorted(said)).toEqual(sorted(it.expected.afterByHand));
+    expect(sortMessages(said)).toEqual(sortMessages(it.expected.afterByHand));
   });
 
   test("the real deployers then behave as predicted", async () => {
@@ -167,6 +167,6 @@ describe.each(names)("%s", (name) => {
 });
 
 /** Sorted, because the order of messages doesn't matter. */
-function sorted(said: readonly Said[]): readonly Said[] {
+function sortMessages(said: readonly Said[]): readonly Said[] {
   return said.toSorted((a, b) => JSON.stringify(a).localeCompare(JSON.stringify(b)));
 }

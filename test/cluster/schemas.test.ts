@@ -167,7 +167,10 @@ test.each([
   await server.kubectl(["apply", "--server-side", "-f", "-"], text);
   const [definition = null] = readDocumentsAsKubectl(text).documents;
   for (const own of readCrdKinds(definition)) {
-    const served = await vi.waitUntil(() => published(own.apiVersion, own.kind), { timeout: 100_000, interval: 200 });
+    const served = await vi.waitUntil(() => readPublishedType(own.apiVersion, own.kind), {
+      timeout: 100_000,
+      interval: 200,
+    });
     expect(equalTypes(own.type, served), own.apiVersion).toBe(true);
     const found = await createDiscoveryClient(connection()).findResource(own.apiVersion, own.kind, never);
     const { resource, namespaced, subresources } = own;
@@ -177,7 +180,7 @@ test.each([
   }
 });
 
-async function published(apiVersion: string, kind: string) {
+async function readPublishedType(apiVersion: string, kind: string) {
   const openApi = createOpenApiClient(connection(), { files: undefined, identity: "", onIndexChange: () => undefined });
   const type = await openApi.getSchemaType(apiVersion, kind, never);
   return type === "unknown" ? undefined : type;

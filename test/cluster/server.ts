@@ -59,8 +59,8 @@ export async function startServer(
   const onSignal = (): never => process.exit(130);
   process.once("exit", kill).once("SIGINT", onSignal).once("SIGTERM", onSignal);
   const stop = async (): Promise<void> => {
-    await ended(apiserver);
-    await ended(etcd);
+    await waitForExit(apiserver);
+    await waitForExit(etcd);
     process.off("exit", kill).off("SIGINT", onSignal).off("SIGTERM", onSignal);
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   };
@@ -70,7 +70,7 @@ export async function startServer(
     writeFileSync(address.kubeconfig, kubeconfigText(address));
     for (const object of readOnlyRoles) await client.create(object);
     const restart = async (meanwhile: () => Promise<void>): Promise<void> => {
-      await ended(apiserver);
+      await waitForExit(apiserver);
       await meanwhile();
       apiserver = startApiserver();
       await ready(address, [etcd, apiserver]);
@@ -145,7 +145,7 @@ async function ready(address: ClusterAddress, programs: readonly ChildProcess[])
   throw new Error(`no /readyz within 5 minutes; last: ${last}`);
 }
 
-function ended(child: ChildProcess): Promise<void> {
+function waitForExit(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null || child.pid === undefined) return Promise.resolve();
   return new Promise((resolve) => {
     const impatience = setTimeout(() => child.kill("SIGKILL"), 5_000);

@@ -31,7 +31,7 @@ test.each<[who: string, history: (name: string) => readonly Write[], said: strin
     ],
     "Remove it from the file and it stays 5",
   ],
-])("set by %s", async (name, history, said) => {
+])("replicas set by %s stay when the line is removed, as the advice says", async (name, history, said) => {
   const manifest = deployment(name, { spec: "replicas: 3" });
   await playHistory(cluster, { history: history(name), manifest });
   const text = `# field-manager: ci\n${manifest}`;

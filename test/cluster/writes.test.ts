@@ -277,7 +277,7 @@ test.each(rows.map((row, index) => [`${row.slice(0, 4).join(" ")}`, row, index] 
 
     const sent =
       how === "replace"
-        ? changed((await cluster.must({ path: address })) as ClusterObject, parse(body))
+        ? applyChanges((await cluster.must({ path: address })) as ClusterObject, parse(body))
         : bodyOf(body, how, subresource, before);
     const target = targetOf(before);
     const outcome = predictWrite(target, { how, subresource, force, manager: by, body: hidden(sent) });
@@ -318,7 +318,7 @@ function isWay(how: string): how is WriteRequest["how"] {
   return Object.hasOwn(contentTypes, how);
 }
 
-function changed(live: ClusterObject, changes: Readonly<Record<string, unknown>>): ClusterObject {
+function applyChanges(live: ClusterObject, changes: Readonly<Record<string, unknown>>): ClusterObject {
   const whole = structuredClone(live);
   for (const [path, value] of Object.entries(changes)) setAt(whole, path.split("."), value ?? undefined);
   return whole;

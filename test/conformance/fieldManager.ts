@@ -20,7 +20,7 @@ export function writeThroughChain(input: ValueMap): ValueMap {
   if (type === undefined) throw new Error("the case has no schema for its object");
   const reset = stringAt(input, "reset") ?? "{}";
   const write = {
-    live: decoded(input.get("live") ?? null),
+    live: decodeLive(input.get("live") ?? null),
     type,
     manager: stringAt(input, "manager") ?? "",
     subresource: stringAt(input, "subresource") ?? "",
@@ -28,12 +28,12 @@ export function writeThroughChain(input: ValueMap): ValueMap {
     time: "2999-01-01T00:00:00Z",
   };
   const verb = stringAt(input, "do");
-  if (verb === "update") return accepted(predictUpdate({ ...write, object }), undefined);
+  if (verb === "update") return encodeAccepted(predictUpdate({ ...write, object }), undefined);
   const outcome = predictApply({ ...write, config: object, typeAt: () => undefined, force: verb === "forceApply" });
-  return applied(outcome, reset === "{}");
+  return encodeOutcome(outcome, reset === "{}");
 }
 
-function decoded(live: Value): ObjectWithManagedFields | undefined {
+function decodeLive(live: Value): ObjectWithManagedFields | undefined {
   if (live === null) return undefined;
   const { entries, problems } = decodeManagedFields(live);
   return { object: live, managedFields: entries, problems };
@@ -43,10 +43,10 @@ function decoded(live: Value): ObjectWithManagedFields | undefined {
  * The chain refuses a live object that does not fit the schema; for the prediction the schema may be the one that is
  * wrong.
  */
-function applied(outcome: ApplyOutcome, withObject: boolean): ValueMap {
+function encodeOutcome(outcome: ApplyOutcome, withObject: boolean): ValueMap {
   switch (outcome.verdict) {
     case "accepted":
-      return accepted(outcome.managedFields, withObject ? outcome.object : undefined);
+      return encodeAccepted(outcome.managedFields, withObject ? outcome.object : undefined);
     case "refused":
       return new Map([["code", outcome.code]]);
     case "undecided":
@@ -62,7 +62,7 @@ function applied(outcome: ApplyOutcome, withObject: boolean): ValueMap {
   }
 }
 
-function accepted(entries: readonly ManagedFieldsEntry[], object: Value | undefined): ValueMap {
+function encodeAccepted(entries: readonly ManagedFieldsEntry[], object: Value | undefined): ValueMap {
   const encoded = encodeManagedFields(entries);
   const names = ["manager", "operation", "apiVersion", "subresource"];
   const records = (isList(encoded) ? encoded : []).map((record): [string, Value] => [

@@ -74,12 +74,12 @@ const ops: ReadonlyMap<string, Op> = new Map<string, Op>([
   [
     "strategic.apply",
     (input) =>
-      patched(
+      encodePatchResult(
         "object",
         applyStrategicPatch(mapAt(input, "current"), mapAt(input, "patch"), patchTypeOf(input, "current")),
       ),
   ],
-  ["jsonmerge.threeway", (input) => patched("patch", createJsonMergePatch(appliedIn(input)))],
+  ["jsonmerge.threeway", (input) => encodePatchResult("patch", createJsonMergePatch(appliedIn(input)))],
   ["jsonmerge.apply", (input) => out({ object: applyJsonMergePatch(mapAt(input, "current"), mapAt(input, "patch")) })],
   ["jsonpatch.apply", jsonPatch],
   ["lastapplied.write", (input) => out({ object: withLastApplied(at(input, "object")) })],
@@ -136,7 +136,7 @@ function reconcileSet(_value: Value, set: FieldSet, type: SchemaType): ValueMap 
 
 function strategicPatch(input: ValueMap): ValueMap {
   const createPatch = input.get("overwrite") === false ? createPatchWithoutOverwrite : createStrategicPatch;
-  return patched("patch", createPatch(appliedIn(input), patchTypeOf(input, "modified")));
+  return encodePatchResult("patch", createPatch(appliedIn(input), patchTypeOf(input, "modified")));
 }
 
 function appliedIn(input: ValueMap): ThreeWayDiffInputs {
@@ -144,7 +144,7 @@ function appliedIn(input: ValueMap): ThreeWayDiffInputs {
 }
 
 /** Where Kubernetes' own code crashes or answers at random there is nothing to compare with. */
-function patched(key: string, answer: PatchResult): ValueMap {
+function encodePatchResult(key: string, answer: PatchResult): ValueMap {
   if ("value" in answer) return out({ [key]: answer.value });
   return answer.problem.isUnpredictable ? out({ undecided: answer.problem.message }) : failed;
 }

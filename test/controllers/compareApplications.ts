@@ -64,13 +64,11 @@ function isUntouched({ commit, isDisturbed }: Outcome, before: Manifest | undefi
 }
 
 export function compareApplications(outcome: Outcome, plans: readonly Plan[]): ApplicationComparison {
-  const [verdicts, unjudged, doubts, noise, judged]: [string[], string[], string[], string[], Verdict[]] = [
-    [],
-    [],
-    [],
-    [],
-    [],
-  ];
+  const verdicts: string[] = [];
+  const unjudged: string[] = [];
+  const doubts: string[] = [];
+  const noise: string[] = [];
+  const judged: Verdict[] = [];
   let untouched = 0;
   const sets = outcome.after.filter(({ kind }) => kind === "ApplicationSet");
   for (const set of sets) {

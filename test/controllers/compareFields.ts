@@ -56,7 +56,8 @@ export function compareFields(
   const predicted = listFields(predictedState);
   const real = listFields(toState(after));
   const print = (field: OwnedField | undefined): string => (field === undefined ? "absent" : printJson(field.value));
-  const [values, owners]: [string[], string[]] = [[], []];
+  const values: string[] = [];
+  const owners: string[] = [];
   let changedValues = 0;
   for (const [path, field] of new Map([...old, ...(before ? real : []), ...predicted])) {
     const ours = predicted.get(path);

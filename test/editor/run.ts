@@ -31,7 +31,9 @@ const standsStillScript = `new Promise((resolve) => {
   const readLayout = () => JSON.stringify(
     [...document.querySelectorAll(".view-line, .codelens-decoration, .lightBulbWidget, .codicon-gutter-lightbulb")]
       .map((element) => [element.getBoundingClientRect().y, element.textContent]));
-  let [layout, since, frames] = ["", 0, 0];
+  let layout = "";
+  let since = 0;
+  let frames = 0;
   const check = (now) => {
     if (readLayout() !== layout) [layout, since, frames] = [readLayout(), now, 0];
     if (++frames > 10 && now - since > 450) resolve("");

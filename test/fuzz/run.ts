@@ -82,7 +82,9 @@ function askBatch(op: string, seed: number, size: number): Batch {
 
 async function judgeBatch({ op, seed, inputs, answers: asked }: Batch): Promise<void> {
   const answers = await asked;
-  const judgements = await Promise.all(inputs.map((input, at) => judged(op, input, answers[at] ?? new Map())));
+  const judgements = await Promise.all(
+    inputs.map((input, at) => judgeIfComparable(op, input, answers[at] ?? new Map())),
+  );
   for (const judgement of judgements)
     count(op, judgement === undefined ? "unanswered" : judgement.passed ? "passed" : "failed");
   if (judgements.some((judgement) => judgement?.passed === false)) await shrink(op, seed, inputs.length);
@@ -93,7 +95,7 @@ async function shrink(op: string, seed: number, size: number): Promise<void> {
   const agrees = fc.asyncProperty(numbers, async (drawn) => {
     const input = asSent(inputOf(op, drawn));
     const [out = new Map()] = await oracle.ask([{ op, in: input }]);
-    if ((await judged(op, input, out))?.passed !== false) return true;
+    if ((await judgeIfComparable(op, input, out))?.passed !== false) return true;
     minimal = { id: `${op}/seed${seed}`, op, file: "fuzz", in: input, out };
     return false;
   });
@@ -106,7 +108,7 @@ async function shrink(op: string, seed: number, size: number): Promise<void> {
 }
 
 /** Undefined where there is nothing to compare with. */
-async function judged(op: string, input: ValueMap, out: ValueMap): Promise<Judgement | undefined> {
+async function judgeIfComparable(op: string, input: ValueMap, out: ValueMap): Promise<Judgement | undefined> {
   if (out.has("panic")) return undefined;
   const judgement = judge({ id: op, op, file: "fuzz", in: input, out });
   if (valueAt(judgement.out, "undecided") === undefined) return judgement;

@@ -137,13 +137,13 @@ function afterWrite(request: ValueMap, at: number): Value {
     resetFields: parseFieldsV1(stringAt(request, "reset") ?? "").set,
     time: `2026-01-01T00:00:${String(at).padStart(2, "0")}Z`,
   };
-  if (request.get("do") === "update") return stored(object, predictUpdate({ ...write, object }));
+  if (request.get("do") === "update") return toStoredObject(object, predictUpdate({ ...write, object }));
   const force = request.get("do") === "forceApply";
   const outcome = predictApply({ ...write, config: object, typeAt: () => undefined, force });
-  return outcome.verdict === "accepted" ? stored(outcome.object, outcome.managedFields) : live;
+  return outcome.verdict === "accepted" ? toStoredObject(outcome.object, outcome.managedFields) : live;
 }
 
-function stored(object: Value, entries: readonly ManagedFieldsEntry[]): Value {
+function toStoredObject(object: Value, entries: readonly ManagedFieldsEntry[]): Value {
   const metadata = new Map(asMap(valueAt(object, "metadata"))).set("uid", "u");
   const records = encodeManagedFields(entries);
   if (records !== undefined) metadata.set("managedFields", records);

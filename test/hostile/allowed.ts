@@ -25,7 +25,7 @@ export function forbidden(
 ): readonly string[] {
   return accesses
     .filter((access) => !isAllowed(access, stage, sandbox, connected))
-    .map((access) => told(access, sandbox));
+    .map((access) => describeAccess(access, sandbox));
 }
 
 /** Every program needs these. */
@@ -70,6 +70,6 @@ function isAllowed(
   }
 }
 
-function told({ did, what, waits }: Access, { root }: Sandbox): string {
+function describeAccess({ did, what, waits }: Access, { root }: Sandbox): string {
   return `${waits ? "waits for" : { read: "reads", run: "runs", call: "calls" }[did]} ${what.replace(`${root}/`, "")}`;
 }

@@ -44,7 +44,8 @@ const answering = (body: unknown, more: Answer = {}): Attack => ({ answers: { [o
 /** Takes seconds if it is read as a number. */
 const digits = (): string => "9".repeat(7 * megabyte);
 /** Unpacks to 1 GB. */
-const packed = (): Buffer => Buffer.concat(new Array<Buffer>(100).fill(gzipSync(Buffer.alloc(10 * megabyte, " "))));
+const createGzipBomb = (): Buffer =>
+  Buffer.concat(new Array<Buffer>(100).fill(gzipSync(Buffer.alloc(10 * megabyte, " "))));
 
 /** Functions, because some of the answers are large. */
 const attacks: Readonly<Record<string, () => Attack>> = {
@@ -67,7 +68,7 @@ const attacks: Readonly<Record<string, () => Attack>> = {
   "60 MB of tiny fields": () =>
     answering(`{"data":{${Array.from({ length: 5_000_000 }, (_, i) => `"${i}":0`).join()}}}`),
   "60 MB that open and never close": () => answering("[".repeat(60 * megabyte)),
-  "1 GB in 1 MB": () => answering(packed(), { headers: { "Content-Encoding": "gzip" } }),
+  "1 GB in 1 MB": () => answering(createGzipBomb(), { headers: { "Content-Encoding": "gzip" } }),
   "an answer that never ends": () => answering("", { open: (response) => void response.write('{"apiVersion":') }),
   "no answer": () => answering("", { delayMs: 3_600_000 }),
   "another address": () => answering("", { status: 302, headers: { Location: "http://127.0.0.1:9/" } }),
@@ -165,7 +166,7 @@ function schemasWith(...parameters: readonly string[]): Attack["answers"] {
   };
 }
 
-async function connected(text: string, server: AttackedCluster): Promise<Victim> {
+async function startConnectedVictim(text: string, server: AttackedCluster): Promise<Victim> {
   const sandbox = sandboxWith({ "web.yaml": text }, { "home/.kube/config": server.config });
   const settings = { apply: { manager: "ci", with: "server-side" } };
   const victim = await startVictim(sandbox, { settings, stage: "trusted", clusters: [server.address] });
@@ -180,7 +181,7 @@ async function connected(text: string, server: AttackedCluster): Promise<Victim>
 test.concurrent.each(Object.entries(attacks))("%s", async (_, attack) => {
   const { text = configMap("web"), answers } = attack();
   const server = await startCluster(answers);
-  const victim = await connected(text, server);
+  const victim = await startConnectedVictim(text, server);
   expect(await victim.stop()).toEqual([]);
   expect(server.requests.length).toBeGreaterThan(0);
   expect(server.requests.length).toBeLessThan(50);
@@ -188,7 +189,7 @@ test.concurrent.each(Object.entries(attacks))("%s", async (_, attack) => {
 
 test.concurrent.each(Object.entries(objects))("%s", async (_, text) => {
   const server = await startCluster();
-  const victim = await connected(text, server);
+  const victim = await startConnectedVictim(text, server);
   expect(await victim.stop()).toEqual([]);
   const known =
     /^\/(api|apis|openapi\/v3)$|^\/api\/v1\/namespaces\/shop(\/configmaps\/[\w%.]+(\?.*)?)?$|^\/apis\/[\w%.]+\/[\w%]+$/;
@@ -205,7 +206,7 @@ test.concurrent.each([
   },
 ])("a dry run $name", async ({ answers, sent }) => {
   const server = await startCluster({ [one]: [{ body: live() }], ...answers });
-  const victim = await connected(configMap("web"), server);
+  const victim = await startConnectedVictim(configMap("web"), server);
   const params = {
     uri: pathToFileURL(join(victim.sandbox.workspace, "web.yaml")).href,
     position: { line: 0, character: 0 },

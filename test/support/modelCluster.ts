@@ -91,7 +91,8 @@ export class ModelCluster {
   }
 
   write(name: string, manager: string, change: (object: Json) => void, subresource = ""): void {
-    const [json, live = expect.unreachable()] = [this.read(name), this.stored.get(name)];
+    const json = this.read(name);
+    const live = this.stored.get(name) ?? expect.unreachable();
     change(json);
     const object = fromPlainJson(json);
     const { type, resetFields } = kindOf(json.apiVersion, json.kind);
@@ -179,7 +180,8 @@ function applyMergePatch(object: Json, patch: Json): void {
 function applyJsonPatch(object: Json, operations: readonly { op: string; path: string; value?: unknown }[]): void {
   for (const { op, path, value } of operations) {
     const keys = path.split("/").map((key) => key.replaceAll("~1", "/"));
-    const [parent, key = ""] = [keys.slice(1, -1).reduce((node, step) => node[step], object), keys.at(-1)];
+    const parent = keys.slice(1, -1).reduce((node, step) => node[step], object);
+    const key = keys.at(-1) ?? "";
     if (op === "test") expect(parent[key]).toEqual(value);
     else if (op === "add") parent[key] = value;
     else {

@@ -61,7 +61,7 @@ interface Place {
 }
 
 function changeValue(object: ClusterObject, random: Random): ClusterObject | "unfit" {
-  return edited(
+  return editRandomPlace(
     object,
     random,
     (value) => value === null || typeof value !== "object",
@@ -74,7 +74,7 @@ function changeValue(object: ClusterObject, random: Random): ClusterObject | "un
 }
 
 function removeField(object: ClusterObject, random: Random): ClusterObject | "unfit" {
-  return edited(
+  return editRandomPlace(
     object,
     random,
     () => true,
@@ -88,7 +88,7 @@ function removeField(object: ClusterObject, random: Random): ClusterObject | "un
 /** Adds a copy of a list's first item with another name or port, or an entry to a map of strings. */
 function addItem(object: ClusterObject, random: Random): ClusterObject | "unfit" {
   const holdsMore = (value: Json): boolean => (Array.isArray(value) ? value.length > 0 : isTexts(value));
-  return edited(object, random, holdsMore, ({ holder, key }) => {
+  return editRandomPlace(object, random, holdsMore, ({ holder, key }) => {
     const value = at(holder, key);
     if (!Array.isArray(value)) {
       if (value !== null && typeof value === "object") value.added = "x";
@@ -114,7 +114,7 @@ function isTexts(value: Json): boolean {
   );
 }
 
-function edited(
+function editRandomPlace(
   object: ClusterObject,
   random: Random,
   fits: (value: Json) => boolean,

@@ -182,10 +182,10 @@ function serverAnswer(
 function withoutBookkeeping({ metadata, ...rest }: ClusterObject): string {
   const { managedFields, resourceVersion, generation, annotations = {}, ...kept } = metadata;
   const { [lastAppliedAnnotation]: _, ...notes } = annotations as Readonly<Record<string, string>>;
-  return sorted({ metadata: { ...kept, ...(Object.keys(notes).length > 0 && { annotations: notes }) }, ...rest });
+  return printSorted({ metadata: { ...kept, ...(Object.keys(notes).length > 0 && { annotations: notes }) }, ...rest });
 }
 
-function sorted(value: unknown): string {
+function printSorted(value: unknown): string {
   return JSON.stringify(value, (_, part) =>
     part !== null && typeof part === "object" && !Array.isArray(part)
       ? Object.fromEntries(Object.entries(part).sort())

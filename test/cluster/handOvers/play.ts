@@ -108,7 +108,8 @@ async function play(
     isInstalled ||= tool.helm !== undefined && to.helm !== undefined;
   }
   async function runOurs<Report>(args: readonly string[]): Promise<Report> {
-    const [stdout, stderr]: [string[], string[]] = [[], []];
+    const stdout: string[] = [];
+    const stderr: string[] = [];
     // What Helm 3 removes depends on its last release.
     const releaseFlags = to.helm === "helm3" && isInstalled ? ["--read-release"] : [];
     const checkArguments = [

@@ -57,13 +57,13 @@ async function byFlux(
 ): Promise<readonly ClusterObject[]> {
   const spec = { path, postBuild: { substitute: { cluster: "production" } } };
   const objects = objectsIn(await programs.must("fluxBuild", [folder], { input: JSON.stringify({ spec }) })).map(
-    decrypted,
+    decrypt,
   );
   await programs.must("flux", [name, "flux-system"], { input: textOf(objects) });
   return objects;
 }
 
-function decrypted(object: ClusterObject): ClusterObject {
+function decrypt(object: ClusterObject): ClusterObject {
   const { sops, ...rest } = object;
   return sops === undefined ? object : JSON.parse(JSON.stringify(rest).replaceAll(/ENC\[[^\]]*\]/g, "decrypted"));
 }

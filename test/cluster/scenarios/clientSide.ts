@@ -20,7 +20,7 @@ export interface ClientSideScenario {
 const scaledTo5: Write = { by: "kubectl", subresource: "scale", merge: "spec: {replicas: 5}" };
 const edited = (merge: string): Write => ({ by: "kubectl-edit", merge });
 const patched = (strategic: string): Write => ({ by: "kubectl-patch", strategic });
-const noted = (text: string): Write =>
+const writeLastApplied = (text: string): Write =>
   edited(JSON.stringify({ metadata: { annotations: { "kubectl.kubernetes.io/last-applied-configuration": text } } }));
 
 const web = (parts: Parameters<typeof deployment>[1] = {}): string => deployment("it", parts);
@@ -369,28 +369,34 @@ const ofConfigMaps: readonly ClientSideScenario[] = [
   {
     title: "broken annotation",
     before: configMap("{a: one}"),
-    others: [noted("{")],
+    others: [writeLastApplied("{")],
     now: configMap("{a: two}"),
     answer: { refused: "invalid JSON document" },
   },
   {
     title: "empty annotation",
     before: configMap("{a: one, b: two}"),
-    others: [noted("")],
+    others: [writeLastApplied("")],
     now: configMap("{a: one}"),
     answer: "patch",
   },
   {
     title: "annotation of another object",
     before: configMap("{a: one, b: two}"),
-    others: [noted('{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"other"},"data":{"b":"x","z":"y"}}')],
+    others: [
+      writeLastApplied('{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"other"},"data":{"b":"x","z":"y"}}'),
+    ],
     now: configMap("{a: one}"),
     answer: "patch",
   },
   {
     title: "annotation of another kind",
     before: configMap("{a: one, b: two}"),
-    others: [noted('{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"other"},"spec":{"replicas":3}}')],
+    others: [
+      writeLastApplied(
+        '{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"other"},"spec":{"replicas":3}}',
+      ),
+    ],
     now: configMap("{a: one}"),
     answer: "patch",
   },
@@ -647,7 +653,7 @@ const ofCustomKinds: readonly ClientSideScenario[] = [
   {
     title: "widget broken annotation",
     before: widget("{size: 1}"),
-    others: [noted("{")],
+    others: [writeLastApplied("{")],
     now: widget("{size: 2}"),
     answer: { refused: "Invalid JSON Document" },
   },

@@ -215,19 +215,19 @@ export function deployment(name: string, parts: Parts): string {
 kind: Deployment
 metadata:
   name: ${name}
-${indented(2, parts.metadata)}spec:
-${indented(2, parts.spec)}  selector:
+${indentLines(2, parts.metadata)}spec:
+${indentLines(2, parts.spec)}  selector:
     matchLabels: {app: ${name}}
   template:
     metadata:
       labels: {app: ${name}}
     spec:
-${indented(6, parts.pod)}      containers:
+${indentLines(6, parts.pod)}      containers:
         - name: app
           image: ${parts.image ?? "example.org/app:1"}
-${indented(10, parts.container)}`;
+${indentLines(10, parts.container)}`;
 }
 
-function indented(by: number, text: string | undefined): string {
+function indentLines(by: number, text: string | undefined): string {
   return text === undefined ? "" : `${text.replaceAll(/^/gm, " ".repeat(by))}\n`;
 }

@@ -47,8 +47,8 @@ spec:
 export const lockedFields: readonly EffectScenario[] = [
   {
     title: "a field made immutable by a CEL rule",
-    was: locked("im-rule", "zone: a"),
-    is: locked("im-rule", "zone: b"),
+    was: printLock("im-rule", "zone: a"),
+    is: printLock("im-rule", "zone: b"),
     words: `zone can't change once the object exists (live "a", file "b")`,
     path: ["spec", "zone"],
     live: "a",
@@ -57,8 +57,8 @@ export const lockedFields: readonly EffectScenario[] = [
   },
   {
     title: "a field that its parent's rule makes immutable once set",
-    was: locked("im-once", "plan: a"),
-    is: locked("im-once", "plan: b"),
+    was: printLock("im-once", "plan: a"),
+    is: printLock("im-once", "plan: b"),
     words: `plan can't change once the object exists (live "a", file "b")`,
     path: ["spec", "plan"],
     live: "a",
@@ -66,16 +66,16 @@ export const lockedFields: readonly EffectScenario[] = [
   },
   {
     title: "a field that is set for the first time",
-    was: locked("im-first", "size: 1"),
-    is: locked("im-first", "size: 1", "plan: b", "zone: c"),
+    was: printLock("im-first", "size: 1"),
+    is: printLock("im-first", "size: 1", "plan: b", "zone: c"),
     path: ["spec", "plan"],
     live: undefined,
     becomes: "b",
   },
   {
     title: "a field that is set once, and left out",
-    was: locked("im-left", "size: 1", "plan: b"),
-    is: locked("im-left", "size: 1"),
+    was: printLock("im-left", "size: 1", "plan: b"),
+    is: printLock("im-left", "size: 1"),
     words: `plan can't change once the object exists (live "b", no longer in the file)`,
     path: ["spec", "plan"],
     live: "b",
@@ -83,8 +83,8 @@ export const lockedFields: readonly EffectScenario[] = [
   },
   {
     title: "a key removed from an immutable map",
-    was: locked("im-map-key", "labels: {a: x, b: x}"),
-    is: locked("im-map-key", "labels: {a: x}"),
+    was: printLock("im-map-key", "labels: {a: x, b: x}"),
+    is: printLock("im-map-key", "labels: {a: x}"),
     words: `labels.b is part of labels, which can't change once the object exists (live "x", no longer in the file)`,
     path: ["spec", "labels", "b"],
     live: "x",
@@ -92,8 +92,8 @@ export const lockedFields: readonly EffectScenario[] = [
   },
   {
     title: "a field of a keyed item",
-    was: locked("im-item", "disks: [{name: a, size: 1}]"),
-    is: locked("im-item", "disks: [{name: b, size: 3}, {name: a, size: 2}]"),
+    was: printLock("im-item", "disks: [{name: a, size: 1}]"),
+    is: printLock("im-item", "disks: [{name: b, size: 3}, {name: a, size: 2}]"),
     words: "disks[a].size can't change once the object exists (live 1, file 2)",
     path: ["spec", "disks", "name=a", "size"],
     live: 1,
@@ -101,15 +101,15 @@ export const lockedFields: readonly EffectScenario[] = [
   },
   {
     title: "an equal timestamp in another format",
-    was: locked("im-moment", 'at: "2026-01-01T00:00:00Z"'),
-    is: locked("im-moment", 'at: "2026-01-01T01:00:00+01:00"'),
+    was: printLock("im-moment", 'at: "2026-01-01T00:00:00Z"'),
+    is: printLock("im-moment", 'at: "2026-01-01T01:00:00+01:00"'),
     path: ["spec", "at"],
     live: "2026-01-01T00:00:00Z",
     becomes: "2026-01-01T01:00:00+01:00",
   },
 ].map((change) => tried({ ...change, definitions: [lockedKind] }));
 
-function locked(name: string, ...fields: readonly string[]): string {
+function printLock(name: string, ...fields: readonly string[]): string {
   const spec = fields.map((field) => `  ${field}\n`).join("");
   return `apiVersion: shop.example.org/v1\nkind: Lock\nmetadata:\n  name: ${name}\nspec:\n${spec}`;
 }

@@ -50,8 +50,12 @@ export const spellings: readonly Scenario[] = [
   same("base64 with a line break", bytes("spell-bytes-own", '"YWJj\\nZGVm"')),
   same("defaults inside an atomic list", ports("spell-ports-own", "")),
   same("a default that depends on a sibling, inside an atomic list", subjects("spell-subjects-own")),
-  accepted("a quantity in another unit is rewritten", memory("spell-unit", "1Gi"), memory("spell-unit", "1073741824")),
-  accepted(
+  createAcceptedScenario(
+    "a quantity in another unit is rewritten",
+    memory("spell-unit", "1Gi"),
+    memory("spell-unit", "1073741824"),
+  ),
+  createAcceptedScenario(
     "a default spelled out inside an atomic list",
     ports("spell-ports-spelled", ""),
     ports("spell-ports-spelled", ", protocol: TCP"),
@@ -86,10 +90,10 @@ export const spellings: readonly Scenario[] = [
 ];
 
 function same(what: string, manifest: string): Scenario {
-  return accepted(`${what}, as we applied it: nothing changes`, manifest, manifest);
+  return createAcceptedScenario(`${what}, as we applied it: nothing changes`, manifest, manifest);
 }
 
-function accepted(title: string, before: string, manifest: string): Scenario {
+function createAcceptedScenario(title: string, before: string, manifest: string): Scenario {
   return { title, history: [{ by: "ci", apply: before }], manifest, manager: "ci", expected: { answer: "accepted" } };
 }
 
@@ -152,28 +156,28 @@ export const spelledEffects: readonly EffectScenario[] = [
     becomes: "1h30m",
     fix: { id: "use-live-value", leaves: "90m" },
   },
-  excluded(
+  createExclusionScenario(
     "Recreate beside the rollingUpdate that the server filled in",
     deployment("ex-recreate", {}),
     deployment("ex-recreate", { spec: "strategy: {type: Recreate}" }),
     "which stays in the cluster (nobody has set it",
     "spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'",
   ),
-  excluded(
+  createExclusionScenario(
     "null does not take it away",
     deployment("ex-null", {}),
     deployment("ex-null", { spec: "strategy: {type: Recreate, rollingUpdate: null}" }),
     "which stays in the cluster (nobody has set it",
     "spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'",
   ),
-  excluded(
+  createExclusionScenario(
     "a volume that was defaulted to emptyDir",
     deployment("ex-volume", { pod: "volumes: [{name: v}]" }),
     deployment("ex-volume", { pod: "volumes: [{name: v, configMap: {name: c}}]" }),
     "which stays in the cluster (nobody has set it",
     "may not specify more than 1 volume type",
   ),
-  excluded(
+  createExclusionScenario(
     "another handler of a probe, which others hold",
     deployment("ex-probe", { container: "livenessProbe: {tcpSocket: {port: 80}}" }),
     deployment("ex-probe", { container: "livenessProbe: {httpGet: {port: 80}}" }),
@@ -181,7 +185,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     "may not specify more than 1 handler type",
     "ops",
   ),
-  excluded(
+  createExclusionScenario(
     "valueFrom beside a value that others hold",
     deployment("ex-env", { container: "env: [{name: A, value: a}]" }),
     deployment("ex-env", { container: "env: [{name: A, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]" }),
@@ -189,7 +193,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     "may not be specified when `value` is not empty",
     "ops",
   ),
-  excluded(
+  createExclusionScenario(
     "another source of a variable",
     deployment("ex-source", { container: "env: [{name: A, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]" }),
     deployment("ex-source", { container: "env: [{name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}]" }),
@@ -197,7 +201,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     "may not have more than one field specified at a time",
     "ops",
   ),
-  excluded(
+  createExclusionScenario(
     "another handler of a lifecycle hook",
     deployment("ex-hook", { container: "lifecycle: {preStop: {sleep: {seconds: 1}}}" }),
     deployment("ex-hook", { container: "lifecycle: {preStop: {exec: {command: [a]}}}" }),
@@ -205,7 +209,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     "may not specify more than 1 handler type",
     "ops",
   ),
-  excluded(
+  createExclusionScenario(
     "both limits of a budget",
     budget("minAvailable: 1"),
     budget("maxUnavailable: 1"),
@@ -213,7 +217,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     "cannot be both set",
     "ops",
   ),
-  excluded(
+  createExclusionScenario(
     "OnDelete beside a partition",
     stateful("rollingUpdate: {partition: 1}"),
     stateful("type: OnDelete"),
@@ -232,7 +236,7 @@ function stateful(strategy: string): string {
 }
 
 /** `by`: the field manager that applied the object before. */
-function excluded(
+function createExclusionScenario(
   title: string,
   before: string,
   manifest: string,

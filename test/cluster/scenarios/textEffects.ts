@@ -191,7 +191,7 @@ export const textEffects: readonly EffectScenario[] = [
     history: [
       { by: "ops", apply: `${deployment("tx-merged", {})}        - {name: helper, image: "example.org/app:2"}\n` },
     ],
-    manifest: merged("tx-merged"),
+    manifest: printAliasedDeployment("tx-merged"),
     code: "apply-conflict",
     words: '"ops" sets containers[helper].image (live …:2, file …:1)',
     path: ["spec", "template", "spec", "containers", "name=helper", "image"],
@@ -222,7 +222,7 @@ export const textEffects: readonly EffectScenario[] = [
 ];
 
 /** A Deployment whose selector is an alias of its labels. */
-function merged(name: string): string {
+function printAliasedDeployment(name: string): string {
   return `${object("apps/v1", "Deployment", name)}  labels: &common {app: ${name}}
 spec:
   selector: {matchLabels: *common}

@@ -30,7 +30,7 @@ export function changesOf(
 ): readonly Change[] {
   const changes: Change[] = [];
   const note = (path: string, mode: Change["mode"], at: readonly string[], value: unknown): void => {
-    changes.push({ path, mode, object: replaced(object, at, value), read: (from) => valueAt(from, at) });
+    changes.push({ path, mode, object: replaceAt(object, at, value), read: (from) => valueAt(from, at) });
   };
   const visit = (
     value: unknown,
@@ -86,8 +86,8 @@ export function withOtherSelector(object: ClusterObject): readonly Change[] {
     | undefined;
   if (spec?.selector?.matchLabels === undefined || spec.template === undefined) return [];
   const labels = { app: "other" };
-  const relabelled = replaced(object, ["spec", "template", "metadata", "labels"], labels);
-  const changed = replaced(relabelled, ["spec", "selector"], { matchLabels: labels });
+  const relabelled = replaceAt(object, ["spec", "template", "metadata", "labels"], labels);
+  const changed = replaceAt(relabelled, ["spec", "selector"], { matchLabels: labels });
   return [
     { path: ".spec.selector", mode: "change", object: changed, read: (from) => valueAt(from, ["spec", "selector"]) },
   ];
@@ -96,7 +96,7 @@ export function withOtherSelector(object: ClusterObject): readonly Change[] {
 /** The completions of an Indexed Job can change, but only together with its parallelism. */
 export function withOtherCompletions(object: ClusterObject): readonly Change[] {
   if (valueAt(object, ["spec", "completionMode"]) !== "Indexed") return [];
-  const changed = replaced(replaced(object, ["spec", "completions"], 7), ["spec", "parallelism"], 7);
+  const changed = replaceAt(replaceAt(object, ["spec", "completions"], 7), ["spec", "parallelism"], 7);
   return [
     {
       path: ".spec.completions",
@@ -146,7 +146,7 @@ function alike(value: unknown): readonly unknown[] {
   return typeof value === "string" ? [`${value}x`] : [];
 }
 
-function replaced(object: ClusterObject, at: readonly string[], value: unknown): ClusterObject {
+function replaceAt(object: ClusterObject, at: readonly string[], value: unknown): ClusterObject {
   const copy = structuredClone(object);
   let parent = copy as Record<string, unknown>;
   for (const name of at.slice(0, -1)) parent = parent[name] as Record<string, unknown>;

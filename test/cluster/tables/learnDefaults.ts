@@ -113,11 +113,14 @@ const unstable: Value = "\u0000unstable";
 export function learn(version: string, observations: readonly Observation[]): RecordedServerDefaults {
   const types = new Map<string, Map<string, DefaultRule>>();
   const kinds = new Map<string, Map<string, Map<string, DefaultRule>>>();
-  for (const [type, ofType] of grouped(observations, ({ type }) => type)) {
+  for (const [type, ofType] of groupByKey(observations, ({ type }) => type)) {
     const entries = new Map<string, DefaultRule>();
     types.set(type, entries);
-    for (const [field, ofField] of grouped(ofType, ({ field }) => field)) {
-      const { shared, own } = explained(ofField, beyondRules.has(`${type}.${field}`) || beyondRules.has(`${type}.`));
+    for (const [field, ofField] of groupByKey(ofType, ({ field }) => field)) {
+      const { shared, own } = explainObservations(
+        ofField,
+        beyondRules.has(`${type}.${field}`) || beyondRules.has(`${type}.`),
+      );
       if (shared === "unknown" || Object.keys(shared).length > 0) entries.set(field, shared);
       for (const [kind, entry] of own) {
         const ofKind = kinds.get(kind) ?? new Map<string, Map<string, DefaultRule>>();
@@ -133,8 +136,8 @@ export function learn(version: string, observations: readonly Observation[]): Re
 }
 
 /** The rule that fits most kinds is shared. The other kinds get their own. */
-function explained(seen: readonly Observation[], beyond: boolean): Explained {
-  const byKind = [...grouped(seen, ({ kind }) => kind)].sort(
+function explainObservations(seen: readonly Observation[], beyond: boolean): Explained {
+  const byKind = [...groupByKey(seen, ({ kind }) => kind)].sort(
     ([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1),
   );
   const rule = (some: readonly Observation[]): DefaultRule =>
@@ -171,7 +174,7 @@ function ruleFor(seen: readonly Observation[], depth = 2): DefaultRule {
   for (let more = 0; more < depth; more++) {
     for (const feature of [presence, classifySiblingField]) {
       for (const sibling of siblings) {
-        const cases = grouped(seen, ({ siblings }) => feature(sibling, siblings.get(sibling)));
+        const cases = groupByKey(seen, ({ siblings }) => feature(sibling, siblings.get(sibling)));
         const rules = new Map([...cases].map(([key, some]) => [key, ruleFor(some, more)]));
         if (cases.size > 1 && ![...rules.values()].includes("unknown"))
           return { by: sibling, cases: plain(rules, (rule) => rule) };
@@ -193,7 +196,7 @@ function same(a: Value | undefined, b: Value | undefined): boolean {
   return a === undefined || b === undefined ? a === b : equalValues(a, b);
 }
 
-function grouped<T>(items: readonly T[], key: (item: T) => string): ReadonlyMap<string, readonly T[]> {
+function groupByKey<T>(items: readonly T[], key: (item: T) => string): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {
     const group = groups.get(key(item));

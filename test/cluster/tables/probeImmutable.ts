@@ -95,7 +95,7 @@ async function createWith(
   set: Readonly<Record<string, unknown>>,
   status: object | undefined,
 ): Promise<ClusterObject | undefined> {
-  const asked = named(object, name, namespace);
+  const asked = renameObject(object, name, namespace);
   for (const [path, value] of Object.entries(set)) setAt(asked, path.split("."), value);
   const path = await cluster.pathOf(asked);
   await cluster.request({ method: "DELETE", path, query: { gracePeriodSeconds: "0" } });
@@ -124,7 +124,7 @@ async function tryChange(
   { object, read }: Change,
 ): Promise<Pick<Tried, "refused"> | undefined> {
   const { status: _, ...wanted } = object as ClusterObject & { readonly status?: unknown };
-  const fresh = named(wanted, "fresh", live.metadata.namespace);
+  const fresh = renameObject(wanted, "fresh", live.metadata.namespace);
   // A new Job is refused if it brings the selector that was generated for another, unless that counts as chosen by
   // hand.
   if (fresh.kind === "Job") Object.assign(fresh, { spec: { ...(fresh.spec as object), manualSelector: true } });
@@ -149,7 +149,7 @@ async function tryChange(
 }
 
 /** The object as a new one with this name. A CRD's name follows from its kind and group. */
-function named(object: ClusterObject, name: string, namespace: string | undefined): ClusterObject {
+function renameObject(object: ClusterObject, name: string, namespace: string | undefined): ClusterObject {
   const { names, group } = (object.spec ?? {}) as {
     readonly names?: { readonly plural?: string };
     readonly group?: string;

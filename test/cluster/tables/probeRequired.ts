@@ -27,14 +27,14 @@ export async function probeRequired(cluster: ClusterClient): Promise<RecordedVal
       for (const field of struct.absent) optional.add(field);
       for (const { name, at, value } of struct.present) {
         if (typeof value === "string" && allowed.get(name) !== "") {
-          const causes = causesOf(await create(cluster, changed(object, at, `${value}-not`)));
+          const causes = causesOf(await create(cluster, replaceAt(object, at, `${value}-not`)));
           const list =
-            causes?.find(({ field }) => field === printed(at))?.message.split(": supported values: ")[1] ?? "";
+            causes?.find(({ field }) => field === printSteps(at))?.message.split(": supported values: ")[1] ?? "";
           allowed.set(name, (allowed.get(name) ?? list) === list ? list : "");
         }
         if (optional.has(name)) continue;
-        const causes = causesOf(await create(cluster, changed(object, at, undefined)));
-        const place = printed(at);
+        const causes = causesOf(await create(cluster, replaceAt(object, at, undefined)));
+        const place = printSteps(at);
         const own = causes?.find(
           ({ field, reason }) =>
             /^FieldValue(Required|Invalid|NotSupported)$/.test(reason) &&
@@ -120,7 +120,7 @@ function causesOf({ status, text }: ClusterReply): readonly Cause[] | undefined 
 }
 
 /** The path as the server prints it: `spec.ports[0].port`. */
-function printed(at: readonly Step[]): string {
+function printSteps(at: readonly Step[]): string {
   return at.reduce<string>(
     (text, step) => (typeof step === "number" ? `${text}[${step}]` : text === "" ? step : `${text}.${step}`),
     "",
@@ -128,7 +128,7 @@ function printed(at: readonly Step[]): string {
 }
 
 /** The object with another value at a path, or with none. */
-function changed(object: ClusterObject, at: readonly Step[], value: string | undefined): ClusterObject {
+function replaceAt(object: ClusterObject, at: readonly Step[], value: string | undefined): ClusterObject {
   const copy = structuredClone(object);
   let holder = copy as Record<Step, unknown>;
   for (const step of at.slice(0, -1)) holder = holder[step] as Record<Step, unknown>;

@@ -33,7 +33,7 @@ export async function probeResets(cluster: ClusterClient): Promise<ResetFieldsTa
 const endpoints: readonly string[] = ["status", "approval"];
 
 async function rowOf(cluster: ClusterClient, kind: WriteKind): Promise<Readonly<Record<string, readonly string[]>>> {
-  const live = await created(cluster, kind);
+  const live = await createAndRead(cluster, kind);
   const own = findBundledKind(kind.apiVersion, kind.kind)?.subresources ?? [];
   const row: Record<string, readonly string[]> = {};
   for (const endpoint of ["", ...endpoints.filter((name) => own.includes(name))]) {
@@ -45,7 +45,7 @@ async function rowOf(cluster: ClusterClient, kind: WriteKind): Promise<Readonly<
   return row;
 }
 
-async function created(
+async function createAndRead(
   cluster: ClusterClient,
   { apiVersion, kind, base, name = `resets-${Date.now()}` }: WriteKind,
 ): Promise<ClusterObject> {

@@ -142,7 +142,8 @@ async function deploy(
     existing.some((old) => isSame(old, object) && !hasStartedSync(old, object));
   const printVerdicts = (): string =>
     objects.map((object) => [isSynced(object), findError(object) === undefined]).join();
-  for (let [round, last] = [0, ""]; round < 3 && last !== printVerdicts(); round++) {
+  let last = "";
+  for (let round = 0; round < 3 && last !== printVerdicts(); round++) {
     last = printVerdicts();
     const doubtful = objects.filter((object) =>
       object.kind === "Application"

@@ -86,7 +86,8 @@ function compare(before: unknown, after: unknown, path: string): readonly Change
       compare(item, after[index], `${path}[name=${JSON.stringify(namesBefore[index])}]`),
     );
   }
-  const [one = {}, other = {}] = [before, after];
+  const one = before === undefined ? {} : before;
+  const other = after === undefined ? {} : after;
   if (!isJson(one) || !isJson(other) || (path === "" && (before === undefined || after === undefined)))
     return [{ path, before, after }];
   return Object.keys({ ...one, ...other }).flatMap((key) => compare(one[key], other[key], `${path}.${key}`));

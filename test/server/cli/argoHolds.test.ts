@@ -125,7 +125,7 @@ test.each<[Json, boolean]>([
     },
     false,
   ],
-])("argocd-cm has %j", async (settings, isMalformed) => {
+])("a setting of argocd-cm fails --strict only if it is malformed: %j", async (settings, isMalformed) => {
   const { code, stdout } = await run({ before: [a], after: [editedA], settings }, "check -R -f . --strict");
   expect(stdout.includes(`${Object.keys(settings)[0]} of argocd-cm is malformed`)).toBe(isMalformed);
   expect([stdout.includes("Syncs: shop"), code === 0]).toEqual([!isMalformed, !isMalformed]);
@@ -151,7 +151,7 @@ test("a closed window still announces the deletion, and keeps an error", async (
 test.each([
   [false, "blocked sync-window manual"],
   [true, `${syncs} manual`],
-])("a manual sync in a deny window with manualSync: %s", async (manualSync, verdict) => {
+])("a deny window blocks a manual sync unless manualSync is set: %s", async (manualSync, verdict) => {
   const project = { syncWindows: [{ kind: "deny", ...atNoon, manualSync }] };
   expect((await check({ before: [a], after: [editedA], spec: { syncPolicy: {} }, project }))[0]).toBe(verdict);
 });
@@ -165,7 +165,7 @@ test.each<[Json, string]>([
   [{ startedAt: "2026-11-30T11:00:00Z" }, "blocked waiting"],
   [{ startedAt: "2026-11-30T11:00:00Z", phase: "Failed" }, syncs],
   [{ startedAt: "2026-11-30T11:00:00Z", operation: { retry: { refresh: true } } }, syncs],
-])("the last sync has the state %j", async (state, verdict) => {
+])("the verdict follows the state of the last sync: %j", async (state, verdict) => {
   const status = { operationState: { phase: "Running", ...state } };
   expect((await check({ before: [a], after: [editedA], status }))[0]).toBe(verdict);
 });
@@ -231,7 +231,7 @@ test("a commit outside those paths does not correct drift", async () => {
 test.each([
   ["develop", "no-sync unchanged"],
   ["devlop", "undefined undefined"],
-])("the commit switches to the branch %s", async (targetRevision, verdict) => {
+])("a switch to another branch is judged only if the clone has it: %s", async (targetRevision, verdict) => {
   const { lines, stdout } = await checkEdits(
     { before: [a] },
     { "argo/app.yaml": print(createApplication({ source: { ...source, targetRevision } })) },
@@ -246,20 +246,23 @@ test.each<[Json, string]>([
   [{ ignoreApplicationDifferences: [{ jsonPointers: ["/spec/source/path"] }] }, "no-sync unchanged"],
   [{ ignoreApplicationDifferences: [{ jqPathExpressions: [".spec.source"] }] }, "no-sync unchanged"],
   [{ ignoreApplicationDifferences: [{ name: "other", jsonPointers: ["/spec/source/path"] }] }, syncs],
-])("an ApplicationSet with %j changes the path in its template", async (options, verdict) => {
-  const { spec } = createApplication({ source: { ...source, path: "new" } });
-  const set = {
-    ...{ apiVersion: "argoproj.io/v1alpha1", kind: "ApplicationSet", metadata: { name: "set", namespace: "argocd" } },
-    spec: {
-      generators: [{ list: { elements: [{ name: "shop" }] } }],
-      template: { metadata: { name: "{{name}}" }, spec },
-      ...options,
-    },
-  };
-  expect((await check({ before: [a], files: { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) } }))[0]).toBe(
-    verdict,
-  );
-});
+])(
+  "a new path in an ApplicationSet's template syncs only if the set may update the Application: %j",
+  async (options, verdict) => {
+    const { spec } = createApplication({ source: { ...source, path: "new" } });
+    const set = {
+      ...{ apiVersion: "argoproj.io/v1alpha1", kind: "ApplicationSet", metadata: { name: "set", namespace: "argocd" } },
+      spec: {
+        generators: [{ list: { elements: [{ name: "shop" }] } }],
+        template: { metadata: { name: "{{name}}" }, spec },
+        ...options,
+      },
+    };
+    expect(
+      (await check({ before: [a], files: { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) } }))[0],
+    ).toBe(verdict);
+  },
+);
 
 test.each<[string, Json, string]>([
   ["/spec/sources/0/path", {}, "no-sync unchanged"],

@@ -303,20 +303,23 @@ test.each([
     ["blocked comparison-error", "update widgets.example.com later", "update w later", "error apply-fails", waits],
   ],
   ["ServerSideApply=false", ["may-stay-out-of-sync changed", "update widgets.example.com", "update w"]],
-])("a field is added to a CRD and to its object at once, with %s", async (option, expected) => {
-  const before = createWidgetObjects({ shape: "round" });
-  const after = createWidgetObjects({ shape: "round", colour: "red" });
-  expect(
-    (
-      await check({
-        before,
-        after,
-        spec: withOptions(option),
-        project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] },
-      })
-    ).filter((line) => !/^information (?!deferred)/.test(line)),
-  ).toEqual(expected);
-});
+])(
+  "the sync of a field that is added to a CRD and to its object at once is predicted with %s",
+  async (option, expected) => {
+    const before = createWidgetObjects({ shape: "round" });
+    const after = createWidgetObjects({ shape: "round", colour: "red" });
+    expect(
+      (
+        await check({
+          before,
+          after,
+          spec: withOptions(option),
+          project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] },
+        })
+      ).filter((line) => !/^information (?!deferred)/.test(line)),
+    ).toEqual(expected);
+  },
+);
 
 test.each([
   [
@@ -326,38 +329,44 @@ test.each([
   ],
   ["ServerSideApply=true", false, [syncs, "update a", "fail w later", "warning unknown-field"]],
   ["ServerSideApply=false", true, [syncs, "update a", "fail w later", "warning unknown-field"]],
-])("an object with hook: Skip gets an unknown field, with %s, and exists: %s", async (option, exists, expected) => {
-  const [definition, widget] = createWidgetObjects({ shape: "round" });
-  const skipped = createManifest("example.com/v1", "Widget", "w", { spec: { shap: "round" } }, { hook: "Skip" });
-  const commit = {
-    before: [a, definition, ...(exists ? [widget] : [])],
-    after: [editedA, definition, skipped],
-    spec: withOptions(option),
-  };
-  const lines = await check({ ...commit, project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } });
-  expect(lines.filter((line) => !line.includes(definition.metadata.name))).toEqual(expected);
-});
+])(
+  "an unknown field in an object with hook: Skip is judged under %s (exists: %s)",
+  async (option, exists, expected) => {
+    const [definition, widget] = createWidgetObjects({ shape: "round" });
+    const skipped = createManifest("example.com/v1", "Widget", "w", { spec: { shap: "round" } }, { hook: "Skip" });
+    const commit = {
+      before: [a, definition, ...(exists ? [widget] : [])],
+      after: [editedA, definition, skipped],
+      spec: withOptions(option),
+    };
+    const lines = await check({ ...commit, project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } });
+    expect(lines.filter((line) => !line.includes(definition.metadata.name))).toEqual(expected);
+  },
+);
 
 test.each([
   ["ServerSideDiff=true", "blocked comparison-error"],
   ["ServerSideDiff=false", syncs],
-])("a client-side apply replaces value with valueFrom, with %s", async (option, verdict) => {
-  const createDeployment = (variable: Json): Manifest => {
-    const labels = { app: "web" };
-    const containers = [{ name: "web", image: "web:1", env: [{ name: "REGION", ...variable }] }];
-    const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
-    return createManifest("apps/v1", "Deployment", "web", { spec });
-  };
-  const application = createApplication();
-  const metadata = { ...application.metadata, annotations: { "argocd.argoproj.io/compare-options": option } };
-  const lines = await check({
-    before: [createDeployment({ value: "north" })],
-    after: [createDeployment({ valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } })],
-    files: { "argo/app.yaml": print({ ...application, metadata }) },
-  });
-  expect(lines[0]).toBe(verdict);
-  expect(lines.includes("error apply-fails")).toBe(verdict !== syncs);
-});
+])(
+  "replacing value with valueFrom in a client-side apply is blocked only by a server-side diff: %s",
+  async (option, verdict) => {
+    const createDeployment = (variable: Json): Manifest => {
+      const labels = { app: "web" };
+      const containers = [{ name: "web", image: "web:1", env: [{ name: "REGION", ...variable }] }];
+      const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
+      return createManifest("apps/v1", "Deployment", "web", { spec });
+    };
+    const application = createApplication();
+    const metadata = { ...application.metadata, annotations: { "argocd.argoproj.io/compare-options": option } };
+    const lines = await check({
+      before: [createDeployment({ value: "north" })],
+      after: [createDeployment({ valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } })],
+      files: { "argo/app.yaml": print({ ...application, metadata }) },
+    });
+    expect(lines[0]).toBe(verdict);
+    expect(lines.includes("error apply-fails")).toBe(verdict !== syncs);
+  },
+);
 
 const localSource = { repoURL: "https://git.example.com/acme/fleet.git", path: "app" };
 const chartFiles = { "app/Chart.yaml": "name: web\nversion: 1.0.0\n", "prod.yaml": "" };
@@ -440,7 +449,7 @@ test.each<[Json, string, Json, string | undefined]>([
   [withPattern(), "v3.4.0", {}, undefined],
   [withPattern({ ignoreMissingValueFiles: true }), "v3.2.11", {}, "Argo CD before 3.4 skips a pattern in valueFiles"],
   [withPattern({ ignoreMissingValueFiles: true }), "v3.4.0", {}, undefined],
-])("the source of %j in Argo CD %s with %j", (spec, version, data, reason) => {
+])("the version and settings of Argo CD decide about the source of %j: %s with %j", (spec, version, data, reason) => {
   const settings = fromPlainJson({ metadata: { labels: { "app.kubernetes.io/version": version } }, data });
   const deployerConfig = { controller: toControllerObject(fromPlainJson(createApplication(spec))), settings };
   const unit = {
@@ -477,45 +486,51 @@ test.each<[string, string, Json, string, readonly string[]]>([
   ["a tag that has moved", "v1.0.0", {}, "2", ["syncs", "now", "now"]],
   ["a branch", "main", { selfHeal: true }, "1", ["syncs", "now", "now"]],
   ["a tag with selfHeal", "v1.0.0", { selfHeal: true }, "1", ["syncs", "now", "never"]],
-])("drift and a hook under %s", (_, targetRevision, automated, revision, expected) => {
-  const source = { ...localSource, targetRevision };
-  const application = createApplication({ source, syncPolicy: { automated } });
-  const status = { sync: { revision }, operationState: { phase: "Succeeded", syncResult: { source, revision: "1" } } };
-  const steps = (["member", "hook"] as const).map((role): ApplyStep => {
-    const annotations = fromPlainJson(role === "hook" ? hook().metadata.annotations : {});
-    const flags = {
-      differsAfterApply: false,
-      differsAfterOwnSync: false,
-      hasHookAnnotation: role === "hook",
-      hasIgnoredEdit: false,
+])(
+  "whether drift is corrected and a hook runs depends on the sync policy and revision: %s",
+  (_, targetRevision, automated, revision, expected) => {
+    const source = { ...localSource, targetRevision };
+    const application = createApplication({ source, syncPolicy: { automated } });
+    const status = {
+      sync: { revision },
+      operationState: { phase: "Succeeded", syncResult: { source, revision: "1" } },
     };
-    return {
-      ...{
-        role,
-        object: { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: role },
-        action: "update",
-        exists: true,
+    const steps = (["member", "hook"] as const).map((role): ApplyStep => {
+      const annotations = fromPlainJson(role === "hook" ? hook().metadata.annotations : {});
+      const flags = {
+        differsAfterApply: false,
+        differsAfterOwnSync: false,
+        hasHookAnnotation: role === "hook",
+        hasIgnoredEdit: false,
+      };
+      return {
+        ...{
+          role,
+          object: { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: role },
+          action: "update",
+          exists: true,
+        },
+        ...{
+          isUncertain: false,
+          mayHaveDrifted: false,
+          hasCorrectedDrift: false,
+          isKindMissing: false,
+          sharedWith: undefined,
+        },
+        facts: { ...flags, state: "differs", isNamespaced: true, annotations },
+        getLiveObject: () => undefined,
+      };
+    });
+    const { decision, getFate } = runSync(
+      {
+        controller: toControllerObject(fromPlainJson(application)),
+        liveController: fromPlainJson({ ...application, status }),
       },
-      ...{
-        isUncertain: false,
-        mayHaveDrifted: false,
-        hasCorrectedDrift: false,
-        isKindMissing: false,
-        sharedWith: undefined,
-      },
-      facts: { ...flags, state: "differs", isNamespaced: true, annotations },
-      getLiveObject: () => undefined,
-    };
-  });
-  const { decision, getFate } = runSync(
-    {
-      controller: toControllerObject(fromPlainJson(application)),
-      liveController: fromPlainJson({ ...application, status }),
-    },
-    { name: "shop", steps, hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 },
-  );
-  expect([decision?.verdict, ...steps.map((step) => getFate(step)?.when)]).toEqual(expected);
-});
+      { name: "shop", steps, hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 },
+    );
+    expect([decision?.verdict, ...steps.map((step) => getFate(step)?.when)]).toEqual(expected);
+  },
+);
 
 test("empty options of another source type are no error", async () => {
   expect(

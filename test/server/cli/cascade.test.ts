@@ -89,7 +89,7 @@ test.each([
   [{ suspend: true }, ["apps"]],
   [{ deletionPolicy: "Orphan" }, ["apps"]],
   [{ prune: false, deletionPolicy: "Delete" }, ["apps", "settings"]],
-])("a Kustomization with %j", async (spec, deleted) => {
+])("a deleted Kustomization takes its objects along as its spec says: %j", async (spec, deleted) => {
   expect(await check(kustomization("apps", "root", [settings], spec), [settings])).toMatchObject({ deleted, gaps: [] });
 });
 
@@ -144,24 +144,27 @@ test.each([
   [["resources-finalizer.argocd.argoproj.io/background"], "in-cluster", ["app", "service"], 0],
   [["resources-finalizer.argocd.argoproj.io"], "remote", ["app"], 1],
   [[], "in-cluster", ["app"], 0],
-])("an Application with the finalizers %j for %s", async (finalizers, name, deleted, gapCount) => {
-  const members = [
-    create("v1", "Service", "service"),
-    create("v1", "Secret", "kept", { annotations: { "argocd.argoproj.io/sync-options": "Delete=false" } }),
-  ];
-  const resources = members.map(({ kind, metadata }) => ({
-    version: "v1",
-    kind,
-    namespace: "shop",
-    name: metadata.name,
-  }));
-  const rest = { spec: { destination: { name } }, status: { resources } };
-  const found = await check(
-    create("argoproj.io/v1alpha1", "Application", "app", { ...trackedBy("root"), finalizers }, rest),
-    members,
-  );
-  expect([found.deleted, found.gaps.length]).toEqual([deleted, gapCount]);
-});
+])(
+  "a deleted Application's finalizers and destination decide what goes with it: %j for %s",
+  async (finalizers, name, deleted, gapCount) => {
+    const members = [
+      create("v1", "Service", "service"),
+      create("v1", "Secret", "kept", { annotations: { "argocd.argoproj.io/sync-options": "Delete=false" } }),
+    ];
+    const resources = members.map(({ kind, metadata }) => ({
+      version: "v1",
+      kind,
+      namespace: "shop",
+      name: metadata.name,
+    }));
+    const rest = { spec: { destination: { name } }, status: { resources } };
+    const found = await check(
+      create("argoproj.io/v1alpha1", "Application", "app", { ...trackedBy("root"), finalizers }, rest),
+      members,
+    );
+    expect([found.deleted, found.gaps.length]).toEqual([deleted, gapCount]);
+  },
+);
 
 const argoFinalizers = ["resources-finalizer.argocd.argoproj.io"];
 const ownedBy = (name: string) => ({ ownerReferences: [{ kind: "ApplicationSet", name }] });

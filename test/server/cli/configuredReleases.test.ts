@@ -37,7 +37,7 @@ test.each([
   ["app/values.yaml", ["generated"]],
   ["app/oci.yaml", ["remote"]],
   ["app/other.yaml", []],
-])("-f %s", async (file, names) => {
+])("-f %s selects only the Flux releases that use the file", async (file, names) => {
   const variables = { PATH: `${pathWithHelm()}:${process.env.PATH}` };
   const { stdout } = await cli(`check -f ${file} -o json`, { cwd: folderWith(tree).root, cluster: {}, variables });
   const { units }: JsonReport = JSON.parse(stdout);

@@ -12,11 +12,11 @@ const flux = (name: string, prune = true): string =>
   `---\napiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: ${name}, namespace: flux}\nspec: {path: ./${name}, prune: ${prune}}\n`;
 const entry = (manager: string, day = 1): string =>
   `{manager: ${manager}, operation: Apply, apiVersion: v1, time: "2026-01-0${day}T00:00:00Z", fieldsType: FieldsV1, fieldsV1: {}}`;
-const tracked = (name = "apps", entries = entry("kustomize-controller")): string =>
+const printTracking = (name = "apps", entries = entry("kustomize-controller")): string =>
   `, labels: {kustomize.toolkit.fluxcd.io/name: ${name}, kustomize.toolkit.fluxcd.io/namespace: flux}, managedFields: [${entries}]`;
 const inventory = (...ids: readonly string[]): string =>
   `${flux("apps")}status: {inventory: {entries: [${["web__ConfigMap", ...ids].map((id) => `{id: shop_${id}, v: v1}`)}]}}\n`;
-const web = object("ConfigMap", "web", tracked());
+const web = object("ConfigMap", "web", printTracking());
 
 async function check(live: string, prune = true): Promise<JsonReport & { readonly code: number }> {
   const { root } = folderWith({
@@ -36,8 +36,8 @@ const gapsIn = ({ units }: JsonReport): readonly string[] =>
 test("lists every deletion, data loss first", async () => {
   const names = Array.from({ length: 70 }, (_, index) => `old-${index}`);
   const live = [
-    ...names.map((name) => object("ConfigMap", name, tracked())),
-    object("PersistentVolumeClaim", "data", tracked()),
+    ...names.map((name) => object("ConfigMap", name, printTracking())),
+    object("PersistentVolumeClaim", "data", printTracking()),
   ];
   const report = await check(
     web + live.join("") + inventory(...names.map((name) => `${name}__ConfigMap`), "data__PersistentVolumeClaim"),
@@ -49,23 +49,23 @@ test("lists every deletion, data loss first", async () => {
 test("without the inventory, finds deletions by tracking labels, but not by copied ones", async () => {
   const report = await check(
     web +
-      object("Secret", "old", tracked()) +
-      object("Endpoints", "copy", tracked("apps", entry("kube-controller-manager"))),
+      object("Secret", "old", printTracking()) +
+      object("Endpoints", "copy", printTracking("apps", entry("kube-controller-manager"))),
   );
   expect([deletedIn(report), gapsIn(report)]).toEqual([["old"], []]);
 });
 
-const untracked = (manager: string): string => object("ConfigMap", "web", `, managedFields: [${entry(manager)}]`);
+const printUntracked = (manager: string): string => object("ConfigMap", "web", `, managedFields: [${entry(manager)}]`);
 
 test("saved objects that Flux wrote without tracking labels give no deletions and no gap", async () => {
-  const report = await check(untracked("kustomize-controller"));
+  const report = await check(printUntracked("kustomize-controller"));
   expect([deletedIn(report), gapsIn(report)]).toEqual([[], []]);
 });
 
 test.each([
   [
     "no inventory or tracking label exists",
-    untracked("kubectl"),
+    printUntracked("kubectl"),
     /^deletions were not checked: Kustomization apps was not read/,
   ],
   ["a missing object cannot be read", web + inventory("old__Secret"), /^deletions were not checked: Secret shop.old/],
@@ -77,10 +77,10 @@ test.each([
 });
 
 const withArgo = (day: number): string =>
-  `${tracked("apps", `${entry("kustomize-controller", 2)}, ${entry("argocd-controller", day)}`)}, annotations: {argocd.argoproj.io/tracking-id: "shop:/ConfigMap:shop/web"}`;
+  `${printTracking("apps", `${entry("kustomize-controller", 2)}, ${entry("argocd-controller", day)}`)}, annotations: {argocd.argoproj.io/tracking-id: "shop:/ConfigMap:shop/web"}`;
 
 test.each([
-  ["another Kustomization", tracked("platform"), ["Kustomization platform"]],
+  ["another Kustomization", printTracking("platform"), ["Kustomization platform"]],
   ["an Application that wrote last", withArgo(3), ["Application shop"]],
   ["no Application that the object has moved from", withArgo(1), []],
 ])("a shared object names %s", async (_, metadata, others) => {
@@ -105,7 +105,7 @@ test.each([
     state: "live",
     source,
     readAt: 0,
-    object: objectOf(object("ConfigMap", `of-${name}`, tracked(name))),
+    object: objectOf(object("ConfigMap", `of-${name}`, printTracking(name))),
   });
   const cluster = Object.fromEntries(running.map((name) => [`of-${name}`, answer(name)]));
   const { findings }: JsonReport = JSON.parse(

@@ -105,7 +105,7 @@ test.each([
     'Remove the line to leave it to "portal-server"',
   ],
   [" --server-side", "Apply will fail", 'Remove the line to leave it to "portal-server"'],
-])("kubectl apply%s with an empty key", async (flags, message, advice) => {
+])("kubectl apply%s with an empty key fails --fail-on data-loss, with advice", async (flags, message, advice) => {
   const manifest = inShop(secret(blank));
   const { root } = folderWith({ "secret.yaml": print(manifest), "live.yaml": print(fill(toLive(manifest))) });
   const { code, stdout } = await cli(`check -f secret.yaml --live live.yaml --fail-on data-loss -o json${flags}`, {

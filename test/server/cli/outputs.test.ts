@@ -86,7 +86,7 @@ test("no escape sequence from names, flags or file contents reaches the terminal
 });
 
 /** The program itself, as a shell starts it. */
-async function started(command: string, isRead = true) {
+async function runInShell(command: string, isRead = true) {
   const child = spawn("bash", ["-c", command], { env: { ...process.env, NODE: process.execPath, MAIN: main } });
   const out = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const) {
@@ -102,19 +102,21 @@ async function started(command: string, isRead = true) {
 test("a pipe given with -f is read, even if its writer is slow", async () => {
   const { root, write } = folderWith({ "live/other.yaml": "" });
   const late = `<(sleep 0.2; cat '${write("a.yaml", manifest)}')`;
-  const { code, stdout } = await started(`exec "$NODE" "$MAIN" check -f ${late} --live '${root}/live' --color never`);
+  const { code, stdout } = await runInShell(
+    `exec "$NODE" "$MAIN" check -f ${late} --live '${root}/live' --color never`,
+  );
   expect(stdout).toContain("1 object in 1 file");
   expect(code).toBe(0);
 });
 
 test("a closed stdout: exit code 74 and no stack trace", async () => {
-  expect(await started('exec "$NODE" "$MAIN" --help', false)).toEqual({ code: 74, stdout: "", stderr: "" });
+  expect(await runInShell('exec "$NODE" "$MAIN" --help', false)).toEqual({ code: 74, stdout: "", stderr: "" });
 });
 
 test("a deleted working directory: exit code 2", async () => {
   const { root } = folderWith({ "gone/x": "" });
   const gone = path.join(root, "gone");
-  expect(await started(`cd '${gone}' && rm -r '${gone}' && exec "$NODE" "$MAIN" check -f .`)).toEqual({
+  expect(await runInShell(`cd '${gone}' && rm -r '${gone}' && exec "$NODE" "$MAIN" check -f .`)).toEqual({
     code: 2,
     stdout: "",
     stderr: "error: cannot read .: no such file or folder\n",

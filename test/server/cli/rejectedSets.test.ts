@@ -79,6 +79,6 @@ test.each([
   ],
   ["a number with goTemplate", go, list("{app: a, replicas: 3}"), "{{ .app }}"],
   ["braces in a string", go, list("{app: a}"), '{{ .app }}{{ if eq .app "}} {{ app }}" }}x{{ end }}'],
-])("%s is none", async (_, options, generator, name) => {
+])("%s is no error", async (_, options, generator, name) => {
   expect(await listErrors(options, generator, name)).toEqual([]);
 });

@@ -105,11 +105,14 @@ test.each<[string, Json, Json, string | undefined]>([
   ["an immutable Secret", createExternalSecret(), { ...generatedSecret, immutable: true }, undefined],
   ["no other key", createExternalSecret(), createSecret("kubectl-create", "sso"), undefined],
   ["its own Secret", createExternalSecret(), ownedSecret, undefined],
-])("an ExternalSecret with %s", async (_, manifest, secret, text) => {
-  expect(await checkManifest(manifest, createCluster([secret]).cluster)).toEqual(
-    text === undefined ? [] : [expect.stringContaining(text)],
-  );
-});
+])(
+  "an ExternalSecret is reported only if it may delete keys or has conflicting policies: %s",
+  async (_, manifest, secret, text) => {
+    expect(await checkManifest(manifest, createCluster([secret]).cluster)).toEqual(
+      text === undefined ? [] : [expect.stringContaining(text)],
+    );
+  },
+);
 
 test("the Secret of an ExternalSecret that has synced is not read", async () => {
   const { cluster } = createCluster([{ ...createExternalSecret(), status: { refreshTime: "2026-01-01T00:00:00Z" } }]);
@@ -180,10 +183,13 @@ test.each<[string, readonly Json[], readonly string[]]>([
   ["never refreshes", [createExternalSecret({ creationPolicy: "Orphan" }, { refreshPolicy: "CreatedOnce" })], []],
   ["has another target by now", [createExternalSecret({ creationPolicy: "Orphan", name: "other" })], []],
   ["is gone", [], []],
-])("a key for a Secret without an owner, whose ExternalSecret %s", async (_, externalSecrets, texts) => {
-  const messages = await checkManifest(secretManifest, createCluster([unownedSecret, ...externalSecrets]).cluster);
-  expect(messages).toEqual(texts.map((text) => expect.stringContaining(text)));
-});
+])(
+  "a key for a Secret without an owner is judged by its ExternalSecret, which %s",
+  async (_, externalSecrets, texts) => {
+    const messages = await checkManifest(secretManifest, createCluster([unownedSecret, ...externalSecrets]).cluster);
+    expect(messages).toEqual(texts.map((text) => expect.stringContaining(text)));
+  },
+);
 
 test("an ExternalSecret that may not be read may have the policy Orphan", async () => {
   const { cluster } = createCluster([unownedSecret]);
@@ -248,30 +254,33 @@ test.each([
   ["has lost an object", "other", "deployed", 1],
   ["has adopted an object", "shop", "deployed", 1],
   ["has adopted it from a release that is gone", "shop", "uninstalled", 0],
-])("a release that %s", async (_, owner, status, count) => {
-  const [sharedManifest = ""] = templates;
-  const items = [
-    createMembers(owner)[0],
-    createMembers("shop")[1],
-    createReleaseSecret("shop", templates.join("---\n")),
-    createReleaseSecret("other", sharedManifest, status),
-  ];
-  const { root: cwd } = folderWith({
-    ...chart,
-    "live.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }),
-  });
-  const messages = await listMessages(`${checkChart} --live live.json`, { cwd, variables: { PATH: pathWithHelm() } });
-  expect(messages).toEqual(
-    Array(count).fill(expect.stringContaining("also applied by release other: each upgrade takes it back")),
-  );
-});
+])(
+  "a release that %s has a second owner only while the other release is installed",
+  async (_, owner, status, count) => {
+    const [sharedManifest = ""] = templates;
+    const items = [
+      createMembers(owner)[0],
+      createMembers("shop")[1],
+      createReleaseSecret("shop", templates.join("---\n")),
+      createReleaseSecret("other", sharedManifest, status),
+    ];
+    const { root: cwd } = folderWith({
+      ...chart,
+      "live.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }),
+    });
+    const messages = await listMessages(`${checkChart} --live live.json`, { cwd, variables: { PATH: pathWithHelm() } });
+    expect(messages).toEqual(
+      Array(count).fill(expect.stringContaining("also applied by release other: each upgrade takes it back")),
+    );
+  },
+);
 
 test.each<[string, Json, number]>([
   ["active", {}, 1],
   ["suspended", { suspend: true }, 0],
   ["for another release by now", { releaseName: "other" }, 0],
   ["deleted", undefined, 0],
-])("a HelmRelease that is %s", async (_, spec, count) => {
+])("a HelmRelease is a second owner only while it upgrades this release: it is %s", async (_, spec, count) => {
   const labels = { "helm.toolkit.fluxcd.io/name": "shop", "helm.toolkit.fluxcd.io/namespace": "shop" };
   const helmRelease = spec && {
     apiVersion: "helm.toolkit.fluxcd.io/v2",

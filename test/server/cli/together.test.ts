@@ -313,7 +313,7 @@ test("-k checks the rendered objects, and locates findings in their source files
     "base/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  mode: fast\n",
     "prod/kustomization.yaml": "resources: [../base]\nnamespace: prod\n",
     "test/kustomization.yaml": "resources: [../base]\nnamespace: test\n",
-    "live/web.yaml": saved("prod", "slow"),
+    "live/web.yaml": printSavedObject("prod", "slow"),
   };
   const { stdout } = await check(tree, "-k prod --live live --field-manager ci -o json");
   const { findings: found, objects } = JSON.parse(stdout) as JsonReport;
@@ -323,7 +323,7 @@ test("-k checks the rendered objects, and locates findings in their source files
   ]);
 });
 
-const saved = (namespace: string, mode: string): string => `apiVersion: v1
+const printSavedObject = (namespace: string, mode: string): string => `apiVersion: v1
 kind: ConfigMap
 metadata:
   name: web

@@ -33,7 +33,7 @@ const anyStep: fc.Arbitrary<Step> = fc.record({
 
 type Live = ObjectWithManagedFields | undefined;
 
-function applied(live: Live, step: Step, time: string): ApplyOutcome {
+function applyStep(live: Live, step: Step, time: string): ApplyOutcome {
   return predictApply({
     live,
     config: value(step.object),
@@ -48,7 +48,7 @@ function applied(live: Live, step: Step, time: string): ApplyOutcome {
 }
 
 /** Serialised, as a server stores it. */
-function stored(object: Value, records: readonly ManagedFieldsEntry[]): ObjectWithManagedFields {
+function toStoredObject(object: Value, records: readonly ManagedFieldsEntry[]): ObjectWithManagedFields {
   const metadata = valueAt(object, "metadata");
   const encoded = encodeManagedFields(records);
   const kept = new Map([
@@ -66,10 +66,10 @@ function after(live: Live, step: Step, at: number): Live {
   if (step.verb === "update") {
     const object = value(step.object);
     const written = { live, object, type: widgetType, manager: step.by, subresource: "", resetFields: emptySet, time };
-    return stored(object, predictUpdate(written));
+    return toStoredObject(object, predictUpdate(written));
   }
-  const outcome = applied(live, step, time);
-  return outcome.verdict === "accepted" ? stored(outcome.object, outcome.managedFields) : live;
+  const outcome = applyStep(live, step, time);
+  return outcome.verdict === "accepted" ? toStoredObject(outcome.object, outcome.managedFields) : live;
 }
 
 const check = (law: (live: ObjectWithManagedFields, step: Step) => void): void => {
@@ -85,14 +85,17 @@ const check = (law: (live: ObjectWithManagedFields, step: Step) => void): void =
 
 const now = "2026-02-01T00:00:00Z";
 
-function owned(entries: readonly ManagedFieldsEntry[], wanted: (entry: ManagedFieldsEntry) => boolean): FieldSet {
+function collectFields(
+  entries: readonly ManagedFieldsEntry[],
+  wanted: (entry: ManagedFieldsEntry) => boolean,
+): FieldSet {
   return entries.filter(wanted).reduce((set, { fields }) => union(set, fields), emptySet);
 }
 
 describe("laws of the whole chain", () => {
   test("managedFields round-trip through storage, in order", () =>
     check((live) => {
-      const again = stored(live.object, live.managedFields);
+      const again = toStoredObject(live.object, live.managedFields);
       expect(live.problems).toEqual([]);
       expect(again.managedFields.map(serializeManagerIdentity)).toEqual(
         live.managedFields.map(serializeManagerIdentity),
@@ -104,40 +107,40 @@ describe("laws of the whole chain", () => {
 
   test("an apply predicted clean has no conflict when it is replayed, and then changes nothing", () =>
     check((live, step) => {
-      const first = applied(live, step, now);
+      const first = applyStep(live, step, now);
       if (first.verdict !== "accepted") return;
-      const result = stored(first.object, first.managedFields);
-      expect(applied(result, step, "2026-03-01T00:00:00Z")).toMatchObject({ verdict: "accepted", unchanged: true });
-      const forced = applied(result, { ...step, verb: "force" }, "2026-03-01T00:00:00Z");
+      const result = toStoredObject(first.object, first.managedFields);
+      expect(applyStep(result, step, "2026-03-01T00:00:00Z")).toMatchObject({ verdict: "accepted", unchanged: true });
+      const forced = applyStep(result, { ...step, verb: "force" }, "2026-03-01T00:00:00Z");
       expect(forced).toMatchObject({ verdict: "accepted", unchanged: true, managedFields: result.managedFields });
     }));
 
   test("force changes nothing about an apply that is clean without it", () =>
     check((live, step) => {
-      const outcome = applied(live, step, now);
-      if (outcome.verdict === "accepted") expect(applied(live, { ...step, verb: "force" }, now)).toEqual(outcome);
+      const outcome = applyStep(live, step, now);
+      if (outcome.verdict === "accepted") expect(applyStep(live, { ...step, verb: "force" }, now)).toEqual(outcome);
     }));
 
   test("without force no other manager's field changes, or is removed except with a parent that only the applier owned", () =>
     check((live, step) => {
-      const outcome = applied(live, step, now);
+      const outcome = applyStep(live, step, now);
       if (outcome.verdict !== "accepted") return;
       const isSelf = (entry: ManagedFieldsEntry): boolean => entry.manager === step.by && entry.operation === "Apply";
       const observed = {
-        before: stored(live.object, []).object,
-        after: stored(outcome.object, []).object,
-        last: owned(live.managedFields, isSelf),
-        now: owned(outcome.managedFields, isSelf),
-        others: owned(live.managedFields, (entry) => !isSelf(entry)),
+        before: toStoredObject(live.object, []).object,
+        after: toStoredObject(outcome.object, []).object,
+        last: collectFields(live.managedFields, isSelf),
+        now: collectFields(outcome.managedFields, isSelf),
+        others: collectFields(live.managedFields, (entry) => !isSelf(entry)),
       };
       expect(takenFromOthers(observed, widgetType)).toEqual([]);
     }));
 
   test("every conflicting field has another owner, is named in the message, and loses that owner after force", () =>
     check((live, step) => {
-      const outcome = applied(live, step, now);
+      const outcome = applyStep(live, step, now);
       if (outcome.verdict !== "conflict") return;
-      const forced = applied(live, { ...step, verb: "force" }, now);
+      const forced = applyStep(live, { ...step, verb: "force" }, now);
       // Pruning may leave a null behind that validation refuses.
       if (forced.verdict === "refused") return;
       if (forced.verdict !== "accepted") throw new Error(`force: ${forced.verdict}`);
@@ -145,8 +148,8 @@ describe("laws of the whole chain", () => {
         const identity = serializeManagerIdentity(manager);
         const isOther = (entry: ManagedFieldsEntry): boolean => serializeManagerIdentity(entry) === identity;
         const isInvented = live.managedFields.length === 0 && manager.manager === "before-first-apply";
-        expect(isInvented || has(owned(live.managedFields, isOther), path)).toBe(true);
-        expect(has(owned(forced.managedFields, isOther), path)).toBe(false);
+        expect(isInvented || has(collectFields(live.managedFields, isOther), path)).toBe(true);
+        expect(has(collectFields(forced.managedFields, isOther), path)).toBe(false);
         expect(outcome.message).toContain(printPath(path));
       }
     }));

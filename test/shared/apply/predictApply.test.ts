@@ -19,7 +19,7 @@ const spec = {
 };
 
 describe("conflicts", () => {
-  test("one field of one manager", () => {
+  test("one field of one manager gives the server's message", () => {
     const held = live(deployment(spec), owns("hpa=Update/scale", '{"f:spec":{"f:replicas":{}}}', "apps/v1"));
     expect(applying(deployment({ replicas: 3 }), { live: held })).toMatchObject({
       verdict: "conflict",
@@ -167,7 +167,7 @@ describe("refused", () => {
       409,
       'Operation cannot be fulfilled on widgets.example.dev "w": uid mismatch: the provided object specified uid other, and no existing object was found',
     ],
-  ])("a uid other than that %s", (_, subresource, found, code, message) => {
+  ])("a mismatched uid is handled as by the server: %s", (_, subresource, found, code, message) => {
     const widget = (metadata: object) => ({
       apiVersion: "example.dev/v1",
       kind: "Widget",
@@ -210,7 +210,7 @@ describe("accepted", () => {
     ]);
   });
 
-  test("created", () => {
+  test("a new object is created, and its fields belong to the applier", () => {
     const outcome = applying(configMap({ a: "1" }));
     expect(outcome).toMatchObject({ verdict: "accepted", created: true });
     expect(outcome.verdict === "accepted" && owners(outcome.managedFields)).toEqual(['me {"f:data":{"f:a":{}}}']);

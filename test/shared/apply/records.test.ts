@@ -80,7 +80,7 @@ test("encoding sorts Apply entries first, then by time, manager, version and sub
   expect(encodeManagedFields([])).toBeUndefined();
 });
 
-test("a conflict's cause, and kubectl's advice", () => {
+test("a conflict is printed as the server's cause and message", () => {
   const conflict = { manager: owns("hpa=Update/scale", "{}", "apps/v1"), path: fieldPath("spec", "replicas") };
   expect(formatConflictCause(conflict)).toEqual({
     message: 'conflict with "hpa" with subresource "scale" using apps/v1',

@@ -14,7 +14,7 @@ const configMap = (content: object, annotations?: object): Value =>
     metadata: { name: "x", ...(annotations && { annotations }) },
     ...content,
   });
-const annotated = (text: string): Value => configMap({}, { [lastAppliedAnnotation]: text });
+const annotate = (text: string): Value => configMap({}, { [lastAppliedAnnotation]: text });
 
 test("the annotation holds the whole manifest, including nulls, but not itself", () => {
   const object = withLastApplied(
@@ -27,12 +27,12 @@ test("the annotation holds the whole manifest, including nulls, but not itself",
 
 test.each([
   ["no annotation", configMap({}), {}],
-  ["an empty text", annotated(""), {}],
-  ["null", annotated("null"), {}],
-  ["another object", annotated('{"kind":"Secret"}'), { value: new Map([["kind", "Secret"]]) }],
-  ["no JSON", annotated("kind: Secret"), { problem: 'unexpected "k" at offset 0' }],
-  ["a list", annotated("[]"), { problem: "it is no map" }],
-  ["excessive nesting", annotated("[".repeat(260_000)), { problem: "nested deeper than 256 levels at offset 257" }],
+  ["an empty text", annotate(""), {}],
+  ["null", annotate("null"), {}],
+  ["another object", annotate('{"kind":"Secret"}'), { value: new Map([["kind", "Secret"]]) }],
+  ["no JSON", annotate("kind: Secret"), { problem: 'unexpected "k" at offset 0' }],
+  ["a list", annotate("[]"), { problem: "it is no map" }],
+  ["excessive nesting", annotate("[".repeat(260_000)), { problem: "nested deeper than 256 levels at offset 257" }],
 ])("parses last-applied from %s", (_, live, found) => {
   expect(parseLastApplied(live)).toEqual(found);
 });

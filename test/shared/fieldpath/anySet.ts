@@ -17,13 +17,13 @@ const element: fc.Arbitrary<PathElement> = fc.oneof(
     weight: 2,
     arbitrary: fc
       .uniqueArray(fc.tuple(name, scalar), { minLength: 1, maxLength: 2, selector: ([key]) => key })
-      .map(keyed),
+      .map(toKeyedElement),
   },
   scalar.map((value): PathElement => ({ kind: "value", value })),
   fc.nat(2).map((index): PathElement => ({ kind: "index", index })),
 );
 
-function keyed(keys: readonly (readonly [string, string | number | boolean | null])[]): PathElement {
+function toKeyedElement(keys: readonly (readonly [string, string | number | boolean | null])[]): PathElement {
   return createKeyedItemElement(keys.map(([key, value]) => ({ name: key, value })));
 }
 

@@ -94,7 +94,7 @@ describe("malformed", () => {
     expect(parseFieldsV1(`{"f:x":${half},"f:y":${nested(100, half)}}`).problem).toContain(`${maxNestingDepth} levels`);
   });
 
-  test("depth 10,000", () => {
+  test("depth 10,000 is an error that names the limit", () => {
     const text = `${'{"f:a":'.repeat(10_000)}{}${"}".repeat(10_000)}`;
     expect(parseFieldsV1(text).problem).toContain(`${maxNestingDepth} levels`);
   });

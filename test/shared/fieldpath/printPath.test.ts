@@ -24,7 +24,7 @@ test.each<[FieldPath, string]>([
   [[item(["a", null], ["b", true], ["c", 9007199254740993n])], "[a=null,b=true,c=9007199254740993]"],
   [[item(["port", 1000000])], "[port=1000000]"],
   [[{ kind: "value", value: [1, "a"] }], '[=[1,"a"]]'],
-])("%#", (path, text) => {
+])("a path is printed as text: %#", (path, text) => {
   expect(printPath(path)).toBe(text);
 });
 

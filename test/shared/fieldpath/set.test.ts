@@ -51,7 +51,7 @@ describe("by example", () => {
     expect(intersection(set("a"), set("a.b"))).toEqual(emptySet);
   });
 
-  test("leaves", () => {
+  test("leaves omits every path that has a descendant", () => {
     expect(shown(leaves(set("r r.l1 r.l1.l2 s")))).toBe("s r.l1.l2");
   });
 
@@ -66,10 +66,13 @@ describe("laws", () => {
     fc.assert(fc.property(anySet, anySet, anyPath, law));
   };
 
-  test("union", () => check((a, b, path) => has(union(a, b), path) === (has(a, path) || has(b, path))));
-  test("intersection", () => check((a, b, path) => has(intersection(a, b), path) === (has(a, path) && has(b, path))));
-  test("difference", () => check((a, b, path) => has(difference(a, b), path) === (has(a, path) && !has(b, path))));
-  test("recursive difference", () =>
+  test("a union has the paths of either set", () =>
+    check((a, b, path) => has(union(a, b), path) === (has(a, path) || has(b, path))));
+  test("an intersection has the paths of both sets", () =>
+    check((a, b, path) => has(intersection(a, b), path) === (has(a, path) && has(b, path))));
+  test("a difference has the paths of only the first set", () =>
+    check((a, b, path) => has(difference(a, b), path) === (has(a, path) && !has(b, path))));
+  test("a recursive difference also removes the descendants of the second set's paths", () =>
     check(
       (a, b, path) =>
         has(recursiveDifference(a, b), path) ===

@@ -15,7 +15,7 @@ const splits: readonly { readonly text: string; readonly parts: readonly string[
   { text: '{"a":1}\n{"b":1}\n', parts: ['{"a":1}\n{"b":1}\n'] },
 ];
 
-test.each(splits)("documents of $text", ({ text, parts }) => {
+test.each(splits)("splits $text into its documents", ({ text, parts }) => {
   const documents = splitDocuments(text);
   expect(documents.map((document) => document.text)).toEqual(parts);
   for (const { start, text: own } of documents) expect(text.startsWith(own, start)).toBe(true);
@@ -39,7 +39,7 @@ const directives: readonly { readonly text: string; readonly own: object }[] = [
   { text: "# field-manager: ci\na: 1\n---\n# apply-with: helm3\nb: 1\n", own: { manager: "ci" } },
 ];
 
-test.each(directives)("directives in $text", ({ text, own }) => {
+test.each(directives)("reads the directive comments of $text", ({ text, own }) => {
   expect(parseDirectiveComments(text)).toEqual(own);
   expect(parseDirectiveComments(splitDocuments(text)[0]?.text ?? "")).toEqual(own);
 });

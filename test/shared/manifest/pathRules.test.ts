@@ -6,7 +6,7 @@ const problemsOf = (text: string): string[] =>
     ({ severity, message, range }) => `${severity} at ${text.slice(range.start, range.end)}: ${message}`,
   );
 
-test("rules, in text order", () => {
+test("rules are read in the order of the text", () => {
   const text = `# who applies what
 paths:
 - path: "**"
@@ -61,7 +61,7 @@ test.each<[string, string, string[]]>([
   expect(parsePathRules(text).rules).toEqual([]);
 });
 
-test("severities and ignores", () => {
+test("severities and ignores are read", () => {
   const text = `paths:
 - path: a
   severities: {apply-conflict: warning, who-applies: off}

@@ -8,7 +8,7 @@ import { readMaskedByteLength } from "../../../shared/masking/tokens.ts";
 
 const digest = (bytes: Uint8Array): string => createHmac("sha256", "key of this process").update(bytes).digest("hex");
 
-function masked(content: object): Value {
+function maskContent(content: object): Value {
   return maskSecret(
     parseJson(JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, ...content })).value,
     digest,
@@ -20,7 +20,7 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64");
 test.each(["a", "ab", "abc", "p4ssw0rd", "grüße 🔑", "\u0000\u00ff"])(
   "data and stringData of %j mask to the same token",
   (text) => {
-    const object = masked({ data: { a: base64(text) }, stringData: { a: text } });
+    const object = maskContent({ data: { a: base64(text) }, stringData: { a: text } });
     expect(stringAt(object, "data", "a")).toBe(stringAt(object, "stringData", "a"));
     expect(readMaskedByteLength(stringAt(object, "data", "a") ?? "")).toBe(Buffer.byteLength(text));
   },
@@ -28,7 +28,7 @@ test.each(["a", "ab", "abc", "p4ssw0rd", "grüße 🔑", "\u0000\u00ff"])(
 
 test("base64 with line breaks masks as another spelling of the same bytes, and reveals no more", () => {
   const whole = base64("a certificate");
-  const object = masked({
+  const object = maskContent({
     data: { a: whole, b: `${whole.slice(0, 8)}\n${whole.slice(8)}\n`, c: `${whole}\r\n` },
     stringData: { a: "a certificate" },
   });
@@ -40,7 +40,7 @@ test("base64 with line breaks masks as another spelling of the same bytes, and r
 });
 
 test("different values give different tokens", () => {
-  const object = masked({ data: { a: base64("one"), b: base64("two") } });
+  const object = maskContent({ data: { a: base64("one"), b: base64("two") } });
   expect(stringAt(object, "data", "a")).not.toBe(stringAt(object, "data", "b"));
 });
 
@@ -53,14 +53,14 @@ test.each(["hunter2!", "not base64 at all", "aHVudGVyMg"])("no trace of %s remai
     { metadata: { annotations: { [lastAppliedAnnotation]: inner } } },
     { metadata: { annotations: { [lastAppliedAnnotation]: `broken ${secret}` } } },
   ]) {
-    const text = printJson(masked(content));
+    const text = printJson(maskContent(content));
     expect(text).not.toContain(secret);
     expect(text).not.toContain("12345");
   }
 });
 
 test("keys, other fields and value types are preserved", () => {
-  const object = masked({ type: "Opaque", data: { a: null, n: 1, b: true }, metadata: { labels: { app: "x" } } });
+  const object = maskContent({ type: "Opaque", data: { a: null, n: 1, b: true }, metadata: { labels: { app: "x" } } });
   expect(valueAt(object, "data")).toEqual(
     new Map<string, Value>([
       ["a", null],
@@ -74,7 +74,10 @@ test("keys, other fields and value types are preserved", () => {
 
 test("the masked last-applied annotation can still be compared", () => {
   const inner = JSON.stringify({ apiVersion: "v1", kind: "Secret", data: { a: base64("x") } });
-  const object = masked({ data: { a: base64("x") }, metadata: { annotations: { [lastAppliedAnnotation]: inner } } });
+  const object = maskContent({
+    data: { a: base64("x") },
+    metadata: { annotations: { [lastAppliedAnnotation]: inner } },
+  });
   const lastApplied = parseJson(stringAt(object, "metadata", "annotations", lastAppliedAnnotation) ?? "").value;
   expect(valueAt(lastApplied, "data", "a")).toBe(valueAt(object, "data", "a"));
 });

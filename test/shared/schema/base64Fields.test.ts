@@ -13,7 +13,7 @@ interface Definition {
   >;
 }
 
-test("exactly the fields of format byte", () => {
+test("the base64 fields are exactly those of format byte", () => {
   const wrong: string[] = [];
   let bytes = 0;
   for (const file of readdirSync(folder).filter((name) => name.includes("__"))) {

@@ -50,7 +50,7 @@ function problemsOf(object: unknown): string {
   return printValidationProblems(validate(parseJson(JSON.stringify(object)).value, type, { allowDuplicates: false }));
 }
 
-test("versions, scope and subresources", () => {
+test("a CRD gives a kind for each version, with its scope and subresources", () => {
   expect(
     kinds.map(({ apiVersion, kind, resource, namespaced, subresources }) => [
       apiVersion,
@@ -74,7 +74,7 @@ test.each([
   [{ spec: { default: { spec: { kind: "A", other: 1 } } } }, ".spec.default.spec.other: field not declared in schema"],
   [{ spec: { tags: [{ a: 1 }, { a: 1 }] } }, ""],
   [{ other: 1 }, ".other: field not declared in schema"],
-])("%j: %s", (object, problems) => {
+])("validating %j gives the problems: %s", (object, problems) => {
   expect(problemsOf(object)).toBe(problems);
 });
 

@@ -12,7 +12,7 @@ const any = {
 };
 
 /** The type that a definition becomes, in structured-merge-diff's notation. */
-function converted(definition: unknown, preserveUnknown = false): unknown {
+function convertDefinition(definition: unknown, preserveUnknown = false): unknown {
   const { schema, problems } = schemaFromDefinitions(value({ t: definition }), preserveUnknown);
   expect(problems).toEqual([]);
   const smd = JSON.parse(printJson(schemaToSmd(schema))) as { types: { name: string }[] };
@@ -118,7 +118,7 @@ describe("definitions", () => {
       { list: { elementType: { namedType: "i" }, elementRelationship: "atomic" } },
     ],
   ])("%s", (_, definition, smd) => {
-    expect(converted(definition)).toEqual(smd);
+    expect(convertDefinition(definition)).toEqual(smd);
   });
 
   test("preserve-unknown-fields applies to the node and its inline children", () => {
@@ -126,11 +126,11 @@ describe("definitions", () => {
     const deduced = { elementType: { namedType: "__untyped_deduced_" } };
     const inner = struct({ type: "string" });
     const innerAtom = { fields: [{ name: "a", type: { scalar: "string" } }], ...deduced };
-    expect(converted({ ...struct(inner), "x-kubernetes-preserve-unknown-fields": true })).toEqual({
+    expect(convertDefinition({ ...struct(inner), "x-kubernetes-preserve-unknown-fields": true })).toEqual({
       map: { fields: [{ name: "a", type: { map: innerAtom } }], ...deduced },
     });
-    expect(converted(inner, true)).toEqual({ map: innerAtom });
-    expect(converted(inner)).toEqual({ map: { fields: innerAtom.fields } });
+    expect(convertDefinition(inner, true)).toEqual({ map: innerAtom });
+    expect(convertDefinition(inner)).toEqual({ map: { fields: innerAtom.fields } });
   });
 
   test("a quantity is any scalar, and raw content is one leaf", () => {
@@ -204,7 +204,7 @@ test("the schema notation round-trips", () => {
   expect(printJson(schemaToSmd(schemaFromSmd(parseJson(printed).value)))).toBe(printed);
 });
 
-test("invalid definitions", () => {
+test("invalid definitions do not throw", () => {
   for (const document of [null, 1, [], "x"]) expect(schemaFromDefinitions(value(document), false).kinds.size).toBe(0);
   expect(schemaFromDefinitions(value({ v: null, w: { $ref: "" } }), false).problems).toEqual([]);
 });

@@ -20,7 +20,7 @@ test.each([
     '"a":{"type":"array","items":{"$ref":"#/Part"},"x-kubernetes-list-type":"atomic"}',
     '"a":{"type":"array","items":{"$ref":"#/Part"}}',
   ],
-])("the same: %s and %s", (a, b) => {
+])("equal types: %s and %s", (a, b) => {
   expect(equalTypes(typeOf(a), typeOf(b))).toBe(true);
 });
 
@@ -43,7 +43,7 @@ test.each([
     list('"x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["a"]'),
     list('"x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["b"]'),
   ],
-])("not the same: %s and %s", (a, b) => {
+])("different types: %s and %s", (a, b) => {
   expect(equalTypes(typeOf(a), typeOf(b))).toBe(false);
   expect(equalTypes(typeOf(b), typeOf(a))).toBe(false);
 });

@@ -52,7 +52,7 @@ describe("a Deployment", () => {
   });
 });
 
-test("an item without any key", () => {
+test("an item without any key is an error", () => {
   const item = { map: { elementType: { scalar: "string" } } };
   const list = smd([{ name: "t", list: { elementType: item, elementRelationship: "associative", keys: ["b", "a"] } }]);
   expect(problemsOf([{ c: "1" }], list)).toBe(
@@ -83,7 +83,7 @@ describe("invalid schemas", () => {
     expect(merge(read({}), read({ a: "x" }), type).problems).not.toEqual([]);
   });
 
-  test("a recursive type", () => {
+  test("a recursive type is validated at every depth", () => {
     const cycle = smd([{ name: "t", map: { fields: [{ name: "a", type: { namedType: "t" } }] } }]);
     expect(validate(read({ a: { a: { a: {} } } }), cycle, { allowDuplicates: false })).toEqual([]);
     expect(problemsOf({ a: { a: { b: 1 } } }, cycle)).toBe(".a.a.b: field not declared in schema");

@@ -166,13 +166,13 @@ data:
 
 test("an ownerless entry that conflicts can be taken over once the applier has its own", async () =>
   expect(await readCommand("take-over", ownerless("before-first-apply", "data:\n  a: new$0\n  b: x"))).toContain(
-    emptied("before-first-apply"),
+    printEmptyEntry("before-first-apply"),
   ));
 
 test("an ownerless entry that keeps a removed field can be merged", async () => {
   const source = ownerless("gkebackup", "$0data:\n  a: old");
   expect((await readMenu(source))[0]?.title).toBe("Copy command to merge the old entry (will remove 1 field)");
-  expect(commandsOf(source)["hand-over"]).toContain(emptied("gkebackup"));
+  expect(commandsOf(source)["hand-over"]).toContain(printEmptyEntry("gkebackup"));
 });
 
 function ownerless(manager: string, data: string): string {
@@ -180,7 +180,7 @@ function ownerless(manager: string, data: string): string {
   return `\n//- manifest\nkind: ConfigMap\n${data}\n//- live context=prod\nmetadata: { name: web, namespace: shop, resourceVersion: "7" }\ndata:\n  a: old   # ${owners}\n  b: x     # ${owners}\n`;
 }
 
-function emptied(manager: string): string {
+function printEmptyEntry(manager: string): string {
   return `"fieldsV1":{},"manager":"${manager}","operation":"Update"}}]`;
 }
 

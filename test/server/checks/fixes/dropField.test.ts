@@ -92,7 +92,7 @@ webhooks:
   });
 });
 
-const annotated = (manifest: string, live: string, force = ""): string => `
+const printAnnotatedFixture = (manifest: string, live: string, force = ""): string => `
 //- manifest ${force}
 ${manifest}
 //- live
@@ -106,7 +106,7 @@ ${live}
 
 test("offered only if an owner remains after kubectl migrates the client-side entry", async () => {
   const offered = (owners: string): Promise<readonly string[]> =>
-    readMenuIds(annotated("kind: ConfigMap\ndata:\n  a: x\n  b: z", `data:\n  a: old   # ${owners}`));
+    readMenuIds(printAnnotatedFixture("kind: ConfigMap\ndata:\n  a: x\n  b: z", `data:\n  a: old   # ${owners}`));
   expect(await offered("@kubectl-client-side-apply=Update @hpa=Update")).toContain("leave");
   expect(await offered("@kubectl-client-side-apply=Update")).not.toContain("leave");
 });
@@ -136,7 +136,7 @@ spec:
 test.each([
   ["the definition, which others use", "a: &value x\n  b: *value", ["keep-mine"]],
   ["one use of it", "z: &value x\n  a: *value", ["take-theirs", "leave", "keep-mine"]],
-])("an anchor: %s", async (_, data, offered) => {
+])("a field with an anchor can be removed only if no alias needs it: %s", async (_, data, offered) => {
   expect(
     await readMenuIds(`
 //- manifest

@@ -82,7 +82,7 @@ describe("the user replaces a list item while an operator has added one", () => 
         fixture.open(uri, edited);
       },
     ],
-  ])("with %s as the base", async (_, arrange) => {
+  ])("both changes are named and can be merged, with %s as the base", async (_, arrange) => {
     const fixture = start(files);
     arrange(fixture);
     const { message, fixes } = await readMenu(fixture, "users");

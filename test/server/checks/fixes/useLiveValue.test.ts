@@ -121,7 +121,7 @@ test.each([
     "\n  - key: gpu\n  - key: gone\n  # done\n  activeDeadlineSeconds: 5\n",
     '\n  - key: gpu\n  - key: new\n    value: "on"\n  - key: spot\n    operator: Exists\n  # done\n  activeDeadlineSeconds: 5\n',
   ],
-])("a list: %s", (_, before, after) =>
+])("a list takes the live items: %s", (_, before, after) =>
   checkResolution(
     `
 //- manifest

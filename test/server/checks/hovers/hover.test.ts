@@ -116,17 +116,17 @@ data:
   ]);
 });
 
-const scaled = (owners: string, options = ""): string =>
+const printScaledFixture = (owners: string, options = ""): string =>
   `//- manifest ${options}\nkind: Deployment\nspec:\n  $0replicas: 3\n//- live age=3h\nspec:\n  replicas: 5   # ${owners}\n`;
 
 test.each(["with=client-side", "manager=auto"])("%s: no advice about removing the field", (options) => {
   const without = /Remove/;
-  expect(linesOf(scaled("@x=Update")).join()).toMatch(without);
-  expect(linesOf(scaled("@x=Update", options)).join()).not.toMatch(without);
+  expect(linesOf(printScaledFixture("@x=Update")).join()).toMatch(without);
+  expect(linesOf(printScaledFixture("@x=Update", options)).join()).not.toMatch(without);
 });
 
 test("the owner that wrote last comes first", () => {
-  const lines = linesOf(scaled("@ops=Update @kubectl-edit=Update"), (given) => {
+  const lines = linesOf(printScaledFixture("@ops=Update @kubectl-edit=Update"), (given) => {
     if (given.live.state !== "live") throw new Error("no live object");
     const managedFields = given.live.live.managedFields.map((entry) =>
       entry.manager === "kubectl-edit" ? { ...entry, time: "2026-01-05T11:00:00Z" } : entry,

@@ -45,7 +45,7 @@ spec:
         terminationMessagePolicy: File
 `;
 
-function explained(
+function explainFixture(
   source: string,
   write: string,
   body: string,
@@ -61,7 +61,7 @@ function explained(
 
 /** All output, one line each. */
 function said(source: string, write: string, body: string): readonly string[] {
-  const { snapshot, explanation } = explained(source, write, body);
+  const { snapshot, explanation } = explainFixture(source, write, body);
   const { summary, refusal, fields, next } = explanation;
   return [
     summary,
@@ -202,7 +202,12 @@ test.each<[string, string, readonly string[]]>([
 
 test("managers with the same display name are shown by their real names", () => {
   const hpa = deployment.replace("kube-controller-manager", "vpa-updater");
-  const { snapshot, explanation } = explained(hpa, "merge scale", "spec: {replicas: 2}", "kube-controller-manager");
+  const { snapshot, explanation } = explainFixture(
+    hpa,
+    "merge scale",
+    "spec: {replicas: 2}",
+    "kube-controller-manager",
+  );
   expect(describeChangedFields(snapshot, explanation.fields)).toEqual([
     'replicas: 5 becomes 2, set by "kube-controller-manager" (before: "vpa-updater")',
   ]);
@@ -217,7 +222,7 @@ test("a saved object without a resourceVersion can be patched but not replaced",
 });
 
 test("prints before and after documents", () => {
-  const { snapshot, explanation } = explained(configMap, "merge", "data: {level: debug}");
+  const { snapshot, explanation } = explainFixture(configMap, "merge", "data: {level: debug}");
   const documents = buildWriteDiff(snapshot, explanation);
   const dataOf = (text = ""): string => text.slice(text.indexOf("\ndata:"));
   expect(dataOf(documents?.before)).toBe("\ndata:\n  level: info\n");

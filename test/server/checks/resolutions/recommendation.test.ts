@@ -122,7 +122,7 @@ describe("an atomic list", () => {
 test.each([
   ["no argument could be its value", "--port=80", "merge"],
   ["it could take the next argument as its value", "serve", undefined],
-])("a bare flag that a program added to the arguments, where %s", (_, last, intent) => {
+])("a bare flag that a program added to the arguments is merged only if that is safe: %s", (_, last, intent) => {
   const place = (value: string) =>
     `spec:\n  template:\n    spec:\n      containers:\n      - name: app\n        args: ${value}`;
   const history = {
@@ -159,7 +159,7 @@ spec:
 test.each([
   ["an injector", "@cert-manager-cainjector=Update", "leave"],
   ["an edit by hand, which nothing repeats on a new cluster", "@kubectl-patch=Update", undefined],
-])("a caBundle that was filled in by %s", (_, owners, intent) => {
+])("leaving a caBundle is recommended only if an injector filled it in: %s", (_, owners, intent) => {
   const place = (value: string) =>
     `apiVersion: admissionregistration.k8s.io/v1\nwebhooks:\n- name: a.example.test\n  clientConfig:\n    caBundle: ${value}`;
   const history = { base: "Cg==", mine: "Cg==", theirs: "b2xk", owners };

@@ -20,7 +20,7 @@ test.each([
   ["manager=helm", "let Helm apply it again"],
   ["manager=kustomize-controller", "kustomize.toolkit.fluxcd.io/force: enabled"],
   ["manager=argocd-controller", "Force=true,Replace=true"],
-])("an immutable field with %s", (options, advice) => {
+])("the advice on an immutable field fits the deployer: %s", (options, advice) => {
   expect(adviceFor(options, "kind: StorageClass\nprovisioner: b", "provisioner: a # @setup")).toContain(advice);
 });
 
@@ -36,7 +36,7 @@ test("recreating a PersistentVolumeClaim is never advised", () => {
 test.each([
   ["manager=helm", '"true" and apply once with --server-side=true --force-conflicts'],
   ["manager=ci force=on", '"true" (the webhook'],
-])("AKS's opt-out with %s", (options, rest) => {
+])("the advice to opt out of AKS's admissions enforcer fits the deployer: %s", (options, rest) => {
   const webhook = (selector: string): string =>
     `webhooks:\n  - name: a.example.test # @setup\n    namespaceSelector: ${selector}`;
   const live = webhook(

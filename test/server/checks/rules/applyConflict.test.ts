@@ -5,7 +5,7 @@ import { readFixture } from "../../../support/fixture.ts";
 import { readMenuIds } from "../../../support/resolutions.ts";
 
 describe("another manager owns a different value", () => {
-  test("the autoscaler", () =>
+  test("the autoscaler is named, with the live value and the file's", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: Deployment
@@ -211,7 +211,7 @@ spec:
 );
 
 describe("text that is not a placeholder", () => {
-  test("Kubernetes $(VAR) references", () =>
+  test("a value with Kubernetes $(VAR) references conflicts like any other", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment

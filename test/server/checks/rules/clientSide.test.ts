@@ -3,7 +3,7 @@ import { test } from "vitest";
 import { checkDiagnostics } from "../../../support/check.ts";
 
 /** A live object as kubectl applied it, and the file's current content. */
-const applied = (object: string, last: string, now: string, live: string): string => `
+const printAppliedFixture = (object: string, last: string, now: string, live: string): string => `
 //- manifest  manager=kubectl-client-side-apply with=client-side
 ${object}
 ${now}
@@ -14,7 +14,7 @@ ${live}
 
 test("removing one of two protocols of a port deletes both", () =>
   checkDiagnostics(
-    applied(
+    printAppliedFixture(
       "apiVersion: v1\nkind: Service\nmetadata: { name: dns }",
       '{"spec":{"ports":[{"name":"a","port":53,"protocol":"TCP"},{"name":"b","port":53,"protocol":"UDP"},{"name":"c","port":80}]}}',
       `spec:
@@ -41,7 +41,7 @@ ${env}`;
 
 test("a duplicated env variable gets the value of the other entry", () =>
   checkDiagnostics(
-    applied(
+    printAppliedFixture(
       "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }",
       '{"spec":{"template":{"spec":{"containers":[{"name":"web","env":[{"name":"A","value":"1"},{"name":"B","value":"1"},{"name":"A","value":"2"}]}]}}}}',
       pods(`            - { name: A, value: "1" }
@@ -56,7 +56,7 @@ test("a duplicated env variable gets the value of the other entry", () =>
 
 test("an empty string overwrites an injected value", () =>
   checkDiagnostics(
-    applied(
+    printAppliedFixture(
       "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration\nmetadata: { name: guard }",
       '{"webhooks":[{"name":"a.example.org","clientConfig":{"url":"https://example.org","caBundle":""}}]}',
       `webhooks:
@@ -75,7 +75,7 @@ test("an empty string overwrites an injected value", () =>
 
 test("fields deleted with an env variable are reported once", () =>
   checkDiagnostics(
-    applied(
+    printAppliedFixture(
       "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }",
       '{"spec":{"template":{"spec":{"containers":[{"name":"web","env":[{"name":"A","value":"1"},{"name":"B","value":"1"}]}]}}}}',
       pods('            - { name: A, value: "1" }').replace(

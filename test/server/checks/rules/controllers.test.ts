@@ -227,7 +227,7 @@ test.each<[string, object, readonly object[], string, readonly RegExp[]]>([
     "RespectIgnoreDifferences=true",
     [/^warning .*Replace tuner.*once without it/],
   ],
-])("a rule for a manager and %s", (_, file, committed, option, patterns) => {
+])("an ignore rule for a manager is reported if it may hide an edit: %s", (_, file, committed, option, patterns) => {
   expect(listIgnoreFindings(file, committed, option, "tuner")).toEqual(
     patterns.map((pattern) => expect.stringMatching(pattern)),
   );
@@ -247,7 +247,7 @@ test("the weights of Argo Rollouts are told from an edit without a history", () 
 test.each([
   ["2026-01-03T00:00:00Z", ["The helm command also upgrades this release"]],
   ["2026-01-01T00:00:00Z", []],
-])("a HelmRelease whose object the helm command wrote at %s", (time, details) => {
+])("a HelmRelease shares its object with the helm command only if that wrote last: %s", (time, details) => {
   const entry = (manager: string, entryTime: string) => ({
     manager,
     operation: "Update",

@@ -42,7 +42,7 @@ spec:
       protocol: TCP
 `));
 
-  test("scaled by hand", () =>
+  test("the apply is said to undo kubectl scale", () =>
     checkDiagnostics(`
 //- manifest with=client-side
 kind: Deployment

@@ -21,7 +21,7 @@ ${live}
 const from = "valueFrom: { fieldRef: { fieldPath: metadata.name } }";
 const mark = '\n              ^^^^^^^^^ error excluded-field "ops" set it';
 
-test("valueFrom against a value owned by another manager", () =>
+test("valueFrom is an error beside a value that another manager owns", () =>
   against(container(`${from}${mark}`), container("value: a # @ops=Update")));
 
 test("Helm 3 may remove a value that was edited by hand, if its last release had it", () =>
@@ -31,7 +31,7 @@ test("Helm 3 may remove a value that was edited by hand, if its last release had
     "with=helm3",
   ));
 
-test("a volume that was defaulted to emptyDir", () => {
+test("a new source is an error for a volume that was defaulted to emptyDir", () => {
   const volume = (source: string): string => `spec:
   template:
     spec:

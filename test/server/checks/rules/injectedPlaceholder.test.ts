@@ -19,13 +19,13 @@ test.each([
   ["a dummy", webhook("Cg=="), "an injector"],
   ["nothing", webhook('""'), "an injector"],
   ["a certificate that injection replaces", webhook(real, asked), "cert-manager"],
-])("caBundle: %s", (_, manifest, words) => {
+])("a caBundle that an injector fills in is reported if the file has %s", (_, manifest, words) => {
   const found = readFixture(`//- manifest\n${manifest}`).snapshots.flatMap(checkSnapshot);
   expect(found.map(({ code }) => code)).toEqual(["injected-placeholder"]);
   expect(found[0]?.message).toContain(`${words} fills in webhooks[pods.guard.example.dev].clientConfig.caBundle`);
 });
 
-test("a CRD's conversion webhook and an APIService", () => {
+test("a placeholder caBundle is reported in a CRD's conversion webhook and in an APIService", () => {
   const conversion =
     "kind: CustomResourceDefinition\nspec: {conversion: {webhook: {clientConfig: {caBundle: Cg==}}}}\n";
   const service = "kind: APIService\nspec: {caBundle: Cg==, version: v1}\n";
@@ -37,7 +37,7 @@ test("a CRD's conversion webhook and an APIService", () => {
     ).toEqual(["injected-placeholder"]);
 });
 
-test("values that the API server allocates", () => {
+test("empty values that the API server allocates get a warning", () => {
   checkDiagnostics(`
 //- manifest
 kind: Service

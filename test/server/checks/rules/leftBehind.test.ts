@@ -5,7 +5,7 @@ import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";
 
 /** A live object with kubectl's last-applied annotation, which holds these data. */
-const applied = (data: string): string => `metadata:
+const printLastApplied = (data: string): string => `metadata:
   name: web
   namespace: shop
   annotations:
@@ -55,7 +55,7 @@ data:
 ^^^^ warning left-behind 💡 Apply will delete data.legacy (live "on"), left over from a client-side apply, if kubectl applies it
   a: x
 //- live
-${applied('{"a":"x","legacy":"on"}')}data:
+${printLastApplied('{"a":"x","legacy":"on"}')}data:
   a: x             # @ci @kubectl-client-side-apply=Update
   legacy: "on"     # @kubectl-client-side-apply=Update
   filled: in       # @kubectl-client-side-apply=Update
@@ -85,7 +85,7 @@ data:
 ^^^^ warning left-behind 💡 Apply will delete data.b (live "x"), left over from a client-side apply: ${reason}
   a: x
 //- live
-${applied('{"a":"x","b":"x"}')}data:
+${printLastApplied('{"a":"x","b":"x"}')}data:
   a: x       # @${manager} @kubectl-client-side-apply=Update
   b: x       # @kubectl-client-side-apply=Update
 `),
@@ -99,7 +99,7 @@ data:
 ^^^^ warning left-behind 💡 Apply will delete data.legacy (live "on"), left over from a client-side apply, if kubectl applies it
   a: x
 //- live
-${applied('{"a":"x","legacy":"on"}')}data:
+${printLastApplied('{"a":"x","legacy":"on"}')}data:
   a: x             # @ci @kubectl-client-side-apply=Update
   legacy: "on"     # @ci @kubectl-client-side-apply=Update
 `));

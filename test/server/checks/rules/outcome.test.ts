@@ -16,7 +16,7 @@ const appliers: readonly (Applier | undefined)[] = [
 ];
 
 test.each(ruleExamples.flatMap(([code, source]) => appliers.map((as) => [code, as, source] as const)))(
-  "%s, %o",
+  "the findings agree with the verdict: %s, %o",
   (_, as, source) => {
     for (const given of readFixture(source).snapshots) {
       const snapshot = as === undefined ? given : { ...given, applier: as };

@@ -8,7 +8,7 @@ const schema = example.slice(example.indexOf("//- schema"));
 const widget = (servers: string, live: string, options = ""): string =>
   `\n//- manifest ${options}\napiVersion: example.dev/v1\nkind: Widget\nservers:\n${servers}${live}${schema}`;
 
-test("an item with a partial key next to a similar item", () =>
+test("an item with a partial key gets a warning next to a similar item", () =>
   checkDiagnostics(
     widget(
       `  - port: 80

@@ -204,7 +204,7 @@ test.each([
   ["v1.28", "v1.34.3", 1],
   ["latest", "v1.34.3", 0],
   ["latest", undefined, 0],
-])("the standard %s on the server %s", async (version, kubeVersion, count) => {
+])("the allowed sysctls follow the standard %s on the server %s", async (version, kubeVersion, count) => {
   // Version 1.29 of the standard allows this sysctl. The workload before it has the namespace's policies read first.
   const tuned = web({ securityContext: { sysctls: [{ name: "net.ipv4.tcp_fin_timeout", value: "30" }] } });
   const { cluster } = argo.setUp({ before: [], otherLiveObjects: [toOld(pinnedNamespace(version))] });
@@ -303,7 +303,7 @@ describe("claims and Services", () => {
   });
 });
 
-test("saved objects", async () => {
+test("Pod Security and quotas are checked against saved objects", async () => {
   const saved = print(...[namespace("baseline"), quota({ cpu: "2" })].map(toOld));
   const cwd = folderWith({ "web.yaml": print(exposed), "live.yaml": saved }).root;
   expect(listMessages(await cli("check -f web.yaml --live live.yaml -o json", { cwd }))).toEqual([
@@ -315,32 +315,38 @@ test("saved objects", async () => {
 test.each([
   ["a new violation", web(), exposed, hostNetworkRefused],
   ["a violation that the base has", exposed, web({ hostNetwork: true, image: "web:2" }), []],
-])("--base, with the Namespace in a unit that does not change: %s", async (_title, before, after, expected) => {
-  const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "spaces" };
-  const { root, write, git } = repositoryWith({
-    "argo/apps.yaml": print(createApplication(), createApplication({ source }, "spaces")),
-    "spaces/shop.yaml": print(namespace("baseline")),
-    "app/web.yaml": print(before),
-  });
-  git("remote", "add", "origin", source.repoURL);
-  write("app/web.yaml", print(after));
-  const variables = { PATH: process.env.PATH ?? "" };
-  expect(
-    listMessages(await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root, variables })),
-  ).toEqual(expected);
-});
+])(
+  "--base reports only new violations, with the Namespace in a unit that does not change: %s",
+  async (_title, before, after, expected) => {
+    const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "spaces" };
+    const { root, write, git } = repositoryWith({
+      "argo/apps.yaml": print(createApplication(), createApplication({ source }, "spaces")),
+      "spaces/shop.yaml": print(namespace("baseline")),
+      "app/web.yaml": print(before),
+    });
+    git("remote", "add", "origin", source.repoURL);
+    write("app/web.yaml", print(after));
+    const variables = { PATH: process.env.PATH ?? "" };
+    expect(
+      listMessages(await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root, variables })),
+    ).toEqual(expected);
+  },
+);
 
 test.each([
   ["v1.34.3", 1],
   ["v1.37.2", 0],
-])("an unmasked /proc in a user namespace, under the latest standard of the server %s", async (kubeVersion, count) => {
-  const manifest = JSON.stringify(web({ hostUsers: false })).replace(
-    '"image"',
-    '"securityContext":{"procMount":"Unmasked"},$&',
-  );
-  const { root } = folderWith({ "web.yaml": manifest });
-  const { cluster } = argo.setUp({ before: [], otherLiveObjects: [toOld(pinnedNamespace("latest"))] });
-  const client: Cluster = { ...cluster, getCapabilities: async () => ({ kubeVersion }) };
-  const messages = listMessages(await cli("check -f web.yaml -o json", { cwd: root, client }));
-  expect(messages).toEqual(Array(count).fill(expect.stringContaining("forbids procMount")));
-});
+])(
+  "an unmasked /proc in a user namespace is judged by the latest standard of the server %s",
+  async (kubeVersion, count) => {
+    const manifest = JSON.stringify(web({ hostUsers: false })).replace(
+      '"image"',
+      '"securityContext":{"procMount":"Unmasked"},$&',
+    );
+    const { root } = folderWith({ "web.yaml": manifest });
+    const { cluster } = argo.setUp({ before: [], otherLiveObjects: [toOld(pinnedNamespace("latest"))] });
+    const client: Cluster = { ...cluster, getCapabilities: async () => ({ kubeVersion }) };
+    const messages = listMessages(await cli("check -f web.yaml -o json", { cwd: root, client }));
+    expect(messages).toEqual(Array(count).fill(expect.stringContaining("forbids procMount")));
+  },
+);

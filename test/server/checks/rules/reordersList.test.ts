@@ -26,7 +26,7 @@ spec:
             - name: B        # .@ci .@ops @ci @ops
 `));
 
-  test("a set", () =>
+  test("the reordering of a set is reported", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap

@@ -19,7 +19,7 @@ spec:
       operator: Equal
 `));
 
-  test("an empty list", () =>
+  test("an empty list: the aggregated rules are said to be removed briefly", () =>
     checkDiagnostics(`
 //- manifest manager=helm force=on
 kind: ClusterRole
@@ -34,7 +34,7 @@ rules:                 # @clusterrole-aggregation-controller
     resources: [pods]
 `));
 
-  test("a map", () =>
+  test("a map: the removed key is named with its manager", () =>
     checkDiagnostics(`
 //- manifest force=on
 kind: Deployment

@@ -26,7 +26,7 @@ data:
 `),
   );
 
-  test("the later document has all fields of the earlier", () =>
+  test("the warning stays if the later document has all fields of the earlier", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -49,7 +49,7 @@ test("the first document has no finding", () => {
   expect(snapshot?.duplicates).toBeUndefined();
 });
 
-test("text that does not parse", () =>
+test("text that does not parse has no finding", () =>
   checkDiagnostics(`
 //- manifest
 kind: ConfigMap

@@ -204,7 +204,7 @@ spec:
     ]);
   });
 
-  test("a set", () =>
+  test("reported for a repeated value in a set", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap

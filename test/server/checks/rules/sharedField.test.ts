@@ -1,7 +1,7 @@
 import { describe, test } from "vitest";
 import { checkDiagnostics } from "../../../support/check.ts";
 
-const shared = (options: string, replicas: string, owners: string): string => `
+const printSharedFixture = (options: string, replicas: string, owners: string): string => `
 //- manifest manager=ci ${options}
 kind: Deployment
 spec:
@@ -13,26 +13,27 @@ spec:
 const held = "  replicas: 5\n  ^^^^^^^^ warning shared-field";
 
 describe("shared-field", () => {
-  test("off unless a severity is chosen", () => checkDiagnostics(shared("", "  replicas: 5", "@hpa=Update/scale")));
+  test("off unless a severity is chosen", () =>
+    checkDiagnostics(printSharedFixture("", "  replicas: 5", "@hpa=Update/scale")));
   test("names all co-owners except the applier", () =>
     checkDiagnostics(
-      shared(
+      printSharedFixture(
         "levels=shared-field:warning",
         `${held} "hpa" and "ops" set replicas to the same value`,
         "@ci @hpa=Update/scale @ops",
       ),
     ));
   test("no finding for a sole owner", () =>
-    checkDiagnostics(shared("levels=shared-field:warning", "  replicas: 5", "@ci")));
+    checkDiagnostics(printSharedFixture("levels=shared-field:warning", "  replicas: 5", "@ci")));
   test("another value is a conflict", () =>
     checkDiagnostics(
-      shared("levels=shared-field:warning", "  replicas: 4\n  ^^^^^^^^ error apply-conflict 💡", "@ops"),
+      printSharedFixture("levels=shared-field:warning", "  replicas: 4\n  ^^^^^^^^ error apply-conflict 💡", "@ops"),
     ));
   test("no finding for client-side apply", () =>
-    checkDiagnostics(shared("levels=shared-field:warning with=client-side", "  replicas: 5", "@ops")));
+    checkDiagnostics(printSharedFixture("levels=shared-field:warning with=client-side", "  replicas: 5", "@ops")));
   test("no finding for a placeholder", () =>
     checkDiagnostics(
-      shared("levels=shared-field:warning", "  replicas: <REPLICAS>", "@ops").replace(
+      printSharedFixture("levels=shared-field:warning", "  replicas: <REPLICAS>", "@ops").replace(
         "replicas: 5 ",
         "replicas: <REPLICAS> ",
       ),

@@ -54,7 +54,7 @@ properties:
   }
 });
 
-test("an empty value that the server fills in", () => {
+test("an empty value that the server fills in stays OutOfSync, and has a fix", () => {
   const source = `${clientSideManifest}
 kind: Service
 spec:
@@ -66,7 +66,7 @@ ${application()}`;
   expect(fixIds(source)).toEqual(["★ write-as-stored"]);
 });
 
-test("a dropped value of a kind that Argo CD has no Go type for", () =>
+test("a dropped value stays OutOfSync in a kind that Argo CD has no Go type for", () =>
   checkDiagnostics(`${clientSideManifest}
 kind: CustomResourceDefinition
 metadata: {name: runners.example.dev}
@@ -76,7 +76,7 @@ spec:
   ^^^^^^^^^^^^^^^^^^^^^ warning stays-out-of-sync 💡 the server does not store preserveUnknownFields: false
 ${application()}`));
 
-test("a zero value that the server writes into an atomic map", () =>
+test("an atomic map into which the server writes a zero value stays OutOfSync", () =>
   checkDiagnostics(`${serverSideManifest}
 kind: Deployment
 spec:
@@ -92,7 +92,7 @@ spec:
                 ^^^^^^^^^^^^^^^^ warning stays-out-of-sync 💡 the server adds divisor to
 ${application(serverSide)}`));
 
-test("empty values and other spellings that the Go type evens out", () =>
+test("empty values and other spellings that the Go type normalises have no finding", () =>
   checkDiagnostics(`${clientSideManifest}
 kind: Deployment
 spec:

@@ -90,7 +90,7 @@ data:
   a: one
 `));
 
-test("text that does not parse", () =>
+test("does not ask about text that does not parse", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap

@@ -15,7 +15,7 @@ import { patientLimits } from "../../../support/patientLimits.ts";
 
 const deployed = createItem("deployed", [createEntry("helm", 5)]);
 const edited = createItem("edited", [createEntry("kubectl-edit", 1)]);
-const expired = (continueToken?: string): Answer => ({
+const createExpiredAnswer = (continueToken?: string): Answer => ({
   status: 410,
   body: { kind: "Status", metadata: { continue: continueToken } },
 });
@@ -53,7 +53,7 @@ test.each<[string, Answer, string]>([
 test("pages are followed, also past an expired token that the server replaces", async () => {
   const server = await startAuditedServer();
   server.answer(listPaths.configMaps, createPage([deployed], "a/b"));
-  server.answer(`${listPaths.configMaps}&continue=a%2Fb`, expired("fresh"));
+  server.answer(`${listPaths.configMaps}&continue=a%2Fb`, createExpiredAnswer("fresh"));
   server.answer(`${listPaths.configMaps}&continue=fresh`, createPage([], "last"));
   server.answer(`${listPaths.configMaps}&continue=last`, createPage([edited]));
   expect(await server.audit()).toMatchObject({
@@ -63,8 +63,8 @@ test("pages are followed, also past an expired token that the server replaces", 
 });
 
 test.each<[Answer, string]>([
-  [expired(), "the list expired before its last page"],
-  [expired("next"), "the server repeats a page"],
+  [createExpiredAnswer(), "the list expired before its last page"],
+  [createExpiredAnswer("next"), "the server repeats a page"],
   [createPage([], "next"), "the server repeats a page"],
 ])("a list that cannot be continued is a gap, and keeps its findings (%#)", async (answer, message) => {
   const server = await startAuditedServer();

@@ -100,7 +100,7 @@ interface CheckedFile {
 }
 
 /** A run of one file; the findings belong to its first object. */
-function checked({
+function createRun({
   name = "a.yaml",
   findings = [],
   objects = [report(decided, live)],
@@ -121,7 +121,7 @@ function checked({
 
 describe("textReport", () => {
   test("prints location, severity, message, code, frame, notes and summary, but no hints", () => {
-    expect(printTextReport(checked({ findings: [conflict, hint] }), false)).toBe(
+    expect(printTextReport(createRun({ findings: [conflict, hint] }), false)).toBe(
       `a.yaml:2:8: error: held by kube-controller-manager [apply-conflict]
   Deployment shop/web .spec.replicas
   1 | # 😀
@@ -142,7 +142,7 @@ Apply will fail: 1 error
       serverMessage: "Apply failed:\n- .a\n- .b\u001b",
     };
     const accepted = { ...fine, range: { start: 0, end: 6 } };
-    const lines = printTextReport(checked({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
+    const lines = printTextReport(createRun({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
     expect(lines.slice(7)).toEqual([
       "",
       "Deployment shop/web: kubectl will answer:",
@@ -166,18 +166,18 @@ Apply will fail: 1 error
       { findings: [hint], objects: [open("no context"), open("no schema"), open("no schema")] },
       "3 objects in 1 file: 3 not checked (no schema; 1 for other reasons)\n",
     ],
-  ])("summary line %#", (parts, sum) => {
-    expect(printTextReport(checked(parts), false)).toBe(sum);
+  ])("the summary line counts the objects by outcome: %#", (parts, sum) => {
+    expect(printTextReport(createRun(parts), false)).toBe(sum);
   });
 
   test("colours only when asked to", () => {
     const esc = "\u001b[";
-    expect(printTextReport(checked({ findings: [conflict] }), true)).toContain(`${esc}1m${esc}31m^^^^^^^^`);
-    expect(printTextReport(checked({ findings: [conflict] }), false)).not.toContain(esc);
+    expect(printTextReport(createRun({ findings: [conflict] }), true)).toContain(`${esc}1m${esc}31m^^^^^^^^`);
+    expect(printTextReport(createRun({ findings: [conflict] }), false)).not.toContain(esc);
   });
 
   test("no control character of a message or file name reaches the terminal", () => {
-    const evil = checked({ name: "a\u001b.yaml", findings: [{ ...conflict, detail: "live value \u001b[2J" }] });
+    const evil = createRun({ name: "a\u001b.yaml", findings: [{ ...conflict, detail: "live value \u001b[2J" }] });
     expect(printTextReport(evil, false)).not.toContain("\u001b");
   });
 });
@@ -186,7 +186,7 @@ describe("jsonReport", () => {
   test("has all findings with 1-based lines and UTF-16 columns, all objects and a summary", () => {
     const refused = { ...report(decided, live), serverMessage: "Apply failed with 1 conflict: …" };
     const skipped = [{ range: { start: 0, end: 9 }, reason: "encrypted with SOPS", broken: false }];
-    const file = checked({
+    const file = createRun({
       findings: [conflict, hint],
       objects: [refused, report(undecided, { state: "pending" })],
       skipped,
@@ -315,6 +315,6 @@ describe("notes", () => {
       ["error: a.yaml: line 2: a tab"],
     ],
   ])("list %s", (_, parts, lines) => {
-    expect(listStderrNotes(checked(parts), "live")).toEqual(lines);
+    expect(listStderrNotes(createRun(parts), "live")).toEqual(lines);
   });
 });

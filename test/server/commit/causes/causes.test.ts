@@ -235,7 +235,7 @@ test("a deleted overlay of a base that stays is named, beside other edits", asyn
   expect(stdout).toContain(`note: ${overlay} was deleted`);
 });
 
-test("an ApplicationSet's removed element", async () => {
+test("the removal of an ApplicationSet's element is blamed at its line", async () => {
   const set = `apiVersion: argoproj.io/v1alpha1
 kind: ApplicationSet
 metadata: {name: files, namespace: argocd}

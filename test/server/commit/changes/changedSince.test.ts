@@ -67,7 +67,7 @@ describe.skipIf(process.platform === "win32")("links", () => {
     ["an unrelated file", { "deploy/apart/d.yaml": account("new") }, ["deploy/apart"]],
   ])("%s", async (_, change, names) => expect(await listAffected(tree, change, "deploy")).toEqual(names));
 
-  test("what a linked base includes", async () => {
+  test("a file that a linked base includes affects the overlays of that base", async () => {
     const including = { ...tree, "base/kustomization.yaml": "resources: [../common]\n" };
     expect(await listAffected(including, { "common/c.yaml": account("new") })).toEqual([
       "base",

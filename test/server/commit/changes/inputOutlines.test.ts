@@ -15,7 +15,9 @@ test.each([
   ],
   ["pasted base64", "KEY=-----BEGIN\nplanted\nplanted=\nplanted==\n", "KEY: (hidden)\n(other lines): (hidden)\n"],
   ["SOPS's metadata", "A=ENC[planted]\nsops_mac=ENC[planted]\n", "A: (hidden)\n"],
-])("an env file with %s", (_, text, outline) => expect(outlineVariables("", text).after).toBe(outline));
+])("the outline of an env file with %s hides its values", (_, text, outline) =>
+  expect(outlineVariables("", text).after).toBe(outline),
+);
 
 test("a helper file has an entry for the text before its first definition", () =>
   expect(outlineDefinitions("", 'planted\n{{ define "a.b" -}}planted{{ end }}').after).toBe(
@@ -45,7 +47,9 @@ test.each([
     "(top level): (hidden)\na: (hidden)\na[0]: (hidden)\n",
   ],
   ["a Secret", "k.secret.new({ port: 'planted' })", "(top level): (hidden)\nport: (hidden)\n"],
-])("Jsonnet with %s", (_, text, outline) => expect(outlineJsonnet("", text)?.after).toBe(outline));
+])("the outline of Jsonnet with %s shows no secret", (_, text, outline) =>
+  expect(outlineJsonnet("", text)?.after).toBe(outline),
+);
 
 test("Jsonnet that is nested too deeply has no outline", () =>
   expect(outlineJsonnet("", "[".repeat(100_000))).toBeUndefined());

@@ -29,7 +29,7 @@ test("a new base that no overlay of a Flux repository includes creates nothing, 
   expect(output).toContain("cache.yaml");
 });
 
-test("it is checked if it is named, or if kubectl deploys the repository", async () => {
+test("a new base is checked if it is named, or if kubectl deploys the repository", async () => {
   expect(await checkNewBase({ "cluster/apps.yaml": flux }, "-f apps/base/cache")).toContain("1 to create");
   expect(await checkNewBase({}, "-R -f .")).toContain("1 to create");
 });

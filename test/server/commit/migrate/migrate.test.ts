@@ -24,12 +24,12 @@ function live(name: string, data: string, annotations = annotation): ObjectReadR
   };
 }
 
-const applied = (text: string): string => `  ${text} # @kubectl-client-side-apply=Update\n`;
+const markClientSide = (text: string): string => `  ${text} # @kubectl-client-side-apply=Update\n`;
 const manifest = (name: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {a: "1"}\n`;
 const cluster = {
-  web: live("web", applied('a: "1"') + applied("gone: x")),
-  api: live("api", applied('a: "1"')),
+  web: live("web", markClientSide('a: "1"') + markClientSide("gone: x")),
+  api: live("api", markClientSide('a: "1"')),
   job: live("job", '  a: "2" # @kubectl-edit=Update\n'),
 };
 
@@ -180,7 +180,7 @@ test("an existing undo file is never overwritten", async () => {
   expect(readFileSync(path.join(root, "undo-migration.sh"), "utf8")).toBe("other commands");
 });
 
-test("with --force-conflicts and another field manager", async () => {
+test("--force-conflicts and another field manager are passed on to the migration's command", async () => {
   const { root } = folderWith({ "job.yaml": manifest("job") });
   const { code, stdout } = await cli("migrate -f job.yaml --force-conflicts --field-manager=ci -o json", {
     cwd: root,
@@ -268,8 +268,12 @@ test("an overlay with a base that was not fetched is not reported as nothing to 
 
 test("conflicts are not forced for an overlay whose objects are not all known", async () => {
   const migrate = async (files: Readonly<Record<string, string>>): Promise<string> =>
-    (await cli("migrate -k .", { cwd: folderWith(files).root, cluster: { web: live("web", applied('a: "2"')) } }))
-      .stdout;
+    (
+      await cli("migrate -k .", {
+        cwd: folderWith(files).root,
+        cluster: { web: live("web", markClientSide('a: "2"')) },
+      })
+    ).stdout;
   expect(await migrate({ ...overlayWithRemoteBase, "kustomization.yaml": "resources: [web.yaml]\n" })).toContain(
     "--force-conflicts",
   );

@@ -172,7 +172,7 @@ describe("a dependency that the commit takes away", () => {
       "its parent does not start",
       { "clusters/prod/flux-system/gotk-sync.yaml": ["  prune: true", "$&\n  dependsOn: [{name: gone}]"] },
     ],
-  ])("does not if %s", async (_, edits) => {
+  ])("does not hold its dependent back if %s", async (_, edits) => {
     const apps = await findApps({ ...renamed, ...edits });
     expect(apps?.decision?.reason ?? "").not.toContain("removes");
     expect(apps?.objects).toContainEqual(expect.objectContaining({ action: "update" }));

@@ -299,7 +299,7 @@ describe("without a cluster", () => {
     ["- {name: certs, namespace: certs}", undefined],
     ["- name: from-another-repository", undefined],
     ["- name: certs # field-ownership-ignore: broken-reference made by hand", undefined],
-  ])("dependsOn %s", async (entry, expected) => {
+  ])("an entry of dependsOn is checked as a reference: %s", async (entry, expected) => {
     const folder = folderWith();
     cpSync(path.join(import.meta.dirname, "../../../data/references/dependency"), folder.root, { recursive: true });
     const { root, write, git } = repositoryIn(folder);
@@ -515,16 +515,19 @@ describe("with a cluster that lacks the target", () => {
       [deployment(fromConfigMap("settings"), {}, wave(1)), configMap("settings", undefined, wave(1))],
       undefined,
     ],
-  ])("%s of Argo CD", async (_, objects, expected) => {
-    const { root } = folderWith({
-      ".git/HEAD": "",
-      "cluster/app.yaml": application(),
-      "app/all.yaml": printObjects(...objects),
-    });
-    expect(await check(root, "-f app", createFakeCluster().cluster)).toEqual(
-      expected ? [expect.stringMatching(expected)] : [],
-    );
-    const { stdout } = await cli("check -f app", { cwd: root, client: createFakeCluster().cluster });
-    expect(stdout).toMatch(expected ? /^Sync (?:is|may be) blocked: app/m : /^Syncs: app/m);
-  });
+  ])(
+    "Argo CD's order of hooks and waves decides whether a reference blocks the sync: %s",
+    async (_, objects, expected) => {
+      const { root } = folderWith({
+        ".git/HEAD": "",
+        "cluster/app.yaml": application(),
+        "app/all.yaml": printObjects(...objects),
+      });
+      expect(await check(root, "-f app", createFakeCluster().cluster)).toEqual(
+        expected ? [expect.stringMatching(expected)] : [],
+      );
+      const { stdout } = await cli("check -f app", { cwd: root, client: createFakeCluster().cluster });
+      expect(stdout).toMatch(expected ? /^Sync (?:is|may be) blocked: app/m : /^Syncs: app/m);
+    },
+  );
 });

@@ -145,16 +145,19 @@ test.each([
   ["nobody", "", {}, ["unknown-kind", "namespace-missing"]],
   ["the same file", `---\n${definition}`, {}, ["namespace-missing"]],
   ["the workspace", "", { "crds/gadgets.yaml": definition }, ["namespace-missing"]],
-])("a kind that the cluster does not serve and %s defines", async (_, more, tree, codes) => {
-  const { root } = folderWith(tree);
-  const { server, editor } = await start({ folderUri: `file://${root}` });
-  for (const path of ["/api", "/apis"]) server.answer(path, { body: { kind: "APIGroupDiscoveryList", items: [] } });
-  server.answer(
-    "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.example.org",
-    failure(404, "", "gadgets.example.org"),
-  );
-  answerLate(server);
-  await editor.open(uri, `${gadget}${more}${later}`);
-  await untilCodes(editor, ...codes);
-  expect(editor.statuses.get(uri)?.tooltip).toContain("Gadget");
-});
+])(
+  "a missing namespace is reported for a kind that the cluster does not serve and %s defines",
+  async (_, more, tree, codes) => {
+    const { root } = folderWith(tree);
+    const { server, editor } = await start({ folderUri: `file://${root}` });
+    for (const path of ["/api", "/apis"]) server.answer(path, { body: { kind: "APIGroupDiscoveryList", items: [] } });
+    server.answer(
+      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.example.org",
+      failure(404, "", "gadgets.example.org"),
+    );
+    answerLate(server);
+    await editor.open(uri, `${gadget}${more}${later}`);
+    await untilCodes(editor, ...codes);
+    expect(editor.statuses.get(uri)?.tooltip).toContain("Gadget");
+  },
+);

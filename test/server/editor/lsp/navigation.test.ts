@@ -29,7 +29,7 @@ test.each([
   ["definition", "app/web.yaml", "login", ["login.yaml:7"]],
   ["definition", "app/web.yaml", "web:1", []],
   ["references", "app/settings.yaml", "settings", ["web.yaml:20"]],
-])("%s in %s at %s", async (method, file, word, expected) => {
+])("%s in %s at %s gives the expected locations", async (method, file, word, expected) => {
   const { editor, open } = await startWorkspace(files);
   const lines = files[file]?.split("\n") ?? [];
   const line = lines.findIndex((text) => text.includes(word));

@@ -34,7 +34,8 @@ async function type(name: string, from: string, to: string) {
     settings: { cluster: { connect: "off" } },
   });
   onTestFinished(() => editor.stop());
-  const [uri, text = ""] = [pathToFileURL(path.join(root, name)).href, files[name]];
+  const uri = pathToFileURL(path.join(root, name)).href;
+  const text = files[name] ?? "";
   await editor.open(uri, text);
   await editor.change(uri, text.replace(from, to));
   const listFindings = async () =>
@@ -47,7 +48,7 @@ test.each([
   ["app/web.yaml", "  level: info", "  log: info", "key: log\n"],
   ["app/web.yaml", "metadata:\n  name: settings", "metadata:\n  name: options", "name: options\n                  key"],
   ["cluster/app.yaml", "prune: true", "prune: true, dependsOn: [{name: certs}]", "{name: certs, namespace: certs}"],
-])("in %s, %j becomes %j", async (name, from, to, expected) => {
+])("a fix repairs the reference that breaks when, in %s, %j becomes %j", async (name, from, to, expected) => {
   const { editor, uri, findings, listFindings } = await type(name, from, to);
   const fixes = await Promise.all(findings.map((finding) => editor.fixes(uri, finding.range, [finding])));
   const [text = ""] = fixes

@@ -36,7 +36,7 @@ async function checkWorkspace() {
   };
 }
 
-test("after an edit of the unit that gives the claim up", async () => {
+test("a moved claim is no data loss after an edit of the unit that gives it up", async () => {
   const { editor, changeOnDisk, describeUnits, listProblems } = await checkWorkspace();
   expect(await listProblems()).toEqual([]);
   await changeOnDisk(
@@ -57,7 +57,7 @@ test("an edit of the unit that takes the claim over changes what the other one d
   expect(problems).toEqual([expect.stringMatching(/^Data loss: .*will delete PersistentVolumeClaim shop\/uploads/)]);
 });
 
-test("while a file of the unit that gives the claim up is open", async () => {
+test("a moved claim is no data loss while a file of the unit that gives it up is open", async () => {
   const { editor, open, request } = await checkWorkspace();
   const uri = await open("apps/settings.yaml");
   await editor.until(

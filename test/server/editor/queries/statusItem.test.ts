@@ -37,7 +37,7 @@ function cluster(): Cluster {
   };
 }
 
-async function opened(
+async function openInSession(
   text: string,
   { tree = {}, ...options }: SessionOverrides & { readonly tree?: Readonly<Record<string, string>> } = {},
 ) {
@@ -76,13 +76,13 @@ test.each<[string, readonly string[], object]>([
     },
   ],
 ])("%s", async (_, texts, expected) => {
-  const { session } = await opened(texts.map((text) => `${asCi}${text}`).join("---\n"));
+  const { session } = await openInSession(texts.map((text) => `${asCi}${text}`).join("---\n"));
   expect(await session.getStatus("a.yaml")).toMatchObject(expected);
   session.dispose();
 });
 
 test("a new object takes its folder's most common applier, or else kubectl", async () => {
-  const { session, open } = await opened(configMap("new"));
+  const { session, open } = await openInSession(configMap("new"));
   const tooltip = async () => (await session.getStatus("a.yaml"))?.tooltip;
   expect(await tooltip()).toContain("Applied server-side as kubectl");
   open("b.yaml", configMap("there"));
@@ -95,7 +95,7 @@ test("a new object takes its folder's most common applier, or else kubectl", asy
 
 test("the menu shows errors, the applier with alternatives, and the comparison target", async () => {
   const text = `${asCi}${configMap("contested", '{b: "2"}')}`;
-  const { session } = await opened(text);
+  const { session } = await openInSession(text);
   const menu = await session.menuAt("a.yaml", text.length);
   expect(menu).toMatchObject({
     errors: [
@@ -124,7 +124,7 @@ test("the menu shows errors, the applier with alternatives, and the comparison t
 });
 
 test("the menu opens at the applier if that is unknown", async () => {
-  const { session } = await opened(configMap("edited"));
+  const { session } = await openInSession(configMap("edited"));
   expect(await session.getStatus("a.yaml")).toMatchObject({
     icon: "question",
     text: "choose which tool applies this file",
@@ -139,7 +139,7 @@ test("the menu opens at the applier if that is unknown", async () => {
 test("a chosen context overrides settings, path rules and saved objects, until it is reset", async () => {
   const rules = "paths:\n- {path: a.yaml, context: prod}\n";
   const saved = live("there").replace('"1", b', '"3", b');
-  const { session } = await opened(`${asCi}${configMap("there")}`, {
+  const { session } = await openInSession(`${asCi}${configMap("there")}`, {
     tree: { ".field-ownership.yaml": rules, "live/there.yaml": saved },
   });
   const text = async () => {
@@ -165,7 +165,7 @@ test("the menu offers a namespace, with its source, only if the file has none", 
   const unnamed = `${asCi}${configMap("new").replace(", namespace: shop", "")}`;
   const tree = { ".field-ownership.yaml": "paths:\n- {path: a.yaml, namespace: blue}\n" };
   const namespaceIn = async (text: string, options = {}) => {
-    const { session } = await opened(text, { cluster: createFakeCluster().cluster, ...options });
+    const { session } = await openInSession(text, { cluster: createFakeCluster().cluster, ...options });
     const { namespace } = (await session.menuAt("a.yaml", 0))?.comparedWith ?? {};
     session.dispose();
     return namespace;
@@ -195,7 +195,7 @@ test.each([
 ])(
   "there is no tick while $name is not indexed (change reported: $reportsFile)",
   async ({ name, text, reportsFile }) => {
-    const { session, write } = await opened(asCi + configMap("there"), { tree: { [name]: text } });
+    const { session, write } = await openInSession(asCi + configMap("there"), { tree: { [name]: text } });
     async function changeFile(changedName: string, newText: string): Promise<void> {
       const file = write(changedName, newText);
       session.filesChanged(reportsFile ? [file] : undefined);

@@ -55,7 +55,7 @@ const environment = "environments/prod.yaml";
 const web = "shop/templates/web.yaml";
 const settings = { apply: { manager: "helm", with: "server-side" } };
 
-async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
+async function listMessages({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.waitForLiveReads(name);
   return (await session.getDiagnostics(name)).map(
     ({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`,
@@ -67,13 +67,13 @@ test("a half-typed line in a template keeps the findings and has no fixes, until
   const it = startSession(repository, { settings });
   it.open(environment, prod);
   it.open(web, template);
-  const before = await told(it, environment, prod);
+  const before = await listMessages(it, environment, prod);
   expect(before).toHaveLength(1);
   it.session.change(web, `${template}      hostname: {{ .Values.ho.name }}\n`, 2);
-  expect(await told(it, environment, prod)).toEqual(before);
+  expect(await listMessages(it, environment, prod)).toEqual(before);
   expect(await listMenu(it.session, environment, rangeOf(prod, '"replicas"'))).toEqual([]);
   it.session.save(web);
-  expect(await told(it, environment, prod)).toEqual([]);
+  expect(await listMessages(it, environment, prod)).toEqual([]);
   expect((await it.session.getStatus(web))?.tooltip).toMatch(/^Not checked/);
   it.session.dispose();
 });
@@ -89,7 +89,7 @@ ${helmText}`;
   vi.stubEnv("PATH", pathWithHelm(blockingHelm));
   const it = startSession(repository, { settings });
   it.open(environment, prod);
-  expect(await told(it, environment, prod)).toHaveLength(1);
+  expect(await listMessages(it, environment, prod)).toHaveLength(1);
 
   const edited = '{"replicas": 3, "blocks": true, "replicas": 5}\n';
   it.session.change(environment, edited, 2);
@@ -100,7 +100,7 @@ ${helmText}`;
   );
 
   write("released", "");
-  expect((await told(it, environment, edited)).filter((finding) => finding.includes("will fail"))).toEqual([]);
+  expect((await listMessages(it, environment, edited)).filter((finding) => finding.includes("will fail"))).toEqual([]);
   it.session.dispose();
 });
 
@@ -110,17 +110,17 @@ test("findings, hovers and fixes are located at the value or the template line",
   it.open(environment, prod);
   it.open(web, template);
   it.open("shop/values.yaml", values);
-  expect(await told(it, environment, prod)).toEqual([
+  expect(await listMessages(it, environment, prod)).toEqual([
     '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5',
   ]);
   expect((await it.session.getDiagnostics(environment))[0]?.related).toEqual([
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
-  expect(await told(it, web, template)).toEqual([
+  expect(await listMessages(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
-  expect(await told(it, "shop/values.yaml", values)).toEqual([]);
+  expect(await listMessages(it, "shop/values.yaml", values)).toEqual([]);
 
   const hover = async (name: string, text: string, word: string) =>
     (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
@@ -158,15 +158,15 @@ test("diagnostics refresh when a release is configured or removed", async () => 
   };
   it.open(web, template);
   it.open(".field-ownership.yaml", "paths: []\n");
-  expect(await told(it, web, template)).toEqual([]);
+  expect(await listMessages(it, web, template)).toEqual([]);
   const named = asksAgain();
   write("paths:\n- {path: shop/**, release: store}\n");
   await named;
-  expect(await told(it, web, template)).toHaveLength(2);
+  expect(await listMessages(it, web, template)).toHaveLength(2);
   const unnamed = asksAgain();
   write("paths: []\n");
   await unnamed;
-  expect(await told(it, web, template)).toEqual([]);
+  expect(await listMessages(it, web, template)).toEqual([]);
 });
 
 const application = (name: string, values: string): string => `apiVersion: argoproj.io/v1alpha1
@@ -189,18 +189,18 @@ test("an Argo CD Application defines the release, and live objects select betwee
   };
   const it = startSession(files, { settings });
   it.open(web, template);
-  expect(await told(it, web, template)).toEqual([
+  expect(await listMessages(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Remove the field from the template to keep 5",
   ]);
   const text = files["apps/store.yaml"];
   it.open("apps/store.yaml", text);
-  expect(await told(it, "apps/store.yaml", text)).toEqual([
+  expect(await listMessages(it, "apps/store.yaml", text)).toEqual([
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Remove the field from the template to keep 5",
   ]);
   const two = startSession({ ...files, "apps/other.yaml": application("other", "values.yaml") }, { settings });
   two.open(web, template);
-  expect(await told(two, web, template)).toEqual([
+  expect(await listMessages(two, web, template)).toEqual([
     expect.stringMatching(/Apply of store will fail: .* also serves other$/),
     expect.stringMatching(/^replicas: /),
   ]);
@@ -228,10 +228,10 @@ test("a Flux HelmRelease defines the release, with inline values or a ConfigMap"
   const it = startSession(files, { settings });
   it.open("apps/store.yaml", text);
   it.open(web, template);
-  expect(await told(it, "apps/store.yaml", text)).toEqual([
+  expect(await listMessages(it, "apps/store.yaml", text)).toEqual([
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
-  expect(await told(it, web, template)).toEqual([
+  expect(await listMessages(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
@@ -249,7 +249,7 @@ test.each([
   const it = startSession(files, { settings });
   it.open(web, template);
   it.open("shop/values.yaml", values);
-  expect(await told(it, web, template)).toEqual([
+  expect(await listMessages(it, web, template)).toEqual([
     expect.stringMatching(/^minReadySeconds: Apply of store will fail: /),
     expect.stringMatching(/^replicas: /),
   ]);
@@ -262,7 +262,7 @@ test("without a release there are no findings, and Helm is not run", async () =>
   vi.stubEnv("PATH", pathWithHelm('require("node:fs").writeFileSync("/ran", "")'));
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths: []\n" }, { settings });
   it.open(web, template);
-  expect(await told(it, web, template)).toEqual([]);
+  expect(await listMessages(it, web, template)).toEqual([]);
   expect(await listSkipped(it.session, web)).toMatchObject([
     { reason: "a template of a Helm chart, which is rendered before it is applied" },
   ]);
@@ -272,7 +272,7 @@ test("a chart's own error is a finding", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const it = startSession({ ...repository, "environments/prod.yaml": '{"dns": "Any"}' }, { settings });
   it.open(web, template);
-  expect(await told(it, web, template)).toEqual([
+  expect(await listMessages(it, web, template)).toEqual([
     expect.stringContaining("Upgrade of store will fail: no such dns: Any"),
   ]);
   expect(await listSkipped(it.session, web)).toEqual([]);

@@ -61,7 +61,7 @@ test.each([
     { "argocd/shop.yaml": application("ServerSideApply=true") },
     ["takes-over"],
   ],
-])("a field that is ignored: %s", async (_, manager, tree, codes) => {
+])("the deployer's ignore rules decide whether a field is reported: %s", async (_, manager, tree, codes) => {
   const { session, found } = await look({ ...tree, "live/web.yaml": live(manager, "labels: {}") });
   expect(found).toEqual(codes);
   session.dispose();
@@ -186,13 +186,16 @@ test.each([
   ["apps_Deployment", "RespectIgnoreDifferences=true", []],
   ["apps_StatefulSet", "RespectIgnoreDifferences=true", ["takes-over"]],
   ["all", "", ["takes-over"]],
-])("argocd-cm ignoreDifferences for %s, with the option '%s'", async (kinds, option, codes) => {
-  const data = `{resource.customizations.ignoreDifferences.${kinds}: "managedFieldsManagers: [kube-controller-manager]"}`;
-  const { session, found } = await look({
-    "argocd/shop.yaml": application(`ServerSideApply=true, ${option}`).replace(/ {2}ignoreDifferences.*/, ""),
-    "live/settings.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: argocd-cm, namespace: argocd}\ndata: ${data}\n`,
-    "live/web.yaml": live("argocd-controller", "labels: {}"),
-  });
-  expect(found).toEqual(codes);
-  session.dispose();
-});
+])(
+  "argocd-cm's ignoreDifferences hide a takeover only if they match and are respected: %s, '%s'",
+  async (kinds, option, codes) => {
+    const data = `{resource.customizations.ignoreDifferences.${kinds}: "managedFieldsManagers: [kube-controller-manager]"}`;
+    const { session, found } = await look({
+      "argocd/shop.yaml": application(`ServerSideApply=true, ${option}`).replace(/ {2}ignoreDifferences.*/, ""),
+      "live/settings.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: argocd-cm, namespace: argocd}\ndata: ${data}\n`,
+      "live/web.yaml": live("argocd-controller", "labels: {}"),
+    });
+    expect(found).toEqual(codes);
+    session.dispose();
+  },
+);

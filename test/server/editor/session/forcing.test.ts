@@ -49,7 +49,7 @@ test.each([
     { "web.yaml": text, "kustomization.yaml": "namePrefix: a-\nresources: [web.yaml]\n" },
     undefined,
   ],
-])("the force command for a file that is %s", async (_, files, words) => {
+])("whether and how force is offered depends on the file, which is %s", async (_, files, words) => {
   const copied = await commandFor(files);
   if (words === undefined) expect(copied).toBeUndefined();
   else expect(copied).toContain(words);

@@ -191,7 +191,9 @@ async function answersOf(session: Session, uri: string, isForNewSession = false)
 async function work(steps: readonly Step[]): Promise<void> {
   const { cluster, change } = startCluster();
   const written = new Map<string, string>();
-  let [severities, manager, version]: [Readonly<Record<string, string>>, string, number] = [{}, "auto", 1];
+  let severities: Readonly<Record<string, string>> = {};
+  let manager = "auto";
+  let version = 1;
   const settings = (): object => ({
     cluster: { connect: "auto" },
     rules: { severities: { ...severities, "contested-field": "off" } },

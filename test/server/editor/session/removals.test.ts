@@ -67,7 +67,7 @@ test.each([
   ["manager: team-cd, partial: true", []],
   ["partial: true", []],
   ["partial: false", [definite]],
-])("by .field-ownership.yaml: %s", async (rule, messages) => {
+])(".field-ownership.yaml decides whether removals are checked: %s", async (rule, messages) => {
   const session = start(dropped, { ".field-ownership.yaml": `paths:\n- {path: '**', ${rule}}\n` });
   expect(await messagesOf(session)).toEqual(messages);
   const hover = await session.hoverAt("web.yaml", dropped.indexOf("ConfigMap"));

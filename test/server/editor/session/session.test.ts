@@ -10,7 +10,7 @@ import { listSkipped, listSnapshots } from "../../../support/plans.ts";
 import { startSession } from "../../../support/session.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 
-const named = (name: string, text = manifest): string =>
+const renameManifest = (name: string, text = manifest): string =>
   text.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
 const replicasAt = manifest.indexOf("replicas: 3");
 
@@ -39,12 +39,12 @@ function fakeCluster() {
 }
 
 /** Waits until the cluster has received this many requests. */
-const counted = (asked: readonly unknown[], count: number): Promise<void> =>
+const waitForRequests = (asked: readonly unknown[], count: number): Promise<void> =>
   eventually(() => expect(asked).toHaveLength(count));
 
 test("each object has its live source and verdict", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
-  open("web.yaml", `${manifest}---\n${named("api")}`);
+  open("web.yaml", `${manifest}---\n${renameManifest("api")}`);
   expect(await listObjectReports(session, "web.yaml")).toMatchObject([
     {
       object: { name: "web" },
@@ -79,7 +79,7 @@ test.each([
 ])("directives above the first separator are defaults for all documents: $head$own", async (row) => {
   const live = ["web", "api"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]);
   const { session, open } = startSession(Object.fromEntries(live));
-  const text = `${manifest}---\n${row.own ?? ""}${named("api")}`;
+  const text = `${manifest}---\n${row.own ?? ""}${renameManifest("api")}`;
   const applied = async () =>
     (await listObjectReports(session, "web.yaml")).map(
       ({ applier }) => applier.decided && [applier.manager, applier.with],
@@ -103,7 +103,7 @@ test("finding and fix offsets account for preceding documents", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", manifest);
   await session.getDiagnostics("web.yaml");
-  const above = `${named("api")}---\n`;
+  const above = `${renameManifest("api")}---\n`;
   session.change("web.yaml", above + manifest, 2);
   const start = above.length + replicasAt;
   expect(await session.getDiagnostics("web.yaml")).toMatchObject([{ document: 1, range: { start, end: start + 8 } }]);
@@ -125,7 +125,7 @@ test("the items of a List are separate objects", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open(
     "list.yaml",
-    `apiVersion: v1\nkind: List\nitems:\n${named("api", indented).replace("name: web\n    namespace", "name: api\n    namespace")}\n${indented}\n`,
+    `apiVersion: v1\nkind: List\nitems:\n${renameManifest("api", indented).replace("name: web\n    namespace", "name: api\n    namespace")}\n${indented}\n`,
   );
   expect(await session.getDiagnostics("list.yaml")).toMatchObject([
     { code: "apply-conflict", item: 1, object: { name: "web" } },
@@ -174,13 +174,13 @@ test("an object from kubectl create takes its folder's applier, or else client-s
     "live/made.json": JSON.stringify(updatedBy("kubectl-create", "made")),
     "live/a.json": JSON.stringify(liveObject("a")),
   });
-  open("made.yaml", named("made"));
+  open("made.yaml", renameManifest("made"));
   const applier = async () => (await listObjectReports(session, "made.yaml"))[0]?.applier;
   expect(await applier()).toMatchObject({
     with: "client-side",
     evidence: "because it was made with kubectl create, and nothing has applied it yet",
   });
-  open("a.yaml", named("a"));
+  open("a.yaml", renameManifest("a"));
   await session.getDiagnostics("a.yaml");
   expect(await applier()).toMatchObject({ manager: "team-cd", with: "server-side" });
   session.dispose();
@@ -194,11 +194,11 @@ test("an undecided object takes its folder's applier once three others agree", a
     ...tree,
     "live/stranger.json": JSON.stringify(updatedBy("dashboard", "stranger")),
   });
-  open("stranger.yaml", named("stranger"));
+  open("stranger.yaml", renameManifest("stranger"));
   const codes = async () => (await session.getDiagnostics("stranger.yaml")).map(({ code }) => code);
   expect(await codes()).toEqual(["who-applies", "apply-conflict"]);
   for (const name of ["a", "b", "c"]) {
-    open(`${name}.yaml`, named(name));
+    open(`${name}.yaml`, renameManifest(name));
     await session.getDiagnostics(`${name}.yaml`);
   }
   expect(await listObjectReports(session, "stranger.yaml")).toMatchObject([
@@ -259,12 +259,12 @@ test("a cluster response refreshes only the files that contain its object", asyn
   const refreshed: (readonly string[])[] = [];
   session.onRefresh((uris) => refreshed.push(uris));
   open("web.yaml", manifest);
-  open("other.yaml", named("api"));
-  await counted(asked, 2);
+  open("other.yaml", renameManifest("api"));
+  await waitForRequests(asked, 2);
   expect(asked.map(({ key }) => key.name).sort()).toEqual(["api", "web"]);
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   asked.find(({ key }) => key.name === "web")?.answer(liveObject());
-  await counted(refreshed, 1);
+  await waitForRequests(refreshed, 1);
   expect(refreshed).toEqual([["web.yaml"]]);
   expect(await session.getDiagnostics("web.yaml")).toHaveLength(1);
   session.dispose();
@@ -297,9 +297,9 @@ test("an object with managedFields at another version is read at that version to
     "web.yaml",
     "# field-manager: ci\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web, namespace: shop}\nspec: {maxReplicas: 9}\n",
   );
-  await counted(asked, 1);
+  await waitForRequests(asked, 1);
   asked[0]?.answer(autoscaler("autoscaling/v2", { maxReplicas: 5 }));
-  await counted(asked, 2);
+  await waitForRequests(asked, 2);
   expect(asked.map(({ key }) => key.apiVersion)).toEqual(["autoscaling/v2", "autoscaling/v1"]);
   // The field means something else in the other version, so the verdict is undecided.
   asked[1]?.answer(autoscaler("autoscaling/v1", { maxReplicas: 7 }));
@@ -318,7 +318,7 @@ test("only settled() waits for the cluster", async () => {
   const settled = session.waitForLiveReads("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   expect((await session.getStatus("web.yaml"))?.text).toBe("reading the live object");
-  await counted(asked, 1);
+  await waitForRequests(asked, 1);
   asked[0]?.answer(liveObject());
   await settled;
   expect(await session.getDiagnostics("web.yaml")).toHaveLength(1);
@@ -331,10 +331,10 @@ test("a built-in kind's schema is requested after the object, unless the file wa
   const kind: Cluster["kind"] = async (_target, _apiVersion, name) => void described.push(name);
   const { session, open } = startSession({}, { cluster: { ...cluster, kind } });
   open("web.yaml", manifest);
-  await counted(asked, 1);
+  await waitForRequests(asked, 1);
   session.close("web.yaml");
   open("web.yaml", manifest);
-  await counted(asked, 2);
+  await waitForRequests(asked, 2);
   await runAndFlushTimers(() => asked[0]?.answer(liveObject()));
   expect(described).toEqual([]);
   asked[1]?.answer(liveObject());
@@ -348,13 +348,13 @@ test("closing a file aborts its reads, and late responses are ignored", async ()
   const { session, open } = startSession({}, { cluster });
   const refreshed: (readonly string[])[] = [];
   open("web.yaml", manifest);
-  await counted(asked, 1);
+  await waitForRequests(asked, 1);
   session.onRefresh((uris) => refreshed.push(uris));
   session.close("web.yaml");
   expect(asked[0]?.signal.aborted).toBe(true);
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   open("web.yaml", manifest);
-  await counted(asked, 2);
+  await waitForRequests(asked, 2);
   await runAndFlushTimers(() => asked[0]?.answer(liveObject()));
   expect(refreshed).toEqual([]);
   session.dispose();
@@ -373,7 +373,7 @@ test("the applier is inferred again only when the live object's managers change"
     const managedFields = [first && change(first), ...others];
     const before = asked.length;
     session.save("web.yaml");
-    await counted(asked, before + 1);
+    await waitForRequests(asked, before + 1);
     asked.at(-1)?.answer({ ...live, metadata: { ...live.metadata, resourceVersion, managedFields } });
     await session.waitForLiveReads("web.yaml");
     const [report] = await listObjectReports(session, "web.yaml");
@@ -390,7 +390,7 @@ test("Secret values from a cluster are masked too", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("s.yaml", "apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: shop}\n");
-  await counted(asked, 1);
+  await waitForRequests(asked, 1);
   const data = { password: Buffer.from("live-word").toString("base64") };
   asked[0]?.answer({ apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop", uid: "u" }, data });
   await session.waitForLiveReads("s.yaml");
@@ -405,8 +405,8 @@ test("a pending hover is dropped if the text changes", async () => {
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);
   const hover = session.hoverAt("web.yaml", replicasAt);
-  await counted(asked, 1);
-  session.change("web.yaml", named("api"), 2);
+  await waitForRequests(asked, 1);
+  session.change("web.yaml", renameManifest("api"), 2);
   asked[0]?.answer(liveObject());
   expect(await hover).toBeUndefined();
   session.dispose();
@@ -429,7 +429,7 @@ test("an exception in the cluster module becomes a state", async () => {
 test("a query during the analysis of a long file uses its newest text", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   session.setVisible([]);
-  const many = Array.from({ length: 2_000 }, (_, index) => `${named(`web-${index}`)}---\n`).join("");
+  const many = Array.from({ length: 2_000 }, (_, index) => `${renameManifest(`web-${index}`)}---\n`).join("");
   open("web.yaml", many + manifest.replace("replicas: 3", "replicas: 5"));
   const first = session.getDiagnostics("web.yaml");
   await new Promise(setImmediate);

@@ -100,7 +100,8 @@ test("derived values equal a fresh computation after any sequence of sets and re
       const formulas: (() => number)[] = [];
       for (let index = 0; index < 6; index++) {
         const read = (from: readonly { get(): number }[]): number => {
-          const [first = 0, second = 0] = [from[index % 4]?.get(), from[(index + 1) % from.length]?.get()];
+          const first = from[index % 4]?.get() ?? 0;
+          const second = from[(index + 1) % from.length]?.get() ?? 0;
           return first % 2 === 0 ? Math.min(first + second, 3) : (from[3 - (index % 4)]?.get() ?? 0);
         };
         const before = [...made];

@@ -26,7 +26,7 @@ function group(name: string, versions: Readonly<Record<string, readonly string[]
   };
 }
 
-const aggregated = (...items: object[]): object => ({
+const createAggregatedList = (...items: object[]): object => ({
   kind: "APIGroupDiscoveryList",
   apiVersion: "apidiscovery.k8s.io/v2",
   items,
@@ -37,11 +37,11 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
 test("aggregated discovery finds all kinds without per-group requests", async () => {
-  const groups = aggregated(
+  const groups = createAggregatedList(
     group("apps", { v1: ["deployments Deployment scale status"] }),
     group("x.dev", { v1: ["!gadgets Gadget"] }),
   );
-  const connection = fakeConnection({ "/apis": groups, "/api": aggregated(group("", { v1: ["pods Pod"] })) });
+  const connection = fakeConnection({ "/apis": groups, "/api": createAggregatedList(group("", { v1: ["pods Pod"] })) });
   const discovery = createDiscoveryClient(connection);
   expect(await discovery.findResource("apps/v1", "Deployment", never)).toEqual({
     state: "found",
@@ -94,9 +94,9 @@ test.each([
   ["constructor/v1", "constructor", "the server knows no kind constructor in constructor/v1"],
   ["__proto__/v1", "constructor", `"__proto__/v1" is no GROUP/VERSION`],
 ])("%s %s is missing, and the message names the served versions", async (apiVersion, kind, message) => {
-  const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
+  const apis = createAggregatedList(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
   const discovery = createDiscoveryClient(
-    fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }),
+    fakeConnection({ "/apis": apis, "/api": createAggregatedList(group("", { v1: ["pods Pod"] })) }),
   );
   expect(await discovery.findResource(apiVersion, kind, never)).toEqual({
     state: "notFound",
@@ -107,7 +107,7 @@ test.each([
 
 test("an unavailable APIService is unreachable, not a missing kind", async () => {
   const discovery = createDiscoveryClient(
-    fakeConnection({ "/apis": aggregated(group("metrics.k8s.io", { v1beta1: "stale" })) }),
+    fakeConnection({ "/apis": createAggregatedList(group("metrics.k8s.io", { v1beta1: "stale" })) }),
   );
   expect(await discovery.findResource("metrics.k8s.io/v1beta1", "PodMetrics", never)).toEqual({
     state: "unreachable",
@@ -125,12 +125,12 @@ test.each(["signedOut", "unreachable", "slow"])("a server that is %s gets no fal
 });
 
 test("a missing kind triggers rediscovery, rate-limited", async () => {
-  const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
+  const connection = fakeConnection({ "/apis": createAggregatedList(group("x.dev", { v1: ["gadgets Gadget"] })) });
   const discovery = createDiscoveryClient(connection);
   const find = async (kind: string): Promise<string | undefined> =>
     (await discovery.findResource("x.dev/v1", kind, never))?.state;
   expect(await find("Widget")).toBe("notFound");
-  connection.answer("/apis", aggregated(group("x.dev", { v1: ["gadgets Gadget", "widgets Widget"] })));
+  connection.answer("/apis", createAggregatedList(group("x.dev", { v1: ["gadgets Gadget", "widgets Widget"] })));
   vi.advanceTimersByTime(4_000);
   expect(await find("Widget")).toBe("notFound");
   expect(connection.requests).toHaveLength(1);
@@ -141,7 +141,7 @@ test("a missing kind triggers rediscovery, rate-limited", async () => {
 });
 
 test("concurrent lookups of missing kinds share one rediscovery", async () => {
-  const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
+  const connection = fakeConnection({ "/apis": createAggregatedList(group("x.dev", { v1: ["gadgets Gadget"] })) });
   const discovery = createDiscoveryClient(connection);
   const findAll = (): Promise<unknown> =>
     Promise.all(Array.from({ length: 20 }, (_, index) => discovery.findResource("x.dev/v1", `Widget${index}`, never)));
@@ -152,13 +152,13 @@ test("concurrent lookups of missing kinds share one rediscovery", async () => {
 });
 
 test("discovery is cached until forget()", async () => {
-  const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
+  const connection = fakeConnection({ "/apis": createAggregatedList(group("x.dev", { v1: ["gadgets Gadget"] })) });
   const discovery = createDiscoveryClient(connection);
   await discovery.findResource("x.dev/v1", "Gadget", never);
   vi.advanceTimersByTime(60_000);
   await discovery.findResource("x.dev/v1", "Gadget", never);
   expect(connection.requests).toHaveLength(1);
-  connection.answer("/apis", aggregated(group("x.dev", { v1: ["!gadgets Gadget"] })));
+  connection.answer("/apis", createAggregatedList(group("x.dev", { v1: ["!gadgets Gadget"] })));
   discovery.invalidate();
   expect(await discovery.findResource("x.dev/v1", "Gadget", never)).toMatchObject({ resource: { namespaced: false } });
 });
@@ -171,9 +171,9 @@ test.each([
   ["gadgets.y.dev", undefined],
   ["pod", "v1 Pod"],
 ])("resolves the kubectl resource name %s", async (name, kind) => {
-  const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
+  const apis = createAggregatedList(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
   const discovery = createDiscoveryClient(
-    fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }),
+    fakeConnection({ "/apis": apis, "/api": createAggregatedList(group("", { v1: ["pods Pod"] })) }),
   );
   const found = await discovery.findKindByName(name, never);
   expect(found && `${found.apiVersion} ${found.kind}`).toBe(kind);

@@ -20,7 +20,7 @@ const allowed: ApiAnswer = { state: "ok", body: body({ status: { allowed: true }
 const forbidden: ApiAnswer = { state: "ok", body: body({ status: { allowed: false } }) };
 
 /** Access reviews get these responses in order, and the last repeats; the PATCH gets `patched`. */
-function played(
+function createFakeConnection(
   reviews: readonly ApiAnswer[],
   patched: ApiAnswer,
 ): { readonly asks: ApiRequest[]; readonly connection: ApiServerConnection } {
@@ -54,7 +54,7 @@ async function run(
   patched: ApiAnswer,
   creates = false,
 ): Promise<{ asks: ApiRequest[]; answer: DryRunAnswer }> {
-  const { asks, connection } = played(reviews, patched);
+  const { asks, connection } = createFakeConnection(reviews, patched);
   const request = { object, manager: "team cd", force: true, createsObject: creates };
   return { asks, answer: await createDryRunSender(connection, declares(true))(place, request, signal) };
 }
@@ -150,7 +150,7 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
 });
 
 test("access reviews are cached", async () => {
-  const { asks, connection } = played([allowed], { state: "ok", body: object });
+  const { asks, connection } = createFakeConnection([allowed], { state: "ok", body: object });
   const send = createDryRunSender(connection, declares(true));
   for (let i = 0; i < 3; i++) await send(place, { object, manager: "ci", force: false, createsObject: false }, signal);
   expect(asks.map(({ method }) => method)).toEqual(["POST", "PATCH", "PATCH", "PATCH"]);
@@ -169,7 +169,7 @@ test.each<[string, Awaited<ReturnType<OpenApiClient["supportsDryRun"]>>, object]
   ],
   ["is unreachable", { state: "slow", message: "no answer" }, { state: "slow", message: "no answer" }],
 ])("a server that %s is sent nothing: it could store the object", async (_, told, expected) => {
-  const { asks, connection } = played([allowed], { state: "ok", body: object });
+  const { asks, connection } = createFakeConnection([allowed], { state: "ok", body: object });
   const request = { object, manager: "ci", force: false, createsObject: false };
   expect(await createDryRunSender(connection, declares(told))(place, request, signal)).toEqual(expected);
   expect(asks).toEqual([]);

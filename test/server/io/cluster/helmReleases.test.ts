@@ -7,7 +7,7 @@ import { readStoredRelease } from "../../../../server/io/cluster/releases/helmRe
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 
 const base64 = (content: string | Buffer): string => Buffer.from(content).toString("base64");
-const packed = (release: unknown): string => base64(base64(gzipSync(JSON.stringify(release))));
+const packRelease = (release: unknown): string => base64(base64(gzipSync(JSON.stringify(release))));
 const secret = (release: string, version = 1): object => ({
   metadata: { labels: { version: `${version}` } },
   data: { release },
@@ -37,7 +37,7 @@ const path = "/api/v1/namespaces/shop/secrets?labelSelector=owner=helm,name=web"
 
 test("returns only the manifest of the last deployed revision", async () => {
   const [first, last] = ["a: 1\n", "a: 2\n"].map((manifest) =>
-    packed({ name: "web", info: { notes: "n" }, config: { p: "v" }, manifest }),
+    packRelease({ name: "web", info: { notes: "n" }, config: { p: "v" }, manifest }),
   );
   expect(await read([secrets(secret(last ?? "", 10), secret(first ?? "", 9))])).toEqual({
     manifest: "a: 2\n",
@@ -46,7 +46,7 @@ test("returns only the manifest of the last deployed revision", async () => {
 });
 
 test("falls back to a failed first revision, as Helm does", async () => {
-  expect(await read([secrets(), secrets(secret(packed({ manifest: "a: 1\n" })))])).toEqual({
+  expect(await read([secrets(), secrets(secret(packRelease({ manifest: "a: 1\n" })))])).toEqual({
     manifest: "a: 1\n",
     asked: [`${path},status=deployed`, `${path},status=failed`],
   });
@@ -58,10 +58,10 @@ test.each([
   ["no archive", base64(base64("{}"))],
   ["half an archive", base64(base64(gzipSync("{}".repeat(1000)).subarray(0, 20)))],
   ["no JSON", base64(base64(gzipSync("manifest")))],
-  ["no manifest", packed({ manifest: { a: 1 } })],
-  ["a list", packed([1])],
+  ["no manifest", packRelease({ manifest: { a: 1 } })],
+  ["a list", packRelease([1])],
   ["an archive that exceeds the size limit when unpacked", base64(base64(gzipSync(Buffer.alloc(200_000, " "))))],
-  ["too many values", packed({ config: Array(1000).fill(0), manifest: "a: 1" })],
+  ["too many values", packRelease({ config: Array(1000).fill(0), manifest: "a: 1" })],
 ])("a release Secret that holds %s is an error", async (_, content) => {
   expect(await read([secrets(secret(content))])).toMatchObject({
     problem: "the Secret of release web holds nothing that Helm wrote, or too much",
@@ -98,7 +98,7 @@ test.each([
 });
 
 test("the values are returned on request", async () => {
-  const stored = secrets(secret(packed({ manifest: "", config: { a: "b" }, chart: { values: { c: "d" } } })));
+  const stored = secrets(secret(packRelease({ manifest: "", config: { a: "b" }, chart: { values: { c: "d" } } })));
   const query = { name: "web", namespace: "shop", withValues: true };
   expect(await read([stored], query)).toMatchObject({
     values: { supplied: new Map([["a", "b"]]), chartDefaults: new Map([["c", "d"]]) },

@@ -22,7 +22,7 @@ test.each<[string, Record<string, object>, object]>([
     { [firstPage]: unfinishedPage, [nextPage]: unfinishedPage },
     { problem: "there are more than 5000" },
   ],
-])("listing with %s", async (_, answers, expected) => {
+])("a list gives its objects or a problem: %s", async (_, answers, expected) => {
   expect(await listObjects(fakeConnection(answers), resource, "team", new AbortController().signal)).toEqual(expected);
 });
 

@@ -5,7 +5,7 @@ import { kuberc, pluginPolicies } from "../../../support/pluginPolicies.ts";
 
 const PATH = "/usr/bin";
 
-test.each(pluginPolicies)("kuberc with %s", (_, fields, __, runs) => {
+test.each(pluginPolicies)("kuberc decides whether a plugin may run: %s", (_, fields, __, runs) => {
   const { root } = folderWith({ ".kube/kuberc": kuberc(fields) });
   expect(checkPluginPolicy("/usr/bin/env", { HOME: root, PATH }) === undefined).toBe(runs);
 });

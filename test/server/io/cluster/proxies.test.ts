@@ -53,18 +53,21 @@ test.each(proxies)("an %s proxy carries one tunnel for many requests", async (_,
   expect(server.lastHeaders().authorization).toBe("Bearer t");
 });
 
-test.each(proxies)("an %s proxy with user and password", async (_, scheme, start) => {
-  const server = await startServer();
-  const proxy = await kept(start({ signIn: "me:p@ss" }));
-  expect(await ask(server, { "proxy-url": `${scheme}//me:p%40ss@${proxy.host}` })).toBe("ok");
-  const refused = await ask(server, { "proxy-url": `${scheme}//${proxy.host}` });
-  expect(refused).toMatch(
-    new RegExp(`cannot be reached: the proxy ${proxy.host} (answered 407 .*: put user|wants a user and password)`),
-  );
-  const wrong = await ask(server, { "proxy-url": `${scheme}//me:secret-word@${proxy.host}` });
-  expect(wrong).toMatch(/answered 407|does not accept user and password/);
-  expect(wrong).not.toMatch(/secret-word/);
-});
+test.each(proxies)(
+  "an %s proxy gets the user and password, and a refusal does not show the password",
+  async (_, scheme, start) => {
+    const server = await startServer();
+    const proxy = await kept(start({ signIn: "me:p@ss" }));
+    expect(await ask(server, { "proxy-url": `${scheme}//me:p%40ss@${proxy.host}` })).toBe("ok");
+    const refused = await ask(server, { "proxy-url": `${scheme}//${proxy.host}` });
+    expect(refused).toMatch(
+      new RegExp(`cannot be reached: the proxy ${proxy.host} (answered 407 .*: put user|wants a user and password)`),
+    );
+    const wrong = await ask(server, { "proxy-url": `${scheme}//me:secret-word@${proxy.host}` });
+    expect(wrong).toMatch(/answered 407|does not accept user and password/);
+    expect(wrong).not.toMatch(/secret-word/);
+  },
+);
 
 test("the server's name is resolved by the proxy, and checked against the certificate", async () => {
   const server = await startServer();

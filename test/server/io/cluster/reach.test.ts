@@ -22,7 +22,7 @@ const exec = {
 const cluster = { server: "https://10.0.0.1:6443", "certificate-authority-data": "AAAA" };
 const user = { exec, tokenFile: "token", "client-certificate": "cert", "client-key": "key" };
 
-function described(
+function describeContext(
   clusterEntry: object,
   userEntry: object,
   env: Readonly<Record<string, string>> = {},
@@ -64,7 +64,9 @@ test.each<[string, object, object, Readonly<Record<string, string>>?, string?]>(
   ["auth-provider", cluster, { ...user, "auth-provider": { name: "gcp", config: { "cmd-path": "/tmp/x" } } }],
   ["kubeconfig", cluster, user, {}, "elsewhere/config"],
 ])("a different %s changes the connection identity", (_, changedCluster, changedUser, env, file) => {
-  expect(described(changedCluster, changedUser, env, file).identity).not.toBe(described(cluster, user).identity);
+  expect(describeContext(changedCluster, changedUser, env, file).identity).not.toBe(
+    describeContext(cluster, user).identity,
+  );
 });
 
 test("new credentials and cluster extensions keep the connection identity", () => {
@@ -80,15 +82,15 @@ test("new credentials and cluster extensions keep the connection identity", () =
     ...cluster,
     extensions: [{ name: "cluster_info", extension: { "last-update": time } }],
   });
-  expect(described(started("today"), signedIn("BBBB")).identity).toBe(
-    described(started("before"), signedIn("AAAA")).identity,
+  expect(describeContext(started("today"), signedIn("BBBB")).identity).toBe(
+    describeContext(started("before"), signedIn("AAAA")).identity,
   );
 });
 
 test("the description lists the program, files and proxy used", () => {
   const { root } = folders;
   const proxied = { ...cluster, "proxy-url": "http://name:secret@proxy.example:3128" };
-  expect(described(proxied, user).reach).toEqual({
+  expect(describeContext(proxied, user).reach).toEqual({
     proxy: "http://proxy.example:3128",
     checksCertificate: true,
     runs: { program: path.join(root, "bin/sign-in"), args: exec.args, env: ["PYTHONPATH"] },

@@ -5,15 +5,15 @@ import { createSchemaDiskCache } from "../../../../server/io/cluster/schemas/sch
 import { findCacheFolder } from "../../../../server/io/files/cacheFolder.ts";
 import { folderWith } from "../../../support/folder.ts";
 
-const named = (name: string) => JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } });
+const printSchema = (name: string) => JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } });
 const folder = (): string => path.join(folderWith().root, "deep", "schemas");
 const daysAgo = (days: number): Date => new Date(Date.now() - days * 86_400_000);
 
 test("a cached schema is readable by another instance, and has mode 0600", async () => {
   const at = folder();
-  await createSchemaDiskCache({ folder: at }).write("a", named("Gadget"));
+  await createSchemaDiskCache({ folder: at }).write("a", printSchema("Gadget"));
   const files = createSchemaDiskCache({ folder: at });
-  expect(await files.read("a")).toEqual(named("Gadget"));
+  expect(await files.read("a")).toEqual(printSchema("Gadget"));
   expect(await files.read("b")).toBeUndefined();
   const [file = ""] = readdirSync(at);
   if (process.platform !== "win32") expect(statSync(path.join(at, file)).mode & 0o777).toBe(0o600);
@@ -27,18 +27,18 @@ test.each<[string, (file: string) => void]>([
 ])("a file that is %s is a cache miss, and is rewritten", async (_, damage) => {
   const at = folder();
   const files = createSchemaDiskCache({ folder: at });
-  await files.write("a", named("Gadget"));
+  await files.write("a", printSchema("Gadget"));
   for (const file of readdirSync(at)) damage(path.join(at, file));
   expect(await files.read("a")).toBeUndefined();
-  await files.write("a", named("Gadget"));
-  expect(await files.read("a")).toEqual(named("Gadget"));
+  await files.write("a", printSchema("Gadget"));
+  expect(await files.read("a")).toEqual(printSchema("Gadget"));
 });
 
 test("an unwritable cache is logged once and fails nothing", async () => {
   const at = path.join(folderWith().write("taken", ""), "schemas");
   const logged: string[] = [];
   const files = createSchemaDiskCache({ folder: at, log: (level, text) => logged.push(`${level} ${text}`) });
-  for (const key of ["a", "b"]) await files.write(key, named("Gadget"));
+  for (const key of ["a", "b"]) await files.write(key, printSchema("Gadget"));
   expect(logged).toEqual([`warn Schemas cannot be kept in ${at} (ENOTDIR)`]);
   expect(await files.read("a")).toBeUndefined();
 });
@@ -48,11 +48,11 @@ test("the least recently read file is evicted over the size limit", async () => 
   const all = ["first", "second", "third", "fourth"];
   const bytes = Buffer.byteLength(`${"0".repeat(64)}\n{"components":{"schemas":{"Gadget":{"type":"object"}}}}`);
   const files = createSchemaDiskCache({ folder: at, maxBytes: 3 * bytes });
-  for (const key of all.slice(0, 3)) await files.write(key, named("Gadget"));
+  for (const key of all.slice(0, 3)) await files.write(key, printSchema("Gadget"));
   for (const file of readdirSync(at)) utimesSync(path.join(at, file), daysAgo(10), daysAgo(10));
   for (const key of ["first", "third"]) expect(await files.read(key)).toBeDefined();
 
-  await files.write("fourth", named("Gadget"));
+  await files.write("fourth", printSchema("Gadget"));
 
   const kept = await Promise.all(all.map(async (key) => ((await files.read(key)) === undefined ? [] : [key])));
   expect(kept.flat()).toEqual(["first", "third", "fourth"]);
@@ -61,7 +61,7 @@ test("the least recently read file is evicted over the size limit", async () => 
 test("entries expire after a month unread, drafts after a day; unrelated files stay", async () => {
   const at = folder();
   const files = createSchemaDiskCache({ folder: at });
-  await files.write("old", named("Gadget"));
+  await files.write("old", printSchema("Gadget"));
   for (const file of readdirSync(at)) utimesSync(path.join(at, file), daysAgo(31), daysAgo(31));
   for (const [name, age] of [
     ["x.schema1.json.draft", 2],
@@ -72,7 +72,7 @@ test("entries expire after a month unread, drafts after a day; unrelated files s
     utimesSync(path.join(at, name), daysAgo(age), daysAgo(age));
   }
 
-  await files.write("new", named("Gadget"));
+  await files.write("new", printSchema("Gadget"));
 
   expect(await files.read("old")).toBeUndefined();
   expect(await files.read("new")).toBeDefined();

@@ -10,7 +10,7 @@ interface Answer {
 const never = new AbortController().signal;
 
 /** Numbered loads that complete on demand. */
-function numbered(memory: SingleFlightCache<Answer>): {
+function createNumberedLoads(memory: SingleFlightCache<Answer>): {
   ask(signal?: AbortSignal): Promise<number | undefined>;
   land(): Promise<void>;
   readonly aborted: readonly number[];
@@ -37,7 +37,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
 test("concurrent callers share one load, cached until its TTL", async () => {
-  const { ask, land } = numbered(createSingleFlightCache<Answer>(() => 1_000, 1));
+  const { ask, land } = createNumberedLoads(createSingleFlightCache<Answer>(() => 1_000, 1));
   const both = Promise.all([ask(), ask()]);
   await land();
   expect(await both).toEqual([1, 1]);
@@ -50,7 +50,7 @@ test("concurrent callers share one load, cached until its TTL", async () => {
 });
 
 test("a load is aborted when its last caller leaves, and the next call starts a new one", async () => {
-  const { ask, land, aborted } = numbered(createSingleFlightCache<Answer>(() => 1_000, 1));
+  const { ask, land, aborted } = createNumberedLoads(createSingleFlightCache<Answer>(() => 1_000, 1));
   const leaving = new AbortController();
   const left = ask(leaving.signal);
   leaving.abort();
@@ -63,7 +63,7 @@ test("a load is aborted when its last caller leaves, and the next call starts a 
 
 test("after forgetAll(), waiting callers get the old result and new callers a new, cached one", async () => {
   const memory = createSingleFlightCache<Answer>(() => 1_000, 1);
-  const { ask, land, aborted } = numbered(memory);
+  const { ask, land, aborted } = createNumberedLoads(memory);
   const leaving = new AbortController();
   const old = ask();
   const left = ask(leaving.signal);

@@ -64,6 +64,6 @@ test.each([
     "hot - oci://example.org:5000/charts|cache|7.1.0 prod.yaml",
   ],
   ["chart: charts/shop", "shop - charts/shop prod.yaml"],
-])("a lone values file with %s", async (keys, expected) => {
+])("a lone values file defines a release with %s", async (keys, expected) => {
   expect(await listReleases(`- {path: prod.yaml, ${keys}}`, "prod.yaml")).toEqual([expected]);
 });

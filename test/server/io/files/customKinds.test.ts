@@ -42,7 +42,7 @@ const listTypeOf = (kind: CustomKind | undefined): string | undefined => {
   return tags && resolveSchemaType(tags)?.list?.relationship;
 };
 
-async function searched(tree: Readonly<Record<string, string>>) {
+async function indexCrds(tree: Readonly<Record<string, string>>) {
   const { root, write } = folderWith(tree);
   const kinds = createWorkspaceCrdIndex(() => undefined);
   await kinds.refresh([root]);
@@ -52,7 +52,7 @@ async function searched(tree: Readonly<Record<string, string>>) {
 }
 
 test("a CRD gives scope, resource, subresources and the schema of each version", async () => {
-  const { kinds, listType } = await searched({ "config/crd/gadgets.yaml": definition("Gadget", "set", "Cluster") });
+  const { kinds, listType } = await indexCrds({ "config/crd/gadgets.yaml": definition("Gadget", "set", "Cluster") });
   expect(await kinds.findCustomKind("shop.example.org/v1", "Gadget")).toMatchObject({
     namespaced: false,
     resource: "gadgets",
@@ -76,7 +76,7 @@ test("CRDs are found in multi-document files, Lists, JSON and next to broken or 
     names: { plural: "js", kind: "Json" },
     versions: [{ name: "v1" }],
   };
-  const { kinds, listType } = await searched({
+  const { kinds, listType } = await indexCrds({
     "bundle.yaml": `kind: Gadget\n---\n${definition("Gadget", "set")}---\n${definition("Widget", "atomic")}`,
     "list.yml": list,
     "crd.json": JSON.stringify({ ...json, spec }),
@@ -101,7 +101,7 @@ test("CRDs are found in multi-document files, Lists, JSON and next to broken or 
 });
 
 test("of two CRDs for a kind, the first by path wins", async () => {
-  const { listType } = await searched({
+  const { listType } = await indexCrds({
     "b/crd.yaml": definition("Gadget", "atomic"),
     "a/crd.yaml": definition("Gadget", "set"),
   });
@@ -112,7 +112,7 @@ describe("several CRDs for one kind", () => {
   const withField = (name: string): string =>
     definition("Gadget", "set").replace("tags:", `${name}: {type: string}\n                tags:`);
   const fields = async (tree: Readonly<Record<string, string>>): Promise<readonly string[]> => {
-    const { kinds } = await searched(tree);
+    const { kinds } = await indexCrds(tree);
     const type = (await kinds.findCustomKind("shop.example.org/v1", "Gadget"))?.type;
     const spec = type && getFieldType(type, "spec");
     const has = (name: string): boolean => spec !== undefined && getFieldType(spec, name) !== undefined;
@@ -137,7 +137,7 @@ describe("several CRDs for one kind", () => {
 });
 
 test("only added, changed and removed CRDs count as a change", async () => {
-  const { root, write, kinds, listType } = await searched({ "web.yaml": "kind: Deployment\n" });
+  const { root, write, kinds, listType } = await indexCrds({ "web.yaml": "kind: Deployment\n" });
   expect(await listType("Gadget")).toBeUndefined();
   write("web.yaml", "kind: Deployment # changed\n");
   expect(await kinds.refresh([root])).toBe(false);
@@ -157,13 +157,13 @@ test("only added, changed and removed CRDs count as a change", async () => {
 });
 
 test("a file deleted after indexing gives no CRD", async () => {
-  const { root, kinds } = await searched({ "crd.yaml": definition("Gadget", "set") });
+  const { root, kinds } = await indexCrds({ "crd.yaml": definition("Gadget", "set") });
   rmSync(path.join(root, "crd.yaml"));
   expect(await kinds.findCustomKind("shop.example.org/v1", "Gadget")).toBeUndefined();
 });
 
 test("only files reported as changed are reread, and the first by path still wins", async () => {
-  const { root, write, kinds, listType } = await searched({ "b.yaml": definition("Gadget", "set") });
+  const { root, write, kinds, listType } = await indexCrds({ "b.yaml": definition("Gadget", "set") });
   const changed = [
     write("a.yaml", definition("Gadget", "atomic")),
     write("node_modules/x/c.yaml", definition("Widget", "set")),
@@ -179,7 +179,7 @@ test("only files reported as changed are reread, and the first by path still win
 });
 
 test("a file over 8 MiB is skipped", async () => {
-  const { listType } = await searched({
+  const { listType } = await indexCrds({
     "huge.yaml": `${definition("Gadget", "set")}# ${"x".repeat(8 * 1024 * 1024)}\n`,
   });
   expect(await listType("Gadget")).toBeUndefined();
@@ -203,7 +203,7 @@ test("explicit CRDs disable the workspace search", async () => {
 
 test("Namespaces are indexed like CRDs, and additions and removals are noticed", async () => {
   const space = (name: string): string => `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`;
-  const { root, write, kinds } = await searched({
+  const { root, write, kinds } = await indexCrds({
     "one.yaml": space("plain"),
     "many.yml": `kind: Other\n---\n${space("second")}---\n${space("broken")}x: [\n---\n${space("{{ .Values.name }}")}`,
     "list.yaml": `apiVersion: v1\nkind: List\nitems:\n- ${space("listed").trimEnd().replaceAll("\n", "\n  ")}\n`,

@@ -44,7 +44,8 @@ test("a remembered listing rules out a name only if the folder has it in no lett
     import { rememberDiskReads } from ${toModule("diskMemo")};
     import { addMount } from ${toModule("mounts")};
     import { allowBlockingReads, listFolder, listPossiblePaths } from ${toModule("regularFile")};
-    const [root, folder] = [process.cwd(), path.resolve("../base/tree")];
+    const root = process.cwd();
+    const folder = path.resolve("../base/tree");
     const print = (side) =>
       console.log(...listPossiblePaths(path.join(side, "app"), ["Chart.yaml", "deleted.yaml", "never.yaml"]).map((file) => path.basename(file)));
     allowBlockingReads();
@@ -65,7 +66,9 @@ test("base and head parse a common file once, and a changed one each", () => {
     import { addMount } from ${toModule("mounts")};
     import { createParsedFileCache } from ${toModule("parsedFiles")};
     import { allowBlockingReads } from ${toModule("regularFile")};
-    const [root, folder, sharedParses] = [process.cwd(), path.resolve("../base/tree"), new WeakMap()];
+    const root = process.cwd();
+    const folder = path.resolve("../base/tree");
+    const sharedParses = new WeakMap();
     allowBlockingReads();
     rememberDiskReads(path.resolve("cache"));
     addMount({ folder, root, realRoot: root, entries: new Map([["edited.yaml", { kind: "file", content: Buffer.from("old") }]]) });

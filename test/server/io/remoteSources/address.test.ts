@@ -83,7 +83,7 @@ test.each([
   ["--request-timeout=1m30s", { requestTimeoutMs: 90_000 }],
   ["--request-timeout 7", { requestTimeoutMs: 7_000 }],
   ["--request-timeout 0", { requestTimeoutMs: 86_400_000 }],
-])("the flags %s", (flags, options) => {
+])("the flags %s become options", (flags, options) => {
   expect(parseCommandLine(`check ${flags} x`.split(" "), commands)).toMatchObject({ options });
 });
 

@@ -20,7 +20,7 @@ test.each([
   ["{{ .name | sha256sum }}", undefined],
   ["{{ if .on }}", undefined],
   [`${"{{ range $.list }}".repeat(30)}${"{{ end }}".repeat(30)}`, undefined],
-])("Go template %#", (text, expected) => {
+])("a Go template is rendered, or gives no result: %#", (text, expected) => {
   expect(render(text)).toBe(expected);
 });
 
@@ -44,7 +44,7 @@ test.each([
   ],
   [`${list}, {scmProvider: {}}`, ["a-test", "b-test", "unavailable"]],
   ["{git: {repoURL: 'https://git.example.org/other', files: [{path: 'config/*.json'}]}}", ["unavailable"]],
-])("the generators %s", async (generators, expected) => {
+])("generators give their Applications, or an unavailable source: %s", async (generators, expected) => {
   const template = "template: {metadata: {name: '{{.app}}-{{.stage}}'}, spec: {source: {path: 'apps/{{.app}}'}}}";
   const it = await openCatalog({
     "set.yaml": deployerObject("ApplicationSet", "all", "goTemplate: true", `generators: [${generators}]`, template),

@@ -17,7 +17,7 @@ test.each([
   ["chart: acme/web, version: ^3.0.0", stale("web that matches ^3.0.0")],
   ["chart: acme/web, version: 1.1.0", stale("web that matches 1.1.0")],
   ["chart: acme/db", stale("db that matches *")],
-])("a lock with two versions, and %s", async (release, expected) => {
+])("a lock with two versions gives the release's source, or is called stale: %s", async (release, expected) => {
   const tree = { "helmfile.yaml": `${repositories}releases:\n- {name: a, ${release}}\n`, "helmfile.lock": lock };
   expect(await findRequestedSource(tree, "helmfile.yaml")).toMatchObject(expected);
 });

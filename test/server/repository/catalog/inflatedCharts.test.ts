@@ -13,24 +13,27 @@ test.each([
   ["Argo CD", application, "kubeVersion: 1.25.0", "--kube-version=v1.31.0 --api-versions=example.org/v1"],
   ["kustomize", {}, "kubeVersion: 1.25.0", "--kube-version=1.25.0"],
   ["kustomize without a kubeVersion", {}, "", "--kube-version=v1.31.0"],
-])("the capabilities under %s", async (_, deployer, option, flags) => {
-  const tree = {
-    ...deployer,
-    "app/kustomization.yaml": `helmCharts: [{name: shop, ${option}}]`,
-    "app/charts/shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
-    "app/charts/shop/templates/map.yaml": configMap("a", '{flags: "{{ .Capabilities.KubeVersion }} example.org"}'),
-  };
-  const it = await openCatalog(tree, { env: { PATH: `${pathWithHelm(echoFlags)}:${pathWithKubectl()}` } });
-  it.catalog.setChartClusterLookup({
-    listReleases: async () => [],
-    findCapabilities: async () => ({ kubeVersion: "v1.31.0", apiVersions: ["example.org/v1"] }),
-    findNamespace: async () => undefined,
-    hasRelease: async () => undefined,
-    readLookup: async () => undefined,
-  });
-  const [rendered] = await Promise.all(
-    it.using("app/kustomization.yaml").map((unit) => it.catalog.render(unit, { trace: "objects" })),
-  );
-  expect(rendered?.rendering.objects.map(({ value }) => stringAt(value, "data", "flags"))).toEqual([flags]);
-  expect(rendered?.rendering.leftOut).toBeUndefined();
-});
+])(
+  "a chart of helmCharts is rendered with the capabilities that apply under %s",
+  async (_, deployer, option, flags) => {
+    const tree = {
+      ...deployer,
+      "app/kustomization.yaml": `helmCharts: [{name: shop, ${option}}]`,
+      "app/charts/shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+      "app/charts/shop/templates/map.yaml": configMap("a", '{flags: "{{ .Capabilities.KubeVersion }} example.org"}'),
+    };
+    const it = await openCatalog(tree, { env: { PATH: `${pathWithHelm(echoFlags)}:${pathWithKubectl()}` } });
+    it.catalog.setChartClusterLookup({
+      listReleases: async () => [],
+      findCapabilities: async () => ({ kubeVersion: "v1.31.0", apiVersions: ["example.org/v1"] }),
+      findNamespace: async () => undefined,
+      hasRelease: async () => undefined,
+      readLookup: async () => undefined,
+    });
+    const [rendered] = await Promise.all(
+      it.using("app/kustomization.yaml").map((unit) => it.catalog.render(unit, { trace: "objects" })),
+    );
+    expect(rendered?.rendering.objects.map(({ value }) => stringAt(value, "data", "flags"))).toEqual([flags]);
+    expect(rendered?.rendering.leftOut).toBeUndefined();
+  },
+);

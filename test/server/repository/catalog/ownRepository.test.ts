@@ -16,13 +16,16 @@ test.each([
   ["https://git.example.org/ops/platform", "tenant", "broken", "on the branch tenant"],
   ["https://git.example.org/ops/platform", "v1.2.3", "remote", "--fetch"],
   ["https://git.example.org/vendor/platform", "main", "remote", "--fetch"],
-])("a folder of %s at %s that the working tree lacks", async (repository, revision, code, nextStep) => {
-  const it = await openCatalog({ ".git/config": remote, "shop.yaml": application(repository, "gone", revision) });
-  expect((await it.render("shop.yaml")).rendering.refusal).toMatchObject({
-    code,
-    nextStep: expect.stringContaining(nextStep),
-  });
-});
+])(
+  "a folder that the working tree lacks is refused with a next step: %s at %s",
+  async (repository, revision, code, nextStep) => {
+    const it = await openCatalog({ ".git/config": remote, "shop.yaml": application(repository, "gone", revision) });
+    expect((await it.render("shop.yaml")).rendering.refusal).toMatchObject({
+      code,
+      nextStep: expect.stringContaining(nextStep),
+    });
+  },
+);
 
 test("a submodule's URL counts as another repository", async () => {
   const config = `${remote}[submodule "vendor"]\n\turl = https://git.example.org/vendor/apps\n`;

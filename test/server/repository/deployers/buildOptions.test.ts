@@ -20,7 +20,7 @@ test.each([
   [{ "kustomize.buildOptions": "--enable-helm" }, undefined],
   [{ "kustomize.buildOptions.v5.8.1": "--enable-helm" }, undefined],
   [undefined, undefined],
-])("argocd-cm has %j", (data, severity) => {
+])("the build options of argocd-cm decide whether the comparison fails: %j", (data, severity) => {
   const outcome = findComparisonFailure({ settings: data && fromPlainJson({ data }) }, unit);
   expect(outcome?.findings?.[0]?.rule.severity).toBe(severity);
 });

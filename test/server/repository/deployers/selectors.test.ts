@@ -16,7 +16,9 @@ test.each([
   ['.a[] | select(.name == "x" or .id == "y")', undefined],
   ['.a[] | select(.name | test("x"))', undefined],
   [".a, .b", undefined],
-])("the jq expression %s", (expression, steps) => expect(parseJqPath(expression)).toEqual(steps));
+])("the jq expression %s is parsed into steps, if it is supported", (expression, steps) =>
+  expect(parseJqPath(expression)).toEqual(steps),
+);
 
 test.each([
   ["tier=web", 1, true],
@@ -25,7 +27,7 @@ test.each([
   ["tier notin (db, web)", 0, true],
   ["canary", 0, true],
   ["tier>1", 1, false],
-])("Flux's label selector %s", (labelSelector, length, isComplete) => {
+])("Flux's label selector %s is evaluated, or marked as not evaluated", (labelSelector, length, isComplete) => {
   const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
   const rule = parseJson(JSON.stringify({ paths: ["/data"], target: { labelSelector } })).value ?? null;
   const selected = selectIgnoredFields({ controller: toControllerObject([rule]), manifest, live: undefined });
@@ -35,7 +37,7 @@ test.each([
 test.each([
   ["tier=web", { ignoresWholeObject: true }],
   ["tier>1", { ignoresWholeObject: false, areAllRulesEvaluated: false }],
-])("a rule for whole objects with the selector %s", (labelSelector, expected) => {
+])("a rule ignores a whole object only if its selector is known to match: %s", (labelSelector, expected) => {
   const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
   const rule = parseJson(JSON.stringify({ paths: [""], target: { labelSelector } })).value ?? null;
   expect(selectIgnoredFields({ controller: toControllerObject([rule]), manifest, live: undefined })).toMatchObject(

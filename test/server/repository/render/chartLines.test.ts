@@ -19,7 +19,7 @@ test.each([
   [{ "helm.sh/chart": "db-1.0.0", "app.kubernetes.io/instance": "users" }, 3],
   [{ "helm.sh/chart": "db-1.0.0" }, -1],
   [{}, -1],
-])("the labels %j", (labels, index) => {
+])("a live object's labels identify its chart, or none: %j", (labels, index) => {
   expect(findChartOfLiveObject(charts, fromPlainJson({ metadata: { labels } }))).toBe(charts[index]);
 });
 
@@ -32,7 +32,7 @@ test.each([
   ["# new\nchart: a\nversion: 1\n", "version"],
   ["chart: a\nversion: 22\n", "version"],
   ["chart", ""],
-])("the version line after an edit to %j", (after, marked) => {
+])("the range of the version key follows an edit to %j", (after, marked) => {
   const { start, end } = mapRangeThroughEdit({ start: 9, end: 16 }, "chart: a\nversion: 1\n", after);
   expect(after.slice(start, end)).toBe(marked);
 });

@@ -29,6 +29,6 @@ test.each([
   ["below a variable", `host: ${variable}\nsize: 3\n`, "host: a\nsize: 3\n", ["3", true]],
   ["from a variable", `host: a\nsize: ${variable}\n`, "host: a\nsize: 3\n", [variable, false]],
   ["in a text that is YAML only once substituted", `{size: ${variable}}`, "{size: 3}", [`{size: ${variable}}`, false]],
-])("a value %s", (_, written, built, expected) => {
+])("locates a value %s", (_, written, built, expected) => {
   expect(locateSize(written, built)).toEqual(expected);
 });

@@ -8,7 +8,7 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 /** The rendering of a file: each object as JSON, and the fields that come from other files, with their source text. */
-async function applied(
+async function renderFile(
   file: string,
   tree: Readonly<Record<string, string>>,
 ): Promise<readonly unknown[] | string | undefined> {
@@ -65,7 +65,7 @@ test("Flux's namespace, images, labels and variables are applied and traced to t
       REPLICAS: "5"
       HOST: shop.example.org
 `);
-  const found = await applied("apps/shop/web.yaml", { "apps/shop/web.yaml": web, "clusters/ks.yaml": ks });
+  const found = await renderFile("apps/shop/web.yaml", { "apps/shop/web.yaml": web, "clusters/ks.yaml": ks });
   expect(found).toEqual([
     {
       apiVersion: "apps/v1",
@@ -107,7 +107,7 @@ test.each([
     `https://\${HOST}/`,
   ],
 ])("%s", async (_, spec, replicas, host) => {
-  const found = await applied("apps/shop/web.yaml", { "apps/shop/web.yaml": web, "ks.yaml": flux(`  ${spec}\n`) });
+  const found = await renderFile("apps/shop/web.yaml", { "apps/shop/web.yaml": web, "ks.yaml": flux(`  ${spec}\n`) });
   expect(found).toMatchObject([
     { spec: { replicas, template: { spec: { containers: [{ env: [{ value: host }] }] } } } },
     {},
@@ -127,12 +127,12 @@ test("variables come from the nearest ConfigMap of that name; those from a Secre
   };
   const host = { template: { spec: { containers: [{ env: [{ value: "https://shop.example.org/" }] }] } } };
   const replicas = `\${REPLICAS:=\${FEW:-2}}`;
-  expect(await applied("apps/shop/web.yaml", { ...tree, "clusters/prod/secrets.yaml": secret })).toMatchObject([
+  expect(await renderFile("apps/shop/web.yaml", { ...tree, "clusters/prod/secrets.yaml": secret })).toMatchObject([
     { spec: { ...host, replicas } },
     {},
   ]);
   // The content of an absent Secret is unknown.
-  expect(JSON.stringify(await applied("apps/shop/web.yaml", tree))).not.toContain("example.org");
+  expect(JSON.stringify(await renderFile("apps/shop/web.yaml", tree))).not.toContain("example.org");
 });
 
 test("Argo CD sets images, labels and a default namespace", async () => {
@@ -146,7 +146,7 @@ test("Argo CD sets images, labels and a default namespace", async () => {
     "apps/shop/kustomization.yaml": "resources: [web.yaml]\n",
     "argo.yaml": app,
   };
-  expect(await applied("apps/shop/web.yaml", tree)).toMatchObject([
+  expect(await renderFile("apps/shop/web.yaml", tree)).toMatchObject([
     { metadata: { namespace: "shop" }, spec: { template: { spec: { containers: [{ image: "shop/web:2.0" }] } } } },
     { "/metadata/namespace": "argo.yaml:5 shop", "/spec/template/spec/containers/0/image": "argo.yaml:9 2.0" },
   ]);
@@ -169,7 +169,7 @@ spec:
     "apps/shop/kustomization.yaml": "resources: [web.yaml]\n",
     "set.yaml": set,
   };
-  expect(await applied("apps/shop/web.yaml", tree)).toMatchObject([
+  expect(await renderFile("apps/shop/web.yaml", tree)).toMatchObject([
     { metadata: { namespace: "shop" }, spec: { template: { spec: { containers: [{ image: "shop/web:2.0" }] } } } },
     { "/spec/template/spec/containers/0/image": "set.yaml:9 2.0" },
   ]);
@@ -177,7 +177,7 @@ spec:
 
 test("a Kustomization without transformations leaves the files unchanged", async () => {
   const tree = { "apps/shop/web.yaml": web, "ks.yaml": flux("") };
-  expect(await applied("apps/shop/web.yaml", tree)).toBe("as it stands");
+  expect(await renderFile("apps/shop/web.yaml", tree)).toBe("as it stands");
 });
 
 test("the overlay rule selects one of two Kustomizations for a folder by its file", async () => {
@@ -186,11 +186,11 @@ test("the overlay rule selects one of two Kustomizations for a folder by its fil
     "clusters/prod/ks.yaml": flux("  targetNamespace: prod\n"),
     "clusters/test/ks.yaml": flux("  targetNamespace: test\n"),
   };
-  expect(await applied("apps/shop/web.yaml", tree)).toBe(
+  expect(await renderFile("apps/shop/web.yaml", tree)).toBe(
     '2 overlays use this file (clusters/prod/ks.yaml and clusters/test/ks.yaml). Choose one in the status bar, or set "overlay" in .field-ownership.yaml',
   );
   const rules = "paths: [{path: '**', overlay: clusters/test}]\n";
-  expect(await applied("apps/shop/web.yaml", { ...tree, ".field-ownership.yaml": rules })).toMatchObject([
+  expect(await renderFile("apps/shop/web.yaml", { ...tree, ".field-ownership.yaml": rules })).toMatchObject([
     { metadata: { namespace: "test" } },
     {},
   ]);
@@ -203,7 +203,7 @@ metadata: {name: all, namespace: flux-system}
 spec: {path: clusters, patches: [{patch: "{apiVersion: a, kind: Kustomization, metadata: {name: shop}}"}]}
 `;
   const tree = { "apps/shop/web.yaml": web, "clusters/ks.yaml": flux(""), "flux/all.yaml": above };
-  expect(await applied("apps/shop/web.yaml", tree)).toBe(
+  expect(await renderFile("apps/shop/web.yaml", tree)).toBe(
     "this kustomization needs kubectl, which runs in trusted workspaces only",
   );
 });
@@ -211,7 +211,7 @@ spec: {path: clusters, patches: [{patch: "{apiVersion: a, kind: Kustomization, m
 test("variables whose expansion is too large are not substituted", async () => {
   const text = `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: "${`\${A}`.repeat(100_000)}"}\n`;
   const ks = flux(`  postBuild: {substitute: {A: ${"a".repeat(100_000)}}}\n`);
-  expect(await applied("apps/shop/a.yaml", { "apps/shop/a.yaml": text, "ks.yaml": ks })).toMatchObject([
+  expect(await renderFile("apps/shop/a.yaml", { "apps/shop/a.yaml": text, "ks.yaml": ks })).toMatchObject([
     { data: { a: expect.stringMatching(/^\$\{A\}/) } },
     {},
   ]);
@@ -219,7 +219,7 @@ test("variables whose expansion is too large are not substituted", async () => {
 
 test(".argocd-source files override the Application, and the app-specific one wins", async () => {
   const images = (tag: string): string => `kustomize: {images: [shop/web:${tag}]}`;
-  const found = await applied("apps/shop/web.yaml", {
+  const found = await renderFile("apps/shop/web.yaml", {
     "apps/shop/web.yaml": web,
     "apps/shop/kustomization.yaml": "resources: [web.yaml]\n",
     "apps/shop/.argocd-source.yaml": "kustomize: {namespace: store, images: [shop/web:v3]}",

@@ -34,7 +34,7 @@ interface Given extends Partial<ChartOptions> {
   readonly program?: string;
 }
 
-function rendered(
+function renderChart(
   files: Readonly<Record<string, string>>,
   { release, program, ...options }: Given = {},
 ): Promise<Rendering> {
@@ -56,7 +56,7 @@ function sourcesOf({ objects: [object], files }: Rendering): Readonly<Record<str
 }
 
 test("each field is traced to its line in the values or the template", async () => {
-  const answer = await rendered({ "shop/templates/web.yaml": deployment });
+  const answer = await renderChart({ "shop/templates/web.yaml": deployment });
   expect(answer.refusal).toBeUndefined();
   expect(sourcesOf(answer)).toMatchObject({
     "/metadata/name": "web.yaml: ({{ .Release.Name }})",
@@ -71,7 +71,7 @@ test("each field is traced to its line in the values or the template", async () 
 
 test("unsaved text is used, and the last values file wins", async () => {
   const open = new Map([["/prod.yaml", '{"replicas": 3}']]);
-  const answer = await rendered(
+  const answer = await renderChart(
     { "shop/templates/web.yaml": deployment },
     { open, release: { values: ["/prod.yaml"] } },
   );
@@ -85,7 +85,7 @@ test("a value that differs on each render becomes a placeholder", async () => {
   const secret =
     "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData:\n  a: fixed\n  b: '{{ randAlphaNum 8 }}'\n";
   const program = `${helmText.replace("text.replace(", 'text.replace("{{ randAlphaNum 8 }}", process.pid).replace(')}`;
-  const { objects } = await rendered({ "shop/templates/secret.yaml": secret }, { program });
+  const { objects } = await renderChart({ "shop/templates/secret.yaml": secret }, { program });
   expect(printJson(objects[0]?.value ?? null)).toContain('"stringData":{"a":"fixed","b":"<made by Helm>"}');
 });
 
@@ -124,7 +124,7 @@ test.each<[name: string, message: string, files: Readonly<Record<string, string>
     { program: 'console.error("Error: unknown flag: --skip-schema-validation"); process.exit(1)' },
   ],
 ])("%s", async (_, message, files, given) => {
-  const { refusal, objects } = await rendered(files, given);
+  const { refusal, objects } = await renderChart(files, given);
   expect(`${refusal?.code}: ${refusal?.message}`).toBe(message);
   expect(objects).toEqual([]);
 });

@@ -30,7 +30,7 @@ spec:
 `;
 
 /** `open`: texts that are not saved. */
-function rendered(
+function renderFolder(
   files: Readonly<Record<string, string>>,
   folder = ".",
   {
@@ -61,7 +61,7 @@ function sourcesOf({ sources }: RenderedObject, { files }: Rendering): Readonly<
 }
 
 test("a namespace, labels and images need no kubectl", async () => {
-  const answer = await rendered(
+  const answer = await renderFolder(
     {
       "base/kustomization.yaml": "resources: [web.yaml]\nlabels:\n- pairs: {team: shop}\n",
       "base/web.yaml": web,
@@ -99,14 +99,14 @@ test("a plain kustomization is rendered without its remote resources", async () 
     "kustomization.yaml": "namespace: a\nresources: [web.yaml, 'https://example.org/b.yaml']\n",
     "web.yaml": web,
   };
-  const { objects, leftOut } = await rendered(files);
+  const { objects, leftOut } = await renderFolder(files);
   expect(objects).toHaveLength(1);
   expect(leftOut?.[0]?.message).toMatch(/^https:\/\/example.org\/b.yaml is elsewhere/);
 });
 
 test("unsaved text is used", async () => {
   const open = { "web.yaml": web.replace("replicas: 3", "replicas: 4") };
-  const { objects } = await rendered({ "kustomization.yaml": "resources: [web.yaml]\n", "web.yaml": web }, ".", {
+  const { objects } = await renderFolder({ "kustomization.yaml": "resources: [web.yaml]\n", "web.yaml": web }, ".", {
     open,
   });
   expect(printJson(objects[0]?.value ?? null)).toContain('"replicas":4');
@@ -195,7 +195,7 @@ test.each(Object.entries(refused))("%s is refused", async (_, [text, message, ma
 
 test("a YAML alias bomb is rejected", async () => {
   const lines = Array.from({ length: 12 }, (_, index) => `l${index + 1}: &l${index + 1} [${`*l${index}, `.repeat(9)}]`);
-  const { refusal } = await rendered({
+  const { refusal } = await renderFolder({
     "kustomization.yaml": "resources: [bomb.yaml]\n",
     "bomb.yaml": `apiVersion: v1\nkind: ConfigMap\nl0: &l0 x\n${lines.join("\n")}\n`,
   });
@@ -212,7 +212,7 @@ const needsKubectl = { "kustomization.yaml": "resources: [web.yaml]\ncommonAnnot
 
 test("kustomize runs on copies, whose sentinels locate the fields", async () => {
   const env = programIn('[ "$1" = kustomize ] && [ -z "$PATH" ] && exec /bin/cat "$2"/object*.yaml');
-  const answer = await rendered(needsKubectl, ".", { trusted: true, env });
+  const answer = await renderFolder(needsKubectl, ".", { trusted: true, env });
   expect(sourcesOf(answer.objects[0] as RenderedObject, answer)).toMatchObject({
     "/metadata/name": "web.yaml: (web)",
     "/spec/replicas": "web.yaml: (3)",
@@ -230,7 +230,7 @@ test.each([
     "part/kustomization.yaml": `kind: ${kind}\nresources: [web.yaml]\nbuildMetadata: [originAnnotations, transformerAnnotations]\n`,
     "part/web.yaml": web,
   };
-  const { objects, refusal } = await rendered(files, ".", {
+  const { objects, refusal } = await renderFolder(files, ".", {
     trusted: true,
     env: programIn('exec /bin/cat "$2"/../*/object*.yaml'),
   });
@@ -262,7 +262,7 @@ test("each of many kustomizations is built once, and again only when it changes"
 test("an unused component cannot be built alone", async () => {
   const env = programIn("echo 'error: no resource matches' >&2; exit 1");
   const files = { "kustomization.yaml": "kind: Component\npatches: [{path: web.yaml}]\n", "web.yaml": web };
-  const { refusal } = await rendered(files, ".", { trusted: true, env });
+  const { refusal } = await renderFolder(files, ".", { trusted: true, env });
   expect(refusal?.message).toBe("no kustomization uses this component");
 });
 
@@ -275,9 +275,9 @@ test.each([
   ["hangs", "exec /bin/sleep 1000", "kubectl: kubectl did not end within 0.5 s"],
   ["reports an error", "echo 'error: no such patch' >&2; exit 1", "failed: kubectl says: no such patch"],
   ["prints endlessly", "exec /bin/cat /dev/zero", "kubectl: kubectl printed more than 64 MiB"],
-])("kubectl %s", async (_, script, message) => {
+])("the render is refused with a reason if kubectl %s", async (_, script, message) => {
   const env = script === undefined ? { PATH: "" } : programIn(script);
   const maxMs = script?.includes("sleep") === true ? 500 : 600_000;
-  const { refusal } = await rendered(needsKubectl, ".", { trusted: true, env, maxMs });
+  const { refusal } = await renderFolder(needsKubectl, ".", { trusted: true, env, maxMs });
   expect(`${refusal?.code}: ${refusal?.message}`).toBe(message);
 });

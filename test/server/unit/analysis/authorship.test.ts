@@ -164,7 +164,7 @@ describe("somebody has revoked the rule for secrets", () => {
   const edited = roleFile("pods secrets services");
   const revoked = (): Repository => createRepository(printLiveRole("pods"));
 
-  test("the file is as it was committed before the apply", async () => {
+  test("the change is theirs if the file is as it was committed before the apply", async () => {
     const repository = revoked();
     repository.commit(-9 * day, roleFile("pods"));
     const id = repository.commit(-minute, applied);
@@ -355,7 +355,7 @@ describe("somebody has revoked the rule for secrets", () => {
         ({ commit }) => commit(2 * day, { "base/role.yaml": printRole("secrets") }),
         "both-apart ",
       ],
-    ])("with %s", async (_, edit, expected) => {
+    ])("the author of a change is found with %s", async (_, edit, expected) => {
       const repository = revoked();
       repository.commit(-minute, overlay);
       edit(repository);
@@ -481,7 +481,7 @@ describe("managedFields", () => {
     expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
   });
 
-  test("an entry that has vanished with its last field", async () => {
+  test("the change is theirs although the deployer's entry has vanished with its last field", async () => {
     const repository = createRepository(printLiveRole("pods", [handEdit]));
     repository.commit(-minute, { "role.yaml": printRole("pods secrets").replace(/ +labels:\n.*\n/, "") });
     expect(await judge(repository)).toMatchObject({ changedBy: "them" });

@@ -10,7 +10,8 @@ import { liveObject, manifest } from "../../../support/shop.ts";
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] }));
 afterEach(() => void vi.useRealTimers());
 
-const named = (name: string): string => manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
+const renameManifest = (name: string): string =>
+  manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
 const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
 const hour = 3_600_000;
 
@@ -55,13 +56,13 @@ test("a file is refreshed when its folder's vote decides its field manager", asy
         resolve();
       });
     });
-  open("stranger.yaml", named("stranger"));
+  open("stranger.yaml", renameManifest("stranger"));
   const codes = async () => (await session.getDiagnostics("stranger.yaml")).map(({ code }) => code);
   expect(await codes()).toEqual(["who-applies", "apply-conflict"]);
 
   const onceDecided = announced();
   for (const name of ["a", "b", "c"]) {
-    open(`${name}.yaml`, named(name));
+    open(`${name}.yaml`, renameManifest(name));
     await session.getDiagnostics(`${name}.yaml`);
   }
   await onceDecided;

@@ -13,7 +13,8 @@ const argo = (policy: string): string =>
   `apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: apps, namespace: argocd}\nspec: {source: {path: apps}, syncPolicy: {${policy}}}\n`;
 const labels = (name: string): string =>
   `, labels: {kustomize.toolkit.fluxcd.io/name: ${name}, kustomize.toolkit.fluxcd.io/namespace: flux}`;
-const [home, web] = ["apps/kustomization.yaml", "apps/web.yaml"] as const;
+const home = "apps/kustomization.yaml";
+const web = "apps/web.yaml";
 const files = { [home]: "resources: [web.yaml]\n", [web]: object("ServiceAccount", "web") };
 
 /** Flux applied the ServiceAccount and a Secret. */
@@ -41,7 +42,7 @@ function byArgo({ policy = "automated: {prune: true}", options = "", entry = "",
 const loose = ({ [home]: _, ...tree }: Tree): Tree => tree;
 const withSecret = (tree: Tree, text: string): Tree => ({ ...tree, [web]: `${files[web]}---\n${text}` });
 
-async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
+async function listRemovals({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.waitForLiveReads(name);
   const found = (await session.getDiagnostics(name)).filter(({ code }) => code === "removes-object");
   return found.map(({ range, severity }) => `${name} ${text.slice(range.start, range.end)}: ${severity}`);
@@ -103,7 +104,7 @@ test.each<[string, Tree, readonly string[]]>([
   const it = startSession(tree);
   const texts = Object.entries(tree).filter(([name]) => name === home || name === web);
   for (const [name, text] of texts) it.open(name, text);
-  expect((await Promise.all(texts.map(([name, text]) => told(it, name, text)))).flat()).toEqual(expected);
+  expect((await Promise.all(texts.map(([name, text]) => listRemovals(it, name, text)))).flat()).toEqual(expected);
   const isDeleted = expected.some((one) => one.endsWith("warning"));
   expect((await it.session.getStatus(web))?.text.includes("1 to delete")).toBe(isDeleted);
   it.session.dispose();
@@ -121,7 +122,7 @@ test.each([
   const it = startSession(tree);
   const text = tree[web] ?? "";
   it.open(web, text);
-  expect(await told(it, web, text)).toEqual([]);
+  expect(await listRemovals(it, web, text)).toEqual([]);
   expect((await it.session.getStatus(web))?.text.includes("1 to delete")).toBe(isDeleted);
   it.session.dispose();
 });
@@ -131,10 +132,10 @@ test("an object removed from a file is reported there, also while typing, until 
   const whole = tree[web] ?? "";
   const it = startSession(tree);
   it.open(web, whole);
-  expect(await told(it, web, whole)).toEqual([]);
+  expect(await listRemovals(it, web, whole)).toEqual([]);
   for (const [version, text] of [files[web], `${files[web]}secre\n`, whole].entries()) {
     it.session.change(web, text, version + 2);
-    expect(await told(it, web, text)).toEqual(text === whole ? [] : [`${web} apiVersion: warning`]);
+    expect(await listRemovals(it, web, text)).toEqual(text === whole ? [] : [`${web} apiVersion: warning`]);
   }
   it.session.dispose();
 });
@@ -142,7 +143,7 @@ test("an object removed from a file is reported there, also while typing, until 
 test("diagnostics refresh when a closed file loses an object", async () => {
   const it = startSession({ ...loose(byFlux()), "apps/x.yaml": object("Secret", "old") });
   it.open(web, files[web]);
-  expect(await told(it, web, files[web])).toEqual([]);
+  expect(await listRemovals(it, web, files[web])).toEqual([]);
   let shown: readonly string[] = [];
   it.session.onRefresh(async () => {
     shown = (await it.session.getDiagnostics(web)).map(({ code }) => code);
@@ -156,7 +157,7 @@ test("an ignore comment in the kustomization suppresses the finding", async () =
   const text = "resources: [web.yaml] # field-ownership-ignore: removes-object it is meant\n";
   const it = startSession(byFlux());
   it.open(home, text);
-  expect(await told(it, home, text)).toEqual([]);
+  expect(await listRemovals(it, home, text)).toEqual([]);
   it.session.dispose();
 });
 

@@ -60,7 +60,7 @@ const base = "base/deployment.yaml";
 const prod = "overlays/prod/kustomization.yaml";
 
 /** "base/deployment.yaml: replicas: Apply …" */
-async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
+async function listMessages({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.waitForLiveReads(name);
   return (await session.getDiagnostics(name)).map(
     ({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`,
@@ -71,10 +71,10 @@ test("a finding is located at the value's source, in the base or the overlay", a
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  expect(await told(it, base, deployment)).toEqual([
+  expect(await listMessages(it, base, deployment)).toEqual([
     "replicas: Apply of overlays/prod will fail: the autoscaler sets replicas (live 5, file 3). Remove the line to keep 5",
   ]);
-  expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
+  expect(await listMessages(it, prod, overlay("1.5.0", "shop"))).toEqual([
     'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). To undo that edit, apply once with --force-conflicts. To keep it, use the live value',
   ]);
   expect(await listSkipped(it.session, base)).toEqual([]);
@@ -265,10 +265,10 @@ test("a removed line is reported after the debounce", async () => {
   };
   const it = startSession(files, { settings });
   it.open("base/one.yaml", whole);
-  expect(await told(it, "base/one.yaml", whole)).toEqual([]);
+  expect(await listMessages(it, "base/one.yaml", whole)).toEqual([]);
   it.session.change("base/one.yaml", shorter, 2);
   await eventually(async () =>
-    expect(await told(it, "base/one.yaml", shorter)).toEqual([expect.stringContaining("will delete data.b")]),
+    expect(await listMessages(it, "base/one.yaml", shorter)).toEqual([expect.stringContaining("will delete data.b")]),
   );
   it.session.dispose();
 });
@@ -278,7 +278,7 @@ test("a field-manager comment in the base applies to its rendered objects", asyn
   const commented = `# field-manager: delivery\n${deployment}`;
   it.write(base, commented);
   it.open(base, commented);
-  expect(await told(it, base, commented)).toEqual([
+  expect(await listMessages(it, base, commented)).toEqual([
     expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
   ]);
 });
@@ -291,7 +291,7 @@ test("where several overlays use a file, each has its verdict until one is chose
   };
   const open = startSession(tree, { settings });
   open.open(base, deployment);
-  expect(await told(open, base, deployment)).toEqual(
+  expect(await listMessages(open, base, deployment)).toEqual(
     ["prod", "staging"].map((name) => expect.stringContaining(`Apply of overlays/${name} will fail`)),
   );
   expect(await open.session.getStatus(base)).toMatchObject({
@@ -310,7 +310,7 @@ test("where several overlays use a file, each has its verdict until one is chose
     { settings },
   );
   chosen.open(base, deployment);
-  expect(await told(chosen, base, deployment)).toEqual([
+  expect(await listMessages(chosen, base, deployment)).toEqual([
     "replicas: Apply of overlays/staging will fail: the autoscaler sets replicas (live 5, file 3). Remove the line to keep 5. This file also serves overlays/prod",
   ]);
 });
@@ -320,7 +320,7 @@ kind: Kustomization
 metadata: { name: ${name}, namespace: flux-system }
 spec: { path: ./base, targetNamespace: shop }
 `;
-const labelled = (name: string): string =>
+const printLabelledLive = (name: string): string =>
   live("shop").replace(
     "  namespace: shop\n",
     `  namespace: shop\n  labels: { kustomize.toolkit.fluxcd.io/name: ${name}, kustomize.toolkit.fluxcd.io/namespace: flux-system }\n`,
@@ -345,12 +345,12 @@ test("the live object's tracking labels select among Flux Kustomizations for a f
     "base/deployment.yaml": deployment,
     "clusters/prod/ks.yaml": flux("prod"),
     "clusters/test/ks.yaml": flux("test"),
-    "live/shop.yaml": labelled("test"),
+    "live/shop.yaml": printLabelledLive("test"),
   };
   const it = startSession(tree, { settings });
   it.open(base, deployment);
   const of = /Apply of test will fail: .* This file also serves prod$/;
-  expect(await told(it, base, deployment)).toEqual([expect.stringMatching(of), expect.stringMatching(of)]);
+  expect(await listMessages(it, base, deployment)).toEqual([expect.stringMatching(of), expect.stringMatching(of)]);
   expect(await it.session.menuAt(base, 0)).toMatchObject({ overlays: [{ isNow: false }, { isNow: true }] });
   it.session.dispose();
 });
@@ -371,7 +371,7 @@ spec:
     { settings },
   );
   it.open("ks.yaml", ks);
-  expect(await told(it, "ks.yaml", ks)).toEqual([
+  expect(await listMessages(it, "ks.yaml", ks)).toEqual([
     expect.stringMatching(/^newTag: Apply of shop will fail: containers\[web\].image was changed/),
   ]);
   const start = ks.indexOf("newTag");
@@ -405,8 +405,8 @@ spec:
   const message =
     "replicas: Apply of apps will fail: the autoscaler sets replicas (live 5, file 3). Remove the field where it is used to keep 5. Set in settings.yaml, line 6";
   await it.session.waitForLiveReads("apps/web.yaml");
-  expect(await told(it, "apps/web.yaml", text)).toContain(message);
-  expect(await told(it, "flux/settings.yaml", settingsFile)).toEqual([]);
+  expect(await listMessages(it, "apps/web.yaml", text)).toContain(message);
+  expect(await listMessages(it, "flux/settings.yaml", settingsFile)).toEqual([]);
   const next = `# Shop\n${text}`;
   it.session.change("apps/web.yaml", next, 2);
   expect(
@@ -420,10 +420,10 @@ test("a finding names another overlay as soon as that uses the file", async () =
     { settings },
   );
   it.open(base, deployment);
-  expect(await told(it, base, deployment)).not.toContainEqual(expect.stringContaining("also serves"));
+  expect(await listMessages(it, base, deployment)).not.toContainEqual(expect.stringContaining("also serves"));
   it.session.filesChanged([it.write("overlays/test/kustomization.yaml", overlay("1.6.0", "test"))]);
   await it.session.waitForLiveReads(base);
-  expect(await told(it, base, deployment)).toContainEqual(
+  expect(await listMessages(it, base, deployment)).toContainEqual(
     expect.stringContaining("This file also serves overlays/test"),
   );
   it.session.dispose();
@@ -436,14 +436,14 @@ test.each([
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  const before = await told(it, base, deployment);
+  const before = await listMessages(it, base, deployment);
   it.session.change(name, text, 2);
-  expect(await told(it, base, deployment)).toEqual(before);
+  expect(await listMessages(it, base, deployment)).toEqual(before);
   expect(await listMenu(it.session, base, { start: 0, end: deployment.length })).toEqual([]);
   expect(await it.session.getFixAll(base, true)).toBeUndefined();
   it.session.save(name);
   const failure = "Apply of overlays/prod will fail: invalid YAML: a key needs a colon behind it";
-  expect(await told(it, base, deployment)).toEqual(name === base ? [expect.stringContaining(failure)] : []);
+  expect(await listMessages(it, base, deployment)).toEqual(name === base ? [expect.stringContaining(failure)] : []);
   expect(await it.session.getStatus(base)).toMatchObject({ icon: "fails", tooltip: expect.stringContaining(failure) });
   it.session.dispose();
 });
@@ -494,7 +494,7 @@ test.each([
 ])("a field that was removed before the base was opened: %s", async (_, tree, isDefinite) => {
   const it = startSession(tree);
   it.open("base/one.yaml", settingsMap);
-  expect(await told(it, "base/one.yaml", settingsMap)).toEqual([
+  expect(await listMessages(it, "base/one.yaml", settingsMap)).toEqual([
     expect.stringContaining(isDefinite ? "will delete" : "If this file is all that"),
   ]);
   it.session.dispose();
@@ -530,10 +530,10 @@ test.each([
   const it = startSession({ ...repository, "overlays/staging/kustomization.yaml": text }, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  expect(await told(it, base, deployment)).toEqual([
+  expect(await listMessages(it, base, deployment)).toEqual([
     expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
   ]);
-  expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
+  expect(await listMessages(it, prod, overlay("1.5.0", "shop"))).toEqual([
     expect.stringMatching(/^newTag: Apply of overlays\/prod will fail/),
   ]);
 });
@@ -544,7 +544,7 @@ test("a base with a namespace of its own is checked only through its overlay", a
     { settings },
   );
   it.open(base, deployment);
-  expect(await told(it, base, deployment)).toEqual([
+  expect(await listMessages(it, base, deployment)).toEqual([
     expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
   ]);
   expect(await listSkipped(it.session, base)).toEqual([]);

@@ -137,26 +137,29 @@ test.each<[string, string, object, string, boolean]>([
   ["a kubeconfig of the workspace", "ask", { context: "prod", chosenByWorkspace: "kubeconfig" }, "", false],
   ["a kubeconfig of the workspace", "auto", { context: "prod", chosenByWorkspace: "kubeconfig" }, "", false],
   ["a context of the user's own kubeconfig", "auto", { context: "prod", chosenByWorkspace: "context" }, "", true],
-])("the user's own connection and %s, with %s", async (_, connect, cluster, rules, isAsked) => {
-  const own = start("ask");
-  const identity = await identityOf(own);
-  const settings = { cluster: { connect, ...cluster } };
-  const played = createFakeCluster();
-  const { session, open } = startSession(
-    { "repo/.field-ownership.yaml": rules || "paths: []" },
-    { cluster: played.cluster, settings, folders: { repo: settings }, connected: [identity] },
-  );
-  open("repo/web.yaml", manifest);
-  await session.waitForLiveReads("repo/web.yaml");
-  expect(played.asked.includes("prod: web")).toBe(isAsked);
-  const target = (await session.getTarget("repo/web.yaml")) as TargetCluster;
-  expect(target).toMatchObject({ context: "prod", connected: isAsked });
-  session.connect([target.identity]);
-  await session.waitForLiveReads("repo/web.yaml");
-  expect(played.asked).toContain("prod: web");
-  own.session.dispose();
-  session.dispose();
-});
+])(
+  "the cluster is read without new consent only if the user chose it or allows that: %s, with %s",
+  async (_, connect, cluster, rules, isAsked) => {
+    const own = start("ask");
+    const identity = await identityOf(own);
+    const settings = { cluster: { connect, ...cluster } };
+    const played = createFakeCluster();
+    const { session, open } = startSession(
+      { "repo/.field-ownership.yaml": rules || "paths: []" },
+      { cluster: played.cluster, settings, folders: { repo: settings }, connected: [identity] },
+    );
+    open("repo/web.yaml", manifest);
+    await session.waitForLiveReads("repo/web.yaml");
+    expect(played.asked.includes("prod: web")).toBe(isAsked);
+    const target = (await session.getTarget("repo/web.yaml")) as TargetCluster;
+    expect(target).toMatchObject({ context: "prod", connected: isAsked });
+    session.connect([target.identity]);
+    await session.waitForLiveReads("repo/web.yaml");
+    expect(played.asked).toContain("prod: web");
+    own.session.dispose();
+    session.dispose();
+  },
+);
 
 test.each([
   ["its kubeconfig", (file: string) => ({ kubeconfigs: [file] })],

@@ -98,7 +98,7 @@ test.each<[string, ClusterKind | undefined, CustomKind | undefined, object]>([
     { type: deducedType, schemaSource: "deduced", namespaced: false },
   ],
   ["nobody", undefined, undefined, { type: deducedType, schemaSource: "deduced", namespaced: true, subresources: [] }],
-])("a custom resource that is described by %s", async (_, described, definition, info) => {
+])("a custom resource's schema and scope depend on who describes it: %s", async (_, described, definition, info) => {
   const { kinds, learn } = start(new Map(described && [["x.dev/v1 Gadget", described]]), (apiVersion, kind) =>
     apiVersion === "x.dev/v1" && kind === "Gadget" ? definition : undefined,
   );

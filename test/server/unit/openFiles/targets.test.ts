@@ -70,7 +70,7 @@ test.each([
     "paths: []\n",
     "namespace-mismatch",
   ],
-])("a namespace from %s that differs from the manifest's", async (_, more, rules, ...codes) => {
+])("the manifest's namespace wins over a different one from %s", async (_, more, rules, ...codes) => {
   const { placeOf, session } = start({ ".field-ownership.yaml": rules }, more);
   expect(await placeOf("web.yaml", `# field-manager: ci\n${manifest}`)).toBe("test / shop");
   expect((await session.getDiagnostics("web.yaml")).map(({ code }) => code)).toEqual(codes);

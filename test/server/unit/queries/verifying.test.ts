@@ -51,12 +51,12 @@ function cluster(
     },
   };
 }
-const accepted = (text: string): DryRunAnswer => ({
+const createAcceptedAnswer = (text: string): DryRunAnswer => ({
   state: "answered",
   outcome: { kind: "accepted", object: objectOf(text) },
 });
 
-async function opened(text: string, port: Cluster, settings: object = {}) {
+async function openInSession(text: string, port: Cluster, settings: object = {}) {
   const fixture = startSession({}, { cluster: port, settings: { cluster: { connect: "auto" }, ...settings } });
   fixture.open("a.yaml", text);
   fixture.session.setVisible(["a.yaml"]);
@@ -65,8 +65,8 @@ async function opened(text: string, port: Cluster, settings: object = {}) {
 }
 
 test("a dry run is described before it is sent, and its result stays in the lens until the text changes", async () => {
-  const { cluster: port, sent } = cluster(live, accepted(stored));
-  const session = await opened(manifest, port);
+  const { cluster: port, sent } = cluster(live, createAcceptedAnswer(stored));
+  const session = await openInSession(manifest, port);
   const lens = async () => (await session.getLenses("a.yaml")).map(({ title }) => title);
   expect(await lens()).toEqual(["Apply would change 1 field"]);
   expect(await session.verifyPlanAt("a.yaml", 0)).toEqual({
@@ -77,7 +77,7 @@ test("a dry run is described before it is sent, and its result stays in the lens
   });
   expect(sent).toEqual([]);
 
-  expect(await verified(session)).toEqual({
+  expect(await confirmDryRun(session)).toEqual({
     outcome: "agrees",
     accepted: true,
     summary: "As expected, the cluster would accept it",
@@ -97,8 +97,8 @@ test("a dry run is described before it is sent, and its result stays in the lens
 });
 
 test("the lens stays while the text does not parse", async () => {
-  const { cluster: port } = cluster(live, accepted(stored));
-  const session = await opened(`${manifest}---\n${manifest.replace("settings", "others")}`, port);
+  const { cluster: port } = cluster(live, createAcceptedAnswer(stored));
+  const session = await openInSession(`${manifest}---\n${manifest.replace("settings", "others")}`, port);
   const starts = async () =>
     (await session.getLenses("a.yaml")).filter(({ opens }) => opens === "preview").map(({ range }) => range.start);
   const head = manifest.indexOf("apiVersion");
@@ -122,21 +122,21 @@ test.each([
   ],
   ["it has a placeholder", manifest.replace('"2"', `"\${VERSION}"`), "filled in before it is applied"],
 ])("nothing is sent where %s", async (_name, text, reason) => {
-  const { cluster: port, sent } = cluster(live, accepted(stored));
-  const session = await opened(text, port);
+  const { cluster: port, sent } = cluster(live, createAcceptedAnswer(stored));
+  const session = await openInSession(text, port);
   expect(await session.verifyPlanAt("a.yaml", 0)).toEqual({ problem: expect.stringContaining(reason) });
-  expect(await verified(session)).toMatchObject({ outcome: "failed", summary: expect.stringContaining(reason) });
+  expect(await confirmDryRun(session)).toMatchObject({ outcome: "failed", summary: expect.stringContaining(reason) });
   expect(sent).toEqual([]);
   session.dispose();
 });
 
 test("the hover keeps each manager of a refusal above its own fields, and the refusal leads the preview", async () => {
   const message = 'Apply failed with 2 conflicts: conflicts with "one":\n- .data.a\nconflicts with "two":\n- .data.b';
-  const session = await opened(
+  const session = await openInSession(
     manifest,
     cluster(live, { state: "answered", outcome: { kind: "refused", code: 409, message, causes: [] } }).cluster,
   );
-  await verified(session);
+  await confirmDryRun(session);
   const hover = await session.hoverAt("a.yaml", manifest.indexOf("kind"));
   expect(hover?.markdown).toContain('conflicts with "one":  \n• .data.a  \nconflicts with "two":  \n• .data.b');
   expect(JSON.stringify(await collectViews(session, "a.yaml"))).toContain(
@@ -147,11 +147,11 @@ test("the hover keeps each manager of a refusal above its own fields, and the re
 
 test("the preview shows the object that a dry run returned, with its Secret values masked", async () => {
   const secret = "# field-manager: ci\napiVersion: v1\nkind: Secret\nmetadata: {name: s}\n";
-  const session = await opened(
+  const session = await openInSession(
     secret,
-    cluster(undefined, accepted(`${secret}data: {injected: ${btoa("canary")}}\n`)).cluster,
+    cluster(undefined, createAcceptedAnswer(`${secret}data: {injected: ${btoa("canary")}}\n`)).cluster,
   );
-  await verified(session);
+  await confirmDryRun(session);
   const shown = JSON.stringify(await collectViews(session, "a.yaml"));
   expect(shown).toContain("injected: (hidden, 6 bytes)");
   expect(shown).not.toMatch(new RegExp(`canary|${btoa("canary")}`));
@@ -168,8 +168,8 @@ test("a Secret is sent unmasked, and the report shows none of its values", async
     causes: [{ field: "data[token]", message: 'Invalid value: "canary-1"' }],
   } as const;
   const { cluster: port, sent } = cluster(undefined, { state: "answered", outcome: invalid });
-  const session = await opened(secret, port);
-  const report = await verified(session);
+  const session = await openInSession(secret, port);
+  const report = await confirmDryRun(session);
   expect(
     sent.map(({ object, createsObject }) => ({ creates: createsObject, body: JSON.parse(printJson(object)) })),
   ).toMatchObject([{ creates: true, body: { stringData: { token: "canary-1" } } }]);
@@ -179,8 +179,8 @@ test("a Secret is sent unmasked, and the report shows none of its values", async
 });
 
 test("verify.onSave sends one dry run per change", async () => {
-  const { cluster: port, sent } = cluster(live, accepted(stored));
-  const session = await opened(manifest, port, { verify: { onSave: true } });
+  const { cluster: port, sent } = cluster(live, createAcceptedAnswer(stored));
+  const session = await openInSession(manifest, port, { verify: { onSave: true } });
   const told = new Promise<void>((resolve) => {
     session.onRefresh(async () => {
       if ((await session.getLenses("a.yaml"))[0]?.title.endsWith("confirmed by the cluster")) resolve();
@@ -196,8 +196,8 @@ test("verify.onSave sends one dry run per change", async () => {
 
 test("a denied dry run is reported as not checked", async () => {
   const { cluster: port } = cluster(live, { state: "denied", message: "A dry run needs the right to patch" });
-  const session = await opened(manifest, port);
-  expect(await verified(session)).toMatchObject({
+  const session = await openInSession(manifest, port);
+  expect(await confirmDryRun(session)).toMatchObject({
     outcome: "failed",
     summary: "Not checked with the cluster: A dry run needs the right to patch",
   });
@@ -208,7 +208,7 @@ test("a denied dry run is reported as not checked", async () => {
 });
 
 /** Confirms the dry run. */
-async function verified(session: Session): Promise<DryRunReport> {
+async function confirmDryRun(session: Session): Promise<DryRunReport> {
   const plan = await session.verifyPlanAt("a.yaml", 0);
   return session.verifyAt("a.yaml", 0, "problem" in plan ? { object: "", context: "", server: "", as: "" } : plan);
 }

@@ -15,7 +15,8 @@ beforeEach(
 );
 afterEach(() => void vi.useRealTimers());
 
-const named = (name: string): string => manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
+const renameManifest = (name: string): string =>
+  manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
 const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
 const minute = 60_000;
 const unreachable: ObjectReadResult = { state: "unreachable", source, message: "10.0.0.1 cannot be reached" };
@@ -97,7 +98,7 @@ function start(answers: Readonly<Record<string, number | ObjectReadResult>>) {
 
 test("a stale object shows its age, has no findings, and does not affect other documents", async () => {
   const one = start({ web: 5, api: 5 });
-  one.open(`${named("api")}---\n${manifest}`);
+  one.open(`${renameManifest("api")}---\n${manifest}`);
   await one.settled();
   expect(await one.codes()).toEqual(["api apply-conflict", "web apply-conflict"]);
 
@@ -108,7 +109,10 @@ test("a stale object shows its age, has no findings, and does not affect other d
   const status = await one.session.getStatus("web.yaml");
   expect(status?.text).toBe("1 apply conflict · test");
   expect(status?.tooltip).toContain("1 object: stale, read 3 minutes ago: 10.0.0.1 cannot be reached");
-  const hover = await one.session.hoverAt("web.yaml", named("api").length + 4 + manifest.indexOf("replicas: 3"));
+  const hover = await one.session.hoverAt(
+    "web.yaml",
+    renameManifest("api").length + 4 + manifest.indexOf("replicas: 3"),
+  );
   expect(hover?.markdown).toContain("Possibly outdated, last read 3 minutes ago: 10.0.0.1 cannot be reached");
   expect(hover?.markdown).not.toContain("Apply will");
   expect(hover?.markdown).toContain("kube-controller-manager");
@@ -264,7 +268,7 @@ test("an ended watch is unsubscribed", async () => {
 
 test("only objects in visible files are watched", async () => {
   const one = start({ web: 5, api: 5 });
-  one.open(`${manifest}---\n${named("api")}`);
+  one.open(`${manifest}---\n${renameManifest("api")}`);
   await one.settled();
   expect([...one.watched.keys()].sort()).toEqual(["api", "web"]);
   one.session.setVisible([]);

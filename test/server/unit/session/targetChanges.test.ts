@@ -6,23 +6,23 @@ const current = { kubeconfig: undefined, context: undefined, namespace: undefine
 const other = { ...description, context: "other" };
 
 test.each<[string, readonly (typeof description)[], readonly boolean[]]>([
-  ["the same", [description, description], [false, false]],
+  ["an unchanged target reports no change", [description, description], [false, false]],
   ["a change is reported once it is stable", [other, other, other], [false, true, false]],
-  ["a file that is being written", [other, description, description], [false, false, false]],
+  ["a file that is being written reports no change", [other, description, description], [false, false, false]],
 ])("%s", (_, seen, expected) => {
-  const meanings = createKubeconfigChangeDetector();
-  meanings.recordResolvedTarget(current, description);
-  expect(seen.map((one) => meanings.hasChanged(current, one))).toEqual(expected);
+  const detector = createKubeconfigChangeDetector();
+  detector.recordResolvedTarget(current, description);
+  expect(seen.map((one) => detector.hasChanged(current, one))).toEqual(expected);
 });
 
 test("an unused target reports no change, and noting it again does not hide one", () => {
-  const meanings = createKubeconfigChangeDetector();
+  const detector = createKubeconfigChangeDetector();
   expect([
-    meanings.hasChanged(current, description),
-    meanings.hasChanged(current, other),
-    meanings.hasChanged(current, other),
+    detector.hasChanged(current, description),
+    detector.hasChanged(current, other),
+    detector.hasChanged(current, other),
   ]).toEqual([false, false, false]);
-  meanings.recordResolvedTarget(current, description);
-  meanings.recordResolvedTarget(current, other);
-  expect(meanings.hasChanged(current, other)).toBe(true);
+  detector.recordResolvedTarget(current, description);
+  detector.recordResolvedTarget(current, other);
+  expect(detector.hasChanged(current, other)).toBe(true);
 });

@@ -19,12 +19,12 @@ function previewMigration(source: string): unknown {
   };
 }
 
-const annotated = (kind: string, content: string, owner = "kubectl-client-side-apply"): string =>
+const printLastApplied = (kind: string, content: string, owner = "kubectl-client-side-apply"): string =>
   `kind: ${kind}\nmetadata:\n  name: web\n  annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"apiVersion":"v1","kind":"${kind}",${content}}'} # @${owner}=Update\n`;
 
 describe("a changed value, a removed one, and one of kubectl edit", () => {
   const live = `//- live
-${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
+${printLastApplied("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
   a: "1"     # @kubectl-client-side-apply=Update
   gone: "x"  # @kubectl-client-side-apply=Update
   more: "y"  # @kubectl-edit=Update
@@ -85,7 +85,7 @@ ${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
 
 test("defaults from a client-side apply are defaulted again, and the autoscaler's value stays", () => {
   const live = (replicas: string): string => `//- live
-${annotated("Deployment", '"spec":{}').replace('"v1"', '"apps/v1"')}spec:
+${printLastApplied("Deployment", '"spec":{}').replace('"v1"', '"apps/v1"')}spec:
   ${replicas}
   revisionHistoryLimit: 10         # @kubectl-client-side-apply=Update
   selector: {matchLabels: {a: b}}  # @kubectl-client-side-apply=Update
@@ -153,7 +153,7 @@ metadata:
 test("a field that cannot be removed makes every later apply fail", () => {
   const set = "# @kubectl-client-side-apply=Update";
   const spec = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}";
-  const live = annotated("PersistentVolumeClaim", '"spec":{"volumeName":"a"}');
+  const live = printLastApplied("PersistentVolumeClaim", '"spec":{"volumeName":"a"}');
   const manifest = `//- manifest manager=kubectl\nkind: PersistentVolumeClaim\nmetadata: {name: web}\nspec: {${spec}}\n`;
   expect(
     previewMigration(`${manifest}//- live\n${live}spec: {${spec}, volumeMode: Filesystem, volumeName: a} ${set}\n`),
@@ -172,14 +172,16 @@ describe("no migration", () => {
     ).toBeUndefined());
   test("an object defined twice", () =>
     expect(
-      previewMigration(`${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}//- before\ndata: {}\n`),
+      previewMigration(
+        `${manifest("ci")}//- live\n${printLastApplied("ConfigMap", '"data":{}')}//- before\ndata: {}\n`,
+      ),
     ).toEqual({
       problem: "the manifests name it more than once",
     }));
   test("a kind without a schema", () =>
     expect(
       previewMigration(
-        `${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}`.replaceAll(
+        `${manifest("ci")}//- live\n${printLastApplied("ConfigMap", '"data":{}')}`.replaceAll(
           "metadata:",
           "apiVersion: a/v1\nmetadata:",
         ),
@@ -191,7 +193,7 @@ describe("no migration", () => {
 
 test("without a configured applier, kubectl is assumed for what it applied", () => {
   const set = "# @kubectl-client-side-apply=Update";
-  const live = `//- live\n${annotated("ConfigMap", '"data":{"a":"1","b":"1"}')}data:\n  a: "1" ${set}\n  b: "1" ${set}\n`;
+  const live = `//- live\n${printLastApplied("ConfigMap", '"data":{"a":"1","b":"1"}')}data:\n  a: "1" ${set}\n  b: "1" ${set}\n`;
   expect(previewMigration(`//- manifest manager=auto\nmetadata: {name: web}\ndata: {a: "1"}\n${live}`)).toMatchObject({
     removed: [".data.b"],
     records: ["kubectl Apply", "kubectl-last-applied Apply"],
@@ -199,7 +201,7 @@ test("without a configured applier, kubectl is assumed for what it applied", () 
 });
 
 test("a field manager named like a property of Object keeps its name", () => {
-  const live = `${annotated("ConfigMap", '"data":{"a":"1"}', "constructor")}data:\n  a: "1"  # @constructor=Update\n`;
+  const live = `${printLastApplied("ConfigMap", '"data":{"a":"1"}', "constructor")}data:\n  a: "1"  # @constructor=Update\n`;
   const manifest = 'kind: ConfigMap\nmetadata:\n  name: web\ndata:\n  a: "1"\n';
   expect(
     previewMigration(`//- manifest  manager=constructor with=client-side\n${manifest}//- live\n${live}`),

@@ -91,7 +91,7 @@ test.each([
     ".spec.jobTemplate.spec.backoffLimit",
     "none",
   ],
-])("the default %s", (_, text, path, expected) => {
+])("looks up the default %s", (_, text, path, expected) => {
   expect(answer(text, path)).toBe(expected);
 });
 

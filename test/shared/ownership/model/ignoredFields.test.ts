@@ -42,7 +42,7 @@ ${deployer}
 `;
 
 /** What is ignored, in the order of the rules. */
-function ignored(manager: string, deployer: string): readonly string[] {
+function listIgnored(manager: string, deployer: string): readonly string[] {
   const [snapshot] = readFixture(fixture(manager, deployer)).snapshots;
   const found = snapshot === undefined ? [] : listIgnoredPaths(snapshot).map(printPath);
   return [...new Set(found)];
@@ -96,7 +96,7 @@ describe("Argo CD", () => {
       "{group: apps, kind: Deployment, managedFieldsManagers: [kube-controller-manager]}",
       [replicas],
     ],
-  ])("%s", (_, rule, paths) => expect(ignored("argocd-controller", application(rule))).toEqual(paths));
+  ])("%s", (_, rule, paths) => expect(listIgnored("argocd-controller", application(rule))).toEqual(paths));
 });
 
 describe("Flux", () => {
@@ -111,12 +111,12 @@ describe("Flux", () => {
       "{paths: [/spec/template/spec/containers/0/image]}",
       [image("proxy"), image("web")],
     ],
-  ])("%s", (_, rule, paths) => expect(ignored("kustomize-controller", kustomization(rule))).toEqual(paths));
+  ])("%s", (_, rule, paths) => expect(listIgnored("kustomize-controller", kustomization(rule))).toEqual(paths));
 });
 
 test("another deployer's ignore rules do not apply", () => {
-  expect(ignored("argocd-controller", kustomization("{paths: [/spec/replicas]}"))).toEqual([]);
-  expect(ignored("ci", application("{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}"))).toEqual([]);
+  expect(listIgnored("argocd-controller", kustomization("{paths: [/spec/replicas]}"))).toEqual([]);
+  expect(listIgnored("ci", application("{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}"))).toEqual([]);
 });
 
 test("the live value is sent in place of the file's", () => {

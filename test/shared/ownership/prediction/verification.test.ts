@@ -24,7 +24,7 @@ spec:
   paused: false
 `;
 /** The live object after an apply that sets `paused`, as the server would store it. */
-const stored = (spec: string): string => live.replace("paused: false", spec);
+const printStored = (spec: string): string => live.replace("paused: false", spec);
 
 const sending = (spec: string) => `
 apiVersion: apps/v1
@@ -32,9 +32,9 @@ kind: Deployment
 metadata: {name: web, namespace: shop}
 spec: ${spec}
 `;
-const accepted = (text: string): DryRunOutcome => ({ kind: "accepted", object: objectOf(text) });
+const createAcceptance = (text: string): DryRunOutcome => ({ kind: "accepted", object: objectOf(text) });
 const conflict = { message: 'conflict with "hpa" with subresource "scale" using apps/v1', field: ".spec.replicas" };
-const refused = (code: number, causes: (typeof conflict)[] = []): DryRunOutcome => ({
+const createRefusal = (code: number, causes: (typeof conflict)[] = []): DryRunOutcome => ({
   kind: "refused",
   code,
   message: "no",
@@ -45,15 +45,18 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
   {
     name: "the same object",
     sent: "{paused: true}",
-    answer: accepted(stored("paused: true")),
+    answer: createAcceptance(printStored("paused: true")),
     outcome: "agrees",
     says: [],
   },
   {
     name: "metadata that every write changes",
     sent: "{paused: true}",
-    answer: accepted(
-      stored("paused: true").replace("  name: web", "  name: web\n  resourceVersion: '7'\n  uid: x\n  generation: 2"),
+    answer: createAcceptance(
+      printStored("paused: true").replace(
+        "  name: web",
+        "  name: web\n  resourceVersion: '7'\n  uid: x\n  generation: 2",
+      ),
     ),
     outcome: "agrees",
     says: [],
@@ -61,63 +64,65 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
   {
     name: "a default",
     sent: "{paused: true}",
-    answer: accepted(stored("paused: true\n  revisionHistoryLimit: 10")),
+    answer: createAcceptance(printStored("paused: true\n  revisionHistoryLimit: 10")),
     outcome: "agrees",
     says: [".spec.revisionHistoryLimit: 10 by default"],
   },
   {
     name: "a field added by admission",
     sent: "{paused: true}",
-    answer: accepted(stored("paused: true\n  revisionHistoryLimit: 3")),
+    answer: createAcceptance(printStored("paused: true\n  revisionHistoryLimit: 3")),
     outcome: "agrees",
     says: [expect.stringMatching(/^\.spec\.revisionHistoryLimit: 3, put in by admission$/)],
   },
   {
     name: "a value that admission changed",
     sent: "{paused: true}",
-    answer: accepted(live),
+    answer: createAcceptance(live),
     outcome: "differs",
     says: [".spec.paused: false instead of true, changed by admission or a conversion"],
   },
   {
     name: "another owner",
     sent: "{paused: true}",
-    answer: accepted(stored("paused: true").replace('{"f:paused": {}}', '{"f:paused": {}, "f:minReadySeconds": {}}')),
+    answer: createAcceptance(
+      printStored("paused: true").replace('{"f:paused": {}}', '{"f:paused": {}, "f:minReadySeconds": {}}'),
+    ),
     outcome: "differs",
     says: ["ci (Apply) would own other fields than predicted: .spec.minReadySeconds"],
   },
   {
     name: "the predicted conflict",
     sent: "{replicas: 2}",
-    answer: refused(409, [conflict]),
+    answer: createRefusal(409, [conflict]),
     outcome: "agrees",
     says: [],
   },
   {
     name: "a conflict that we missed",
     sent: "{paused: true}",
-    answer: refused(409, [conflict]),
+    answer: createRefusal(409, [conflict]),
     outcome: "differs",
     says: ['.spec.replicas: conflict with "hpa" with subresource "scale" using apps/v1, which was not predicted'],
   },
   {
     name: "a conflict that is not there",
     sent: "{replicas: 2}",
-    answer: accepted(live),
+    answer: createAcceptance(live),
     outcome: "differs",
     says: ['.spec.replicas: no conflict with "hpa" with subresource "scale" using apps/v1, although one was predicted'],
   },
   {
     name: "refused by validation, after the merge",
     sent: "{paused: true}",
-    answer: refused(422),
+    answer: createRefusal(422),
     outcome: "differs",
     says: [],
   },
   {
     name: "rejected for its content, as predicted",
     sent: "{pausd: true}",
-    answer: refused(500),
+    answer: createRefusal(500),
     outcome: "agrees",
     says: [],
   },
@@ -132,7 +137,7 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
 test("a dry run settles an undecided prediction", () => {
   const undecided = { decided: false as const, ask: true, candidates: [], evidence: "nobody" };
   const asked = { ...snapshotOf(sending("{replicas: 2}"), objectOf(live), "ci"), applier: undecided };
-  expect(verifyPrediction(asked, refused(409, [conflict])).outcome).toBe("decided");
+  expect(verifyPrediction(asked, createRefusal(409, [conflict])).outcome).toBe("decided");
 });
 
 function snapshotOf(text: string, object: Value, manager: string) {

@@ -114,7 +114,7 @@ test.each([
   ],
   [[flux, helm], undefined],
   [[], undefined],
-])("a folder's vote %#", (appliers, vote) => {
+])("a folder's vote gives the applier of its majority, if it has one: %#", (appliers, vote) => {
   const votes = createFolderApplierTally();
   for (const one of [flux, unknown, ...appliers]) votes.add(one);
   for (const one of [flux, unknown]) votes.remove(one);

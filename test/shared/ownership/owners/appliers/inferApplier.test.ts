@@ -3,7 +3,7 @@ import type { Applier } from "../../../../../shared/ownership/model/snapshot.ts"
 import { readFixture } from "../../../../support/fixture.ts";
 
 /** The inferred applier of a file with these data and annotations. */
-function inferred(live: string, file = "a: one\n  b: two\n  c: three", annotations = ""): Applier {
+function inferFromLive(live: string, file = "a: one\n  b: two\n  c: three", annotations = ""): Applier {
   const [given] = readFixture(`
 //- manifest manager=auto
 apiVersion: v1
@@ -22,7 +22,7 @@ ${live}
 
 const all = (owners: string): string =>
   `data:\n  a: one   # ${owners}\n  b: two   # ${owners}\n  c: three   # ${owners}`;
-const marked = (mark: string, owner: string): string => `
+const printAnnotatedLive = (mark: string, owner: string): string => `
 metadata:
   name: web
   namespace: shop
@@ -53,16 +53,24 @@ describe("appliers", () => {
       all("@helm-controller"),
       { manager: "helm-controller", with: "server-side", force: true },
     ],
-    ["Helm 4", marked("meta.helm.sh/release-name", "@helm"), { manager: "helm", with: "server-side", force: false }],
-    ["Helm 3", marked("meta.helm.sh/release-name", "@helm=Update"), { manager: "helm", with: "helm3", force: null }],
+    [
+      "Helm 4",
+      printAnnotatedLive("meta.helm.sh/release-name", "@helm"),
+      { manager: "helm", with: "server-side", force: false },
+    ],
+    [
+      "Helm 3",
+      printAnnotatedLive("meta.helm.sh/release-name", "@helm=Update"),
+      { manager: "helm", with: "helm3", force: null },
+    ],
     [
       "the only one with a deployer's tracking labels",
-      `${marked("pulumi.com/patch", "@a")}`.replaceAll(/([abc]: \w+) {3}# @a/g, "$1   # @a @b"),
+      `${printAnnotatedLive("pulumi.com/patch", "@a")}`.replaceAll(/([abc]: \w+) {3}# @a/g, "$1   # @a @b"),
       { manager: "a" },
     ],
     [
       "Helm 4, when only its tracking metadata is left",
-      marked("meta.helm.sh/release-name", "@openshift.io/some-controller").replace(
+      printAnnotatedLive("meta.helm.sh/release-name", "@openshift.io/some-controller").replace(
         "x   # @openshift.io/some-controller",
         "x   # @helm",
       ),
@@ -70,14 +78,16 @@ describe("appliers", () => {
     ],
     [
       "Helm, after adopting an object that kubectl applied",
-      marked("meta.helm.sh/release-name", "@kubectl-client-side-apply=Update").replace(
+      printAnnotatedLive("meta.helm.sh/release-name", "@kubectl-client-side-apply=Update").replace(
         /x {3}# .*/,
         "x   # @kubectl-annotate=Update",
       ),
       { manager: "helm", with: "server-side" },
     ],
     ["the one that owns more", `${all("@old @new")}`.replace("@old @new\n", "@new\n"), { manager: "new" }],
-  ])("%s", (_, live, expected) => expect(inferred(live)).toMatchObject({ decided: true, inferred: true, ...expected }));
+  ])("%s", (_, live, expected) =>
+    expect(inferFromLive(live)).toMatchObject({ decided: true, inferred: true, ...expected }),
+  );
 });
 
 describe("undecided", () => {
@@ -88,14 +98,14 @@ describe("undecided", () => {
     ["a third-party controller", all("@openshift.io/some-controller")],
     ["a backup tool", all("@gkebackup=Update")],
     ["no recorded manager", all("").replaceAll("#", "")],
-  ])("%s: the user is asked", (_, live) => expect(inferred(live)).toMatchObject({ decided: false, ask: true }));
+  ])("%s: the user is asked", (_, live) => expect(inferFromLive(live)).toMatchObject({ decided: false, ask: true }));
 });
 
 test("an object's only applier is inferred even for a file with no field in common", () =>
-  expect(inferred("data:\n  other: x   # @ci")).toMatchObject({ decided: true, manager: "ci" }));
+  expect(inferFromLive("data:\n  other: x   # @ci")).toMatchObject({ decided: true, manager: "ci" }));
 
 test("of two appliers that fit equally badly, both are possible", () =>
-  expect(inferred("data:\n  p: x   # @ci\n  q: x   # @ops")).toMatchObject({
+  expect(inferFromLive("data:\n  p: x   # @ci\n  q: x   # @ops")).toMatchObject({
     ask: true,
     possible: [{ manager: "ci" }, { manager: "ops" }],
   }));
@@ -135,9 +145,9 @@ describe("annotations", () => {
     ["Flux merges", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/ssa: Merge", { decided: true, force: true }],
   ])("%s", (_, owner, annotation, expected) => {
     const [key = "", value = ""] = annotation.split(/: (.*)/);
-    expect(inferred(all(owner), undefined, `${key}: ${value.startsWith("'") ? value : `'${value}'`}`)).toMatchObject(
-      expected,
-    );
+    expect(
+      inferFromLive(all(owner), undefined, `${key}: ${value.startsWith("'") ? value : `'${value}'`}`),
+    ).toMatchObject(expected);
   });
 });
 
@@ -156,8 +166,8 @@ test("kubectl apply is inferred for a small file that lost a field", () => {
 data:
   a: one   # @kubectl-client-side-apply=Update
   b: two   # @kubectl-client-side-apply=Update`;
-  expect(inferred(live, "a: one")).toMatchObject({ decided: true, with: "client-side" });
-  expect(inferred(live, "c: one")).toMatchObject({ decided: true, with: "client-side" });
+  expect(inferFromLive(live, "a: one")).toMatchObject({ decided: true, with: "client-side" });
+  expect(inferFromLive(live, "c: one")).toMatchObject({ decided: true, with: "client-side" });
 });
 
 test.each([
@@ -165,7 +175,10 @@ test.each([
   ["got", "a: one\n  b: two\n  c: three"],
   ["renamed", "a: one\n  c: three"],
 ])("the applier is inferred for a small file that %s a field", (_, file) => {
-  expect(inferred("data:\n  a: one   # @ci\n  b: two   # @ci", file)).toMatchObject({ decided: true, manager: "ci" });
+  expect(inferFromLive("data:\n  a: one   # @ci\n  b: two   # @ci", file)).toMatchObject({
+    decided: true,
+    manager: "ci",
+  });
 });
 
 test.each([
@@ -216,7 +229,7 @@ test("kubectl apply is inferred for an export with more fields than were sent", 
   annotations:
     kubectl.kubernetes.io/last-applied-configuration: '${sent}'   # @kubectl-client-side-apply=Update
 ${all("@kubectl-client-side-apply=Update")}`;
-  expect(inferred(live)).toMatchObject({
+  expect(inferFromLive(live)).toMatchObject({
     decided: true,
     with: "client-side",
     evidence: "because it set 3 of this file's 3 fields in the cluster",
