@@ -4,8 +4,7 @@ import * as vscode from "vscode";
 import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
 import type { DocumentPositionParams } from "../shared/messages.ts";
 import type { FileLocation } from "../shared/protocol/preview.ts";
-import { isValuesPath } from "./fileNames.ts";
-import { mentionsRelease } from "./mentionsRelease.ts";
+import { isValuesPath, mentionsRelease } from "./fileNames.ts";
 
 /** Other extensions assign the language ID "helm" to chart templates. */
 export const supportedLanguageIds: readonly string[] = ["yaml", "json", "helm"];

@@ -1,4 +1,4 @@
-/** The deployment files that are known by their names. */
+/** Recognizes deployment files without the language server, by their names or by a word in the project config. */
 
 /** Kustomize needs no `kind` in its file, so only the name tells. */
 export function isKustomizationPath(file: string): boolean {
@@ -7,4 +7,9 @@ export function isKustomizationPath(file: string): boolean {
 
 export function isValuesPath(file: string): boolean {
   return /(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(file);
+}
+
+/** Whether the text of a `.field-ownership.yaml` names a Helm release or chart. The client has no YAML parser. */
+export function mentionsRelease(text: string): boolean {
+  return /\b(?:release|chart)["']? ?:/.test(text);
 }

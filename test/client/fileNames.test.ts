@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mentionsRelease } from "../../client/mentionsRelease.ts";
+import { mentionsRelease } from "../../client/fileNames.ts";
 
 test.each([
   ["paths:\n- {path: prod.yaml, release: shop}\n", true],
