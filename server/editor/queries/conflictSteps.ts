@@ -5,9 +5,9 @@
 
 import { applyConflict } from "../../checks/rules/public.ts";
 import { type FileAnalyzer, locateDocumentFindings } from "../../unit/analysis/public.ts";
-import { mapFindingToSource, type UnitBuild } from "../../unit/builds/public.ts";
+import { locateFindingInFile, type UnitBuild } from "../../unit/builds/public.ts";
 import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
-import type { LensStep } from "../../unit/types/public.ts";
+import type { FileFinding, LensStep } from "../../unit/types/public.ts";
 
 /** The conflicts to locate are limited, because finding the source of one may parse its object again. */
 const maxLocatedConflicts = 20;
@@ -40,9 +40,14 @@ export function listConflictSteps(
   const unitFix = { ...fix, unit: build.unit.id };
   if (conflicts.length > maxLocatedConflicts) return [unitFix, { runs: "menu", title: "Show the conflicts" }];
   const elsewhereCount = conflicts.filter(
-    (finding) => mapFindingToSource(analysis, build, finding)?.file !== file.path,
+    (finding) => !isShown(locateFindingInFile(analysis, build, file, finding), build),
   ).length;
   const place =
     elsewhereCount === 1 ? "the conflict in another file" : `the ${elsewhereCount} conflicts in other files`;
   return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: `Show ${place}` }];
+}
+
+/** A file shows its own findings, and the echo of another file's for as long as that file is closed. */
+function isShown(finding: FileFinding | undefined, { findOpenFileUri }: UnitBuild): boolean {
+  return finding !== undefined && (finding.homeFile === undefined || findOpenFileUri(finding.homeFile) === undefined);
 }

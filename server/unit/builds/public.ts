@@ -18,8 +18,8 @@ export { adaptHoverToSource, findRenderedFieldAt } from "./sourceHover.ts";
 export {
   listDocumentsFromFile,
   listFindingsFromFile,
+  locateFindingInFile,
   locateObjectSource,
-  mapFindingToSource,
   mapLensesToSourceFile,
 } from "./sourceLocations.ts";
 export { createUnitFinding, listUnitFindings } from "./unitFindings.ts";

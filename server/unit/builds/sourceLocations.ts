@@ -71,38 +71,42 @@ export function pairFindingsWithSources(
     return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap(
       (finding) => {
         if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
-        const mappedFinding = mapFindingToSource(analysis, build, finding);
-        if (mappedFinding === undefined) return [];
-        const { file: path, related, ...locatedFinding } = mappedFinding;
-        const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
-        const templateRange =
-          path === file.path ? undefined : type && locateTemplateLine(file, object, finding.path, type);
-        const rangeInFile =
-          path === file.path
-            ? locatedFinding.range
-            : (templateRange ?? (type && locateDeletedField(file, object, finding.path, type)));
-        const range = rangeInFile ?? (path === build.unopenedProjectConfigPath ? locateFileAnchorKey(file) : undefined);
-        if (range === undefined) return [];
-        const relatedLines = templateRange
-          ? [{ message: "the value is set here", file: path, range: locatedFinding.range }]
-          : related;
-        const notes = [
-          ...(rangeInFile === undefined ? listChartLineNotes(build) : []),
-          ...relatedLines.map((note) => toLocatedNote(build, note)),
-        ];
-        const sourceFinding = {
-          ...finding,
-          ...locatedFinding,
-          range: clipToFirstLine(file.text, range),
-          related: notes,
-        };
-        return {
-          renderedFinding: finding,
-          sourceFinding: path === file.path ? sourceFinding : { ...sourceFinding, homeFile: path },
-        };
+        const sourceFinding = locateFindingInFile(analysis, build, file, finding);
+        return sourceFinding === undefined ? [] : { renderedFinding: finding, sourceFinding };
       },
     );
   });
+}
+
+/** Maps a finding from the rendered text to this source file. Undefined if the file has no place for it. */
+export function locateFindingInFile(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
+  file: OpenFile,
+  finding: ObjectFinding<FileFinding>,
+): ObjectFinding<FileFinding> | undefined {
+  const mappedFinding = mapFindingToSource(analysis, build, finding);
+  const document = build.file.parts[finding.document];
+  const object = build.rendering.objects[finding.document];
+  if (mappedFinding === undefined || document === undefined || object === undefined) return undefined;
+  const { file: path, related, ...locatedFinding } = mappedFinding;
+  const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
+  const templateRange = path === file.path ? undefined : type && locateTemplateLine(file, object, finding.path, type);
+  const rangeInFile =
+    path === file.path
+      ? locatedFinding.range
+      : (templateRange ?? (type && locateDeletedField(file, object, finding.path, type)));
+  const range = rangeInFile ?? (path === build.unopenedProjectConfigPath ? locateFileAnchorKey(file) : undefined);
+  if (range === undefined) return undefined;
+  const relatedLines = templateRange
+    ? [{ message: "the value is set here", file: path, range: locatedFinding.range }]
+    : related;
+  const notes = [
+    ...(rangeInFile === undefined ? listChartLineNotes(build) : []),
+    ...relatedLines.map((note) => toLocatedNote(build, note)),
+  ];
+  const sourceFinding = { ...finding, ...locatedFinding, range: clipToFirstLine(file.text, range), related: notes };
+  return path === file.path ? sourceFinding : { ...sourceFinding, homeFile: path };
 }
 
 function isPrintedByTemplate(object: RenderedObject | undefined, { role, path }: OpenFile): boolean {
