@@ -89,7 +89,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     [...filesByUri].find(([, { file }]) => file === wanted)?.[0];
   const findOpenText = (wanted: string): string | undefined =>
     [...filesByUri.values()].find(({ file }) => file === wanted)?.text;
-  const store = createPlanStore({ session, changes: tracker, findOpenText });
+  const store = createPlanStore({ session, changes: tracker, findOpenText, listRoots: () => getOptions().disk.roots });
   store.onChange(() => announce([...filesByUri.keys()]));
 
   function createStandingFinder(uri: string): StandingFinder | undefined {
@@ -162,7 +162,9 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       ? await describePendingStatus(uri, followed, ownStatus)
       : describeStandingStatus(file, standing, ownStatus, snapshot.changes);
     if (status === undefined || status === checkingStatus) return status;
-    const mayHaveObstacle = ["information", "unreachable", "notConnected", undefined].includes(ownStatus?.icon);
+    const mayHaveObstacle =
+      status.icon === "information" ||
+      ["information", "unreachable", "notConnected", undefined].includes(ownStatus?.icon);
     const obstacle =
       (await store.findSyntaxObstacle(uri, file)) ??
       (mayHaveObstacle ? await store.findPlanObstacle(uri, standing) : undefined);

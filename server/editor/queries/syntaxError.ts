@@ -1,32 +1,47 @@
 /** The syntax error that keeps an open file from being applied. */
 
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import type { ManifestDocument } from "../../../shared/manifest/model.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { FileRole } from "../../io/files/public.ts";
-import type { OpenFile } from "../../unit/openFiles/public.ts";
+import type { OpenFile, YamlDocument } from "../../unit/openFiles/public.ts";
 import { createSyntaxFinding, locateSyntaxError } from "../../unit/plan/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
 import type { FileSyntaxError } from "../store/model.ts";
 
-/**
- * The roles whose syntax errors are reported here. A failed Helm render already reports errors in a chart or values
- * file, and files of the other roles are never applied.
- */
+/** The roles of the files whose objects are applied. */
 const appliedRoles: readonly FileRole["kind"][] = ["manifest", "overlayInput", "kustomization"];
+/** The roles of the files that a build reads as YAML, whether or not they look like a manifest. */
+const buildInputRoles: readonly FileRole["kind"][] = ["kustomization", "chart", "values"];
+
+/** The session parses only the documents that look like manifests. */
+const parseBuildInput = memoize(({ text }: YamlDocument) => parseDocument(text));
 
 export function findSyntaxError(
   { sources: { documentCache } }: QueryContext,
   file: OpenFile,
 ): FileSyntaxError | undefined {
-  if (!appliedRoles.includes(file.role.kind)) return undefined;
-  const document = file.parts.find((part) => {
+  const isBrokenManifest = (part: YamlDocument): boolean => {
     const { kind, objects } = documentCache.summary(part);
     return kind === "broken" && (objects.length > 0 || part.text.includes("apiVersion"));
-  });
-  const error = document && locateSyntaxError(documentCache.parse(document), document.start);
-  if (document === undefined || error === undefined) return undefined;
+  };
+  const manifest = appliedRoles.includes(file.role.kind) ? file.parts.find(isBrokenManifest) : undefined;
+  if (manifest !== undefined) return describeError(file, manifest, documentCache.parse(manifest), false);
+  if (!buildInputRoles.includes(file.role.kind)) return undefined;
+  const input = file.parts.find((part) => part.isEdited && parseBuildInput(part).kind === "broken");
+  return input && describeError(file, input, parseBuildInput(input), true);
+}
+
+function describeError(
+  file: OpenFile,
+  { start, text }: YamlDocument,
+  parsed: ManifestDocument,
+  isReportedByBuild: boolean,
+): FileSyntaxError | undefined {
+  const error = locateSyntaxError(parsed, start);
+  if (error === undefined) return undefined;
   const { line } = createLineIndex(file.text).positionAt(error.range.start);
   const finding = createSyntaxFinding(file.path ?? file.uri, error, line);
-  return (
-    finding && { finding, line, documentRange: { start: document.start, end: document.start + document.text.length } }
-  );
+  return finding && { finding, line, documentRange: { start, end: start + text.length }, isReportedByBuild };
 }

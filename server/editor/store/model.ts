@@ -47,6 +47,8 @@ export interface FileSyntaxError {
   /** Counts from 0. */
   readonly line: number;
   readonly documentRange: Range;
+  /** Set if the document is no manifest, so that the failed build reports the error of the saved file. */
+  readonly isReportedByBuild: boolean;
 }
 
 /** Chooses the plans to show for an open file, given its own plans. */

@@ -8,15 +8,17 @@ import { createSyntaxFinding, summarize } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { RepositoryComparison } from "../background/model.ts";
 import { describeClusterFailure } from "../queries/statusItem.ts";
-import type { Obstacle } from "./model.ts";
+import type { FileStanding, Obstacle } from "./model.ts";
 
 /**
- * `ownPlans` are an open file's own, which have the newest live reads. `commitPlans` are those that the store has
- * chosen for that file, if any.
+ * `ownPlans` are an open file's own, which have the newest live reads, but keep their last build while a line is half
+ * typed.
  */
-export function findPlanObstacle(ownPlans: readonly Plan[], commitPlans: readonly Plan[]): Obstacle | undefined {
+export function findPlanObstacle(ownPlans: readonly Plan[], { source, plans }: FileStanding): Obstacle | undefined {
   return (
-    findClusterObstacle(ownPlans.flatMap(({ objects }) => objects)) ?? findBuildObstacle([...ownPlans, ...commitPlans])
+    findClusterObstacle(ownPlans.flatMap(({ objects }) => objects)) ??
+    findBuildObstacle([...ownPlans, ...plans]) ??
+    (source === "commit" ? findBuildObstacle(plans) : undefined)
   );
 }
 
@@ -46,6 +48,7 @@ function hasCurrentAnswer({ live }: PlannedObject): boolean {
 const buildCauses: readonly Gap["cause"][] = [
   "tool-missing",
   "render-failed",
+  "unknown-input",
   "invalid-input",
   "not-fetched",
   "unsupported",

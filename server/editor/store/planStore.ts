@@ -85,6 +85,7 @@ interface StoreSources {
   };
   readonly changes?: ChangesQueries;
   findOpenText(file: string): string | undefined;
+  listRoots(): readonly string[];
 }
 
 const noChanges: Changes = { comparisons: [], isOutdated: false };
@@ -92,7 +93,7 @@ const noChanges: Changes = { comparisons: [], isOutdated: false };
 const maxDetailAttempts = 3;
 const maxKeptDetailsPerUnit = 16;
 
-export function createPlanStore({ session, changes, findOpenText }: StoreSources): PlanStore {
+export function createPlanStore({ session, changes, findOpenText, listRoots }: StoreSources): PlanStore {
   const listeners: (() => void)[] = [];
   function announce(): void {
     for (const listener of listeners) listener();
@@ -107,7 +108,7 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
 
   /** The tracker's plan, and the same with its syntax errors as failures. */
   let shown: { readonly planned: Changes; readonly changes: Changes } | undefined;
-  const unsavedFiles = createUnsavedFiles(() => {
+  const unsavedFiles = createUnsavedFiles(listRoots, () => {
     shown = undefined;
     announce();
   });
@@ -196,7 +197,8 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
     },
     async findSyntaxObstacle(uri, file) {
       const error = await session.getSyntaxError(uri);
-      if (error === undefined || !unsavedFiles.has(file)) return error && { kind: "syntax", ...error };
+      if (error === undefined) return undefined;
+      if (!unsavedFiles.has(file)) return error.isReportedByBuild ? undefined : { kind: "syntax", ...error };
       // Without a plan of the changes, nothing waits for a pause in typing, so keep the last result of a half-typed
       // file unless that is "not checked".
       const keepsLastAnswer =
@@ -204,8 +206,8 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
         summarize(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";
       return keepsLastAnswer ? undefined : { kind: "halfTyped", line: error.line };
     },
-    findPlanObstacle: async (uri, { plans }) =>
-      findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), plans),
+    findPlanObstacle: async (uri, standing) =>
+      findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), standing),
     async listUnsavedInputs(uri, file, { plans }) {
       const files = unsavedFiles.list();
       if (files.every((other) => other === file)) return files;

@@ -5,7 +5,7 @@
 
 import path from "node:path";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
-import { findReadRefusal, projectConfigName, readTextFile } from "../../io/files/public.ts";
+import { isWithin, projectConfigName, readTextFile, resolveRealPath } from "../../io/files/public.ts";
 
 export interface UnsavedFiles {
   has(file: string): boolean;
@@ -27,7 +27,7 @@ interface Texts {
 }
 
 /** `onChange` is called when a file has become saved or unsaved. */
-export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
+export function createUnsavedFiles(listRoots: () => readonly string[], onChange: () => void): UnsavedFiles {
   const textsByFile = new Map<string, Texts>();
   const unsavedFiles = new Set<string>();
 
@@ -45,9 +45,9 @@ export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
     if (texts === undefined) return;
     const readCount = ++texts.readCount;
     // A link may lead out of the workspace. Its text when it was opened or saved stands in for the disk.
-    const refusal = await findReadRefusal(file, { root: path.dirname(file) }).catch(() => undefined);
-    if (refusal?.cause === "link") return;
-    const text = await readTextFile(file, maxFileBytes.unsavedFile).catch(() => undefined);
+    const realPath = await resolveRealPath(file).catch(() => undefined);
+    if (realPath !== undefined && !(await isWithinRoots(realPath, listRoots()))) return;
+    const text = realPath && (await readTextFile(realPath, maxFileBytes.unsavedFile).catch(() => undefined));
     if (texts.readCount !== readCount) return;
     texts.onDisk = text === undefined ? undefined : normalize(text);
     compare(file);
@@ -81,6 +81,11 @@ export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
       for (const file of files ?? textsByFile.keys()) void readDisk(file);
     },
   };
+}
+
+async function isWithinRoots(realPath: string, roots: readonly string[]): Promise<boolean> {
+  const realRoots = await Promise.all(roots.map((root) => resolveRealPath(root).catch(() => root)));
+  return realRoots.some((root) => isWithin(realPath, root));
 }
 
 /** Editors drop a byte order mark and unify line endings. */

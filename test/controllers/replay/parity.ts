@@ -122,7 +122,7 @@ function withSession<T>(
 
 function checkWorkspace(commit: Commit, context: PlanningContext): Promise<readonly Answers[]> {
   return withSession(commit, context, false, async (session, root) => {
-    const store = createPlanStore({ session, findOpenText: () => undefined });
+    const store = createPlanStore({ session, findOpenText: () => undefined, listRoots: () => [] });
     const files = Object.keys(commit.files).flatMap((name) =>
       manifestExtensions.some((end) => name.endsWith(end)) ? join(root, name) : [],
     );
