@@ -11,8 +11,8 @@ import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public
 
 /** A lens is plain grey text, so the light bulb icon marks the one that applies a fix. */
 const fixPrefix = "$(lightbulb) Fix: ";
-/** A lens cannot be coloured, so a failure is marked with the same icon as in the status item. */
-const failurePrefix = "$(error) ";
+/** The text and the icons of a lens are grey, but an emoji keeps its red in every theme. */
+const failurePrefix = "❌ ";
 
 export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLens[] {
   const { range, title, opens, unit, object, isFailure, steps = [] } = lens;

@@ -67,7 +67,7 @@ const useContext = (context: string): Thenable<void> =>
     .getConfiguration("fieldOwnership")
     .update("cluster.context", context || undefined, vscode.ConfigurationTarget.Workspace);
 
-const conflict = "Apply will fail (1 apply conflict)";
+const conflict = "❌ Apply will fail (1 apply conflict)";
 const confirmed = `${conflict} · confirmed by the cluster`;
 
 /** Asks for a dry run in the status menu. */
@@ -239,7 +239,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("web.yaml");
     await eventually("a lens", async () => assert.ok((await lenses())[0]?.startsWith(conflict)));
     await edit(document, "replicas: 3", "replicas: [3");
-    assert.ok((await titlesOf(document))[0]?.startsWith(`$(error) ${conflict}`));
+    assert.ok((await titlesOf(document))[0]?.startsWith(conflict));
     await eventually("the status", async () => assert.equal(await statusBar(), "1 apply conflict · admin · not saved"));
   },
 

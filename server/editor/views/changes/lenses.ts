@@ -29,6 +29,8 @@ import { listLossSteps } from "./lossFixes.ts";
 export type LensesByDocument = ReadonlyMap<number, readonly LocatedLens[]>;
 
 const checkingTitle = "Checking…";
+/** The variation selector asks for the yellow emoji, since a plain sign is as grey as the lens. */
+const lossPrefix = "⚠\ufe0f ";
 /** The lenses with a fix are limited, because computing the fix of a loss parses the files that it edits. */
 const maxLossesWithFix = 10;
 
@@ -120,7 +122,8 @@ export function listChangeLenses(
     const plan = plans.find((candidate) => listFindings([candidate]).includes(group[0]));
     const hasFix = ownLosses.length > 0 && stepsByDocument.size < maxLossesWithFix;
     stepsByDocument.set(document, hasFix ? listLossSteps(plans, { file, text, version }, group[0]) : []);
-    if (loss !== undefined) add({ range: { start, end: start } }, plan, `⚠ ${describeDataLoss(loss)} · Preview`);
+    if (loss !== undefined)
+      add({ range: { start, end: start } }, plan, `${lossPrefix}${describeDataLoss(loss)} · Preview`);
   }
   const entries = sortedPlans.flatMap((plan) =>
     plan.objects.flatMap((planned) => (planned.file === file && !planned.removal ? { plan, planned } : [])),

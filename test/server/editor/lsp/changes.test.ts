@@ -47,7 +47,7 @@ describe.each([
       expect.stringMatching(new RegExp(`^${line}: Data loss: `)),
     ]);
     expect(await getLenses(file)).toEqual([
-      expect.stringContaining("⚠ Data loss: claim wiki/wiki-data · Preview"),
+      expect.stringContaining("⚠\ufe0f Data loss: claim wiki/wiki-data · Preview"),
       expect.stringMatching(
         new RegExp(`Fix: Undo this change \\((?:claim.yaml was removed next to )?line ${line}\\)$`),
       ),

@@ -89,7 +89,7 @@ describe("a renamed release", () => {
     );
     expect(view.match(/Data loss.*/g)).toEqual(["Data loss: claim queue/queue-spool (release.yaml:8)"]);
     expect(await getLenses(release)).toEqual([
-      expect.stringMatching(/⚠ Data loss: claim queue\/queue-spool · Preview$/),
+      expect.stringMatching(/⚠\ufe0f Data loss: claim queue\/queue-spool · Preview$/),
       expect.stringMatching(/Fix: Undo this change \(line 8\)$/),
     ]);
     expect((await getStatus(release))?.text).toMatch(/^data loss: claim queue\/queue-spool ·/);

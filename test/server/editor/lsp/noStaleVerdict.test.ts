@@ -147,7 +147,7 @@ async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepos
   if (typed.isBroken && isSaved) {
     expect([status?.text, lenses]).toEqual([
       "apply will fail: line 13 does not parse",
-      ["1: $(error) Apply will fail: line 13 does not parse"],
+      ["1: ❌ Apply will fail: line 13 does not parse"],
     ]);
   } else if (typed.isBroken) {
     expect(["information", "notConnected", "unreachable"]).toContain(status?.icon);
@@ -183,7 +183,7 @@ async function expectModel(workspace: EditedRepository, model: Model): Promise<v
   expect(problems.filter((problem) => problem.includes("will fail: the autoscaler"))).toHaveLength(hasConflict ? 1 : 0);
   for (const file of chartFiles) {
     const lenses = await getLenses(file);
-    expect(lenses.filter((lens) => lens.includes("$(error)"))).toHaveLength(hasConflict ? 1 : 0);
+    expect(lenses.filter((lens) => lens.includes("❌"))).toHaveLength(hasConflict ? 1 : 0);
     if (hasHelm) continue;
     expect(lenses).toEqual(["1: Not checked: helm was not found at /missing/helm"]);
     expect(editor.statuses.get(uriOf(file))?.text).toBe("not checked: helm was not found at /missing/helm");
@@ -294,9 +294,7 @@ test.each([
   await type(file, "  replicas: 5\n", markers);
   await notify(file);
   await settle(workspace, async () => {
-    expect(await getLenses(file)).toEqual([
-      expect.stringMatching(/^1: \$\(error\) Apply will fail: line \d+ does not parse$/),
-    ]);
+    expect(await getLenses(file)).toEqual([expect.stringMatching(/^1: ❌ Apply will fail: line \d+ does not parse$/)]);
     expect([...(await getSquiggles(file)), ...(await getProblems())]).toEqual([
       expect.stringMatching(/^\d+: Apply.* will fail/),
     ]);
@@ -367,3 +365,43 @@ test.each(modes)(
     await expectStatus("unchanged", "no change · test");
   },
 );
+
+const overlay: Files = {
+  "kustomization.yaml": "resources: [web.yaml]\nnamespace: shop\n",
+  "web.yaml": printWeb(committedWeb),
+};
+const calmChart: Files = { ...chart, [template]: apiTemplate.replace("{{ .Values.replicas }}", "5") };
+
+test.each([
+  ["kustomization.yaml", overlay, "shop", '"shop', "line 2 does not parse"],
+  [values, calmChart, '"data"', '"data', "line 4 does not parse"],
+  ["app/Chart.yaml", calmChart, "1.0.0", '"1.0.0', "line 3 does not parse"],
+  [template, calmChart, "    spec:", "   spec:", "the output of shop/templates/api.yaml cannot be parsed"],
+])("unsaved text of %s that does not parse is not checked, and says why", async (file, files, from, to, reason) => {
+  const workspace = await startConnected(files);
+  const { type, getLenses, getStatus } = workspace;
+  await workspace.open(file);
+  await getStatus(file);
+  await type(file, from, to);
+  await settle(workspace, async () => {
+    expect((await getStatus(file))?.text).toBe(`not checked: ${reason}`);
+    expect(await getLenses(file)).toEqual([`1: Not checked: ${reason}`]);
+  });
+});
+
+test("a template's lens points to another file only while the conflict's squiggle is there", async () => {
+  const workspace = await startConnected({ ...chart, [template]: apiTemplate });
+  const expectConflict = (isInTemplate: boolean): Promise<unknown> =>
+    settle(workspace, async () => {
+      const lenses = (await workspace.getLenses(template)).join();
+      expect(lenses).toContain("will fail");
+      expect(await workspace.getSquiggles(template)).toHaveLength(isInTemplate ? 1 : 0);
+      expect(lenses.includes("Show the conflict in another file")).toBe(!isInTemplate);
+    });
+  await workspace.open(template);
+  await expectConflict(true);
+  await workspace.open(values);
+  await expectConflict(false);
+  await workspace.close(values);
+  await expectConflict(true);
+});

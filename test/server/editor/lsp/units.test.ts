@@ -71,7 +71,7 @@ test.each(["namespace: shop", "# changes nothing"])(
     ]);
     const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
     expect(lenses?.map(({ command }) => command?.title)).toEqual([
-      "$(error) Preview prod: 1 apply conflict",
+      "❌ Preview prod: 1 apply conflict",
       removeUnownedLens,
       "Show the conflict in another file",
     ]);
@@ -109,7 +109,7 @@ test("a base of several overlays shows the verdict of each", async () => {
   ]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
+    "❌ Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
     removeUnownedLens,
     "Blocks the apply",
     "Leave it to them (stop setting it, recommended)",
