@@ -53,6 +53,7 @@ export function activate(context: vscode.ExtensionContext): void {
     refreshServer: () => server?.refresh(),
     serverResults: register(new vscode.EventEmitter()),
     pulledDiagnostics: register(new vscode.EventEmitter()),
+    reviewFocus: register(new vscode.EventEmitter()),
     checkProgress: register(new vscode.EventEmitter()),
     register,
     logError: (error) => log.warn("A view could not be updated.", String(error)),

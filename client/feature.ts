@@ -29,6 +29,8 @@ export interface FeatureHost {
   readonly serverResults: vscode.EventEmitter<void>;
   /** Fires with a file whose diagnostics the language client is about to show. */
   readonly pulledDiagnostics: vscode.EventEmitter<vscode.Uri>;
+  /** Fires with the reviewed file's URI when the review gets the focus, and with undefined when it loses it. */
+  readonly reviewFocus: vscode.EventEmitter<string | undefined>;
   readonly checkProgress: vscode.EventEmitter<WorkspaceCheckProgress>;
   /** Disposes of these with the extension, and returns the first. */
   register<T extends vscode.Disposable>(disposable: T, ...others: readonly vscode.Disposable[]): T;

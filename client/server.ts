@@ -52,7 +52,7 @@ const settingsSection = "fieldOwnership";
  */
 export function startServer(
   context: vscode.ExtensionContext,
-  { log, connections, fetchConsent, serverResults, pulledDiagnostics, checkProgress }: FeatureHost,
+  { log, connections, fetchConsent, serverResults, pulledDiagnostics, reviewFocus, checkProgress }: FeatureHost,
   liveObjects: LiveObjectViewer,
   listPreviewedFiles: () => readonly vscode.Uri[],
 ): LanguageServerProxy {
@@ -161,7 +161,7 @@ export function startServer(
     sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] });
   };
   const subscriptions = vscode.Disposable.from(
-    registerStatusBarItem(client),
+    registerStatusBarItem(client, reviewFocus.event),
     serverWatch.start(client),
     onNotification(checkProgressNotification, (progress) => checkProgress.fire(progress)),
     vscode.window.tabGroups.onDidChangeTabs(() => {

@@ -1,11 +1,12 @@
 /**
- * Shows the server's status for the active document in the status bar, or hides the item if there is none. A click
- * opens its menu.
+ * Shows the server's status for the active document in the status bar, or hides the item if there is none. While the
+ * review has the focus, that is the reviewed file. A click opens its menu.
  */
 
 import * as vscode from "vscode";
 import type { LanguageClient } from "vscode-languageclient/node";
 import {
+  type DocumentPositionParams,
   type StatusBarParams,
   type StatusBarState,
   type StatusIcon,
@@ -15,14 +16,20 @@ import {
 import { changesStatusUri, showChangesCommand } from "../shared/protocol/units.ts";
 import { escapeUiText } from "./plainText.ts";
 
-export function registerStatusBarItem(client: LanguageClient): vscode.Disposable {
+export function registerStatusBarItem(
+  client: LanguageClient,
+  onReviewFocus: vscode.Event<string | undefined>,
+): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("fieldOwnership.status", vscode.StatusBarAlignment.Right, 100);
   item.name = "Field Ownership";
 
   const statusByUri = new Map<string, StatusBarState>();
+  const toKey = (uri: string): string => client.protocol2CodeConverter.asUri(uri).toString();
+  let reviewedUri: string | undefined;
   const updateStatusItem = (): void => {
-    const uri = vscode.window.activeTextEditor?.document.uri;
-    const status = uri && statusByUri.get(uri.toString());
+    const key =
+      reviewedUri === undefined ? vscode.window.activeTextEditor?.document.uri.toString() : toKey(reviewedUri);
+    const status = key === undefined ? undefined : statusByUri.get(key);
     void vscode.commands.executeCommand("setContext", "fieldOwnership.canMove", status?.canMove === true);
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
     // Show the Explorer's migration command only once there is something to migrate.
@@ -33,12 +40,12 @@ export function registerStatusBarItem(client: LanguageClient): vscode.Disposable
       ? undefined
       : statusByUri.get(changesStatusUri);
     const shownStatus = changesStatus ?? status;
-    item.command = changesStatus ? showChangesCommand : showStatusMenuCommand;
+    item.command = changesStatus ? showChangesCommand : toMenuCommand(reviewedUri);
     if (shownStatus) renderStatus(item, shownStatus);
     else item.hide();
   };
   const onStatusNotification = ({ uri, status }: StatusBarParams): void => {
-    const key = client.protocol2CodeConverter.asUri(uri).toString();
+    const key = toKey(uri);
     if (status) statusByUri.set(key, status);
     else statusByUri.delete(key);
     updateStatusItem();
@@ -47,8 +54,19 @@ export function registerStatusBarItem(client: LanguageClient): vscode.Disposable
     item,
     client.onNotification(statusNotification, onStatusNotification),
     vscode.window.onDidChangeActiveTextEditor(updateStatusItem),
+    onReviewFocus((uri) => {
+      reviewedUri = uri;
+      updateStatusItem();
+    }),
     vscode.workspace.onDidCloseTextDocument(({ uri }) => statusByUri.delete(uri.toString())),
   );
+}
+
+/** The review has no cursor, by which the menu would find its file. */
+function toMenuCommand(reviewedUri: string | undefined): vscode.Command | string {
+  if (reviewedUri === undefined) return showStatusMenuCommand;
+  const location: DocumentPositionParams = { uri: reviewedUri, position: { line: 0, character: 0 } };
+  return { title: "Show Menu", command: showStatusMenuCommand, arguments: [location] };
 }
 
 function renderStatus(item: vscode.StatusBarItem, { icon, text, tooltip }: StatusBarState): void {

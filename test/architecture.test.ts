@@ -63,7 +63,7 @@ const mayImport: Record<string, readonly string[]> = {
     "shared/changeBase.ts",
     "shared/gitSafety.ts",
     "shared/inputLimits.ts",
-    "shared/util/collections.ts",
+    "shared/util/",
     "shared/intents.ts",
     "shared/messages.ts",
     "shared/protocol/",

@@ -28,7 +28,7 @@ export function renderReview(state: ReviewState): string {
   const { review, phase } = state;
   if (phase === "outdated") return renderVerdict(state) + renderFooter(state);
   const body = phase === "done" ? renderRemainingSteps(review.steps) : renderRows(review.rows);
-  return `${renderVerdict(state)}<div class="content">${body}${renderConsequences(state)}</div>${renderFooter(state)}`;
+  return `${renderVerdict(state)}${renderFolderWarning(state)}<div class="content">${body}${renderConsequences(state)}</div>${renderFooter(state)}`;
 }
 
 function renderVerdict({ review: { verdict }, phase, notice }: ReviewState): string {
@@ -40,6 +40,13 @@ function renderVerdict({ review: { verdict }, phase, notice }: ReviewState): str
     verdict.outcome,
     `<span class="symbol">${symbolsByOutcome[verdict.outcome]}</span> ${renderWithFlags(verdict.text)}${remark}`,
   );
+}
+
+function renderFolderWarning({ review: { folderWarning }, phase }: ReviewState): string {
+  if (folderWarning === undefined) return "";
+  const link =
+    phase === "done" ? "" : renderButton("link", "siblings", { kind: "includeSiblings" }, "Review the folder");
+  return `<p class="warning">${escapeHtml(folderWarning)}. ${link}</p>`;
 }
 
 function renderRows(rows: readonly ReviewRow[]): string {

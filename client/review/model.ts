@@ -1,6 +1,7 @@
 /** The state of an open review, and what its one button does in each. */
 
 import type { Review, ReviewStep } from "../../shared/protocol/review.ts";
+import { capitalize } from "../../shared/util/text.ts";
 
 export interface ReviewState {
   readonly review: Review;
@@ -18,6 +19,7 @@ export interface ReviewState {
 export type ReviewAction =
   | { readonly kind: "accept" }
   | { readonly kind: "diff" }
+  | { readonly kind: "includeSiblings" }
   | { readonly kind: "choose"; readonly row: string; readonly choice: string }
   | { readonly kind: "compare"; readonly row: string }
   | { readonly kind: "copy"; readonly step: number };
@@ -43,7 +45,7 @@ export function describeButton({ review, phase, fileNames }: ReviewState): Revie
       : close;
   const isHarmful = outcome === "fails" || outcome === "losesData";
   const text = `${parts.join(" and ")}${isHarmful ? " anyway" : ""}`;
-  return { label: text.charAt(0).toUpperCase() + text.slice(1), action: "accept", isPrimary: !isHarmful };
+  return { label: capitalize(text), action: "accept", isPrimary: !isHarmful };
 }
 
 function hasCommand(steps: readonly ReviewStep[]): boolean {

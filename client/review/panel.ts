@@ -16,6 +16,7 @@ export interface ReviewPanel {
 
 interface PanelListeners {
   onAction(action: ReviewAction): void;
+  onFocusChange(hasFocus: boolean): void;
   onClose(): void;
 }
 
@@ -42,7 +43,7 @@ main.addEventListener("click", ({ target }) => {
 vscode.postMessage({ kind: "ready" });
 `;
 
-export function openReviewPanel(title: string, { onAction, onClose }: PanelListeners): ReviewPanel {
+export function openReviewPanel(title: string, { onAction, onFocusChange, onClose }: PanelListeners): ReviewPanel {
   const options = { enableScripts: true, enableForms: false, localResourceRoots: [] };
   const panel = vscode.window.createWebviewPanel(viewType, title, vscode.ViewColumn.Beside, options);
   const nonce = randomUUID();
@@ -53,8 +54,11 @@ export function openReviewPanel(title: string, { onAction, onClose }: PanelListe
     if (message.kind === "ready") void panel.webview.postMessage(markup);
     else onAction(message);
   });
+  onFocusChange(true);
+  panel.onDidChangeViewState(({ webviewPanel }) => onFocusChange(webviewPanel.active));
   panel.onDidDispose(() => {
     isClosed = true;
+    onFocusChange(false);
     onClose();
   });
   panel.webview.html = `<!DOCTYPE html>

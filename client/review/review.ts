@@ -61,6 +61,7 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
     );
     const panel = openReviewPanel(answer.title, {
       onAction: (action) => void act(action).catch(host.logError),
+      onFocusChange: (hasFocus) => host.reviewFocus.fire(hasFocus ? scope.uri : undefined),
       onClose: () => end(panel),
     });
     current = { scope: { ...scope, unit: answer.unit }, state: toState(answer), requestCount: 0, panel, column };
@@ -94,6 +95,12 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
     open.scope = { ...scope, choices: { ...scope.choices, [rowId]: choice } };
     const rows = state.review.rows.map((row) => (row.id === rowId ? { ...row, chosen: choice, remarks: [] } : row));
     show(open, { ...state, phase: "checking", review: { ...state.review, rows } });
+    await refresh(open);
+  }
+
+  async function includeSiblings(open: OpenReview): Promise<void> {
+    open.scope = { ...open.scope, includesSiblings: true };
+    show(open, { ...open.state, phase: "checking" });
     await refresh(open);
   }
 
@@ -133,6 +140,7 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
     const { scope, state, column } = open;
     if (action.kind === "accept") return accept(open);
     if (action.kind === "choose") return isFollowing(open) ? choose(open, action.row, action.choice) : undefined;
+    if (action.kind === "includeSiblings") return isFollowing(open) ? includeSiblings(open) : undefined;
     if (action.kind === "copy") return copyLine(state.review.steps[action.step]?.line);
     await vscode.window.showTextDocument(await openDocument(scope.uri), { viewColumn: column, preview: false });
     if (action.kind === "diff") {

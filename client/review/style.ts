@@ -11,6 +11,8 @@ header.losesData { --accent: var(--vscode-editorWarning-foreground); }
 header.fails { --accent: var(--vscode-editorError-foreground); }
 .symbol { color: var(--accent); }
 .notice { font-size: 0.9em; font-weight: normal; }
+.warning { margin: 4px 0 0; padding: 6px 16px; border-left: 5px solid var(--vscode-editorWarning-foreground);
+  background: color-mix(in srgb, var(--vscode-editorWarning-foreground) 14%, transparent); }
 footer { border-top: 1px solid var(--vscode-panel-border); }
 footer .remark { margin-bottom: 6px; }
 h2 { margin: 12px 0 4px; font-size: 1em; color: var(--vscode-descriptionForeground); }

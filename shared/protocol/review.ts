@@ -19,6 +19,8 @@ export interface ReviewScope {
   /** The id of the unit to fix, if the file belongs to several. */
   readonly unit?: string;
   readonly focus?: ReviewFocus;
+  /** Adds the files of a plain manifest's folder whose apply fails. */
+  readonly includesSiblings?: boolean;
   /** What the user has chosen, by the id of a row. The other rows start with their recommendation. */
   readonly choices?: Readonly<Record<string, string>>;
 }
@@ -58,6 +60,8 @@ export interface Review {
   readonly unit: string;
   readonly unitName?: string | undefined;
   readonly verdict: VerdictAfterEdits;
+  /** Set if an apply of the whole folder fails on files that the review leaves out. A sentence that names them. */
+  readonly folderWarning?: string | undefined;
   readonly rows: readonly ReviewRow[];
   /** What the apply changes in the cluster after the steps, gravest first. */
   readonly consequences: readonly string[];

@@ -94,7 +94,7 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
     onNotification: (_: unknown, receive: (params: object) => void) => receive({ uri: params.uri, status }),
     protocol2CodeConverter: { asUri: String },
   };
-  registerStatusBarItem(client as never);
+  registerStatusBarItem(client as never, vi.fn());
 
   // The icon before the status is ours.
   const texts = shown.map((one) => JSON.stringify(one).replace('"$(info) ', '"'));

@@ -67,6 +67,7 @@ test.each(["open", "done", "outdated"] as const)(
     const steps = [command, { ...command, kind: "undo" } as const].map((step) => ({ ...step, text, line: text }));
     const hostile = {
       verdict: { ...review.verdict, text },
+      folderWarning: text,
       rows: [hostileRow, { ...hostileRow, group: text }],
       consequences: Array(9).fill(text),
       steps,

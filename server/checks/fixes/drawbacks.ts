@@ -17,7 +17,7 @@ import { addRemarkToTitle } from "./titles.ts";
 const remarksByDrawback: Readonly<Record<FixDrawback, string>> = {
   dropsItems: "drops others' items",
   discardsEdit: "undoes your edit",
-  pinsValue: "pins a moving value",
+  pinsValue: "it keeps changing",
 };
 
 /** A comparator that keeps the order of fixes without a drawback, and puts the others after them. */

@@ -28,8 +28,8 @@ export interface FindingToFix {
 
 /** A saved file or kustomization folder that is applied as a unit, with all its objects. */
 export interface SavedFile {
-  /** kubectl's input flag and its argument. */
-  readonly source: readonly ["-f" | "-k", string];
+  /** kubectl's input flags and their arguments. */
+  readonly source: readonly ["-f" | "-k", ...string[]];
   readonly objects: readonly Snapshot[];
 }
 

@@ -82,21 +82,6 @@ function withoutEarlyOptions(recipe: Preview, plan: Plan, openFields: readonly D
   return openFields.some((field) => field.plan === plan && failsApply(field)) ? { ...recipe, options: [] } : recipe;
 }
 
-/**
- * Changes if the files or the live objects have changed in a way that bears on the choices or on what was shown of
- * them.
- */
-export function takeFingerprint({ fields, preview }: CombinedResult): string {
-  return JSON.stringify([
-    fields.map(({ id, dispute }) => [id, dispute.fingerprint, dispute.chosen]),
-    preview.files.map(({ path, text }) => [path, text]),
-    preview.effects.map(({ object, consequences }) => [
-      formatObjectKey(object),
-      consequences.map(({ path }) => printPath(path)),
-    ]),
-  ]);
-}
-
 /** The open choices, the diff, and what the apply then changes. */
 export function printCombinedResult(
   run: PlanRun,

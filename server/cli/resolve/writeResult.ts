@@ -1,19 +1,18 @@
 /** Writes the edits and the patch files of the chosen resolutions, and says what is left to do. */
 
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
-import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
-import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
+import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
 import { countActions } from "../../unit/plan/public.ts";
-import { describeOptionStep } from "../../unit/queries/public.ts";
+import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../unit/queries/public.ts";
 import type { Preview } from "../../unit/types/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { failsApply } from "./choices.ts";
 import type { CombinedResult } from "./combinedResult.ts";
-import { combineResult, takeFingerprint } from "./combinedResult.ts";
+import { combineResult } from "./combinedResult.ts";
 
 export const changedMessage =
   "nothing was written: a file or a live object has changed since it was read. Run the command again";
@@ -39,8 +38,8 @@ export async function writeIfUnchanged(
   { cwd }: CliEnvironment,
 ): Promise<WrittenResult | { readonly problems: readonly string[] }> {
   const freshResult = freshRun && combineResult(freshRun);
-  if (freshResult === undefined || takeFingerprint(freshResult) !== takeFingerprint(result))
-    return { problems: [changedMessage] };
+  const identify = ({ fields, preview }: CombinedResult): string => takeFingerprint({ fields, ...preview });
+  if (freshResult === undefined || identify(freshResult) !== identify(result)) return { problems: [changedMessage] };
   // A patch file changes nothing by itself, so it is written first.
   const patches = await writeCommandFiles(freshResult.preview.commands, cwd);
   if ("problem" in patches) return { problems: [`no file was changed: ${patches.problem}`] };
@@ -57,7 +56,7 @@ export async function writeIfUnchanged(
 
 export function printNextSteps(run: PlanRun, result: CombinedResult, written: WrittenResult | undefined): string {
   const { fields, openFields, preview, problem, otherErrorCount } = result;
-  const steps = listRemainingSteps(result, written);
+  const steps = describeNextSteps(result, written);
   const lines: string[] = [];
   if (written !== undefined && written.files.length > 0)
     lines.push(`Changed ${formatList(written.files.map(run.getFileName), 5)}`);
@@ -86,7 +85,7 @@ function describeCoverage({ plans }: PlanRun): string {
   return notChecked === 0 ? "" : ` (${notChecked} not checked)`;
 }
 
-function listRemainingSteps(
+function describeNextSteps(
   { openFields, preview, otherErrorCount }: CombinedResult,
   written: WrittenResult | undefined,
 ): readonly string[] {
@@ -104,16 +103,15 @@ function listRemainingSteps(
     );
   if (otherErrorCount > 0)
     steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
-  steps.push(...listStepsBeforeCommands(preview.commands));
-  for (const [index, command] of preview.commands.entries()) {
-    const line = written?.commands[index]?.line ?? (needsPatchFile(command) ? undefined : command.line);
-    const place = command.lacksContext ? " against its cluster" : "";
-    steps.push(
-      line === undefined
-        ? `To ${command.purpose}, run the command that --write prints`
-        : `To ${command.purpose}, run${place}: ${line}`,
-    );
-  }
-  if (openFields.some(failsApply)) return steps;
-  return [...steps, capitalize(preview.options.map(describeOptionStep).join(", and ") || "apply as usual")];
+  const isBlocked = openFields.some(failsApply);
+  const remainingSteps = listRemainingSteps(preview, written?.commands ?? []);
+  return [...steps, ...remainingSteps.filter(({ kind }) => kind !== "apply" || !isBlocked).map(describeStep)];
+}
+
+function describeStep(step: RemainingStep): string {
+  if (step.kind !== "command") return step.text;
+  const { command } = step;
+  const line = step.line ?? (needsPatchFile(command) ? undefined : command.line);
+  if (line === undefined) return `To ${command.purpose}, run the command that --write prints`;
+  return `To ${command.purpose}, run${command.lacksContext ? " against its cluster" : ""}: ${line}`;
 }

@@ -1,9 +1,6 @@
 /** Handles the requests of the review, and those of a contested field's lens. */
 
-import { createHash } from "node:crypto";
 import path from "node:path";
-import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import {
   acceptReviewRequest,
   compareFieldRequest,
@@ -15,7 +12,8 @@ import {
 } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { isWithin } from "../../io/files/public.ts";
-import type { FileEdits, UnownedFieldRemoval } from "../../unit/types/public.ts";
+import { takeFingerprint } from "../../unit/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
 import { listReviewSteps } from "../views/reviewSteps.ts";
@@ -32,7 +30,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
   const { documents, contestedFields } = context;
 
   async function planReview(session: Session, scope: ReviewScope): Promise<PlannedReview | ReviewProblem> {
-    const { uri, position, unit, focus, choices = {} } = scope;
+    const { uri, position, unit, focus, includesSiblings, choices = {} } = scope;
     context.subscribeToLiveChanges(uri);
     await session.waitForLiveReads(uri);
     const document = documents.get(uri);
@@ -42,7 +40,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const removal = await session.getUnownedFields(uri, {
       offset,
       unit,
-      review: { choices: new Map(Object.entries(choices)), focus },
+      review: { choices: new Map(Object.entries(choices)), focus, includesSiblings },
     });
     if (removal === undefined || text !== document.getText())
       return { problem: "The file has changed. Open the review again" };
@@ -52,7 +50,12 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const files = [{ path: toFilePath(uri) ?? uri, uri, text, edits }, ...furtherFiles].filter(
       (file) => file.edits.length > 0,
     );
-    const fingerprint = takeFingerprint(removal, files);
+    const fingerprint = takeFingerprint({
+      fields: removal.disputes.map(({ id, finding: { dispute } }) => ({ id, dispute })),
+      files,
+      effects: removal.preview?.effects ?? [],
+      verdict: removal.verdict,
+    });
     return {
       removal,
       review: { ...content, files: files.map(toEditedFile), sourceUris, steps: listReviewSteps(removal), fingerprint },
@@ -94,20 +97,4 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     null,
     async (session, params) => (await session.compareField(params.uri, params)) ?? null,
   );
-}
-
-/**
- * Identifies what a review showed, to detect a change before it is accepted. It is a hash, since the files may hold a
- * Secret's values.
- */
-function takeFingerprint({ disputes, preview, verdict }: UnownedFieldRemoval, files: readonly FileEdits[]): string {
-  const effects = preview?.effects.map(({ object, consequences }) => [
-    formatObjectKey(object),
-    consequences.map((each) => printPath(each.path)),
-  ]);
-  const choices = disputes.map(({ id, finding: { dispute } }) => [id, dispute.fingerprint, dispute.chosen]);
-  const texts = files.map((file) => [file.path, file.text]);
-  return createHash("sha256")
-    .update(JSON.stringify([verdict, choices, texts, effects]))
-    .digest("hex");
 }

@@ -1,7 +1,6 @@
 /** Builds the review's content: its verdict, one row for each field, and the consequences of the choices. */
 
 import { labelIntent } from "../../../shared/intents.ts";
-import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import {
   keepChoice,
@@ -15,7 +14,10 @@ import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
 import { describeAuthor, describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
 import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../unit/types/public.ts";
 
-type ReviewContent = Pick<Review, "title" | "unit" | "unitName" | "verdict" | "rows" | "consequences">;
+type ReviewContent = Pick<
+  Review,
+  "title" | "unit" | "unitName" | "verdict" | "folderWarning" | "rows" | "consequences"
+>;
 
 const groupsByCause: Readonly<Partial<Record<LocatedUnownedField["cause"], string>>> = {
   serverSet: "Server-set metadata and status",
@@ -41,12 +43,18 @@ export function buildReviewContent(removal: UnownedFieldRemoval): ReviewContent 
     unit,
     unitName: unitName && toSanitizedLine(unitName),
     verdict: { ...verdict, text: toSanitizedLine(verdict.text) },
+    folderWarning: describeOmittedSiblings(removal),
     rows: rows.map(sanitizeRow),
     consequences: listConsequences(removal).map(toSanitizedLine),
   };
 }
 
-function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
+function describeOmittedSiblings({ siblings }: UnownedFieldRemoval): string | undefined {
+  if (siblings === undefined || siblings.areIncluded) return undefined;
+  return toSanitizedLine(`If you apply the whole folder, it still fails on ${formatList(siblings.names)}`);
+}
+
+function toDisputeRow({ id, headline, finding }: ReviewedDispute): ReviewRow {
   const { dispute, contested, fields = [finding.path] } = finding;
   const choices = dispute.resolutions.map(({ intent, isRecommended }) => {
     const label = labelIntent(intent);
@@ -58,23 +66,13 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
     id,
     name,
     object: formatObjectKey(finding.object),
-    detail: withoutLongName(composeShortHeadline(finding), name),
+    detail: headline,
     choices,
     chosen: dispute.chosen,
-    remarks: listDisputeRemarks(finding).map((remark) => withoutLongName(remark, name)),
+    remarks: listDisputeRemarks(finding),
     isContested: true,
     needsChoice: finding.severity === "error" && dispute.chosen === undefined && choices.length > 0,
   };
-}
-
-/**
- * Replaces a field's path with "it". The row's heading already names the field, and repeating a long path would push
- * the values out of view.
- */
-function withoutLongName(text: string, name: string): string {
-  if (!/[.[]/.test(name)) return text;
-  // "…with kubectl edit: PATH (live 2, file 0)" has no place for a pronoun.
-  return capitalize(` ${text} `.replace(`: ${name} (`, " (").replace(` ${name} `, " it ").trim());
 }
 
 function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {

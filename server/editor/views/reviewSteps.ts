@@ -1,9 +1,8 @@
 /** Lists the steps that the user must take after saving a review's edits: run its commands, and then apply. */
 
-import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
-import { capitalize, toSanitizedLine } from "../../../shared/util/text.ts";
-import { describeOptionStep } from "../../unit/queries/public.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { listRemainingSteps, type RemainingStep } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 
 interface CommandLines {
@@ -16,28 +15,42 @@ interface CommandLines {
  * to be applied as usual.
  */
 export function listReviewSteps(
-  { preview, applyLine, verdict, unitName }: UnownedFieldRemoval,
+  removal: UnownedFieldRemoval,
   lines: readonly CommandLines[] = [],
 ): readonly ReviewStep[] {
-  const { commands = [], options = [] } = preview ?? {};
-  const steps = listStepsBeforeCommands(commands).map((text): ReviewStep => ({ kind: "instruction", text }));
-  for (const [index, { purpose, lacksContext }] of commands.entries()) {
-    const text = `Run the command to ${purpose}${lacksContext ? ", against its cluster" : ""}`;
-    steps.push({ kind: "command", text, line: lines[index]?.line });
-  }
-  if (options.length > 0) {
-    // An option that is added to the apply of a whole folder would also act on files that the review has not seen.
-    const scope = unitName === undefined && applyLine === undefined ? " (this file only)" : "";
-    const text = capitalize(options.map(describeOptionStep).join(", and ")) + scope;
-    const addition = options.map((option) => option.arguments.join(" ") || option.text).join(" ");
-    steps.push(
-      applyLine === undefined ? { kind: "option", text, line: addition } : { kind: "command", text, line: applyLine },
-    );
-  } else if (commands.length > 0 && verdict?.outcome !== "fails") {
-    steps.push({ kind: "instruction", text: "Apply as usual" });
-  }
+  const steps = listRemainingSteps(removal.preview ?? { commands: [], options: [] }, lines).flatMap(
+    (step) => toReviewStep(step, removal) ?? [],
+  );
   for (const { undoLine } of lines)
     if (undoLine !== undefined)
       steps.push({ kind: "undo", text: "To undo the command before the apply", line: undoLine });
   return steps.map((step) => ({ ...step, text: toSanitizedLine(step.text) }));
+}
+
+function toReviewStep(step: RemainingStep, removal: UnownedFieldRemoval): ReviewStep | undefined {
+  switch (step.kind) {
+    case "prerequisite":
+      return { kind: "instruction", text: step.text };
+    case "command": {
+      const { purpose, lacksContext } = step.command;
+      const text = `Run the command to ${purpose}${lacksContext ? ", against its cluster" : ""}`;
+      return { kind: "command", text, line: step.line };
+    }
+    case "apply":
+      return toApplyStep(step.text, removal);
+  }
+}
+
+function toApplyStep(
+  text: string,
+  { preview, applyLine, verdict, unitName, siblings }: UnownedFieldRemoval,
+): ReviewStep | undefined {
+  const { commands = [], options = [] } = preview ?? {};
+  if (options.length === 0)
+    return commands.length > 0 && verdict?.outcome !== "fails" ? { kind: "instruction", text } : undefined;
+  if (applyLine !== undefined) return { kind: "command", text, line: applyLine };
+  // An option that is added to the apply of a whole folder would also act on files that the review has not seen.
+  const scope = unitName === undefined ? ` (${siblings?.areIncluded ? "these files" : "this file"} only)` : "";
+  const line = options.map((option) => option.arguments.join(" ") || option.text).join(" ");
+  return { kind: "option", text: text + scope, line };
 }

@@ -17,6 +17,8 @@ export { buildLiveObjectResponse } from "./liveObjectText.ts";
 export { outlineFileUnits, type PlannedFileUnit, planOpenFile } from "./plans.ts";
 export { compareField } from "./resolutions/compareField.ts";
 export { type TriedField, tryField } from "./resolutions/fieldTrial.ts";
+export { takeFingerprint } from "./resolutions/fingerprint.ts";
+export { listRemainingSteps, type RemainingStep } from "./resolutions/remainingSteps.ts";
 export {
   composeResolutionTitle,
   describeAuthor,

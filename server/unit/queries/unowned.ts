@@ -3,6 +3,7 @@
  * removal for it.
  */
 
+import { basename } from "node:path";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import type { UnitChoice } from "../../../shared/protocol/review.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -19,8 +20,9 @@ import { findFieldDispute } from "./resolutions/fieldDispute.ts";
 import { listScopeObjects } from "./resolutions/scopePlan.ts";
 import { listFindingsInSameCluster } from "./shownFindings.ts";
 import { selectDisputes } from "./unowned/disputeChoices.ts";
-import { planLineRemovals, unparsedMessage } from "./unowned/lineRemovals.ts";
+import { type LineRemovalOptions, planLineRemovals, unparsedMessage } from "./unowned/lineRemovals.ts";
 import { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
+import { checkSiblings } from "./unowned/siblings.ts";
 import { listLineRemovals, planUnitRemoval, removeFields } from "./unowned/unitRemoval.ts";
 
 export function getUnownedFields(
@@ -77,9 +79,34 @@ async function planRemovalInUnit(
         : object.summary.id === objectAtCursor?.summary.id;
     const objects =
       offset === undefined ? undefined : listObjectsOfFile(context.analysis, whole.file).filter(isAtCursor);
+    if (options.review !== undefined && whole.build === undefined)
+      return planReviewInFolder(whole, version, { ...options, objects });
     const removal = await planUnitRemoval(whole, { ...options, objects });
     return { ...toOpenFileRemoval({ context, file, build: whole.build }, version, removal), unit: getUnitId(scope) };
   });
+}
+
+/** Unless the rest of a plain manifest's folder is known to apply, the verdict names the files that it is about. */
+async function planReviewInFolder(
+  scope: FixScope,
+  version: number,
+  options: LineRemovalOptions,
+): Promise<UnownedFieldRemoval> {
+  const { context } = scope;
+  const { failing, hasUnchecked } = await checkSiblings(scope);
+  const areIncluded = options.review?.includesSiblings === true;
+  const siblings = areIncluded ? failing : [];
+  for (const { file } of siblings) await fetchPendingLiveObjects(context, file);
+  const getName = ({ file }: FixScope): string => basename(getPlanFileName(file));
+  const name = failing.length > 0 || hasUnchecked ? formatList([scope, ...siblings].map(getName)) : undefined;
+  const removal = toOpenFileRemoval(scope, version, await planUnitRemoval(scope, options, { siblings, name }));
+  if (failing.length === 0) return removal;
+  const openUris = siblings.flatMap(({ file }) => (context.sources.openFiles.get(file.uri) === file ? file.uri : []));
+  return {
+    ...removal,
+    sourceUris: [...removal.sourceUris, ...openUris],
+    siblings: { names: failing.map(getName), areIncluded },
+  };
 }
 
 const emptyRemoval: UnitRemoval = { isExportedLiveObject: false, problems: [], fields: [], disputes: [], files: [] };

@@ -30,6 +30,8 @@ export interface ReviewRequest {
   readonly choices: ReadonlyMap<string, string>;
   /** The field from which the review was opened. Fields that nobody contests are then left alone. */
   readonly focus?: ReviewFocus | undefined;
+  /** Adds the files of a plain manifest's folder whose apply fails. */
+  readonly includesSiblings?: boolean | undefined;
 }
 
 /** What "Remove Fields I Don't Own" does to a plain file, an overlay or a release. */
@@ -53,6 +55,8 @@ export interface ReviewedDispute {
   readonly id: string;
   /** The ID that the field has among the unowned ones, if it is one. */
   readonly fieldId: string;
+  /** What is contested, for a row whose heading names the field. */
+  readonly headline: string;
   readonly finding: ObjectFinding<PlanFinding> & { readonly dispute: DisputeReport };
 }
 
@@ -75,6 +79,8 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly copies?: string;
   /** The open files that the unit is made from. */
   readonly sourceUris: readonly string[];
+  /** The names of the other files in a plain manifest's folder whose apply fails. Only a review looks for them. */
+  readonly siblings?: { readonly names: readonly string[]; readonly areIncluded: boolean };
   readonly version: number;
 }
 

@@ -96,7 +96,7 @@ export function composeApplyCommand(
     manager,
     force,
     source,
-  }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
+  }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", ...string[]] },
 ): string | undefined {
   const managerFlags = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
   return composeKubectlCommand(target, [

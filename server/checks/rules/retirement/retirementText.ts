@@ -92,10 +92,9 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
       step &&
       buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
     if (command === undefined || command.line.length > maxCommandLength) return undefined;
-    const prerequisites = listOtherUnits(snapshot, retirement).map(describeFirstStep);
     return {
       ...command,
-      prerequisites,
+      prerequisites: previewRetirement(snapshot, retirement).firstSteps,
       preview: describeRetirement(snapshot, retirement),
       previewLine: composeRetireCommand(retirement.entries),
     };

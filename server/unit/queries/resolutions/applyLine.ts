@@ -6,11 +6,21 @@ import type { ApplyOption } from "../../../checks/resolutions/public.ts";
 import { describeFileForCommand } from "../../analysis/fileFixes.ts";
 import type { FixScope } from "../leaveFields.ts";
 
-/** `scope.file` is the applied manifest or rendering. The command reads the saved files, not the editor's texts. */
-export function composeApplyLine(scope: FixScope, options: readonly ApplyOption[]): string | undefined {
+/**
+ * Each scope's file is an applied manifest or rendering. The command names exactly these, and reads the saved files, not
+ * the editor's texts.
+ */
+export function composeApplyLine(scopes: readonly FixScope[], options: readonly ApplyOption[]): string | undefined {
   if (options.length === 0 || options.some(({ kind }) => kind !== "force")) return undefined;
-  const savedFile = describeFileForCommand(scope.context.analysis, scope.file, findSource(scope));
-  return savedFile && composeForcedKubectlApply(savedFile);
+  const savedFiles = scopes.flatMap(
+    (scope) => describeFileForCommand(scope.context.analysis, scope.file, findSource(scope)) ?? [],
+  );
+  const [first, ...others] = savedFiles;
+  if (first === undefined || savedFiles.length < scopes.length) return undefined;
+  return composeForcedKubectlApply({
+    source: [...first.source, ...others.flatMap(({ source }) => source)],
+    objects: savedFiles.flatMap(({ objects }) => objects),
+  });
 }
 
 function findSource({ file, build }: FixScope): SavedFile["source"] | undefined {

@@ -6,6 +6,8 @@ import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { QueryContext } from "../context.ts";
 import { listScopes, withWholeApply } from "../fileScopes.ts";
 import type { FixScope } from "../leaveFields.ts";
+import { fetchPendingLiveObjects } from "../unowned/liveReads.ts";
+import { checkSiblings } from "../unowned/siblings.ts";
 import { listScopeObjects } from "./scopePlan.ts";
 import { listDisputes, type UnitDispute, type UnitObject } from "./unitObjects.ts";
 
@@ -33,6 +35,11 @@ export async function findDisputeInApply(
   for (const scope of rankScopes(context, file, focus)) {
     const dispute = await withWholeApply(scope, async (whole) => findInScope(whole, focus)?.target.dispute);
     if (dispute !== undefined) return dispute;
+    for (const sibling of (await checkSiblings(scope)).failing) {
+      await fetchPendingLiveObjects(context, sibling.file);
+      const found = findInScope(sibling, focus);
+      if (found !== undefined) return found.target.dispute;
+    }
   }
   return undefined;
 }

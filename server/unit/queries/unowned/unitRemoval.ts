@@ -33,13 +33,18 @@ import {
   unparsedMessage,
 } from "./lineRemovals.ts";
 import { leavePendingFields } from "./pendingFields.ts";
-import { judgeApply } from "./verdict.ts";
+import { composeRowHeadline } from "./rowHeadline.ts";
+import { judgeApply, type ReviewExtent } from "./verdict.ts";
 
 /**
  * `scope.file` is the applied file: a plain manifest, or a build's rendered text. The verdict covers all its objects.
  */
-export async function planUnitRemoval(scope: FixScope, options: LineRemovalOptions): Promise<UnitRemoval> {
-  const objects = listScopeObjects(scope);
+export async function planUnitRemoval(
+  scope: FixScope,
+  options: LineRemovalOptions,
+  extent: ReviewExtent = { siblings: [], name: scope.build?.name },
+): Promise<UnitRemoval> {
+  const objects = [scope, ...extent.siblings].flatMap(listScopeObjects);
   const allDisputes = selectDisputes(objects, options);
   const disputes = allDisputes.length > maxDisputes ? [] : allDisputes;
   const lineRemovals = listLineRemovals(scope, { ...options, disputedIds: new Set(disputes.map(getDisputedFieldId)) });
@@ -66,12 +71,13 @@ export async function planUnitRemoval(scope: FixScope, options: LineRemovalOptio
   return {
     ...removal,
     fields: removal.fields.map((field) => followResolution(field, resolvedByFieldId.get(field.id))),
-    disputes: resolved.map(({ target, finding }) => ({
-      id: identifyDispute(target.dispute),
-      fieldId: getDisputedFieldId(target),
-      finding,
+    disputes: resolved.map((result) => ({
+      id: identifyDispute(result.target.dispute),
+      fieldId: getDisputedFieldId(result.target),
+      headline: composeRowHeadline(result),
+      finding: result.finding,
     })),
-    ...(await combineSteps(scope, objects, resolved, removed, options.review !== undefined)),
+    ...(await combineSteps(scope, extent, objects, resolved, removed, options.review !== undefined)),
   };
 }
 
@@ -121,6 +127,7 @@ function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute 
 
 async function combineSteps(
   scope: FixScope,
+  extent: ReviewExtent,
   objects: readonly UnitObject[],
   resolved: readonly ResolvedDispute[],
   removed: Steps,
@@ -128,7 +135,7 @@ async function combineSteps(
 ): Promise<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">> {
   const choices = resolved.flatMap(({ choice }) => choice ?? []);
   if (choices.length === 0 && !isReviewed)
-    return { files: removed.files, verdict: await judgeApply(scope, removed, []) };
+    return { files: removed.files, verdict: await judgeApply(scope, extent, removed, []) };
   const trial = await tryChoices(objects, choices, true, removed);
   if ("failure" in trial)
     return { files: [], verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` } };
@@ -136,8 +143,13 @@ async function combineSteps(
   const preview = trial.hasOpenConflict ? { ...trial.preview, options: [] } : trial.preview;
   const verdict =
     (isReviewed ? askForChoices(resolved) : undefined) ??
-    (await judgeApply(scope, steps, preview.options, preview.effects));
-  return { files: steps.files, preview, applyLine: composeApplyLine(scope, steps.options), verdict };
+    (await judgeApply(scope, extent, steps, preview.options, preview.effects));
+  return {
+    files: steps.files,
+    preview,
+    applyLine: composeApplyLine([scope, ...extent.siblings], steps.options),
+    verdict,
+  };
 }
 
 /** Undefined unless the apply fails for a field that has choices, of which none is taken. */

@@ -20,6 +20,7 @@ import { planDeletions } from "../../plan/planDeletions.ts";
 import { runUnit } from "../../plan/runUnit.ts";
 import { isUnitFailure } from "../../plan/summary.ts";
 import { toPlan } from "../../plan/toPlan.ts";
+import type { FileEdits } from "../../types/fileEdits.ts";
 import type { ObjectOutcome, Plan, PlannedObject } from "../../types/plan.ts";
 import type { ObjectEffects } from "../../types/resolutions.ts";
 import type { FixScope } from "../leaveFields.ts";
@@ -41,6 +42,13 @@ interface SimulatedApply {
   readonly obstacles: Obstacles;
 }
 
+/** What a verdict covers besides its scope, and what it calls all that. */
+export interface ReviewExtent {
+  /** The other plain manifests that the same command applies. */
+  readonly siblings: readonly FixScope[];
+  readonly name: string | undefined;
+}
+
 type SnapshotFinder = (object: LocatedObject) => Snapshot | undefined;
 
 /**
@@ -49,20 +57,42 @@ type SnapshotFinder = (object: LocatedObject) => Snapshot | undefined;
  */
 export async function judgeApply(
   scope: FixScope,
+  { siblings, name }: ReviewExtent,
   steps: Steps,
   options: readonly OptionText[],
   effects: readonly ObjectEffects[] = [],
 ): Promise<VerdictAfterEdits> {
   const { context, file, build } = scope;
-  const subject = composeSubject(steps, build?.name);
+  const subject = composeSubject(steps, name);
   // The edits add and remove no object, so the unit deletes the same ones before and after them.
   const texts = build?.rendering.files ?? new Map([[getPlanFileName(file), file.text]]);
   const deletions = planDeletions(createScopePlanContext(context), file, texts, outline);
-  const after = await simulateAfterEdits(scope, steps, deletions);
-  if (after === undefined)
-    return { outcome: "notChecked", text: `${subject} is not fully checked: the edited files could not be rendered` };
-  const losses = [...listLostObjects(scope), ...after.obstacles.losses, ...listDestructiveEffects(effects)];
-  return describeObstacles(subject, { ...after.obstacles, losses }) ?? describePlan(subject, after.plan, options);
+  const applies: SimulatedApply[] = [];
+  for (const part of [scope, ...siblings]) {
+    const isOfPart = ({ path }: FileEdits): boolean => siblings.length === 0 || path === getPlanFileName(part.file);
+    const partSteps = { ...steps, files: steps.files.filter(isOfPart) };
+    const after = await simulateAfterEdits(part, partSteps, part === scope ? deletions : {});
+    if (after === undefined)
+      return { outcome: "notChecked", text: `${subject} is not fully checked: the edited files could not be rendered` };
+    applies.push(after);
+  }
+  const obstacles = mergeObstacles(applies.map((apply) => apply.obstacles));
+  const losses = [...listLostObjects(scope), ...obstacles.losses, ...listDestructiveEffects(effects)];
+  return (
+    describeObstacles(subject, { ...obstacles, losses }) ??
+    applies
+      .map(({ plan }) => describePlan(subject, plan, options))
+      .reduce((first, next) => (first.outcome === "succeeds" && next.outcome !== "succeeds" ? next : first))
+  );
+}
+
+function mergeObstacles(parts: readonly Obstacles[]): Obstacles {
+  return {
+    conflicts: parts.flatMap(({ conflicts }) => conflicts),
+    failures: parts.flatMap(({ failures }) => failures),
+    losses: parts.flatMap(({ losses }) => losses),
+    doubts: parts.flatMap(({ doubts }) => doubts),
+  };
 }
 
 function listDestructiveEffects(effects: readonly ObjectEffects[]): readonly string[] {
@@ -145,16 +175,8 @@ function simulateApply(
       : { ...outcome, object: planned.object, file: planned.file, range: planned.range, findings: [] };
   });
   const plan = decidePlan(scope, [{ ...fragment, objects }, deletions]);
-  const obstacles = {
-    conflicts: ofObjects.flatMap(({ conflicts }) => conflicts),
-    failures: [
-      ...(fragment.findings ?? []).filter(isUnitFailure).map(({ detail }) => detail),
-      ...ofObjects.flatMap(({ failures }) => failures),
-    ],
-    losses: ofObjects.flatMap(({ losses }) => losses),
-    doubts: ofObjects.flatMap(({ doubts }) => doubts),
-  };
-  return { plan, obstacles };
+  const failures = (fragment.findings ?? []).filter(isUnitFailure).map(({ detail }) => detail);
+  return { plan, obstacles: mergeObstacles([{ ...noObstacles, failures }, ...ofObjects]) };
 }
 
 function findObstaclesOfObject(

@@ -123,6 +123,22 @@ test("the review of a file that a kustomization only lists has the conflicts of 
   );
 });
 
+test("the review of a plain file warns of a sibling that fails, and covers it on request", async () => {
+  const { editor, uri, uriOf } = await openContested({
+    ...plainFiles,
+    "api.yaml": manifest.replace("name: web\n", "name: api\n"),
+    "live/api.json": JSON.stringify(liveObject("api")),
+  });
+  expect(await requestReview(editor, { uri })).toMatchObject({
+    verdict: { text: "After these edits, the apply of web.yaml will succeed" },
+    folderWarning: "If you apply the whole folder, it still fails on api.yaml",
+    files: [{ uri }],
+  });
+  const whole = await requestReview(editor, { uri, includesSiblings: true });
+  expect(whole).toMatchObject({ verdict: { outcome: "succeeds" }, files: [{ uri }, { uri: uriOf("api.yaml") }] });
+  expect(whole.folderWarning).toBeUndefined();
+});
+
 test("a take-over ends in a short command, whose patch and undo are written only when the review is accepted", async () => {
   const { editor, uri, request } = await openContested({
     ...plainFiles,
