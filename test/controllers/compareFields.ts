@@ -2,7 +2,7 @@
 
 import { listFieldOwners, type OwnedField } from "../../server/checks/printers/fieldOwners.ts";
 import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
-import type { BeforeAfterStates } from "../../server/unit/types/plan.ts";
+import type { BeforeAfterStates } from "../../server/unit/types/plannedObject.ts";
 import { decodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";

@@ -25,7 +25,7 @@ import {
 } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
-import type { ObjectOutcome } from "../types/plan.ts";
+import type { ObjectOutcome } from "../types/plannedObject.ts";
 import {
   type ApplySet,
   buildApplySet,

@@ -37,7 +37,7 @@ import {
 import type { SessionSources } from "../liveState/sources.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
-import type { ObjectOutcome } from "../types/plan.ts";
+import type { ObjectOutcome } from "../types/plannedObject.ts";
 import { createNeighbourReader } from "./neighbours.ts";
 import type { PlacementResolver } from "./placements.ts";
 

@@ -27,7 +27,7 @@ import {
   isProjectKind,
   toControllerObject,
 } from "../../repository/deployers/public.ts";
-import type { ObjectOutcome, PlanAction } from "../types/plan.ts";
+import type { ObjectOutcome, PlanAction } from "../types/plannedObject.ts";
 
 /** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */
 export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {

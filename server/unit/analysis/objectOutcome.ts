@@ -42,7 +42,7 @@ import { doesAnyRuleReportFailure, findUndeployedReason, listRefusedRedefinition
 import { adviseOnOtherCluster, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/releases.ts";
-import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plan.ts";
+import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plannedObject.ts";
 import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
 
 /**

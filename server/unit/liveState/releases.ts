@@ -33,7 +33,7 @@ import {
 } from "../../repository/deployers/public.ts";
 import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
 import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";
-import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plan.ts";
+import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plannedObject.ts";
 import { connectOffMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { LiveObjectStore } from "./liveStore.ts";

@@ -3,7 +3,7 @@
  * fate.
  */
 import { type Fate, isChange } from "../../repository/deployers/public.ts";
-import type { PlannedObject } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** Whether only a later apply takes the object's action. */
 export function isDeferred({ fate }: PlannedObject): boolean {

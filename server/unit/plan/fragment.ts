@@ -4,7 +4,8 @@ import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
-import type { DryRunReport, Plan, PredictedUnit } from "../types/plan.ts";
+import type { Plan, PredictedUnit } from "../types/plan.ts";
+import type { DryRunReport } from "../types/plannedObject.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
 export interface PlanFragment

@@ -22,7 +22,8 @@ import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { FieldSite } from "../types/links.ts";
-import type { PlannedObject, RuleSettings } from "../types/plan.ts";
+import type { RuleSettings } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 import { getPlanFileName, type PlanContext } from "./fragment.ts";
 import { predictBeforeAfterStates } from "./states.ts";
 

@@ -10,7 +10,8 @@ import {
   type NotCheckedReason,
   type OtherCluster,
 } from "../../repository/deployers/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
+import type { Plan, PredictedUnit } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */
 export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = false): PredictedUnit {

@@ -5,7 +5,7 @@
  */
 import type { DocumentAnalysis } from "../analysis/analysis.ts";
 import type { LocatedObject, YamlDocument } from "../openFiles/openFile.ts";
-import type { PlannedObject } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanContext } from "./fragment.ts";
 
 interface DocumentOutline {

@@ -8,7 +8,8 @@ import { getToolProfile, type NotCheckedReason } from "../../repository/deployer
 import type { UnitBuild } from "../builds/builds.ts";
 import { type ChartCrd, listChartCrds } from "../builds/chartCrds.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
-import type { PlannedObject, PlanOptions } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
+import type { PlanOptions } from "../types/planOptions.ts";
 import type { PlanContext } from "./fragment.ts";
 
 export function planChartCrds(

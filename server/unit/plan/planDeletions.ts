@@ -5,7 +5,8 @@ import type { NotCheckedReason, SourceLocation } from "../../repository/deployer
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { PlannedObject, PlanOptions } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
+import type { PlanOptions } from "../types/planOptions.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
 /**

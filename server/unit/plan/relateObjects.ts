@@ -11,7 +11,8 @@ import {
   readDeployerConfig,
   startsNothing,
 } from "../../repository/deployers/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
+import type { Plan, PredictedUnit } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 import { findCollisions } from "./collisions.ts";
 import { findEarlyReferences } from "./earlyReferences.ts";
 import type { PlanContext } from "./fragment.ts";

@@ -19,7 +19,8 @@ import {
 } from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { PlannedObject, PredictedUnit, RuleSettings } from "../types/plan.ts";
+import type { PredictedUnit, RuleSettings } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 import { isUncertain, withFate } from "./fate.ts";
 import { willUnitFail } from "./summary.ts";
 

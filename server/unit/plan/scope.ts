@@ -1,6 +1,7 @@
 /** Moves what the user has accepted as unknowable out of a plan's gaps. Whatever could be checked is still reported. */
 import type { NotCheckedReason } from "../../repository/deployers/public.ts";
-import type { Gap, Plan, PlannedObject } from "../types/plan.ts";
+import type { Gap, Plan } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** `listAccepted` returns the causes and kinds that are out of scope for a file. */
 export function applyScope(plan: Plan, listAccepted: (file: string) => readonly string[]): Plan {

@@ -5,7 +5,8 @@
 
 import { describeDoublyAppliedObject, releaseOwnership, sharedObject } from "../../checks/rules/public.ts";
 import { describeController, getObjectId } from "../../repository/deployers/public.ts";
-import type { Plan, PlannedObject, RuleSettings } from "../types/plan.ts";
+import type { Plan, RuleSettings } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 import { createObjectFinding, withFinding } from "./linkedObjects.ts";
 import { getStoredKey } from "./summary.ts";
 

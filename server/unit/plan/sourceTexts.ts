@@ -6,7 +6,8 @@
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { redactForCodeFrames } from "../../../shared/masking/codeFrames.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import type { PlannedObject, SourceTexts } from "../types/plan.ts";
+import type { SourceTexts } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
   const listFileFindings = (file: string) =>

@@ -9,7 +9,7 @@ import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snap
 import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { findUndeployedReason } from "../../checks/rules/public.ts";
-import type { BeforeAfterStates } from "../types/plan.ts";
+import type { BeforeAfterStates } from "../types/plannedObject.ts";
 
 export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfterStates["locate"]): BeforeAfterStates {
   const { live, kind, object, names } = snapshot;

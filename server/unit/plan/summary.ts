@@ -6,7 +6,8 @@
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import type { PlanFinding, UnitFinding } from "../types/findings.ts";
-import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlannedObject } from "../types/plan.ts";
+import type { Gap, Plan } from "../types/plan.ts";
+import type { ApplyExtent, ObjectOutcome, PlanAction, PlannedObject } from "../types/plannedObject.ts";
 import { isDeferred } from "./fate.ts";
 
 export type ActionCounts = Readonly<Record<PlanAction, number>>;

@@ -5,7 +5,8 @@
 import { type Finding, type FindingVerdict, rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../types/plan.ts";
+import type { Plan, PredictedUnit, RuleSettings } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
 
 export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
   function toPlannedObject(object: PlannedObject): PlannedObject {

@@ -1,7 +1,8 @@
 /** The sentences that state a plan's result in the status bar, the lenses, the hovers and the preview. */
 
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import type { ApplyExtent, Plan, PlannedObject } from "../types/plan.ts";
+import type { Plan } from "../types/plan.ts";
+import type { ApplyExtent, PlannedObject } from "../types/plannedObject.ts";
 import { isCertainLoss } from "./dataLoss.ts";
 import { isDeferred, isUncertain } from "./fate.ts";
 import { formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";

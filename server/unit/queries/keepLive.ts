@@ -28,7 +28,7 @@ import type { UnitBuild } from "../builds/builds.ts";
 import { type FieldToKeep, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
-import type { FileRewrite, KeepLiveOutcome } from "../types/plan.ts";
+import type { FileRewrite, KeepLiveOutcome } from "../types/rewrites.ts";
 import type { QueryContext } from "./context.ts";
 
 interface Target extends FieldToKeep {

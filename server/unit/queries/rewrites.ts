@@ -17,7 +17,7 @@ import {
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
-import type { FileRewrite, RewriteKind } from "../types/plan.ts";
+import type { FileRewrite, RewriteKind } from "../types/rewrites.ts";
 import type { QueryContext } from "./context.ts";
 import { planKeepLiveRewrites } from "./keepLive.ts";
 import type { FixScope } from "./leaveFields.ts";

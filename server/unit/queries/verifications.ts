@@ -23,7 +23,7 @@ import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import type { DryRunReport } from "../types/plan.ts";
+import type { DryRunReport } from "../types/plannedObject.ts";
 import type { DryRunProposal } from "../types/session.ts";
 
 export interface DryRuns {

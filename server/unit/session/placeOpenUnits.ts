@@ -11,7 +11,7 @@ import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getTargetId } from "../openFiles/targets.ts";
-import type { OwnershipService } from "../types/plan.ts";
+import type { OwnershipService } from "../types/service.ts";
 
 export interface OpenUnitPlacer {
   /** Call when the live objects of a build have been read. */

@@ -27,7 +27,7 @@ import { fetchOnce } from "../plan/unitLinks.ts";
 import { createQueryContext, type QueryContext } from "../queries/context.ts";
 import { createUnitQueries } from "../queries/unitQueries.ts";
 import { createDryRuns, type DryRuns } from "../queries/verifications.ts";
-import type { OwnershipService } from "../types/plan.ts";
+import type { OwnershipService } from "../types/service.ts";
 import type { ObjectQueries, SessionHost, SessionOptions, UnitPlanner } from "../types/session.ts";
 import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
 import { createPollScheduler, maxLiveAgeMs, type PollScheduler } from "./pollScheduler.ts";

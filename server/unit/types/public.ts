@@ -12,32 +12,27 @@ export type {
   UnitFinding,
 } from "./findings.ts";
 export type { FieldSite, LinkedReference, ObjectLinks } from "./links.ts";
+export type { Gap, InputChange, Plan, PredictedUnit, RuleSettings, SourceTexts, UnappliedChange } from "./plan.ts";
 export type {
-  BaseOfChange,
   BeforeAfterStates,
   DryRunReport,
-  FileAccountRequest,
-  FileRewrite,
-  Gap,
   HelmReleaseStatus,
-  InputChange,
-  InputFileText,
-  KeepLiveOutcome,
   LiveStatus,
-  OwnershipService,
-  Plan,
   PlanAction,
   PlannedObject,
-  PlanOptions,
-  PredictedUnit,
-  PredictionCache,
-  RuleSettings,
-  SourceTexts,
-  UnappliedChange,
-  UnitFilter,
-} from "./plan.ts";
+} from "./plannedObject.ts";
+export type { PlanOptions } from "./planOptions.ts";
 export type { FileChanges, FixStep, KeepRemedy, LossRemedies } from "./remedies.ts";
 export type { DisputeReport, Preview, Resolution, ResolutionRequest } from "./resolutions.ts";
+export type { FileRewrite, KeepLiveOutcome } from "./rewrites.ts";
+export type {
+  BaseOfChange,
+  FileAccountRequest,
+  InputFileText,
+  OwnershipService,
+  PredictionCache,
+  UnitFilter,
+} from "./service.ts";
 export type {
   DryRunProposal,
   ExplainedWrite,

@@ -22,7 +22,10 @@ import type {
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { RenderedObject, UpgradeFlags } from "../../repository/render/public.ts";
 import type { FileFix } from "./findings.ts";
-import type { OwnershipService, Plan, PlannedObject, PlanOptions, PredictedUnit, ReadableHelmRelease } from "./plan.ts";
+import type { Plan, PredictedUnit } from "./plan.ts";
+import type { PlannedObject, ReadableHelmRelease } from "./plannedObject.ts";
+import type { PlanOptions } from "./planOptions.ts";
+import type { OwnershipService } from "./service.ts";
 
 /** A file to open. Its initial text counts as saved. */
 export interface SourceFile {

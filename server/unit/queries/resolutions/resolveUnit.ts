@@ -1,6 +1,6 @@
 import { mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
-import type { PlannedObject } from "../../types/plan.ts";
+import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
 import { resolveDispute } from "./resolveDispute.ts";
 import { tryChoices } from "./trial.ts";

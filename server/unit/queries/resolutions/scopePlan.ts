@@ -3,7 +3,7 @@
 import type { PlanContext, PlanFragment } from "../../plan/fragment.ts";
 import { planUnitRendering } from "../../plan/planBuild.ts";
 import { planFile } from "../../plan/planFile.ts";
-import type { PlanOptions } from "../../types/plan.ts";
+import type { PlanOptions } from "../../types/planOptions.ts";
 import type { QueryContext } from "../context.ts";
 import type { FixScope } from "../leaveFields.ts";
 import { findSourceFile } from "../sourceFiles.ts";

@@ -8,7 +8,7 @@ import { getObjectId } from "../../../repository/deployers/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
-import type { PlannedObject } from "../../types/plan.ts";
+import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { FixScope } from "../leaveFields.ts";
 
 /** The planned objects of one plain file or rendering. `scope.file` is the applied manifest or rendering. */

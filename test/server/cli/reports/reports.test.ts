@@ -6,7 +6,7 @@ import { printTextReport } from "../../../../server/cli/reports/textReport.ts";
 import { createFilesUnit } from "../../../../server/repository/deployers/applyUnit.ts";
 import { assemblePlan } from "../../../../server/unit/plan/fragment.ts";
 import type { ObjectFinding, PlanFinding } from "../../../../server/unit/types/findings.ts";
-import type { PlannedObject } from "../../../../server/unit/types/plan.ts";
+import type { PlannedObject } from "../../../../server/unit/types/plannedObject.ts";
 import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";

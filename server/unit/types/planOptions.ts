@@ -1,0 +1,46 @@
+/** What a caller asks of a plan. */
+
+import type { PlannedDryRun } from "../../../shared/messages.ts";
+import type { CommitView } from "../../io/files/public.ts";
+import type { PlannedObject } from "./plannedObject.ts";
+import type { ResolutionRequest } from "./resolutions.ts";
+import type { RewriteKind } from "./rewrites.ts";
+
+/** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */
+export interface PlanOptions {
+  /** False leaves the findings of objects out, except losses of data, for callers that only summarize the plan. */
+  readonly objectFindings?: false;
+  readonly states?: boolean;
+  readonly snapshots?: boolean;
+  readonly rewrite?: RewriteKind;
+  /**
+   * Relates the objects to each other. With `unaffected`, the change does not touch the unit, whatever its predicted
+   * actions.
+   */
+  readonly links?: "affected" | "unaffected";
+  readonly commit?: CommitView;
+  /**
+   * Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the
+   * user named it.
+   */
+  readonly runsHere?: boolean;
+  /** Tries the resolutions of the findings about other managers' fields, and combines the chosen ones. */
+  readonly resolutions?: ResolutionRequest;
+  /** If given, states and snapshots are computed only for objects for which it returns true. */
+  readonly detailsFor?: (object: PlannedObject) => boolean;
+  /**
+   * Finds the source line of every rendered field, for `BeforeAfterStates.locate`. By default that happens only if
+   * there are findings.
+   */
+  readonly locations?: boolean;
+  /** If given, a server-side dry run is sent for each object, and this callback is called before each request. */
+  readonly onDryRun?: (request: PlannedDryRun) => void;
+  /** Allows reading the Secrets in which Helm keeps its releases. `onRead` is called before each is read. */
+  readonly readReleases?: {
+    onRead(release: string, parts: "manifest" | "manifest and values"): void;
+    onProblem(problem: string): void;
+  };
+  /** Reports how many units have been planned. `total` grows when a unit turns out to declare further units. */
+  readonly onProgress?: (done: number, total: number) => void;
+  readonly signal?: AbortSignal;
+}

@@ -1,0 +1,43 @@
+/** The edits of source files that a plan proposes. */
+
+import type { TextEdit } from "../../../shared/manifest/model.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import type { LocatedUnownedField, UnitRemoval } from "./unowned.ts";
+
+/** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
+export type RewriteKind = "preferred" | "unowned" | KeepLiveRewrite;
+
+/** Asks to write live values into the files: the fields at `keepLivePaths`, or if it is empty, the manual edits. */
+export interface KeepLiveRewrite {
+  readonly keepLivePaths: readonly string[];
+}
+
+/**
+ * What became of a live value. Only `kept` is written; a `mentioned` field is not known to be one that the user wants
+ * kept.
+ */
+export interface KeepLiveOutcome {
+  readonly state: "kept" | "refused" | "mentioned";
+  /** The field and its object. */
+  readonly subject: string;
+  readonly detail: string;
+  readonly warnings: readonly string[];
+  /** The scalars of the old and the new value, which a diff may show. None is a Secret's. */
+  readonly publicTexts: readonly string[];
+}
+
+/**
+ * The proposed edits of one file. `text` is not redacted, since it is written back: print it only through
+ * `printFileRewrite`.
+ */
+export interface FileRewrite {
+  readonly file: string;
+  readonly text: string;
+  readonly edits: readonly TextEdit[];
+  readonly fields: readonly LocatedUnownedField[];
+  readonly resolved: readonly Finding[];
+  /** For a `KeepLiveRewrite`. `matchedPaths` are those of its paths that name a field. */
+  readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
+  /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */
+  readonly unowned?: Required<Pick<UnitRemoval, "disputes" | "verdict">> & { readonly file: string | undefined };
+}
