@@ -66,7 +66,7 @@ export function pairFindingsWithSources(
       hasFieldSetInFile(object, path) ||
       locateObjectSource(build, index).file === path ||
       isPrintedByTemplate(object, file);
-    const paths = [file.path ?? [], build.unopenedProjectConfigPath ?? []].flat();
+    const paths = [file.path, build.unopenedProjectConfigPath].filter((path) => path !== undefined);
     if (object === undefined || !(hasValuesErrors || paths.some(showsObjectFindings))) return [];
     return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap(
       (finding) => {
@@ -386,8 +386,8 @@ export function formatSourceLine({ file, value: { start } }: FieldSource, text: 
 }
 
 /**
- * Returns the source of a field, or else of its nearest ancestor. For a source in `outsideFiles`, the variable
- * reference stands in.
+ * Returns the source of a field, or else of its nearest ancestor. If the value is set in one of `outsideFiles`,
+ * such as a ConfigMap of Flux variables, returns the line that refers to the variable instead.
  */
 function findNearestSource(
   object: RenderedObject,

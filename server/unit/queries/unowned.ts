@@ -46,7 +46,11 @@ export async function planRemovalInOpenFile(
   if (offset === undefined) await fetchPendingLiveObjects(context, build?.file ?? file);
   const scope = { context, file, build };
   const { text, uri, version } = file;
-  const objects = offset === undefined ? undefined : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
+  let objects: readonly LocatedObject[] | undefined;
+  if (offset !== undefined) {
+    const object = context.findObjectPositionAt(file, offset)?.object;
+    objects = object === undefined ? [] : [object];
+  }
   const lineRemoval = planLineRemovals(scope, { ...options, objects, includesTemplateLines: true });
   return toOpenFileRemoval(
     scope,
@@ -139,7 +143,8 @@ async function listChoices(scopes: readonly FixScope[]): Promise<readonly UnitCh
   };
   const fieldNames = await Promise.all(scopes.map((scope) => withWholeUnit(scope, listFieldNames)));
   return scopes.flatMap((scope, index) => {
-    const [names = [], name] = [fieldNames[index], scope.build?.name ?? "This file"];
+    const names = fieldNames[index] ?? [];
+    const name = scope.build?.name ?? "This file";
     return names.length === 0 ? [] : { unit: getUnitId(scope), name, description: formatList(names) };
   });
 }

@@ -187,12 +187,13 @@ function findObstaclesOfObject(
 ): Obstacles {
   const { failures, losses, doubts } = readFindings(object, snapshot);
   const conflicts = action === "fail" ? predict(snapshot).conflicts : [];
+  const gaps = notChecked === undefined ? caveats : [notChecked, ...caveats];
   const isUnexplained = action === "fail" && conflicts.length + failures.length === 0;
   return {
     conflicts: conflicts.map(({ path }) => formatShortFieldPath(path)),
     failures: isUnexplained ? [`${object} is refused`] : failures,
     losses,
-    doubts: [...[notChecked ?? [], caveats].flat().map(({ reason }) => `${object}: ${reason}`), ...doubts],
+    doubts: [...gaps.map(({ reason }) => `${object}: ${reason}`), ...doubts],
   };
 }
 
