@@ -15,7 +15,7 @@ export async function connect(host: FeatureHost, link: DocumentPositionParams | 
   const uri = link?.uri ?? (await findSubjectUri());
   const run = async (): Promise<void> => {
     const newConnection = await askToConnect(host, uri);
-    // A link or a manifest shows the result in its own place.
+    // Notify only if nothing else shows the new connection: a hover or a visible manifest updates by itself.
     if (newConnection !== undefined && link === undefined && !isManifestVisible())
       void announceConnection(newConnection);
   };
@@ -54,17 +54,16 @@ function isManifestVisible(): boolean {
 }
 
 async function announceConnection({ context }: TargetCluster): Promise<void> {
-  const { button, command } =
-    vscode.workspace.workspaceFolders === undefined
-      ? { button: "Open Live Object…", command: openByNameCommand }
-      : { button: "Check Workspace", command: "fieldOwnership.checkWorkspace" };
+  const hasFolder = vscode.workspace.workspaceFolders !== undefined;
+  const button = hasFolder ? "Check Workspace" : "Open Live Object…";
+  const command = hasFolder ? "fieldOwnership.checkWorkspace" : openByNameCommand;
   if (await notify(`Connected to context ${context}. Open a manifest to see what its apply will do.`, { button }))
     await vscode.commands.executeCommand(command);
 }
 
 /**
- * The file decides which cluster is meant. Without one in sight or in a tab, the folder's settings do, or else the
- * window's.
+ * Returns the URI whose settings choose the cluster: a visible file, else a YAML file in a tab, else the first
+ * workspace folder. An empty string selects the window's settings.
  */
 async function findSubjectUri(): Promise<string> {
   const { activeTextEditor, visibleTextEditors, tabGroups } = vscode.window;

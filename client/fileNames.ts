@@ -1,6 +1,6 @@
 /** Recognizes deployment files without the language server, by their names or by a word in the project config. */
 
-/** Kustomize needs no `kind` in its file, so only the name tells. */
+/** Recognizes a kustomization by its file name, since `kind` is optional in it. */
 export function isKustomizationPath(file: string): boolean {
   return /(?:^|\/)(?:kustomization\.ya?ml|Kustomization)$/.test(file);
 }

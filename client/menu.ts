@@ -113,30 +113,23 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
     release: onlyReleaseRow ?? chartRow,
   };
   const isReleaseUnread = menu.release?.isKnown === false;
-  const moreRows = [
-    createSeparator("This file"),
-    ...listActionRows(menu),
-    ...(lastReleaseRow === undefined || isReleaseUnread ? [] : [lastReleaseRow]),
-    createSeparator("Workspace"),
-    ...firstWorkspaceRows,
-    ...listOtherWorkspaceRows(host),
-  ];
+  const moreRows = [createSeparator("This file"), ...listActionRows(menu)];
+  if (lastReleaseRow !== undefined && !isReleaseUnread) moreRows.push(lastReleaseRow);
+  moreRows.push(createSeparator("Workspace"), ...firstWorkspaceRows, ...listOtherWorkspaceRows(host));
   const rows = [
     ...foldErrorRows(errorRows, menu.errorCount),
-    ...[
-      vscode.workspace.isTrusted ? undefined : trustRow,
-      fetchRow,
-      onlyReleaseRow,
-      overlayRow,
-      chartRow,
-      applierRow,
-      clusterRow,
-      connectRow,
-    ].filter((row) => row !== undefined),
-    ...(lastReleaseRow !== undefined && isReleaseUnread ? [lastReleaseRow] : []),
+    vscode.workspace.isTrusted ? undefined : trustRow,
+    fetchRow,
+    onlyReleaseRow,
+    overlayRow,
+    chartRow,
+    applierRow,
+    clusterRow,
+    connectRow,
+    isReleaseUnread ? lastReleaseRow : undefined,
     createCommandRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
     createMoreRow("other checks, the workspace, settings", moreRows),
-  ];
+  ].filter((row) => row !== undefined);
   await pickAndRun(
     errorRows.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail",
     rows,
@@ -161,36 +154,26 @@ function createMoreRow(description: string, rows: readonly QuickPickRow[]): Quic
 }
 
 function listActionRows({ location, canCheck, canMove, hasLive, ruleFile }: OpenMenu): readonly QuickPickRow[] {
-  return [
-    ...(canCheck
-      ? [createCommandRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)]
-      : []),
-    ...(hasLive
-      ? [createCommandRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)]
-      : []),
-    ...(hasLive
-      ? [
-          createCommandRow(
-            "Explain a write…",
-            "fieldOwnership.explainWrite",
-            "what a patch or a controller would do to it",
-          ),
-        ]
-      : []),
-    ...(canMove
-      ? [
-          createCommandRow(
-            "Preview the migration to server-side apply…",
-            previewMigrationCommand,
-            "which fields would be removed",
-            location,
-          ),
-        ]
-      : []),
-    ...(ruleFile === undefined
-      ? []
-      : [createCommandRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
-  ];
+  const rows: QuickPickRow[] = [];
+  if (canCheck)
+    rows.push(createCommandRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location));
+  if (hasLive) {
+    rows.push(
+      createCommandRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location),
+      createCommandRow(
+        "Explain a write…",
+        "fieldOwnership.explainWrite",
+        "what a patch or a controller would do to it",
+      ),
+    );
+  }
+  if (canMove) {
+    const label = "Preview the migration to server-side apply…";
+    rows.push(createCommandRow(label, previewMigrationCommand, "which fields would be removed", location));
+  }
+  if (ruleFile !== undefined)
+    rows.push(createCommandRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile)));
+  return rows;
 }
 
 /** The commands that need no manifest, and that people look for first. */
@@ -325,30 +308,24 @@ async function chooseCluster(menu: OpenMenu): Promise<void> {
     const target = await host.request(targetClusterRequest, { uri: location.uri });
     if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, location);
   };
-  const rows: QuickPickRow[] = [
-    createSeparator("Context (saved on this machine)"),
-    ...(isChosen
-      ? [
-          {
-            label: "Use the configured context",
-            description: "clears your choice",
-            run: () => switchContext(undefined),
-          },
-        ]
-      : []),
-    ...contexts.map((context) => ({
-      label: escapeUiText(context),
-      description: context === currentContext ? "current" : "",
-      run: () => switchContext(context),
-    })),
-    ...(namespace === undefined ? [] : [createSeparator("Namespace"), createNamespaceRow(menu, namespace)]),
-    createSeparator("Without a cluster"),
-    {
-      label: "A saved live object…",
-      description: "kubectl get -o yaml --show-managed-fields",
-      run: () => chooseSavedObjectsFile(location),
-    },
-  ];
+  const rows = [createSeparator("Context (saved on this machine)")];
+  if (isChosen) {
+    rows.push({
+      label: "Use the configured context",
+      description: "clears your choice",
+      run: () => switchContext(undefined),
+    });
+  }
+  for (const context of contexts) {
+    const description = context === currentContext ? "current" : "";
+    rows.push({ label: escapeUiText(context), description, run: () => switchContext(context) });
+  }
+  if (namespace !== undefined) rows.push(createSeparator("Namespace"), createNamespaceRow(menu, namespace));
+  rows.push(createSeparator("Without a cluster"), {
+    label: "A saved live object…",
+    description: "kubectl get -o yaml --show-managed-fields",
+    run: () => chooseSavedObjectsFile(location),
+  });
   await pickAndRun("What is this file compared with?", rows);
 }
 

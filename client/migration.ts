@@ -106,14 +106,14 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
       run: () => previewAll([scope]),
     });
     const isWorkspaceRoot = workspace?.uri.fsPath === folder.fsPath;
-    await pickAndRun("What do you want to migrate to server-side apply?", [
+    const rows: QuickPickRow[] = [
       { label: "The object at the cursor", run: previewObject },
       createRow(path.basename(file.fsPath), "all objects of this file", file),
-      ...(isWorkspaceRoot
-        ? []
-        : [createRow(vscode.workspace.asRelativePath(folder, false), "this folder and its subfolders", folder)]),
-      ...(workspace === undefined ? [] : [createRow(workspace.name, "the whole workspace", workspace.uri)]),
-    ]);
+    ];
+    if (!isWorkspaceRoot)
+      rows.push(createRow(vscode.workspace.asRelativePath(folder, false), "this folder and its subfolders", folder));
+    if (workspace !== undefined) rows.push(createRow(workspace.name, "the whole workspace", workspace.uri));
+    await pickAndRun("What do you want to migrate to server-side apply?", rows);
   }
 
   host.register(

@@ -33,7 +33,7 @@ export async function promptToTrust(reason: string): Promise<boolean> {
   return wasClicked;
 }
 
-/** Says what stands in the way, and offers the settings whose names start with `fieldOwnership.` and this prefix. */
+/** Shows a problem, with a button that opens the settings that start with `fieldOwnership.` and this prefix. */
 export async function promptToOpenSettings(problem: string, prefix: string): Promise<void> {
   if (await notify(problem, { button: "Open Settings" }))
     await vscode.commands.executeCommand("workbench.action.openSettings", `fieldOwnership.${prefix}`);

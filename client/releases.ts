@@ -107,7 +107,9 @@ export async function createHelmReleasePicker(
     const rows = (chartReleases.length > 0 ? chartReleases : all).map(
       (release): QuickPickRow => ({
         label: escapeUiText(release.name),
-        description: escapeUiText([`namespace ${release.namespace}`, release.chart ?? []].flat().join(" · ")),
+        description: escapeUiText(
+          [`namespace ${release.namespace}`, release.chart].filter((part) => part !== undefined).join(" · "),
+        ),
         run: () => completeReleaseChoice({ release: release.name, namespace: release.namespace }, release),
       }),
     );

@@ -19,7 +19,7 @@ export function registerSample({ extensionUri, globalStorageUri }: vscode.Extens
   const isNewWindow = isSampleOpen && vscode.window.tabGroups.all.every(({ tabs }) => tabs.length === 0);
   const firstShowing = isNewWindow ? showSampleFile(sampleFolder) : undefined;
   return vscode.commands.registerCommand("fieldOwnership.openSample", async () => {
-    // Two showings at once can put the walkthrough over the file.
+    // Wait for the sample to open at startup: opening it twice at once can put the walkthrough over the file.
     await Promise.allSettled([firstShowing]);
     if (isSampleOpen) return showSampleFile(sampleFolder);
     await vscode.workspace.fs.copy(vscode.Uri.joinPath(extensionUri, "examples"), sampleFolder, { overwrite: true });

@@ -10,7 +10,7 @@ interface Starter {
   start(): void;
 }
 
-/** A checkout or an install reports many files, and Git is asked once for all of them. */
+/** The delay before running Git after a file event, so that a checkout's many events cause one run. */
 const gitDelayMs = 1_000;
 
 export function registerStartTriggers(host: FeatureHost, starter: Starter): void {
@@ -21,7 +21,7 @@ export function registerStartTriggers(host: FeatureHost, starter: Starter): void
 }
 
 function registerDocumentTriggers(host: FeatureHost, { isStarting, start }: Starter): void {
-  // An edit of a kustomization shows in the plan of the changes, which needs trust.
+  // A kustomization starts the server only in a trusted workspace, since planning its changes runs Git.
   const isTrustedKustomization = (document: vscode.TextDocument): boolean =>
     vscode.workspace.isTrusted && isSyncedWithServer(document) && isKustomizationPath(document.uri.path);
   const startIfManifest = (document: vscode.TextDocument): void => {
@@ -47,7 +47,7 @@ function registerDocumentTriggers(host: FeatureHost, { isStarting, start }: Star
   vscode.workspace.textDocuments.forEach(onDocumentOpened);
 }
 
-/** Asks Git now, and again whenever its answer may have changed, until the server runs. */
+/** Checks Git for changed deployment files, now and after each relevant event, until the server starts. */
 function registerGitTriggers(host: FeatureHost, { isStarting, start }: Starter): void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let lastCheck = Promise.resolve();

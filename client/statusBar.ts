@@ -34,8 +34,8 @@ export function registerStatusBarItem(
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
     // Show the Explorer's migration command only once there is something to migrate.
     if (status?.canMove) void vscode.commands.executeCommand("setContext", "fieldOwnership.canMoveSome", true);
-    // A failure or a loss among the user's changes is shown wherever they are, unless the active file has one of its
-    // own.
+    // Show a failure or data loss in the user's Git changes for any active file, unless that file has its own or is
+    // still being checked.
     const changesStatus = ["dataLoss", "fails", "checking"].includes(status?.icon ?? "")
       ? undefined
       : statusByUri.get(changesStatusUri);

@@ -1,4 +1,7 @@
-/** Ticks the walkthrough's steps. Each waits for a context key, since a command may have run without doing its job. */
+/**
+ * Marks a walkthrough step as done. Steps complete on a context key and not on a command, which may fail or be
+ * cancelled.
+ */
 import * as vscode from "vscode";
 
 export function completeWalkthroughStep(step: "sample" | "why" | "owners" | "connect"): void {

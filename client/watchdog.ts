@@ -72,8 +72,9 @@ export function createWatchdog({ ping, onHang }: WatchdogOptions): Watchdog {
       unansweredMessages.add(message);
       timer ??= setInterval(tick, tickMs);
       return () => {
-        // Messages are processed in order, so earlier ones for the same document are complete too.
-        for (const earlierMessage of unansweredMessages.has(message) ? unansweredMessages : []) {
+        if (!unansweredMessages.has(message)) return;
+        // The server handles messages in order, so earlier messages about the same document are complete too.
+        for (const earlierMessage of unansweredMessages) {
           if (earlierMessage.uri === uri) unansweredMessages.delete(earlierMessage);
           if (earlierMessage === message) break;
         }

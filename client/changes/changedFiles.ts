@@ -14,20 +14,21 @@ import { isKustomizationPath, isValuesPath } from "../fileNames.ts";
 import type { VersionedFolder } from "./git.ts";
 
 const maxFilesRead = 2_000;
-/** The former versions are read by one process for this many, whose names fit on a command line. */
+/** How many files of the base revision one `git grep` reads, so that their names fit on a command line. */
 const formerFilesPerRead = 100;
 /** With these options, `git grep` looks for the files that have both keys of a manifest. */
 const typeMetaSearch = ["-z", "-I", "--fixed-strings", "--all-match", "-e", "apiVersion", "-e", "kind"];
 const dataFilePatterns = ["*.yaml", "*.yml", "*.json"];
 
-/** `chosenBase` is empty if the base is to be found. */
+/** Whether the Git changes touch a deployment file. If `chosenBase` is empty, the base branch is detected. */
 export async function changesDeploymentFiles(repository: VersionedFolder, chosenBase: string): Promise<boolean> {
   const { git, folder } = repository;
   const listNames = async (...args: readonly string[]): Promise<readonly string[]> =>
     (await git(args))?.split("\0").filter(Boolean) ?? [];
   const ref = chosenBase || (await findChangeBase(git))?.ref;
   if (ref === undefined) return false;
-  // A base that Git lacks must not hide the uncommitted changes. The server then says what is wrong with it.
+  // Fall back to HEAD if the base is missing, so that uncommitted changes still start the server, which reports the
+  // error.
   const commit = (await git(["merge-base", "--end-of-options", ref, "HEAD"]))?.trim() ?? "HEAD";
   const [trackedNames, untrackedNames] = await Promise.all([
     listNames(
@@ -57,7 +58,7 @@ export async function changesDeploymentFiles(repository: VersionedFolder, chosen
 
   const dataNames = names.filter((name) => /\.(?:ya?ml|json)$/.test(name));
   if (dataNames.length === 0) return false;
-  // Git names the files without the keys, so that its failure rules out none.
+  // `git grep -L` lists the files without `apiVersion`, so if Git fails, no file is wrongly ruled out.
   const ruledOutNames = new Set(
     dataNames.length > maxFilesRead
       ? await listNames("grep", "-L", "--untracked", "-z", "-I", "-e", "apiVersion", "--", ...dataFilePatterns)
@@ -67,8 +68,8 @@ export async function changesDeploymentFiles(repository: VersionedFolder, chosen
   if (currentNames.length > maxFilesRead) return true;
   for (const name of currentNames) if (await mayBeManifestFile(path.join(folder, name))) return true;
 
-  // A file that was deleted or emptied shows only in the base what it was. Values matter only if the base has something
-  // to deploy.
+  // Search the base revision too, since a deleted or emptied file may have been a manifest. A changed values file
+  // counts only if the repository has a chart, a kustomization or a manifest.
   const hits = await listNames("grep", "-l", ...typeMetaSearch, commit, "--", ...dataFilePatterns);
   const changedNames = new Set(dataNames);
   const hasChangedValues = dataNames.some(isValuesPath);
@@ -119,7 +120,7 @@ function isBelowAny(name: string, folders: ReadonlySet<string>): boolean {
   return folders.has(parent) || (parent !== "." && isBelowAny(parent, folders));
 }
 
-/** Judges a file by its start. One that exists but cannot be read may be a manifest. */
+/** Whether the first bytes of a file look like a manifest. True for a file that exists but cannot be read. */
 async function mayBeManifestFile(file: string): Promise<boolean> {
   const stats = await stat(file).catch(() => undefined);
   if (!stats?.isFile()) return false;

@@ -28,7 +28,8 @@ async function chooseBase(): Promise<void> {
   });
   const branchNames = branches
     .flat()
-    .flatMap(({ name, isCurrent, target }) => (isCurrent || target !== "" ? [] : name));
+    .filter(({ isCurrent, target }) => !isCurrent && target === "")
+    .map(({ name }) => name);
   await pickAndRun(title, [
     createRow("", "Automatic", [...new Set(bases.map((base) => base?.ref))].join(", ")),
     ...[...new Set(branchNames)].map((name) => createRow(name, name)),
@@ -42,7 +43,7 @@ async function askForRevision(): Promise<void> {
   if (revision !== undefined) await saveBase(revision.trim());
 }
 
-/** The workspace's value is removed if the user's own settings say the same. */
+/** Saves the base in the workspace settings, or removes the workspace value if it equals the user-level setting. */
 function saveBase(base: string): Thenable<void> {
   const settings = getChangesSettings();
   const inheritedBase = settings.inspect<string>("base")?.globalValue ?? "";

@@ -52,7 +52,10 @@ function findRepositoryRoot(folder: string): string | undefined {
   return path.dirname(folder) === folder ? undefined : findRepositoryRoot(path.dirname(folder));
 }
 
-/** Searches PATH, but never the workspace, which Windows would do first. */
+/**
+ * Finds git on PATH, outside the workspace. Windows would search the working directory first, and run a repository's
+ * own git.exe.
+ */
 function findGit(excludedFolders: readonly string[], env: NodeJS.ProcessEnv): string | undefined {
   const isOutside = (file: string, folder: string): boolean => {
     const relativePath = path.relative(folder, file);

@@ -9,11 +9,11 @@ export function getChangesSettings(): vscode.WorkspaceConfiguration {
   return vscode.workspace.getConfiguration("fieldOwnership.changes");
 }
 
-/** An untrusted workspace has none, so that git never reads its configuration. */
+/** Lists the workspace's Git repositories. Empty if the workspace is untrusted, so that git never reads its config. */
 export function listRepositories(): readonly VersionedFolder[] {
   if (!vscode.workspace.isTrusted || getChangesSettings().get("enabled") === false) return [];
   const folders = vscode.workspace.workspaceFolders ?? [];
-  return findRepositories(folders.flatMap(({ uri }) => (uri.scheme === "file" ? uri.fsPath : [])));
+  return findRepositories(folders.filter(({ uri }) => uri.scheme === "file").map(({ uri }) => uri.fsPath));
 }
 
 export async function hasChangedDeploymentFiles(): Promise<boolean> {
@@ -36,10 +36,9 @@ async function explainMissingRepository(): Promise<void> {
     return void (await promptToTrust("Trust this workspace to see what your changes will do."));
   if (getChangesSettings().get("enabled") === false)
     return promptToOpenSettings("Changes are switched off.", "changes.enabled");
-  const [button, command] =
-    vscode.workspace.workspaceFolders === undefined
-      ? ["Open Folder…", "vscode.openFolder"]
-      : ["Check Workspace", "fieldOwnership.checkWorkspace"];
+  const hasFolder = vscode.workspace.workspaceFolders !== undefined;
+  const button = hasFolder ? "Check Workspace" : "Open Folder…";
+  const command = hasFolder ? "fieldOwnership.checkWorkspace" : "vscode.openFolder";
   if (await notify("Changes need git, and a folder in a Git repository with a commit.", { button }))
     await vscode.commands.executeCommand(command);
 }

@@ -1,5 +1,5 @@
 /**
- * Makes the edits of a fix, and saves what the user would not see as unsaved.
+ * Applies the edits of a fix, and saves the edited files if one of them is not on screen.
  * Invariant: no file is edited unless all of them still have the text that the edits were made for.
  */
 
@@ -22,7 +22,7 @@ export async function editFiles(files: readonly EditedFile[]): Promise<boolean> 
   return isEdited;
 }
 
-/** An editor respects a read-only file, which a workspace edit would bypass. */
+/** Edits through the file's visible editor if it has one, since a workspace edit would bypass read-only protection. */
 async function editInEditor(file: EditedFile): Promise<boolean> {
   const document = await openDocument(file.uri);
   const editor = findEditor(document);
@@ -78,13 +78,13 @@ export function openDocument(uri: string): Thenable<vscode.TextDocument> {
   return vscode.workspace.openTextDocument(vscode.Uri.parse(uri));
 }
 
-/** The server may encode a path differently than VS Code does. */
+/** Finds an open document. The URI is normalized first, since the server may encode it differently than VS Code. */
 function findDocument(uri: string): vscode.TextDocument | undefined {
   const wanted = vscode.Uri.parse(uri).toString();
   return vscode.workspace.textDocuments.find((document) => document.uri.toString() === wanted);
 }
 
-/** The left side of a diff is an editor too, but it has no column and takes no edit. */
+/** Finds a document's visible editor. Skips the left side of a diff, which has no view column and cannot be edited. */
 function findEditor(document: vscode.TextDocument): vscode.TextEditor | undefined {
   return vscode.window.visibleTextEditors.find(
     (editor) => editor.document === document && editor.viewColumn !== undefined,

@@ -12,7 +12,7 @@ import { openDocument } from "./editedFiles.ts";
 /** The URI scheme of the diff's edited side. The menus in package.json refer to it. */
 const scheme = "field-ownership-fixed";
 
-/** There is one such diff at a time. */
+/** The diff of proposed edits. Only one is open at a time. */
 export interface EditsDiff {
   /** Opens the diff in the active editor group, or updates it if it shows the same files. */
   show(title: string, files: readonly EditedFile[]): Promise<void>;
@@ -66,7 +66,9 @@ function composeTitle(title: string, files: readonly EditedFile[]): string {
   return `${title}: ${files.map(({ uri }) => path.posix.basename(vscode.Uri.parse(uri).path)).join(", ")}`;
 }
 
-/** The document may have changed since the edits were made for it. */
+/**
+ * Returns the text with the edits applied, or the current text if the document has changed since they were computed.
+ */
 function applyToText(document: vscode.TextDocument, { text, edits }: EditedFile): string {
   if (document.getText() !== text) return document.getText();
   const offsetEdits = edits.map(({ range, newText }) => {

@@ -19,7 +19,7 @@ export function registerFixPreviews(host: FeatureHost, diff: EditsDiff): void {
     await diff.show(title, [previewed.file]);
   }
 
-  /** Like every fix of the file on screen, this leaves saving to the user. */
+  /** Applies the previewed edits. As with any fix of a visible file, saving is left to the user. */
   async function write(): Promise<void> {
     if (previewed === undefined || !diff.shows(previewed.title, [previewed.file])) return;
     const { file } = previewed;

@@ -37,8 +37,9 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
       .getConfiguration("fieldOwnership")
       .get<Settings["owners.inline"]>("owners.inline");
     const cursorLine = editor.selection.active.line;
-    const [firstLine, lastLine] =
-      isColumnVisible || inlineMode === "all" ? getLinesAroundViewport(editor) : [cursorLine, cursorLine];
+    const needsViewport = isColumnVisible || inlineMode === "all";
+    const firstLine = needsViewport ? getFirstDecoratedLine(editor) : cursorLine;
+    const lastLine = needsViewport ? getLastDecoratedLine(editor) : cursorLine;
     const { version } = document;
     const params = { uri: document.uri.toString(), firstLine, lastLine };
     const owners = isColumnVisible || inlineMode !== "off" ? await host.request(lineOwnersRequest, params) : [];
@@ -108,10 +109,14 @@ async function explainMissingOwners(): Promise<void> {
   if (await notify(explanation, { button: "Show Menu" })) await vscode.commands.executeCommand(showStatusMenuCommand);
 }
 
-function getLinesAroundViewport({ visibleRanges, document }: vscode.TextEditor): readonly [number, number] {
+function getFirstDecoratedLine({ visibleRanges }: vscode.TextEditor): number {
   const firstVisibleLine = visibleRanges[0]?.start.line ?? 0;
+  return Math.max(0, firstVisibleLine - marginLines);
+}
+
+function getLastDecoratedLine({ visibleRanges, document }: vscode.TextEditor): number {
   const lastVisibleLine = visibleRanges.at(-1)?.end.line ?? 0;
-  return [Math.max(0, firstVisibleLine - marginLines), Math.min(document.lineCount - 1, lastVisibleLine + marginLines)];
+  return Math.min(document.lineCount - 1, lastVisibleLine + marginLines);
 }
 
 function toInlineOwnerNote(document: vscode.TextDocument, { line, note }: LineOwners): vscode.DecorationOptions[] {

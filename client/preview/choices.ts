@@ -26,7 +26,8 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
   let lastConflictKey: string | undefined;
 
   async function saveSourceFiles(preview = previews.list().find(isPreviewFocused)): Promise<void> {
-    for (const document of preview === undefined ? [] : listUnsavedSourceFiles(preview)) await document.save();
+    if (preview === undefined) return;
+    for (const document of listUnsavedSourceFiles(preview)) await document.save();
   }
 
   async function offerNextConflict(): Promise<void> {

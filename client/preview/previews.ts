@@ -98,7 +98,7 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
     // VS Code loses a click on a lens that is being replaced, so lenses are replaced only when something changed.
     const serializedState = JSON.stringify([
       diffs,
-      vscode.workspace.textDocuments.flatMap(({ uri, isDirty }) => (isDirty ? uri.toString() : [])),
+      vscode.workspace.textDocuments.filter(({ isDirty }) => isDirty).map(({ uri }) => uri.toString()),
     ]);
     if (serializedState === shownStateByTarget.get(preview.target)) return;
     shownStateByTarget.set(preview.target, serializedState);
@@ -124,7 +124,9 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
   return {
     list,
     listVisibleSources: () =>
-      list().flatMap((preview) => (isPreviewVisible(preview) ? vscode.Uri.parse(preview.target.uri) : [])),
+      list()
+        .filter(isPreviewVisible)
+        .map(({ target }) => vscode.Uri.parse(target.uri)),
     find: (id) => previewsById.get(id),
     onDidChange: changeEmitter.event,
   };

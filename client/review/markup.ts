@@ -21,7 +21,7 @@ const symbolsByOutcome: Readonly<Record<VerdictAfterEdits["outcome"], string>> =
   notChecked: "?",
 };
 
-/** The gravest come first, and the rest is folded. */
+/** How many consequences are shown, most severe first. The rest are collapsed. */
 const maxShownConsequences = 8;
 
 export function renderReview(state: ReviewState): string {
@@ -83,7 +83,7 @@ function renderRow(row: ReviewRow, name: string): string {
 <div class="choices">${choices}</div>${remarks}</section>`;
 }
 
-/** A second click takes a resolution back. */
+/** Renders the button of one choice. In a contested field's row, clicking the selected choice deselects it. */
 function renderChoice(row: ReviewRow, { id, label, title, effect, isRecommended }: ReviewChoice): string {
   const isChosen = id === row.chosen;
   const action: ReviewAction = { kind: "choose", row: row.id, choice: isChosen && row.isContested ? noChoice : id };
@@ -156,7 +156,7 @@ function renderButton(style: string, key: string, action: ReviewAction, text: st
   return `<button class="${style}" ${data} ${attributes}>${escapeHtml(text)}</button>`;
 }
 
-/** A browser would break the line after the dashes of a flag. */
+/** Escapes text, and wraps each `--flag` in a span so that the browser does not break the line after its dashes. */
 function renderWithFlags(text: string): string {
   return escapeHtml(text).replace(/--[a-z-]+/g, '<span class="flag">$&</span>');
 }

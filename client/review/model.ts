@@ -27,7 +27,7 @@ export type ReviewAction =
 export interface ReviewButton {
   readonly label: string;
   readonly action: "accept" | "close" | "none";
-  /** Only a button that ends in an apply without harm looks inviting. */
+  /** Whether the button is highlighted. It is not if the apply would fail or lose data. */
   readonly isPrimary: boolean;
 }
 
@@ -53,8 +53,8 @@ function hasCommand(steps: readonly ReviewStep[]): boolean {
 }
 
 /**
- * The steps that the button copies. An option is no part of a command line, so it is copied only where there is no
- * command.
+ * Lists the steps that the button copies. An option cannot be chained with commands, so it is copied only if there is
+ * no command.
  */
 export function listCopiedSteps(steps: readonly ReviewStep[]): readonly ReviewStep[] {
   const copiedKind = hasCommand(steps) ? "command" : "option";

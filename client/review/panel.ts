@@ -23,7 +23,7 @@ interface PanelListeners {
 /** package.json binds a key in this view. */
 const viewType = "fieldOwnership.review";
 
-/** New markup keeps the focus and the unfolded groups of the old. */
+/** The web view's script. When it replaces the markup, it restores the focus and the expanded groups. */
 const script = `
 const vscode = acquireVsCodeApi();
 const main = document.querySelector("main");
@@ -73,7 +73,7 @@ export function openReviewPanel(title: string, { onAction, onFocusChange, onClos
   return {
     show(state) {
       const newMarkup = renderReview(state);
-      // A click is lost if its button is replaced between the press and the release.
+      // Do not resend unchanged markup: a click is lost if its button is replaced between the press and the release.
       if (isClosed || newMarkup === markup) return;
       markup = newMarkup;
       void panel.webview.postMessage(markup);

@@ -171,7 +171,10 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
   );
 }
 
-/** Once a review is accepted, it keeps showing the steps that are left, whatever its own edits change. */
+/**
+ * Whether the review still refreshes after edits. An accepted review does not, so that its remaining steps stay
+ * visible.
+ */
 function isFollowing({ state: { phase } }: OpenReview): boolean {
   return phase !== "writing" && phase !== "done";
 }

@@ -35,11 +35,11 @@ export function registerChangesView(host: FeatureHost, model: TreeModel, getMana
 
   async function refresh(isCurrent: () => boolean): Promise<void> {
     const nextTree = await host.request(changesTreeRequest, {});
-    // VS Code drops clicks while it reloads a tree.
+    // Skip the reload if the tree is unchanged, since VS Code drops clicks during a reload.
     if (!isCurrent() || JSON.stringify(nextTree) === JSON.stringify(tree)) return;
     tree = nextTree;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", tree !== null);
-    // VS Code shows no description for the only view of a side bar.
+    // Show the header as the view's message, since VS Code hides the description of a side bar's only view.
     view.message = tree?.header ?? "";
     view.badge = tree?.harmCount
       ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` }
@@ -76,7 +76,7 @@ async function runNode({ runs, target, source }: OwnershipTreeNode): Promise<unk
   if (runs === "chooseBase") return executeCommand(chooseBaseCommand);
   if (runs === "checkWorkspace") return executeCommand("fieldOwnership.checkWorkspace");
   if (source === undefined) return executeCommand(connectCommand);
-  // The file decides which cluster is meant, and the server knows only open files.
+  // Open the source file before connecting: its settings choose the cluster, and the server knows only open files.
   await vscode.workspace.openTextDocument(vscode.Uri.parse(source.uri));
   return executeCommand(connectCommand, { uri: source.uri, position: source.range.start });
 }

@@ -22,7 +22,7 @@ export interface TreeModel {
   /** Unfolds the units of the open files. */
   revealUnits(): void;
   setVisible(isVisible: boolean): Promise<void>;
-  /** Fetches the units and the managers again, as far as they have been unfolded. */
+  /** Reloads the units and field managers that the user has expanded. */
   update(): Promise<void>;
 }
 
@@ -30,7 +30,7 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
   const changeEmitter = host.register(new vscode.EventEmitter<undefined>());
   let changes: ChangesTree | null = null;
   let checkSummary: string | undefined;
-  /** Undefined until VS Code asks for them. */
+  /** The rows of the units. Undefined until they are first fetched. */
   let unitNodes: readonly OwnershipTreeNode[] | undefined;
   let managerNodesByObject = new Map<string, readonly OwnershipTreeNode[]>();
   /** The objects whose managers VS Code has asked for since the last reload. */
@@ -92,7 +92,8 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
     const oldManagers = [...newManagers.keys()].map((id) => managerNodesByObject.get(id));
     const hasChanged =
       JSON.stringify([unitNodes, oldManagers]) !== JSON.stringify([newUnits ?? unitNodes, [...newManagers.values()]]);
-    [unitNodes, managerNodesByObject] = [newUnits ?? unitNodes, newManagers];
+    unitNodes = newUnits ?? unitNodes;
+    managerNodesByObject = newManagers;
     if (hasChanged) reload();
   }
 

@@ -41,7 +41,10 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
   }
   const debouncedRefresh = debounce(host, debounceMs, refresh);
 
-  /** The file's own diagnostics take over at the moment that they arrive, so that none is shown twice. */
+  /**
+   * Removes a file's entries from Problems once the language client has diagnostics for it, so that none is shown
+   * twice.
+   */
   function handOverProblems(uri: vscode.Uri): void {
     if (!diagnosticCollection.get(uri)?.length) return;
     diagnosticCollection.delete(uri);
@@ -125,10 +128,11 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
 
 function listTabUris(): readonly string[] {
   const tabInputs = vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs.map(({ input }) => input));
-  const uris = tabInputs.flatMap((input) => {
-    if (input instanceof vscode.TabInputTextDiff) return [input.modified.toString()];
-    return input instanceof vscode.TabInputText ? [input.uri.toString()] : [];
-  });
+  const uris: string[] = [];
+  for (const input of tabInputs) {
+    if (input instanceof vscode.TabInputTextDiff) uris.push(input.modified.toString());
+    else if (input instanceof vscode.TabInputText) uris.push(input.uri.toString());
+  }
   // The API does not list the files of a multi-file diff, but their editors are visible and get their own diagnostics.
   uris.push(...vscode.window.visibleTextEditors.map(({ document }) => document.uri.toString()));
   return vscode.workspace.textDocuments

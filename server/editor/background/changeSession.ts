@@ -5,8 +5,8 @@
  * This is the folder's main file. An open file's session knows one unit at a time, and this folder adds the commit. It
  * runs the service of `check --changed-since` whenever typing pauses or the disk or the cluster changes, or that of
  * `--base` if there are no live objects.
- * - `tracker.ts` decides when to plan, `baseline.ts` opens the base, and `comparison.ts` plans. Unsaved texts stand in
- *   for their files in the head's indexes.
+ * - `tracker.ts` decides when to plan, `baseline.ts` opens the base, and `comparison.ts` plans. The head's indexes
+ *   read an unsaved file's text from the editor.
  * - `shared/changeBase.ts` finds the base, for the client too.
  * - `oldProblems.ts` marks the errors that the base has too, and `fallback.ts` fills in from the base what the cluster
  *   did not show.
@@ -62,7 +62,7 @@ interface FollowedFile {
   /** Set once the file's applier is known. Until then the file's own verdict may be about another object. */
   isRead?: boolean;
   wasHeldBack?: boolean;
-  /** Set if its findings depend on which other files are open. */
+  /** Set if the file repeats findings of other files, which are hidden while those files are open (`echoes.ts`). */
   hasEchoes?: boolean;
 }
 
@@ -105,7 +105,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   }
 
   function announceEchoes(): void {
-    const uris = [...filesByUri].flatMap(([uri, { hasEchoes }]) => (hasEchoes ? uri : []));
+    const uris = [...filesByUri].filter(([, { hasEchoes }]) => hasEchoes).map(([uri]) => uri);
     if (uris.length > 0) announce(uris);
   }
 
@@ -142,7 +142,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       ? lastRevision && { ...lastRevision, ...followEdit(lastRevision, text) }
       : { ...reviseFindings(ownFindings, plans, file, text), ownIds: new Set(ownFindings.map(identifyFinding)) };
     if (revision !== undefined) followed.revision = revision;
-    // Another unit may take the object over, so a new deletion waits for the plan.
+    // While the plan is outdated, hide a new deletion finding: the next plan may show that another unit adopts the
+    // object.
     const isKept = (finding: FileFinding, id = identifyFinding(finding)): boolean =>
       !revision?.overruled.has(id) &&
       !(changes.isOutdated && finding.code === removesObject.code && !revision?.ownIds.has(id));
@@ -325,7 +326,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   };
 }
 
-/** Tells whether a file's verdict has to wait, and if so notes that the editor must be told to ask again. */
+/** Returns whether a file's verdict must wait for its first reads. If so, marks the file for a refresh after them. */
 function holdBack(followed: FollowedFile): boolean {
   followed.wasHeldBack ||= !followed.isRead;
   return !followed.isRead;

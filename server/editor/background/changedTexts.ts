@@ -34,7 +34,7 @@ export function isInputIn(folders: readonly string[], file: string): boolean {
     .some((name) => ["vendor", "node_modules", ".vscode"].includes(name));
 }
 
-/** Reads those of the files that exist. Rejects if one cannot be read, since its objects would pass for deleted. */
+/** Reads the files that exist. Rejects if one cannot be read, since its objects would otherwise look deleted. */
 export async function readTexts(
   files: readonly string[],
   toReadPath = (file: string): string => file,
@@ -63,7 +63,7 @@ export class UnreadableInputError extends Error {}
 
 /** Selects the open texts that differ from the disk. A tab whose file was deleted counts as deleted. */
 export async function findUnsavedTexts(openTexts: TextsByPath): Promise<TextsByPath> {
-  // The project's configuration chooses clusters, and takes effect when it is saved.
+  // Ignore unsaved edits of `.field-ownership.yaml`: it chooses clusters, so it takes effect only when saved.
   const savedTexts = await readTexts([...openTexts.keys()].filter((file) => path.basename(file) !== projectConfigName));
   return new Map([...openTexts].filter(([file, text]) => (savedTexts.get(file) ?? text) !== text));
 }
@@ -78,7 +78,7 @@ export async function describeStates(changedFiles: readonly string[], texts: Tex
   return states;
 }
 
-/** A saved copy of the cluster would declare every Application a second time. */
+/** Detects `kubectl get` output with managedFields. As an input, it would declare every Application a second time. */
 function isClusterDump(text: string): boolean {
   return text.includes("managedFields") && /^kind: List$|"kind": ?"List"/m.test(text);
 }

@@ -101,7 +101,10 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     predictions.clear();
     isLastValid = false;
     // Keep a known outage when cached answers merely expire: the retries notice when it ends.
-    if (!isOnlyCluster || outageScope === undefined) [failures, outageScope] = [undefined, undefined];
+    if (!isOnlyCluster || outageScope === undefined) {
+      failures = undefined;
+      outageScope = undefined;
+    }
     baseline?.head.forgetRenderings(isOnlyCluster);
     baseline?.base.forgetRenderings(isOnlyCluster);
   }
@@ -192,7 +195,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       const skipped = new Set(skippedFiles.map(({ file }) => file));
       const accounts = await accountForFiles({ plans, isInScope: (file) => changed.has(file) && !skipped.has(file) });
       const comparison = { ...result, ref, changedFiles, skippedFiles, uncheckedFiles: selectListedFiles(accounts) };
-      [last, isLastValid] = [{ comparison, planUnit }, true];
+      last = { comparison, planUnit };
+      isLastValid = true;
       return comparison;
     } catch (error) {
       forgetLast();
@@ -200,7 +204,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     }
   }
 
-  /** Plans against the cluster, and against the base for what the cluster did not show. */
+  /** Plans against the cluster, and falls back to the base revision for the objects that could not be read. */
   async function planWithFallback(request: ComparisonRequest, sides: Sides): Promise<Planned> {
     const scope = sides.changedFiles.join("\n");
     // Forget the outage when other files have changed, since they may belong to another cluster.
@@ -276,7 +280,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       base: { revision: opened, inputs: baseInputs, only: undefined, isSimulated, keepsUnaffected: false },
     });
     signal.throwIfAborted();
-    // What a unit sees of the base depends on which other units are affected, and a new file can join any unit.
+    // Cached predictions are valid only for the same affected units and changed files: a unit's view of the base
+    // depends on the other units, and a new file can join any unit.
     const scope = JSON.stringify([units.map(({ id }) => id), changedFiles, changedTexts.size]);
     const kept = predictions.get(reference);
     const cache = kept?.scope === scope ? kept.cache : createPredictionCache();
@@ -317,9 +322,9 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
         ? (await last.planUnit(unitId, options))[0]
         : undefined,
     async prepare(options, openTexts) {
-      const openFiles = [...openTexts].flatMap(([file, text]) =>
-        isWithin(file, root) && couldBeManifest(text) ? file : [],
-      );
+      const openFiles = [...openTexts]
+        .filter(([file, text]) => isWithin(file, root) && couldBeManifest(text))
+        .map(([file]) => file);
       if (baseline !== undefined || onDisk?.revision.changedFiles.length !== 0 || openFiles.length === 0) return;
       const { revision } = onDisk;
       const inputFiles = await listBaseInputs(revision, options);

@@ -17,7 +17,7 @@ export function hasCheckedObject({ objects }: Plan): boolean {
   return objects.some(isChecked);
 }
 
-/** Whether a failed read may have hidden something of this unit. */
+/** Whether a failed read may have hidden a change: the unit's plan has a gap or an unchecked object. */
 export function mayHideChange(plan: Plan): boolean {
   return !isForOtherCluster(plan) && (hasGap(plan) || !plan.objects.every(isChecked));
 }
@@ -43,7 +43,7 @@ export function findSupplements(
     const livePlan = livePlansById.get(basePlan.unit.id);
     if (livePlan !== undefined && !mayHideChange(livePlan)) return undefined;
     if (livePlan !== undefined && isUnanswered(livePlan)) return "whole";
-    // A plan without a gap has looked for deletions, so it can miss the loss only of the objects that it lists as not
+    // A live plan without gaps has found all deletions, so it can miss data loss only in objects that it lists as not
     // checked.
     const listedIds =
       livePlan && !hasGap(livePlan) && hasCheckedObject(livePlan) ? new Set(livePlan.objects.map(identify)) : undefined;
@@ -56,12 +56,12 @@ export function findSupplements(
     return livePlan === undefined ? "whole" : new Set(lostIds);
   }
 
-  return new Map(
-    basePlans.flatMap((basePlan) => {
-      const supplement = findSupplement(basePlan);
-      return supplement === undefined ? [] : [[basePlan.unit.id, supplement] as const];
-    }),
-  );
+  const supplements = new Map<string, Supplement>();
+  for (const basePlan of basePlans) {
+    const supplement = findSupplement(basePlan);
+    if (supplement !== undefined) supplements.set(basePlan.unit.id, supplement);
+  }
+  return supplements;
 }
 
 function isUnanswered(plan: Plan): boolean {
@@ -69,13 +69,13 @@ function isUnanswered(plan: Plan): boolean {
   return !hasCheckedObject(plan) && reasons.some(({ cause }) => cause === "unreachable" || cause === "not-permitted");
 }
 
-/** Lists each lost object, followed by the one that takes its place if the loss is reported there. */
+/** Lists each object with a data-loss finding, preceded by the deleted object that it replaces, if any. */
 function listLosses({ objects }: Plan): readonly (readonly [PlannedObject, ...PlannedObject[]])[] {
-  const predecessorsById = new Map(
-    objects.flatMap((planned) =>
-      planned.removal?.successor ? [[getObjectId(planned.removal.successor), planned] as const] : [],
-    ),
-  );
+  const predecessorsById = new Map<ObjectId, PlannedObject>();
+  for (const planned of objects) {
+    const successor = planned.removal?.successor;
+    if (successor) predecessorsById.set(getObjectId(successor), planned);
+  }
   return objects
     .filter(({ findings }) => findings.some(losesData))
     .map((planned) => {
@@ -114,7 +114,10 @@ function addLosses(livePlan: Plan, basePlan: Plan, lostIds: ReadonlySet<ObjectId
   };
 }
 
-/** Both plans are of the same working tree, but each may blame a file that the other has not read. */
+/**
+ * Merges the source texts of two plans of one working tree. Each may have findings in a file that the other has not
+ * read.
+ */
 function joinTexts(liveTexts: SourceTexts, baseTexts: SourceTexts): SourceTexts {
   const select = (file: string): SourceTexts => (baseTexts.files.includes(file) ? baseTexts : liveTexts);
   return {

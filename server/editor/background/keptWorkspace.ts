@@ -11,7 +11,10 @@ import { getToolProfile } from "../../repository/deployers/public.ts";
 import type { TextsByPath } from "./changedTexts.ts";
 
 export interface KeptWorkspace extends Workspace {
-  /** `isRearranged`: files may have been added or removed, or one that is no manifest has changed. */
+  /**
+   * Rereads the touched files. `isRearranged` is set if files may have been added or removed, or a file other than a
+   * manifest has changed.
+   */
   update(edit: {
     readonly touchedFiles: readonly string[];
     readonly isRearranged: boolean;
@@ -49,7 +52,8 @@ export async function keepWorkspace({ files, catalog }: Workspace): Promise<Kept
   function forgetRenderings(isOnlyCluster: boolean): void {
     if (isOnlyCluster) parents.clearClusterDependent();
     else parents.clear();
-    [loading, isDiscovered] = [undefined, false];
+    loading = undefined;
+    isDiscovered = false;
   }
 
   return {

@@ -122,7 +122,9 @@ function identify({ apiVersion, kind, name }: ObjectKey, answer: ObjectReadResul
   return JSON.stringify([source?.context, source?.namespace, apiVersion, kind, name]);
 }
 
-/** Leaves out the status and the times, which controllers rewrite all day without changing what an apply does. */
+/**
+ * Hashes a live object without its status and managedFields timestamps, which change often and do not affect an apply.
+ */
 function digestAnswer(answer: ObjectReadResult): string {
   if (answer.state !== "live" || !isMap(answer.object)) return answer.state;
   const { object } = answer;

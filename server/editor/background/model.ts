@@ -7,7 +7,7 @@ export interface RepositoryComparison {
   readonly ref: string;
   /** Set if no live objects are available, so that the plans compare with what the base deploys. */
   readonly isSimulated: boolean;
-  /** Why the cluster was not seen, as a whole or for some objects. `isSimulated` is then set. */
+  /** Why some or all live objects could not be read. `isSimulated` is then set. */
   readonly clusterProblem?: string;
   /** Set if `ref` is the branch's own copy on a remote, so that pushed commits are not covered. */
   readonly coversOnlyUnpushed?: true;

@@ -28,7 +28,7 @@ export async function markOldProblems(
     const basePlan = listFindings([plan]).some(mayBeOld)
       ? await getOrCompute(basePlans, unit.id, () => planBase(service, plan))
       : undefined;
-    // An edit may have cut the plan of the base short.
+    // Do not cache the base's plan after a cancellation, since it may be incomplete.
     if (signal.aborted) basePlans.delete(unit.id);
     if (basePlan === undefined) markedPlans.push(plan);
     else {
@@ -41,7 +41,9 @@ export async function markOldProblems(
   return markedPlans;
 }
 
-/** Saved live objects are the cluster and not part of a revision, so the base gets those of the working tree. */
+/**
+ * Gives the base revision the working tree's saved live objects, so that both sides are compared with the same state.
+ */
 export function withSavedObjectsOf<Base extends Workspace>(base: Base, { files }: Workspace): Base {
   const { findSavedLiveObject, hasSavedLiveObjects, findSavedMentioning } = files;
   return { ...base, files: { ...base.files, findSavedLiveObject, hasSavedLiveObjects, findSavedMentioning } };

@@ -82,7 +82,7 @@ export function createChangeTracker({
   function onFilesDiffer(): void {
     if (!changes.isOutdated && liveReads.expire()) {
       forgetPredictions(true);
-      // Another repository may have been planned already.
+      // Plan again if there are several repositories: an earlier one may have used the expired live objects.
       due.plan ||= plannersByRoot.size > 1;
     }
     markOutdated();
@@ -147,7 +147,7 @@ export function createChangeTracker({
   }
 
   function invalidate(cause: Parameters<ChangeTracker["invalidate"]>[0]): void {
-    // Typing costs nothing in a workspace that has nothing to compare with.
+    // Ignore edits in a workspace without a Git comparison, since there is nothing to plan.
     if (isDisposed || (cause === "edit" && changes.comparisons.length === 0 && running === undefined && !due.plan))
       return;
     due.plan = true;
@@ -157,7 +157,7 @@ export function createChangeTracker({
       cause === "edit" ? changes.comparisons.length > 0 : cause !== "disk" && changes.comparisons.some(hasChangedFiles)
     )
       markOutdated();
-    // A stream of file events must not put the plan off for ever.
+    // Only an edit restarts the timer, so that a stream of file events cannot postpone the plan forever.
     if (cause === "edit") clearTimeout(timer);
     if (cause === "edit" || timer === undefined)
       timer = setTimeout(cause === "edit" ? runUnlessHalfTyped : run, debounceMs);
@@ -172,7 +172,7 @@ export function createChangeTracker({
   }
 
   async function preparePlanners(): Promise<void> {
-    // The plan of the first edit repeats whatever fails here, and reports it.
+    // Ignore errors while preparing: the first plan repeats the same reads and reports their failure.
     for (const planner of plannersByRoot.values())
       await planner.prepare(getOptions(), listOpenTexts()).catch(() => undefined);
   }

@@ -83,7 +83,8 @@ export function handleCodeActions(context: LspHandlerContext): void {
       const scope = coversUnit ? { uri, unit: removal.unit } : { uri, position: params.range.start };
       return [...fixes, ...toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, scope), ...roleActions];
     }
-    // An export is cleaned as a whole. The extension computes that edit only when its review opens.
+    // A file exported from a cluster is cleaned up as a whole. The VS Code extension computes that edit only when its
+    // review opens.
     const fileRemoval = skipsCommands
       ? await session.getUnownedFields(uri, { skipsRendering: true, skipsCommands })
       : removal;
@@ -93,7 +94,10 @@ export function handleCodeActions(context: LspHandlerContext): void {
       : [...fixes, ...fileActions, ...roleActions];
   }
 
-  /** The extension asks which unit is meant. Other editors get one action for each. */
+  /**
+   * Lists the source actions that remove unowned fields. If several units use the file, the VS Code extension prompts
+   * for one, and other editors get one action per unit.
+   */
   async function findRemovalActions(session: Session, document: TextDocument): Promise<CodeAction[]> {
     const { uri } = document;
     const removal = await session.getUnownedFields(uri, { skipsCommands });
@@ -118,11 +122,10 @@ export function handleCodeActions(context: LspHandlerContext): void {
     // Never remove unowned fields on save: the user must first review what the file will lose.
     const removalActions =
       requestedKinds.removeUnowned && isExplicit ? await findRemovalActions(session, document) : [];
-    const sourceActions = [
-      ...(combinedFix === undefined ? [] : [toFixAllAction(document, combinedFix, clientAbilities, isExplicit)]),
-      ...removalActions,
-    ];
-    return [...(requestedKinds.quickFix ? await findQuickFixes(session, document, params) : []), ...sourceActions];
+    const fixAllAction = combinedFix && toFixAllAction(document, combinedFix, clientAbilities, isExplicit);
+    const actions = requestedKinds.quickFix ? await findQuickFixes(session, document, params) : [];
+    if (fixAllAction !== undefined) actions.push(fixAllAction);
+    return [...actions, ...removalActions];
   }
 
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));

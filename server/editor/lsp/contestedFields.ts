@@ -21,7 +21,7 @@ export interface ContestedFields {
   /** Empty for a finding that is not contested. */
   getOffers(finding: Finding): readonly Offer[];
   tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined>;
-  /** Tries the fields that are not tried yet, unless this is called again for the file before typing has paused. */
+  /** Simulates the offers of the fields that have no current trial, after a pause in typing. Debounced per file. */
   tryLater(uri: string, findings: readonly ContestedFinding[]): void;
 }
 
@@ -38,7 +38,7 @@ interface KnownTrial {
 }
 
 const pauseMs = 600;
-/** A file with more contested fields has each tried only when its fixes are asked for. */
+/** Above this many contested fields in a file, a field's offers are simulated only when its fixes are requested. */
 const maxBackgroundTrials = 25;
 const maxKnownTrials = 500;
 

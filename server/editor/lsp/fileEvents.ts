@@ -75,7 +75,7 @@ export function readFileEvents(events: readonly FileEvent[]): DiskChanges {
   };
 }
 
-/** Lists the watched files below these folders. One that leads out of the workspace is not read. */
+/** Lists the watched files below these folders. Folders outside the workspace are not read. */
 export async function listWatchedFiles(
   folders: readonly string[],
   workspaceRoots: readonly string[],

@@ -28,11 +28,9 @@ export function handleNavigation(
     token: CancellationToken,
   ): Promise<Location[]> {
     const { listWrittenLinks, mayBeSameTarget } = await import("../../unit/queries/writtenLinks.ts");
-    const [text = "", offset = 0, ownFile = uri] = [
-      documents.get(uri)?.getText(),
-      documents.get(uri)?.offsetAt(position),
-      toFilePath(uri),
-    ];
+    const text = documents.get(uri)?.getText() ?? "";
+    const offset = documents.get(uri)?.offsetAt(position) ?? 0;
+    const ownFile = toFilePath(uri) ?? uri;
     const origins = listWrittenLinks(
       text,
       (document) => document.start <= offset && offset <= document.start + document.text.length,

@@ -79,7 +79,7 @@ export async function listOfferActions(
   return { findings, actions };
 }
 
-/** Tells apart the same field of several units or objects. */
+/** Returns a title suffix that names the unit or object, if the menu covers several. */
 function describePlace(finding: ContestedFinding, findings: readonly ContestedFinding[]): string {
   if (findings.some(({ unitName }) => unitName !== finding.unitName)) return ` in ${finding.unitName}`;
   return findings.some(({ object }) => object?.name !== finding.object?.name) ? ` in ${finding.object?.name}` : "";

@@ -51,7 +51,10 @@ export function listLineCommands(
   ];
 }
 
-/** A note about a field that the apply leaves alone gets no lens: its hover and quick fixes have the offers. */
+/**
+ * Builds one row of lenses per line with contested fields. An informational finding about a field that the apply does
+ * not change gets none; its offers are in the hover and the quick fixes.
+ */
 export function toFieldLenses(
   document: TextDocument,
   findings: readonly ContestedFinding[],
@@ -76,8 +79,8 @@ export function toFieldLenses(
 }
 
 /**
- * Starts a field's lens with what an apply would do now, because the object's verdict is often scrolled out of view.
- * The failure's icon stays with that verdict, so that one problem has one.
+ * Builds the first item of a field's lens: what an apply would do now. The object's own lens is often scrolled out of
+ * view. Only the object's lens has the error icon, so that a failure is marked once.
  */
 function toOutcomeCommand(uri: string, finding: ContestedFinding): Command | undefined {
   const outcome = describeOutcome(finding);

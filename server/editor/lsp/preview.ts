@@ -14,7 +14,7 @@ export function handlePreviews(context: LspHandlerContext): void {
     return getStore(session).planTarget({
       target,
       file: toFilePath(target.uri) ?? "",
-      // A preview that is open already follows the user's typing, and waits for a pause in it.
+      // Plan at once for a new preview. Refreshing an open one waits for a pause in typing.
       isUrgent: target.shown === undefined,
       selectObjectIds: (plans) =>
         selectPreviewObjects(plans, target).map(({ planned }) => getViewObjectId(planned.object)),

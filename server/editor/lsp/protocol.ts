@@ -228,19 +228,16 @@ export function toCodeActionEdit(
   client: ClientAbilities,
 ): Pick<CodeAction, "edit"> {
   const { otherFile, furtherFiles = [], fileOperations } = fix;
+  const toDocumentEdit = (edited: TextDocument, version: number | null, file: Pick<FileFix, "edits">) => ({
+    textDocument: { uri: edited.uri, version },
+    edits: toProtocolEdits(edited, file),
+  });
   const documentChanges = [
-    {
-      editedDocument: otherFile ? toEditedDocument(otherFile) : document,
-      version: otherFile ? null : fix.version,
-      edits: fix.edits,
-    },
-    ...furtherFiles.map((file) => ({ editedDocument: toEditedDocument(file), version: null, edits: file.edits })),
-  ].map(({ editedDocument, version, edits }) => ({
-    textDocument: { uri: editedDocument.uri, version },
-    edits: toProtocolEdits(editedDocument, { edits }),
-  }));
+    otherFile ? toDocumentEdit(toEditedDocument(otherFile), null, fix) : toDocumentEdit(document, fix.version, fix),
+    ...furtherFiles.map((file) => toDocumentEdit(toEditedDocument(file), null, file)),
+  ];
   if (fileOperations !== undefined) {
-    // The open file may be one that is renamed, and then has no edits under its old name.
+    // Drop empty edit lists: if the fix renames the open file, its old URI no longer exists.
     const textEdits = documentChanges.filter(({ edits }) => edits.length > 0);
     return { edit: { documentChanges: [...fileOperations.map(toResourceOperation), ...textEdits] } };
   }

@@ -45,7 +45,7 @@ import { composeSquiggle } from "./squiggles.ts";
 export function handleUnitViews(context: LspHandlerContext): void {
   const { connection, clientAbilities } = context;
 
-  /** Makes the extension's views ask again, and sends the status of all changes. */
+  /** Sends the status of all changes, and notifies the extension that its views must reload. */
   function announceChanges(store: PlanStore): void {
     const status = describeHarmfulChanges(store.getSnapshot().changes, store.unsavedFiles.list());
     notifyClient(context, statusNotification, { uri: changesStatusUri, ...(status && { status }) });

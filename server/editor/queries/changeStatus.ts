@@ -38,7 +38,7 @@ export function describeStandingStatus(
 ): StatusBarState | undefined {
   const status = describeChangeStatus(plans, changes, file);
   if (status === undefined) return ownStatus && withCoverage(ownStatus, changes);
-  // An open file's own status has more detail, but cannot tell which problems are old.
+  // Prefer the open file's own status for its detail, unless there are preexisting errors, which it cannot recognize.
   const saysTheSame = source === "own" && status.icon !== "dataLoss" && !listFindings(plans).some(isOldError);
   if (ownStatus !== undefined && saysTheSame && rankIcon(ownStatus) <= rankIcon(status))
     return withCoverage(ownStatus, changes);
@@ -84,7 +84,7 @@ function describeUnitStatus(plan: Plan, activeFile: string | undefined): StatusB
     listFindings([plan]).filter(isOldError).length - listFindings([shownPlan]).filter(isOldError).length;
   if (omittedCount === 0)
     return verdict === undefined || status.icon === "unchanged" ? status : { ...status, text: name(status.text) };
-  // The apply as a whole still fails, so it gets no tick.
+  // The preexisting errors still fail the apply, so the status must not have the success icon.
   const oldProblems = describeOldProblems(omittedCount);
   if (shownPlan.objects.length + shownPlan.findings.length === 0)
     return { ...status, icon: "information", text: name(oldProblems) };
@@ -92,7 +92,7 @@ function describeUnitStatus(plan: Plan, activeFile: string | undefined): StatusB
   return { ...status, icon, text: name(status.text), tooltip: `${status.tooltip}\nNot counted: ${oldProblems}` };
 }
 
-/** Leads with the most urgent of the plans. */
+/** Combines the statuses of several units: the most urgent one, followed by counts of the others. */
 function describeChangeStatus(
   plans: readonly Plan[],
   { comparisons }: Changes,
@@ -105,25 +105,24 @@ function describeChangeStatus(
   const further = others.filter(({ icon }) => icon !== "unchanged");
   const changingCount = further.filter(({ icon }) => icon === "fails" || icon === "changes").length;
   const uncheckedCount = first.icon === "changes" ? further.length - changingCount : 0;
-  const extras = [
-    changingCount > 0 ? `${changingCount} more` : [],
-    uncheckedCount > 0 ? `${uncheckedCount} not checked` : [],
-  ];
-  const { ref, clusterProblem } = comparisons.find(({ isSimulated }) => isSimulated) ?? {};
-  const nextStep = clusterProblem === undefined ? "Click to connect" : toSanitizedLine(`No cluster: ${clusterProblem}`);
-  const caveat = ref === undefined ? [] : `Compared with ${ref}: other managers' fields were not seen. ${nextStep}`;
-  return {
-    ...first,
-    text: [first.text, first.icon === "dataLoss" ? [] : extras, clusterProblem === undefined ? [] : "no cluster"]
-      .flat(2)
-      .join(" · "),
-    tooltip: [first.tooltip, further.slice(0, 3).map(({ text }) => text), caveat].flat().join("\n"),
-  };
+  const textParts = [first.text];
+  if (first.icon !== "dataLoss" && changingCount > 0) textParts.push(`${changingCount} more`);
+  if (uncheckedCount > 0) textParts.push(`${uncheckedCount} not checked`);
+  const tooltipLines = [first.tooltip, ...further.slice(0, 3).map(({ text }) => text)];
+  const simulated = comparisons.find(({ isSimulated }) => isSimulated);
+  if (simulated !== undefined) {
+    const { ref, clusterProblem } = simulated;
+    if (clusterProblem !== undefined) textParts.push("no cluster");
+    const nextStep =
+      clusterProblem === undefined ? "Click to connect" : toSanitizedLine(`No cluster: ${clusterProblem}`);
+    tooltipLines.push(`Compared with ${ref}: other managers' fields were not seen. ${nextStep}`);
+  }
+  return { ...first, text: textParts.join(" · "), tooltip: tooltipLines.join("\n") };
 }
 
 /**
- * Adds what the plan of the changes leaves out. If that plan has failed, nothing is known of the other units, so there
- * is no tick.
+ * Adds a caveat if the user's Git changes were not fully planned. If planning failed, the status also loses its success
+ * icon, since the other units are unchecked.
  */
 function withCoverage(status: StatusBarState, { comparisons }: Changes): StatusBarState {
   const { icon, text, tooltip } = status;

@@ -13,7 +13,8 @@ import type { FileFinding, LensStep } from "../../unit/types/public.ts";
 const maxLocatedConflicts = 20;
 
 /**
- * `file` is the file that shows the lens, and `objects` are those that the lens covers, from `build` if there is one.
+ * Lists the lens actions for the apply conflicts of `objects`. `file` shows the lens, and `build` is the overlay or
+ * release that rendered the objects, if any.
  */
 export function listConflictSteps(
   analysis: FileAnalyzer,

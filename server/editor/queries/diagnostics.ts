@@ -53,11 +53,11 @@ async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise
  */
 function outlineDecidedPlans(context: QueryContext, file: OpenFile): ReadonlyMap<UnitBuild, Plan> {
   if (!listBuilds(context.builds.listUnits(file)).some((build) => isDecidedByComparison(build.file))) return new Map();
-  return new Map(
-    outlineFileUnits(context, file).flatMap(({ build, plan }) =>
-      build && isDecidedByComparison(build.file) ? [[build, plan]] : [],
-    ),
-  );
+  const plansByBuild = new Map<UnitBuild, Plan>();
+  for (const { build, plan } of outlineFileUnits(context, file)) {
+    if (build && isDecidedByComparison(build.file)) plansByBuild.set(build, plan);
+  }
+  return plansByBuild;
 }
 
 /** Lists the findings about whole units that are located in a file. */

@@ -161,7 +161,7 @@ function describeVerdictOf(
       commitPlan,
       ...standing.plans.filter((plan) => plan !== commitPlan),
     ]);
-  const otherPlans = units.flatMap((other) => (other === unit || other.relation === "candidate" ? [] : other.plan));
+  const otherPlans = units.filter((other) => other !== unit && other.relation !== "candidate").map(({ plan }) => plan);
   return unit && planned && describeObjectVerdict(planned, [unit.plan, ...otherPlans]);
 }
 
@@ -240,10 +240,8 @@ function selectHoverLinkFixes(fixes: readonly FileFix[]): LocatedHover["fixes"] 
 function prependDryRunReport(hover: LocatedHover, report: DryRunReport | undefined): LocatedHover {
   if (report === undefined || !hover.actions.includes("verify")) return hover;
   const omittedCount = report.details.length - maxDryRunDetails;
-  const details = [
-    ...report.details.slice(0, maxDryRunDetails),
-    ...(omittedCount > 0 ? [`and ${omittedCount} more`] : []),
-  ];
+  const details = report.details.slice(0, maxDryRunDetails);
+  if (omittedCount > 0) details.push(`and ${omittedCount} more`);
   // Keep the line breaks: the server lists each manager on one line and its fields on the next, so on a single line a
   // field would seem to belong to the next manager.
   const summary = report.summary.split("\n").map((line) => escapeMarkdown(line).replace(/^- /, "• "));

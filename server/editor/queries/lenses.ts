@@ -66,7 +66,7 @@ function addUnitSteps<Lens extends LocatedLens>(
   lens: Lens | undefined,
 ): readonly Lens[] {
   if (lens === undefined) return [];
-  const failingKeys = new Set(plan.objects.flatMap(({ action, object }) => (action === "fail" ? object : [])));
+  const failingKeys = new Set(plan.objects.filter(({ action }) => action === "fail").map(({ object }) => object));
   if (build === undefined || failingKeys.size === 0) return [lens];
   const failingObjects = listObjectsOfFile(analysis, build.file).filter(({ summary }) => failingKeys.has(summary.key));
   return [{ ...lens, steps: listConflictSteps(analysis, file, build, failingObjects) }];
@@ -98,8 +98,9 @@ function joinVerdicts(
   return [...groupBy([...objectVerdicts, ...movedVerdicts], getPlace).values()].flatMap((verdicts) => {
     const sorted = [...verdicts].sort((a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome));
     const titles = [...new Set(sorted.map(({ title }) => title))];
-    const rest = titles.length > maxVerdictsPerLens ? [`${titles.length - maxVerdictsPerLens} more`] : [];
-    const title = [...titles.slice(0, maxVerdictsPerLens), ...rest].join(" · ");
+    const shownTitles = titles.slice(0, maxVerdictsPerLens);
+    if (titles.length > maxVerdictsPerLens) shownTitles.push(`${titles.length - maxVerdictsPerLens} more`);
+    const title = shownTitles.join(" · ");
     return sorted
       .slice(0, 1)
       .map(({ outcome, ...lens }) => ({ ...lens, title, ...(outcome === "fail" && { isFailure: true as const }) }));
@@ -190,7 +191,7 @@ function listObjectLenses(
   // A values file sets fields of many objects, and has one lens for the whole release instead.
   if (build?.release !== undefined && file.role.kind !== "template") return [];
   const appliedFile = build?.file ?? file;
-  const plans = [plan, ...units.flatMap((unit) => (isOwnUnit(unit) ? [] : unit.plan))];
+  const plans = [plan, ...units.filter((unit) => !isOwnUnit(unit)).map((unit) => unit.plan)];
   const objects = verifications.listComparedObjects(appliedFile, build && listDocumentsFromFile(build, file));
   const objectsByKey = new Map(objects.map((object) => [object.summary.key, object]));
   const entries = plan.objects.flatMap((planned) => {
@@ -209,13 +210,13 @@ function listObjectLenses(
   const shownEntries = needsNoSummary ? affectedEntries : entries.slice(0, 1);
 
   function createVerdict({ object, planned }: (typeof entries)[number]): Verdict {
+    const verdict = describeObjectVerdict(planned, plans, getUnitName(plan));
+    const dryRunResult = verifications.describeResult(object);
     return {
       outcome: planned.action,
       range: object.range,
       object: object.summary.key,
-      title: [describeObjectVerdict(planned, plans, getUnitName(plan)), verifications.describeResult(object) ?? []]
-        .flat()
-        .join(" · "),
+      title: dryRunResult === undefined ? verdict : `${verdict} · ${dryRunResult}`,
       opens: planned.notChecked === undefined ? "preview" : "menu",
       ...(build && { unit: build.unit.id }),
       ...(planned.action === "fail" && { steps: listConflictSteps(analysis, file, build, [object]) }),

@@ -96,8 +96,8 @@ function findRenderedFieldOwners(
 }
 
 /**
- * Whether a source is the template line with the field's own key. Other declarations, such as a chart's version, stand
- * for many fields, and a note there would seem to be about the line's own value.
+ * Whether a source is the template line with the field's own key. Other sources, such as a chart's version, produce
+ * many fields, and an owner note there would seem to be about the line's own value.
  */
 function isFieldKeyInTemplate({ role, text }: OpenFile, { key }: FieldSource, pointer: string): boolean {
   return (

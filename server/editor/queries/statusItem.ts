@@ -85,12 +85,10 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
     describeMostCommonReason(plans, objects) ??
     plans[0]?.warnings[0] ??
     describeProgress(objects);
-  const lines = [
-    "Read-only: never applies anything",
-    appliers.length === 0 ? [] : `Applied ${formatList(appliers, 2)}`,
-    listVerdictLines(plans),
-    detail ?? [],
-  ];
+  const lines = ["Read-only: never applies anything"];
+  if (appliers.length > 0) lines.push(`Applied ${formatList(appliers, 2)}`);
+  lines.push(...listVerdictLines(plans));
+  if (detail !== undefined) lines.push(detail);
   const obstacle =
     outcome === "fail" || loss !== undefined ? undefined : findObstacle(objects, outcome === "notChecked");
   const hasVerdict =
@@ -98,7 +96,7 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   return {
     icon: loss === undefined ? (obstacle?.icon ?? icon) : "dataLoss",
     text: toSanitizedLine(obstacle?.text ?? [verdict, ...(places.length === 1 ? places : [])].join(" · ")),
-    tooltip: lines.flat().map(toSanitizedLine).join("\n"),
+    tooltip: lines.map(toSanitizedLine).join("\n"),
     ...(hasVerdict && { verdict }),
     ...(objects.some(({ canMigrate }) => canMigrate) && { canMove: true }),
   };

@@ -45,7 +45,7 @@ export async function buildStatusMenu(
   const icon = describeFileStatus(context, file)?.icon;
   const { target, path } = appliedFile;
   const rules = path === undefined ? undefined : sources.files.getRules(path);
-  const { live } = snapshot ?? {};
+  const live = snapshot?.live;
   const readableRelease = snapshot && findHelmReleaseOfObject(snapshot);
   const release = readableRelease && {
     name: readableRelease.name,
@@ -151,19 +151,16 @@ function buildAppliedByRow(
   };
 }
 
-/**
- * Finds the comment that names the field manager. That of a rendered object is in the file that declares the object.
- */
+/** Finds the `# field-manager:` comment. For a rendered object, it is in the source file that declares the object. */
 function findManagerComment(
   file: OpenFile,
   build: UnitBuild | undefined,
   object: LocatedObject,
 ): ApplierMenuRow["comment"] {
   const path = build && locateObjectSource(build, build.file.parts.indexOf(object.yamlDocument)).file;
-  const [uri, text] =
-    path === undefined || path === file.path
-      ? [file.uri, file.text]
-      : [toUri(path), build?.rendering.files.get(path) ?? ""];
+  const isInOpenFile = path === undefined || path === file.path;
+  const uri = isInOpenFile ? file.uri : toUri(path);
+  const text = isInOpenFile ? file.text : (build?.rendering.files.get(path) ?? "");
   const offset = text.search(/^#[ \t]*field-manager:/m);
   return offset < 0
     ? undefined

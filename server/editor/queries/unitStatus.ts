@@ -100,15 +100,15 @@ function combineUnitStatuses(
   const isOwnFirst =
     ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
   if (urgentUnit === undefined || isOwnFirst) return ownStatus;
-  const { notChecked } = summarize(units.flatMap(({ plan }) => (plan === urgentUnit.plan ? [] : plan))).counts;
-  const extras = [
-    furtherUnits.length > 0 ? `${furtherUnits.length} more` : [],
-    notChecked > 0 ? `${notChecked} not checked` : [],
-  ];
+  const otherPlans = units.map(({ plan }) => plan).filter((plan) => plan !== urgentUnit.plan);
+  const { notChecked } = summarize(otherPlans).counts;
+  const textParts = [urgentUnit.label];
+  if (furtherUnits.length > 0) textParts.push(`${furtherUnits.length} more`);
+  if (notChecked > 0) textParts.push(`${notChecked} not checked`);
   return {
     ...ownStatus,
     ...urgentUnit,
-    text: [urgentUnit.label, ...extras.flat()].join(" · "),
+    text: textParts.join(" · "),
     tooltip: furtherUnits.length === 0 ? urgentUnit.tooltip : affectedUnits.map(({ label }) => label).join("\n"),
   };
 }
@@ -153,9 +153,8 @@ function combineOverlayStatuses(
   const labels = statuses
     .slice(0, maxOverlaysInText)
     .map(({ plan, verdict = "not checked" }) => `${plan.unit.name}: ${verdict}`);
-  const text = toSanitizedLine(
-    [...labels, ...(statuses.length > labels.length ? [`${statuses.length - labels.length} more`] : [])].join(" · "),
-  );
+  if (statuses.length > maxOverlaysInText) labels.push(`${statuses.length - maxOverlaysInText} more`);
+  const text = toSanitizedLine(labels.join(" · "));
   return {
     icon: iconsByUrgency.find((icon) => statuses.some((status) => status.icon === icon)) ?? "information",
     text,

@@ -1,7 +1,6 @@
 /**
- * A finding belongs in one file, and has an echo in those that the user may be looking at instead: the template that
- * prints a value, or the edited file from which an object has gone. An echo is dropped while the finding itself is
- * shown.
+ * An echo is a copy of a finding in a related file: the template that prints the value, or the edited file from which
+ * the object was removed. Echoes are hidden while the original is shown in an open file.
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";

@@ -34,7 +34,9 @@ export interface FileStanding {
   readonly plans: readonly Plan[];
 }
 
-/** Why an open file has no verdict now. A syntax error is `halfTyped` until the file is saved. */
+/**
+ * Why an open file's apply cannot be predicted now. A syntax error has the kind `halfTyped` until the file is saved.
+ */
 export type Obstacle =
   | ({ readonly kind: "syntax" } & FileSyntaxError)
   | { readonly kind: "halfTyped"; readonly line: number }

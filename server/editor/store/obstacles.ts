@@ -11,8 +11,8 @@ import { describeClusterFailure } from "../queries/statusItem.ts";
 import type { FileStanding, Obstacle } from "./model.ts";
 
 /**
- * `ownPlans` are an open file's own, which have the newest live reads, but keep their last build while a line is half
- * typed.
+ * Finds a missing connection, an outage or a failed build. `ownPlans` are the open file's. They have the newest live
+ * reads, but keep their last successful build while a line is half typed, so the commit's plans are checked too.
  */
 export function findPlanObstacle(ownPlans: readonly Plan[], { source, plans }: FileStanding): Obstacle | undefined {
   return (

@@ -1,9 +1,9 @@
 /**
  * Holds the plan of the user's changes and that of Check Workspace, and gives every surface one versioned snapshot of
  * them to read. This is the folder's main file.
- * - `standing.ts` alone decides whether one of them or an open file's own plan stands, and whether it is current.
+ * - `standing.ts` alone decides whether one of them or an open file's own plan is shown, and whether it is current.
  *   `standingFindings.ts` does the same for each finding of an open file. While the plan is outdated, only a failure of
- *   the file's own stands, and every other verdict reads "checking…".
+ *   the file's own is shown, and every other verdict reads "checking…".
  * - An obstacle is the reason why a file has no verdict now: a syntax error, a context that is not connected, an
  *   outage, or a unit that does not build (`obstacles.ts`). It replaces every verdict but a predicted harm.
  * - `unsavedFiles.ts` compares the open texts with the disk, and `echoes.ts` drops a finding that another open file
@@ -46,17 +46,17 @@ export interface PlanStore {
    * plans.
    */
   readFile(uri: string, file: string): Promise<FileStanding & { readonly snapshot: PlanSnapshot }>;
-  /** Finds why an open file's text has no verdict, whatever its plans say. */
+  /** Finds a syntax error in an open file, which overrides the result of its plans. */
   findSyntaxObstacle(uri: string, file: string): Promise<Obstacle | undefined>;
-  /** Finds an outage, a missing connection or a failed build that keeps an open file's plans from being a verdict. */
+  /** Finds an outage, a missing connection or a failed build that prevents a prediction for an open file. */
   findPlanObstacle(uri: string, standing: FileStanding): Promise<Obstacle | undefined>;
-  /** Lists the unsaved files on which an open file's verdict rests. */
+  /** Lists the unsaved files on which an open file's predicted result depends. */
   listUnsavedInputs(uri: string, file: string, standing: FileStanding): Promise<readonly string[]>;
   /** Returns the plan of the user's changes, with the failures that only these open files know of. */
   readChanges(openFiles: readonly { readonly uri: string; readonly file: string }[]): Promise<Changes>;
   /** Lists the results for the units of Check Workspace and of these open files. */
   listUnitResults(uris: readonly string[]): Promise<readonly UnitWithPlans[]>;
-  /** Returns the plans that stand for a target, with the details that the request asks for. */
+  /** Returns the plans to show for a previewed file, unit or object, with the requested details. */
   planTarget(request: DetailsRequest): Promise<readonly Plan[]>;
   readText(file: string): Promise<string>;
   /**
@@ -75,7 +75,7 @@ export interface DetailsRequest {
   /** Selects the objects that need details, from the plans without any. */
   selectObjectIds(plans: readonly Plan[]): readonly string[];
   readonly details: Pick<PlanOptions, "locations">;
-  /** Plans a unit of the check anew each time, since the check does not follow the cluster. */
+  /** Bypasses the cache for units of Check Workspace, whose results are not updated when the cluster changes. */
   readonly followsCluster?: true;
 }
 
@@ -148,7 +148,7 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
     return detailed === undefined ? [] : [detailed];
   }
 
-  /** Gives a unit of the check the objects that it has now, from which those that need details are selected. */
+  /** Plans a unit of Check Workspace again, so that the objects to detail are selected from its current ones. */
   async function replanIfChecked(snapshot: PlanSnapshot, plan: Plan): Promise<Plan> {
     return isOfChanges(snapshot, plan.unit.id) ? plan : ((await check.planUnit(plan.unit.id, {})) ?? plan);
   }
@@ -247,7 +247,7 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
 }
 
 /**
- * Selects the plans that stand for a target: some of `filePlans`, which are the open file's own, or those of the
+ * Selects the plans to show for a preview target: some of `filePlans`, which are the open file's own, or those of the
  * commit.
  */
 function selectTargetPlans(

@@ -1,11 +1,12 @@
 /**
- * Decides which plan stands for an object, and whether it is current. Nothing outside the store compares the three
+ * Decides which plan is shown for an object, and whether it is current. Nothing outside the store compares the three
  * sources:
  *
- * - The plan of the user's changes stands for the units that they affect.
- * - Check Workspace stands for another unit while it is current, if an open file cannot have the whole answer.
- * - An open file's own plan stands everywhere else. It also stands where it has the same answer, since it knows dry
- *   runs and more fixes, and where it knows of a failure that the commit cannot rule out.
+ * - The plan of the user's changes is shown for the units that they affect.
+ * - Check Workspace's plan is shown for any other unit while it is current, if the open file's plan is incomplete or
+ *   the result depends on other units.
+ * - An open file's own plan is shown everywhere else. It also wins if it has the same result, since it includes dry
+ *   runs and more fixes, and if it has a failure that the commit's plan cannot rule out.
  */
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
@@ -17,7 +18,7 @@ import type { Changes } from "../background/model.ts";
 import { isHarm, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
 import type { FileStanding, PlanSnapshot } from "./model.ts";
 
-/** Indexes plans once, so that a question about one file costs nothing that grows with the repository. */
+/** Indexes plans by unit and by file, so that a lookup does not get slower as the repository grows. */
 const indexPlans = memoize((plans: readonly Plan[]) => {
   const listFiles = (plan: Plan): readonly string[] => [
     ...new Set([plan.unit.declaredAt.file, ...plan.texts.files, ...listFindings([plan]).map(({ file }) => file)]),
@@ -38,7 +39,7 @@ const listArrivingIds = memoize(
     ),
 );
 
-/** Lists the plans that read a file or blame it. */
+/** Lists the plans that read a file or have a finding in it. */
 export function listPlansOfFile(plans: readonly Plan[], file: string): readonly Plan[] {
   return indexPlans(plans).byFile.get(file) ?? [];
 }
@@ -127,21 +128,19 @@ export function findFileStanding(snapshot: PlanSnapshot, file: string, ownPlans:
   };
 }
 
-/**
- * Lists the files on which the verdict of a file's plans rests. A plain manifest is applied by itself, and rests on no
- * other.
- */
+/** Lists the input files on which the plans' results depend. A plain manifest is applied by itself, so it adds none. */
 export function listInputFiles({ changes }: PlanSnapshot, plans: readonly Plan[]): ReadonlySet<string> {
   const hasOtherUnits = plans.some(({ objects }) =>
     objects.some(({ handover, fate }) => handover !== undefined || fate !== undefined),
   );
-  return new Set(
-    [...plans, ...(hasOtherUnits ? listChangePlans(changes) : [])].flatMap(({ unit, texts }) =>
-      unit.source.kind === "files" && unit.deployer === undefined
-        ? []
-        : [...texts.files, ...listUnitAndAncestors(unit).map(({ declaredAt }) => declaredAt.file)],
-    ),
-  );
+  const relevantPlans = hasOtherUnits ? [...plans, ...listChangePlans(changes)] : plans;
+  const files = new Set<string>();
+  for (const { unit, texts } of relevantPlans) {
+    if (unit.source.kind === "files" && unit.deployer === undefined) continue;
+    for (const file of texts.files) files.add(file);
+    for (const { declaredAt } of listUnitAndAncestors(unit)) files.add(declaredAt.file);
+  }
+  return files;
 }
 
 /**
@@ -158,7 +157,8 @@ export function decidesObject({ unit }: Plan, { notChecked, release }: PlannedOb
  */
 function hasSameAnswer(ownPlan: Plan, plan: Plan): boolean {
   if (ownPlan.unit.source.kind !== "files") return describeAnswer(ownPlan) === describeAnswer(plan);
-  const [part] = plan.unit.source.kind === "files" ? selectFilePlans([plan], ownPlan.unit.declaredAt.file) : [];
+  if (plan.unit.source.kind !== "files") return false;
+  const [part] = selectFilePlans([plan], ownPlan.unit.declaredAt.file);
   return part !== undefined && describeAnswer(ownPlan) === describeAnswer(part);
 }
 
@@ -225,8 +225,8 @@ export function addOwnFailures({ changes }: PlanSnapshot, ownPlans: readonly Pla
 }
 
 /**
- * The editor reads only some live objects of a large or hidden file, and does not render the units that a file merely
- * declares.
+ * Whether an open file's plan is incomplete. The editor reads only some live objects of a large or hidden file, and
+ * does not render the units that a file merely declares.
  */
 function lacksObjects({ objects }: Plan): boolean {
   return objects.length === 0 || objects.some(({ live }) => live?.state === "pending");

@@ -15,7 +15,7 @@ export function listUnitResults(
       resultsByUnitId.set(plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] });
   }
   for (const plan of snapshot.check.plans) addCommitPlan(findCommitPlan(snapshot, plan.unit.id) ?? plan);
-  const renderedPlans = openFilePlans.flatMap(({ plan }) => (plan.unit.source.kind === "files" ? [] : plan));
+  const renderedPlans = openFilePlans.map(({ plan }) => plan).filter(({ unit }) => unit.source.kind !== "files");
   for (const openFilePlan of openFilePlans) {
     const { plan } = openFilePlan;
     if (plan.unit.source.kind === "files" && findCoveringPlan(renderedPlans, plan) !== undefined) continue;

@@ -44,7 +44,7 @@ export function createUnsavedFiles(listRoots: () => readonly string[], onChange:
     const texts = textsByFile.get(file);
     if (texts === undefined) return;
     const readCount = ++texts.readCount;
-    // A link may lead out of the workspace. Its text when it was opened or saved stands in for the disk.
+    // Do not follow a symlink out of the workspace. The file's text when opened or last saved then counts as saved.
     const realPath = await resolveRealPath(file).catch(() => undefined);
     if (realPath !== undefined && !(await isWithinRoots(realPath, listRoots()))) return;
     const text = realPath && (await readTextFile(realPath, maxFileBytes.unsavedFile).catch(() => undefined));

@@ -80,7 +80,8 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
   async function run(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]> {
     const started = { files, cache: createPredictionCache() };
     const plans: Plan[] = [];
-    [inputs, result] = [started, emptyResult];
+    inputs = started;
+    result = emptyResult;
     let problem: string | undefined = failureReason;
     try {
       for await (const plan of planFiles(files, options, { cache: started.cache })) {

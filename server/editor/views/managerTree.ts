@@ -52,18 +52,15 @@ export function buildManagerTree(
         livePath: [],
       });
     const errorCount = isApplier ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
+    const descriptionParts: string[] = [];
+    if (isApplier) descriptionParts.push("applies this");
+    if (errorCount > 0) descriptionParts.push(formatCount(errorCount, "error"));
+    descriptionParts.push(formatCount(fields.length, "field"), managerId);
     return {
       id: managerId,
       kind: "manager",
       label: toSanitizedLine(getManagerDisplayName(entry, states.names)),
-      description: [
-        isApplier ? "applies this" : [],
-        errorCount > 0 ? formatCount(errorCount, "error") : [],
-        formatCount(fields.length, "field"),
-        managerId,
-      ]
-        .flat()
-        .join(" · "),
+      description: descriptionParts.join(" · "),
       isOwn: isApplier,
       children: makeIdsUnique(children),
     };
@@ -89,14 +86,14 @@ function buildFieldNode(
     ? "{…}"
     : toSanitizedLine(formatShortValue(replaceMaskedSecretValues(value), 60));
   const fullPath = toSanitizedLine(printPath(path));
+  const tooltipLines = [`${fullPath}: live ${valueText}`];
+  if (error !== undefined) tooltipLines.push(toSanitizedLine(error.message));
   return {
     id: fullPath,
     kind: "field",
     label: toSanitizedLine(formatShortFieldPath(path)),
     description: sourceLocation === undefined ? `not in the file · ${valueText}` : valueText,
-    tooltip: [`${fullPath}: live ${valueText}`, ...(error === undefined ? [] : [toSanitizedLine(error.message)])].join(
-      "\n",
-    ),
+    tooltip: tooltipLines.join("\n"),
     ...(error && { outcome: "fail" }),
     ...(sourceLocation === undefined
       ? { target, livePath: serializePath(path) }

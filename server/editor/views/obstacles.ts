@@ -1,4 +1,4 @@
-/** The lenses and the status of a file with an obstacle. */
+/** Rewrites a file's lenses and status when a syntax error, a failed build or the cluster prevents a prediction. */
 
 import { containsOffset } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";

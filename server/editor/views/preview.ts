@@ -110,12 +110,10 @@ function summarizeUnitActions(plans: readonly Plan[], unitNames: string, shownCo
   ]);
   const scopeLabel = plans.some(({ isPartial }) => isPartial) ? `${unitNames} (this file's objects)` : unitNames;
   if (totalCount === 1) return [];
-  return [
-    `${scopeLabel}: ${formatActionCounts(countsByAction)}${gap === undefined ? "" : ` (${gap.reason})`}`,
-    ...(omittedCount > 0
-      ? [`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Changes view`]
-      : []),
-  ];
+  const lines = [`${scopeLabel}: ${formatActionCounts(countsByAction)}${gap === undefined ? "" : ` (${gap.reason})`}`];
+  if (omittedCount > 0)
+    lines.push(`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Changes view`);
+  return lines;
 }
 
 function formatObjectTitle({ object }: PlannedObject): string {
@@ -139,14 +137,13 @@ function buildObjectDiff(
   const verdictText = `${isLoss ? "⚠ " : ""}${describeObjectVerdict(planned, relatedPlans, isUnitNamed ? unitName : undefined)}`;
   const { states, caption } = chooseDiffRightSide(planned);
   const { verified } = planned;
+  const summary = [reconcileWithDryRun(verdictText, planned), ...overview];
+  if (verified !== undefined) {
+    for (const line of splitServerMessage(verified.summary)) summary.push(line);
+    if (verified.object === undefined) for (const line of verified.details) summary.push(line);
+  }
   const { before, after, commentLines } = composeDiff(states, {
-    summary: [
-      reconcileWithDryRun(verdictText, planned),
-      ...overview,
-      ...(verified === undefined
-        ? []
-        : [...splitServerMessage(verified.summary), ...(verified.object === undefined ? verified.details : [])]),
-    ],
+    summary,
     captions: [describeLeftSide(planned), caption],
     comments: findings.map((finding) => ({ path: finding.path, text: formatFindingAsDiffComment(finding, planned) })),
   });

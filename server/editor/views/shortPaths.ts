@@ -46,14 +46,16 @@ function shortenPath(path: string, isShared: (segment: string) => boolean): stri
   const isGeneric = (index: number): boolean => ["overlays", "envs", "environments"].includes(segments[index] ?? "");
   const omitted = new Set<number>();
   let length = path.length;
-  for (const index of [...folders.filter(isGeneric), ...folders.filter((other) => !isGeneric(other))].filter(
-    isDispensable,
-  )) {
+  const genericFirst = [...folders.filter(isGeneric), ...folders.filter((other) => !isGeneric(other))];
+  for (const index of genericFirst.filter(isDispensable)) {
     if (length <= maxPathLength) break;
     omitted.add(index);
     length -= (segments[index] ?? "").length + (omitted.has(index - 1) ? 1 : -1);
   }
-  return segments
-    .flatMap((segment, index) => (omitted.has(index) ? (omitted.has(index - 1) ? [] : "…") : segment))
-    .join("/");
+  const shownSegments: string[] = [];
+  for (const [index, segment] of segments.entries()) {
+    if (!omitted.has(index)) shownSegments.push(segment);
+    else if (!omitted.has(index - 1)) shownSegments.push("…");
+  }
+  return shownSegments.join("/");
 }

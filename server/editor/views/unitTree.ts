@@ -59,10 +59,10 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
   const source = toFileLocation(plan, errors[0] ?? plannedObject);
   const outcomeText = actionLabels[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
   const details = [
-    notChecked?.reason ?? [],
-    toEditorNextStep(notChecked?.nextStep) ?? [],
-    errors.slice(0, 5).map(({ message }) => message),
-  ].flat();
+    notChecked?.reason,
+    toEditorNextStep(notChecked?.nextStep),
+    ...errors.slice(0, 5).map(({ message }) => message),
+  ].filter((detail) => detail !== undefined);
   return {
     id,
     kind: "object",
@@ -116,7 +116,10 @@ export function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
     kind: "note",
     label: "Not checked",
     description: toSanitizedLine(gap.reason),
-    tooltip: [gap.reason, toEditorNextStep(gap.nextStep) ?? []].flat().map(toSanitizedLine).join("\n"),
+    tooltip: [gap.reason, toEditorNextStep(gap.nextStep)]
+      .filter((line) => line !== undefined)
+      .map(toSanitizedLine)
+      .join("\n"),
     outcome: "notChecked",
     source: toFileLocation(plan, gap),
   }));

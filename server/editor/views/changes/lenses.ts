@@ -1,6 +1,6 @@
 /**
- * The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows
- * from it.
+ * The lenses of a file that the user's changes affect: one per YAML document, with the most urgent result of applying
+ * it.
  */
 
 import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
@@ -60,15 +60,20 @@ export function listChangeLenses(
   const findDocument = createDocumentFinder(text);
   const lensesByDocument = new Map<number, LocatedLens>();
   const objectStarts = new Map<number, number>();
-  for (const location of [
+  const locations = [
     ...plans.flatMap(({ objects }) => objects.filter(({ removal }) => !removal)),
     ...ownLenses.map(({ range }) => ({ file, range })),
-  ])
+  ];
+  for (const location of locations) {
     if (location.file === file) objectStarts.set(findDocument(location.range.start), location.range.start);
+  }
   const documentStarts = findDocumentStarts(text);
   const stepsByDocument = new Map<number, readonly LensStep[]>();
   const ownLensesByDocument = groupByDocument(ownLenses, text);
-  /** The steps for a conflict act on the open file's own plans, so they are taken from its lens. */
+  /**
+   * Takes a conflict's actions from the open file's own lens, since they operate on that file's plans and not the
+   * commit's.
+   */
   function listOwnSteps(document: number, plan: Plan | undefined): readonly LensStep[] {
     if (plan === undefined || summarize([plan]).outcome !== "fail") return [];
     const isOfPlan = ({ unit = plan.unit.id }: LocatedLens): boolean => unit === plan.unit.id;

@@ -22,8 +22,8 @@ import { toShownFinding } from "../../store/standingFindings.ts";
 const maxSteps = 40;
 
 /**
- * `plans` must be current, and not folded. The losses at one place are one problem, so a fix covers all of them or is
- * not offered.
+ * Lists the fixes for the data loss in a range. `plans` must be current, and not merged by `foldProblems`. All losses
+ * at one position count as one problem, so a fix is offered only if it covers them all.
  */
 export function listLossFixes(
   plans: readonly Plan[],
@@ -55,7 +55,7 @@ export function listLossFixes(
   ];
 }
 
-/** Links the fixes of a loss in its hover, unless that has fixes of its own. */
+/** Adds links to the fixes of a data loss to a hover, unless the hover already has fixes. */
 export function linkLossFixes(
   hover: LocatedHover | undefined,
   plans: readonly Plan[],
@@ -67,7 +67,8 @@ export function linkLossFixes(
     link: title,
   }));
   if (links.length === 0) return hover;
-  // "Not checked: not connected" would contradict the loss above it, which the base revision has shown.
+  // Drop the text "Not checked: not connected": it would contradict the data-loss diagnostic, which comes from a
+  // comparison with the base revision.
   if (hover === undefined || hover.actions.includes("connect"))
     return { markdown: "", range: hover?.range, actions: [], fixes: links, fixLinksOffset: offset };
   return hover.fixes.length > 0 ? hover : { ...hover, fixes: links, fixLinksOffset: offset };

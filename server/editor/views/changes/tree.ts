@@ -94,17 +94,18 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
     base,
     ...(isOutdated && isStatedElsewhere ? [checkingNode.label] : listPlaces(plans, isSimulated)),
   ].join(" · ");
+  const verdictNode = isOutdated ? checkingNode : verdict;
   const nodes = [
     ...harms,
     ...blockedUnits,
-    ...(isStatedElsewhere ? [] : [isOutdated ? checkingNode : verdict]),
+    ...(isStatedElsewhere ? [] : [verdictNode]),
     ...units.toSorted((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
     ...plans.flatMap(({ unapplied = [] }) => unapplied.map(buildUnappliedNode)),
     ...createGroup("warnings", formatCount(warnings.length, "warning"), { icon: "warning" }, warnings),
     ...createGroup(
       "notChecked",
       `${notChecked.length} not checked`,
-      // Where nothing else changes, these rows are all that the view has to say.
+      // Expand the unchecked rows if nothing else changes, since they are then the view's only result.
       verdict.outcome === "notChecked"
         ? { outcome: "notChecked", isExpanded: true }
         : { outcome: "notChecked", description: notChecked[0]?.description ?? "", isExpanded: false },
@@ -118,10 +119,10 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
     ),
     ...createGroup("notes", formatCount(notes.length, "note"), { description: notes[0]?.label ?? "" }, notes),
     ...buildOldProblemsNode(oldProblems),
-    ...(isSimulated ? [buildClusterNode(plans[0], clusterProblem)] : []),
-    ...(comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed) ? [chooseBaseNode] : []),
-    ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
   ];
+  if (isSimulated) nodes.push(buildClusterNode(plans[0], clusterProblem));
+  if (comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed)) nodes.push(chooseBaseNode);
+  if (allPlans.length === 0 && !isOutdated) nodes.push(checkWorkspaceNode);
   return { header: toSanitizedLine(header), harmCount: harms.length, nodes: makeIdsUnique(nodes) };
 }
 
@@ -296,7 +297,7 @@ function buildFindingNodes(
 /** About this many characters of a row show in a side bar of the default width. */
 const visibleLength = 30;
 
-/** Puts a contested field first if the view would cut it off. */
+/** Builds a finding's row label. A conflict's field name is moved to the front if the side bar would truncate it. */
 function composeHeadlineWithField(finding: PlanFinding, isFailure: boolean): string {
   const headline = composeShortHeadline(finding);
   const name = finding.code === applyConflict.code ? formatShortFieldPath(finding.path.slice(-1)) : "";
@@ -414,7 +415,7 @@ function listUncheckedRows(plan: Plan): readonly UncheckedRow[] {
     return { node: { ...node, label, ...(cause === "not-fetched" && { runs: "download" }) }, reason };
   });
   const rows = [...gaps, ...objects];
-  // Another cluster's unit has the same reason for each of its objects.
+  // A unit that deploys to another cluster gets one row, since all of its objects are unchecked for the same reason.
   return isForOtherCluster(plan) ? rows.slice(0, 1).map((row) => ({ ...row, node: { ...row.node, label } })) : rows;
 }
 
