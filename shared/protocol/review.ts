@@ -32,10 +32,10 @@ export interface ReviewFocus {
   readonly field: string;
 }
 
-/** The choices of a field that nobody contests. Those of the others are intents. */
+/** The choices for an uncontested field. A contested field's choices are `Intent` values. */
 export const removeChoice = "remove";
 export const keepChoice = "keep";
-/** Takes a row's choice back. */
+/** Clears the choice of a review row. */
 export const noChoice = "none";
 
 export const reviewRequest: RequestType<ReviewScope, Review | ReviewProblem> = "fieldOwnership/review";
@@ -134,7 +134,7 @@ export const acceptReviewRequest: RequestType<AcceptReviewParams, Review | Revie
   "fieldOwnership/acceptReview";
 
 export interface AcceptReviewParams extends ReviewScope {
-  /** That of the review which the user has seen. If the answer has another one, nothing was written. */
+  /** The fingerprint of the review that the user has seen. If the response has another one, nothing was written. */
   readonly fingerprint: string;
 }
 

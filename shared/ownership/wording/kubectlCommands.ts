@@ -69,12 +69,11 @@ export function composeKubectlCommand(
   args: readonly string[],
 ): string | undefined {
   const { kubeconfig, context } = getCommandContext(source);
-  const targetFlags = [
-    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
-    ...(context === undefined ? [] : [`--context=${context}`]),
-    ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
-  ];
-  return composeCommandLine(["kubectl", ...args, ...targetFlags]);
+  const words = ["kubectl", ...args];
+  if (kubeconfig !== undefined) words.push(`--kubeconfig=${kubeconfig}`);
+  if (context !== undefined) words.push(`--context=${context}`);
+  if (namespace !== undefined) words.push(`--namespace=${namespace}`);
+  return composeCommandLine(words);
 }
 
 /** A finding's command; undefined if no safe line could be built. */
@@ -186,9 +185,9 @@ export function createPatchOperation(
 
 /** The object's name as kubectl's commands take it: "configmap/web", "Deployment.v1.apps/web". */
 export function formatResourceArgument({ live }: Pick<KubectlObjectTarget, "live">): string {
-  const [kind = "", apiVersion = "", name = ""] = [["kind"], ["apiVersion"], ["metadata", "name"]].map((path) =>
-    stringAt(live.object, ...path),
-  );
+  const kind = stringAt(live.object, "kind") ?? "";
+  const apiVersion = stringAt(live.object, "apiVersion") ?? "";
+  const name = stringAt(live.object, "metadata", "name") ?? "";
   const [group, version] = apiVersion.split("/");
   return `${version === undefined ? kind.toLowerCase() : `${kind}.${version}.${group}`}/${name}`;
 }
