@@ -1,21 +1,25 @@
 /**
- * "Remove Fields I Don't Own" for whole overlays, with saved live objects. test/cluster/removeUnowned.test.ts applies
- * the results.
+ * "Remove Fields I Don't Own" for whole overlays, with saved live objects and the real kustomize. removeUnowned.test.ts
+ * applies the results.
  */
 import { execFileSync } from "node:child_process";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
-import type { Review, ReviewScope } from "../../../../shared/protocol/review.ts";
-import { cli } from "../../../support/cli.ts";
-import { folderWith } from "../../../support/folder.ts";
-import { chooseInReview, listRows, readEditedFiles, requestReview } from "../../../support/review.ts";
-import { sharedFieldFiles } from "../../../support/sharedFields.ts";
-import { startWire } from "../../../support/wire.ts";
+import type { Review, ReviewScope } from "../../shared/protocol/review.ts";
+import { cli } from "../support/cli.ts";
+import { folderWith } from "../support/folder.ts";
+import { chooseInReview, listRows, readEditedFiles, requestReview } from "../support/review.ts";
+import { sharedFieldFiles } from "../support/sharedFields.ts";
+import { startWire } from "../support/wire.ts";
 
 type Files = Readonly<Record<string, string>>;
 const read = (name: string): string => sharedFieldFiles[name] ?? expect.unreachable();
+
+beforeAll(() => {
+  vi.stubEnv("PATH", [path.dirname(inject("clusterAddress").kubectlPath), process.env.PATH].join(path.delimiter));
+});
 
 function toEntry(manager: string, operation: string, spec: object, more: object = {}): object {
   return { manager, operation, apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1: { "f:spec": spec }, ...more };
