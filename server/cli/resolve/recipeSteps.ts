@@ -123,7 +123,7 @@ const repeatableFlags: readonly string[] = [
   "helm",
   "release",
   "values",
-  "version",
+  "chart-version",
   "helmfile",
   "namespace",
   "context",
