@@ -33,6 +33,8 @@ jobs:
           if [ $((minor % 2)) -eq 1 ]; then echo "prerelease=true" >>"$GITHUB_OUTPUT"; fi
       - run: npm ci
       - run: npm test
+        env:
+          TEST_SHORT: "0"
       - run: >-
           npm run package -- --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --revision "$GITHUB_REF_NAME"
           ${{ steps.version.outputs.prerelease && '--pre-release' }}
