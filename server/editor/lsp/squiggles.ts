@@ -14,7 +14,8 @@ export interface Squiggle {
   readonly remarks: readonly string[];
 }
 
-const warningPattern = /^(?:Data loss|Don't|Do not|No command is offered)|\b(?:deletes|disappears|cuts|lost)\b/;
+const warningPattern =
+  /^(?:Data loss|Don't|Do not|No command is offered|That resets)|\b(?:deletes|disappears|cuts|lost)\b/;
 
 export function composeSquiggle(finding: Finding, offers: readonly Offer[]): Squiggle {
   const [statement = "", ...explanation] = splitSentences(finding.detail);

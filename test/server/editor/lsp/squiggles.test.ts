@@ -44,6 +44,7 @@ test.each<Partial<FindingStatement>>([
   { advice: "Recreate it. No command is offered, because it would delete a claim" },
   { advice: "Suspend it first. Don't delete it while it is active: that uninstalls the release" },
   { advice: "Roll it back. That deletes claim data: check first" },
+  { advice: "Roll it back. That resets replicas: check first with helm get manifest --revision" },
   { advice: "Data loss: the pods start on empty claims if you recreate it. Keep the name" },
   { notes: ["The data of claim uploads is lost too"] },
 ])("a warning of harm stays in the message: %j", (parts) => {
