@@ -6,7 +6,7 @@
 import path from "node:path";
 import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../../shared/manifest/couldBeManifest.ts";
-import { findReadRefusal, isWithin, listFolder, readTextFile } from "../../../io/files/public.ts";
+import { isWithin, listFolder, readTextWithin } from "../../../io/files/public.ts";
 import { isComparedWithLive } from "../../openFiles/documentCache.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getTargetId, withoutNamespace } from "../../openFiles/targets.ts";
@@ -99,11 +99,9 @@ async function openSibling({ sources }: QueryContext, file: string, root: string
   const { openFiles, appliers } = sources;
   const openFile = openFiles.listAll().find((other) => other.path === file && other.rendered === undefined);
   if (openFile !== undefined) return openFile;
-  const text = await findReadRefusal(file, { root })
-    .then((refusal) => (refusal === undefined ? readTextFile(file, maxFileBytes.openUnit) : undefined))
-    .catch(() => undefined);
-  if (text === undefined) return undefined;
-  const detached = openFiles.createDetached(file, text);
+  const read = await readTextWithin(file, root, maxFileBytes.openUnit);
+  if (read.kind !== "text") return undefined;
+  const detached = openFiles.createDetached(file, read.text);
   // A file that is not open must not change who is taken for the applier of those that are.
   appliers.removeApplierVote(detached);
   return detached;
