@@ -37,9 +37,9 @@ export const removeServerSetFields: FixProvider = {
       ({ path: fieldPath, owners, state }) =>
         state !== "locked" && keepsWritingField(snapshot, { path: fieldPath, managers: owners }),
     );
-    const movingPaths = movingFields.flatMap((field) =>
-      field.state === "ticked" && field.command === undefined ? [field.path] : [],
-    );
+    const movingPaths = movingFields
+      .filter(({ state, command }) => state === "ticked" && command === undefined)
+      .map((field) => field.path);
     const count = formatCount(removablePaths.length + movingPaths.length, "field");
     return {
       title: `Remove from the file what ${movingPaths.length > 0 ? "the cluster sets" : "only the server sets"} (${count})`,

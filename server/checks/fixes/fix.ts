@@ -39,9 +39,7 @@ export interface SavedFile {
  */
 export type FixDrawback = "dropsItems" | "discardsEdit" | "pinsValue";
 
-/**
- * One way to resolve a finding, from the provider to every output. `PlanFix` and `FileFix` add which files it edits.
- */
+/** A quick fix: one way to resolve a finding. `PlanFix` and `FileFix` extend it with the files that it edits. */
 export interface Fix {
   /** The kind of fix: the id of its provider, if it has one. */
   readonly id: string;
@@ -84,7 +82,7 @@ interface ModelledCommand {
   readonly afterCommand: () => Snapshot | undefined;
 }
 
-/** How a fix is carried out and judged. */
+/** The properties of a fix that say which edits it makes, when it may run, and how its simulation is judged. */
 interface FixMechanics {
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isSkippedOnSave?: boolean;

@@ -91,7 +91,10 @@ function rankFix({ offer, endsFinding }: JudgedFix): number {
   return offer.preferred ? 0 : 1;
 }
 
-/** Simulates a fix, and adds its drawback. Undefined if it does harm in this cluster or in an empty one. */
+/**
+ * Simulates a fix, and adds its drawback to its title. Undefined if the fix causes an error or a loss of data, or if
+ * the manifest could then no longer create the object on an empty cluster.
+ */
 function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefined {
   const { snapshot, simulate = (before, edits) => simulateEdits([before], edits)?.[0] } = target;
   if (offer.isDeclarationOnly) return { offer, endsFinding: true };
@@ -160,7 +163,7 @@ function toOffers(
         resolves: [{ snapshot, code, path }],
         ...proposal,
         preferred,
-        // Lazy, because batched removals never read the individual edits.
+        // A getter, because "Fix all" recomputes the removals of all fixes together and never reads these edits.
         get edits() {
           return removalResult?.edits ?? writeEdits ?? proposal.edits ?? [];
         },

@@ -46,10 +46,10 @@ function proposeForce(
   const { applier } = snapshot;
   const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
   if (forceMethod === undefined || includesAutoscaler(snapshot, conflict.managers)) return [];
-  const affectedSnapshots = [
-    snapshot,
-    ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || []),
-  ];
+  // The force flags of kubectl and Helm act on every object of the apply.
+  const forcesAllObjects = forceMethod.tool === "kubectl" || forceMethod.tool === "helm";
+  const otherSnapshots = forcesAllObjects ? listConflictingSnapshots?.() : undefined;
+  const affectedSnapshots = [snapshot, ...(otherSnapshots ?? [])];
   const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
   const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
   const dropsItems = affectedSnapshots.some((affected) =>
@@ -72,8 +72,9 @@ function proposeForce(
   // If no full command can be built, offer the bare flag for the user's own `kubectl apply`. Otherwise every fix for a
   // field that the user edited would undo that edit.
   const needsFlag = isForceSafe && !resetsReplicas && hasOwnChange(snapshot, conflict);
-  const [noun, copies] = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : []);
-  if (copies === undefined) return [];
+  const forcedApply = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : undefined);
+  if (forcedApply === undefined) return [];
+  const { noun, copies } = forcedApply;
   const conflictCount = listConflicts(savedFile ?? { objects: [...new Set(affectedSnapshots)] }).length;
   const title =
     conflictCount > 1
@@ -86,7 +87,13 @@ function proposeForce(
   return [{ ...commonProperties, title, shortTitle: `Copy ${noun} to force-apply`, copies }];
 }
 
-const forceFlag = ["flag", "--force-conflicts"] as const;
+/** The text that a fix copies to force a kubectl apply, and what the fix's title calls that text. */
+interface ForcedApply {
+  readonly noun: "command" | "flag";
+  readonly copies: string;
+}
+
+const forceFlag: ForcedApply = { noun: "flag", copies: "--force-conflicts" };
 
 function canBeForcedSafely(snapshot: Snapshot): boolean {
   const { conflicts } = predict(assumeNoManagedFields(snapshot));
@@ -109,11 +116,11 @@ function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldC
  * Returns the command or flag that repeats the file's apply with force. Undefined if forcing would do more than take
  * over the conflicting fields.
  */
-function composeForcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
+function composeForcedApply(file: SavedFile): ForcedApply | undefined {
   if (!isAppliedWholeByKubectl(file) || file.objects.some(hasAutoscaledConflict)) return undefined;
   if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return forceFlag;
   const command = composeForcedKubectlApply(file);
-  return command === undefined ? undefined : ["command", command];
+  return command === undefined ? undefined : { noun: "command", copies: command };
 }
 
 function isAppliedWholeByKubectl({ objects }: SavedFile): boolean {
@@ -123,8 +130,8 @@ function isAppliedWholeByKubectl({ objects }: SavedFile): boolean {
 }
 
 /**
- * The line that applies the file with force, as its own manager. Undefined if it would remove fields, or if the cluster
- * is not known.
+ * Builds the kubectl command that force-applies the file under its usual field manager. Undefined if the apply would
+ * remove fields, or if the cluster is not known.
  */
 export function composeForcedKubectlApply(file: SavedFile): string | undefined {
   const applier = file.objects[0]?.applier;

@@ -43,7 +43,8 @@ const defaultAccountTitle = 'Add serviceAccountName: "default" to the file';
 
 /** Builds a title such as "Use the live value (adds replicas: 5)". */
 function composeAddFieldsTitle(fields: readonly FieldMissingFromFile[], path: FieldPath): string {
-  const [{ path: missingPath, live } = { path, live: null }] = fields;
+  const missingPath = fields[0]?.path ?? path;
+  const live = fields[0]?.live ?? null;
   if (fields.length > 1) return `${useLiveValueName}s (adds ${formatCount(fields.length, "field")})`;
   const valueSuffix = isList(live) || isMap(live) ? "" : `: ${formatShortValue(live, 14)}`;
   return fitFieldIntoTitle(missingPath, (name) => `${useLiveValueName} (adds ${name}${valueSuffix})`);

@@ -36,15 +36,17 @@ import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateC
 export type FieldToLeave = Pick<FieldConflict, "path" | "managers">;
 
 /**
- * Whether the managers will write the field again, so that the manifest should not have it. A list or map counts only
- * if a new cluster gets its content without the file.
+ * Whether the other managers will write the field again, so that the manifest should omit it. A list or map with the
+ * user's own items does not count, since a new cluster would lack those items.
  */
 export function keepsWritingField(snapshot: Snapshot, { path, managers }: FieldToLeave): boolean {
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
   return areControllers(snapshot, managers) && !hasItemsToKeep(snapshot, path);
 }
 
-/** Like `keepsWritingField`, but also true for a program that is not known. */
+/**
+ * Like `keepsWritingField`, but also true if unrecognized programs own the field, unless it is a non-empty list or map.
+ */
 export function mayKeepWritingField(snapshot: Snapshot, field: FieldToLeave): boolean {
   const { path, managers } = field;
   const arePrograms = managers.every(
@@ -54,8 +56,8 @@ export function mayKeepWritingField(snapshot: Snapshot, field: FieldToLeave): bo
 }
 
 /**
- * Whether a list or map holds the user's own items, so that only the deployer's ignore rule leaves it to another
- * manager.
+ * Whether the field can be left to another manager only by the deployer's ignore rule. That is so for a list or map
+ * with the user's own items, which removing the field from the manifest would lose.
  */
 export function needsIgnoreRule(snapshot: Snapshot, field: FieldToLeave): boolean {
   if (

@@ -21,12 +21,10 @@ export const addOrRemoveQuotes: FixProvider = {
     const sourceText = object.source.text.slice(start, end);
     const isQuoted = style === "single" || style === "double";
     const addsQuotes = expectedType === "string";
-    if (
-      addsQuotes
-        ? isQuoted || sourceText !== text
-        : !isQuoted || sourceText.slice(1, -1) !== text || !plainScalarPatternsByType[expectedType].test(text)
-    )
-      return [];
+    const isEditable = addsQuotes
+      ? !isQuoted && sourceText === text
+      : isQuoted && sourceText.slice(1, -1) === text && plainScalarPatternsByType[expectedType].test(text);
+    if (!isEditable) return [];
     const describeEdit = (action: string, place = ""): string =>
       hasSecretValues(object)
         ? `${addsQuotes ? "Add" : "Remove"} the quotes${place}`

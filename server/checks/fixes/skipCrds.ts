@@ -4,8 +4,8 @@ import { findConflict } from "../../../shared/ownership/prediction/predict.ts";
 import type { FixProvider } from "./fix.ts";
 
 /**
- * Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. This is a fix rather than a resolution,
- * because no intent stands for leaving a whole object out of the apply.
+ * Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. This is a quick fix rather than a
+ * resolution, because resolutions act on fields, and none leaves a whole object out of the apply.
  */
 export const skipChartCrds: FixProvider = {
   id: "skip-crds",

@@ -7,8 +7,8 @@ import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 const maxChangedLines = 2_000;
 
 /**
- * One edit for each changed place. Unlike a spanning edit, they repeat no unchanged line, which may hold a Secret's
- * value.
+ * Computes one edit per changed place. A single edit that spans all changes would repeat the unchanged lines between
+ * them, which may hold a Secret's value.
  */
 export function computeTextEdits(oldText: string, editedText: string): readonly TextEdit[] {
   const changes = diffLines(oldText, editedText, { maxEditLength: maxChangedLines });

@@ -38,8 +38,8 @@ export interface Hover {
 }
 
 /**
- * What a user may want to do from a hover, besides the fixes of its findings. `resolve` stands for the resolutions of a
- * contested field.
+ * The actions that a hover offers besides the fixes of its findings. `resolve` shows the resolutions of a field that
+ * another manager contests.
  */
 export type HoverAction = "resolve" | "allFields" | "verify" | "refresh" | "connect";
 

@@ -49,7 +49,7 @@ export interface HoverRequest {
   readonly readAt?: number | undefined;
   /** False if deleting the hovered line would not remove the field, as in a patch or a values file. */
   readonly isLineRemovable?: boolean;
-  /** States what the plan says of the object. Called only for a hover on the whole object. */
+  /** Returns the plan's verdict on the object as text. Called only for a hover on the whole object. */
   readonly describeVerdict?: () => string | undefined;
 }
 
@@ -81,8 +81,8 @@ export function describeObject(
 }
 
 /**
- * Lists what the prediction does not cover: lists if there is no schema, and removals if the manager applies more than
- * this file.
+ * Lists what the prediction cannot check: list merges if the kind has no schema, and field removals if the manager
+ * applies more than this file.
  */
 function listUncheckedAspects(snapshot: Snapshot): string[] {
   const { applier, kind, object } = snapshot;

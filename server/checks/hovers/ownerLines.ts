@@ -37,10 +37,8 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
     return applierEntries[0] === undefined
       ? ["No field manager owns it", ...listOwnerLines]
       : [describeApplierEntry(applierEntries[0], subject, atomicNote)];
-  const coOwners = [
-    ...(applierEntries.length > 0 ? ["this file"] : []),
-    ...earlierOwners.map((entry) => formatOwnerName(subject, entry)),
-  ];
+  const coOwners = earlierOwners.map((entry) => formatOwnerName(subject, entry));
+  if (applierEntries.length > 0) coOwners.unshift("this file");
   const entryText = formatManagedFieldsEntry(latestOwner, subject, atomicNote);
   return [
     includesManagerName(subject, latestOwner)

@@ -12,8 +12,14 @@ import { kubectlClientSideManager } from "../../../shared/ownership/owners/manag
 export function describeApplierOfObject({ applier, policy }: Snapshot): string | undefined {
   if (!applier.decided) return undefined;
   if (policy?.pauseReason === undefined) return describeApplier(applier);
-  return `${describeApplier(applier)}, ${{ suspended: "but suspended", "no upgrade": "at its next upgrade", "manual sync": "on a manual sync" }[policy.pauseReason]}`;
+  return `${describeApplier(applier)}, ${remarksByPauseReason[policy.pauseReason]}`;
 }
+
+const remarksByPauseReason = {
+  suspended: "but suspended",
+  "no upgrade": "at its next upgrade",
+  "manual sync": "on a manual sync",
+} as const;
 
 /** Describes the applier, such as "server-side as team-cd", "by Helm, with force". */
 export function describeApplier({

@@ -102,12 +102,9 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
     return { ...noEffects, verdict: "creates", summary: `${verb} will create ${name}`, after };
   const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, liveBefore, after);
   const changedCount = fields.filter((field) => !isValueUnchanged(field)).length;
-  const changeSummary =
-    changedCount > 0
-      ? formatCount(changedCount, "field")
-      : fields.length > 0
-        ? "no value, only who sets it,"
-        : "nothing";
+  let changeSummary = "nothing";
+  if (changedCount > 0) changeSummary = formatCount(changedCount, "field");
+  else if (fields.length > 0) changeSummary = "no value, only who sets it,";
   const verdict = fields.length === 0 ? "unchanged" : "changes";
   return {
     verdict,
@@ -171,7 +168,9 @@ export function describeChangedFields(
       formatList([...new Set(owners.map(nameOwner))]);
     const namesAfter = formatNames(ownersAfter);
     const namesBefore = formatNames(ownersBefore);
-    return `${namesAfter === "" ? "" : `, set by ${namesAfter}`}${namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`}`;
+    const afterText = namesAfter === "" ? "" : `, set by ${namesAfter}`;
+    const beforeText = namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`;
+    return afterText + beforeText;
   };
   const unchangedByOwnerText = groupBy(fields.filter(isValueUnchanged), describeOwners);
   return [
@@ -193,14 +192,12 @@ function describeFieldWrite(field: WrittenField): string {
   if (partComparison !== undefined) {
     const { lacks, addedNames, changeDescriptions, reducedItems } = partComparison;
     const changedNames = changeDescriptions.length > 0 ? changeDescriptions : reducedItems.map(({ name }) => name);
-    const changes = [
-      ["loses", lacks] as const,
-      ["gets", addedNames] as const,
-      ["has other values in", changedNames] as const,
-    ].filter(([, items]) => items.length > 0);
-    return changes.length === 0
-      ? "another order"
-      : formatList(changes.map(([verb, items]) => `${verb} ${describeItemsOrKeys(partComparison, items)}`));
+    const changes: string[] = [];
+    if (lacks.length > 0) changes.push(`loses ${describeItemsOrKeys(partComparison, lacks)}`);
+    if (addedNames.length > 0) changes.push(`gets ${describeItemsOrKeys(partComparison, addedNames)}`);
+    if (changedNames.length > 0)
+      changes.push(`has other values in ${describeItemsOrKeys(partComparison, changedNames)}`);
+    return changes.length === 0 ? "another order" : formatList(changes);
   }
   const [oldText, newText] = shortenDifferingValues(before, after);
   return `${oldText} becomes ${newText}`;

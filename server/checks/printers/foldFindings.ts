@@ -18,7 +18,7 @@ export function limitInformationFindings<F extends Pick<Finding, "severity" | "m
   return findings.flatMap((finding) => {
     if (hiddenFindings.has(finding)) return [];
     if (finding !== lastShownFinding) return [finding];
-    // A squiggle is composed from the finding's parts, so the count is also one of its notes.
+    // The editor builds its diagnostic from the finding's parts, not from `message`, so add the count to `notes` too.
     const notes = [...(finding.notes ?? []), `And ${hiddenCount} more in this object`];
     return [{ ...finding, notes, message: `${finding.message} (and ${hiddenCount} more in this object)` }];
   });

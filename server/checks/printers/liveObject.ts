@@ -242,9 +242,8 @@ function moveNameKeysFirst(value: Value): Value {
 
 function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readonly string[] = []): Map<string, Value> {
   const middleKeys = [...map.keys()].filter((key) => !firstKeys.includes(key) && !lastKeys.includes(key));
-  return new Map(
-    [...firstKeys, ...middleKeys, ...lastKeys].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])),
-  );
+  const orderedKeys = [...firstKeys, ...middleKeys, ...lastKeys].filter((key) => map.has(key));
+  return new Map(orderedKeys.map((key) => [key, map.get(key) ?? null]));
 }
 
 /** Appends the comments, aligned in one column except on longer lines. */

@@ -44,9 +44,11 @@ const droppedEditRemark = " (drops your edit)";
  * proposals.
  */
 export interface AdviceContext {
-  /** Replaces "remove the line", where deleting a line does not remove the field. */
+  /** The instruction to use in place of "remove the line", where deleting a line does not remove the field. */
   readonly removal?: string | undefined;
-  /** Replaces "copy it into the file". */
+  /**
+   * The instruction to use in place of "copy it into the file", where the value is set in a patch or in chart values.
+   */
   readonly writing?: string | undefined;
   /** Describes the edit that leaves the field to its owner, if rendering the overlay or chart has found one. */
   readonly leaving?: string | undefined;
@@ -89,14 +91,13 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   ];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
     proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
-  // If force is all that is left, the reason for that comes first, so that it does not read like a recommendation.
+  // If forcing is the only remaining choice, first say why the others are unavailable, so that force does not read like
+  // a recommendation.
   const isForceOnly = !speech.isRecommended && intents.every((intent) => intent === "keep-mine");
   const joinSentences = (selected: readonly Advice[]): string => {
     const sentences = selected.flatMap(({ advice }) => advice ?? []);
-    return [
-      ...mentionFormerName(dispute),
-      ...(isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles]),
-    ].join(". ");
+    const orderedSentences = isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles];
+    return [...mentionFormerName(dispute), ...orderedSentences].join(". ");
   };
   const choices = describeChoices(true);
   return {
@@ -186,11 +187,9 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | undef
     return `To keep your change, apply once with ${optionText}`;
   if (habit === "rewrites")
     return `An apply with ${optionText} overwrites it only until ${nameOwners(dispute)} writes it again`;
-  const purpose = authorship.hasOwnEdit
-    ? "To keep your change"
-    : habit === "hand"
-      ? "To undo that edit"
-      : "To overwrite it";
+  let purpose = "To overwrite it";
+  if (authorship.hasOwnEdit) purpose = "To keep your change";
+  else if (habit === "hand") purpose = "To undo that edit";
   return `${purpose}, apply once with ${optionText}${describeOverwrittenItems(dispute)}`;
 }
 
@@ -222,7 +221,10 @@ function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Spee
   // next to it.
   const hasIgnoreRule =
     !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
-  return `${hasIgnoreRule ? "To take this value once" : "To keep the live value"}, ${writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file")}${remark}`;
+  const purpose = hasIgnoreRule ? "To take this value once" : "To keep the live value";
+  const instruction =
+    writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file");
+  return `${purpose}, ${instruction}${remark}`;
 }
 
 function describeMerge(speech: Speech, proposal: Proposal): string {
@@ -254,15 +256,14 @@ function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, pro
   if (isTightenedAfterInstall(snapshot, field))
     return { advice: `To ${purpose}, have the chart render it on install only` };
   const instruction = removal ?? (hasChildren(sent) ? "remove it from the file" : "remove the line");
-  const [command] = (proposal.liveChange && planCommands(snapshot, [proposal.liveChange])) ?? [];
+  const command = proposal.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0];
   // Flux corrects a HelmRelease's drift from the last release, which an edit of the chart alone does not replace. So
   // the advice also asks for a drift ignore rule.
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
-  const conditions = [
-    proposal.liveChange === undefined ? "" : `, but first ${lastAppliedRemovalInstruction}`,
-    proposal.resetsOnce && !isInjectedValue(snapshot, field) ? ", after one reset to the default" : "",
-    ignoreDrift === undefined ? "" : `, and ${ignoreDrift}`,
-  ].join("");
+  let conditions = "";
+  if (proposal.liveChange !== undefined) conditions += `, but first ${lastAppliedRemovalInstruction}`;
+  if (proposal.resetsOnce && !isInjectedValue(snapshot, field)) conditions += ", after one reset to the default";
+  if (ignoreDrift !== undefined) conditions += `, and ${ignoreDrift}`;
   if (!isRecommended) return { advice: `To ${purpose}, ${instruction}${conditions}${remark}`, command };
   const showsValue =
     kind === "conflict" && !isCollection(live) && live !== undefined && !isRuntimePlaceholder(snapshot, field);
@@ -280,7 +281,10 @@ function adviseTakeOver({ dispute: { snapshot }, isRecommended }: Speech, { live
   return isRecommended ? { ...cure, advice: `${cure?.advice}. Force would settle only this apply` } : { ...cure };
 }
 
-/** Says why the choice that one would expect is missing, and what helps outside the files. */
+/**
+ * Explains why an expected resolution, such as forcing or leaving the field, is unavailable, and what to do instead,
+ * such as reconfiguring the other manager. `stated` holds the intents that the advice already names.
+ */
 function describeObstacles({ dispute, failures }: Speech, stated: readonly Intent[]): readonly string[] {
   const { snapshot, kind, field, habit } = dispute;
   const ownerNames = nameOwners(dispute);

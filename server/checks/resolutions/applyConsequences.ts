@@ -13,8 +13,8 @@ import { listConsequences } from "./consequences.ts";
 import { predictResolvedState } from "./simulation.ts";
 
 /**
- * What the applies of `applied` do to the live object of `snapshot`. `applied` is that snapshot after a resolution's
- * steps.
+ * Lists how the live object of `snapshot` changes when `applied` is applied. `applied` is the same snapshot after a
+ * resolution's edits, commands and options.
  */
 export function listConsequencesOfApply(snapshot: Snapshot, applied: Snapshot): readonly Consequence[] {
   const objectAfterCommands = getUpToDateLiveObject(applied.live);

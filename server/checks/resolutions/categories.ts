@@ -1,4 +1,7 @@
-/** Ranks the consequences of a resolution by what a field is for. */
+/**
+ * Categorizes the fields that a resolution changes (data, permissions, traffic and so on), to sort its consequences by
+ * severity.
+ */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
@@ -17,8 +20,8 @@ import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 
 /**
- * Gravest first. `permissions` includes identity, and `bookkeeping` is the labels and annotations that tools keep for
- * themselves.
+ * The categories of a changed field, most severe first. `permissions` includes service accounts and cloud identities.
+ * `bookkeeping` is the labels and annotations that tools keep for themselves.
  */
 const consequenceCategories = ["data", "permissions", "traffic", "restart", "value", "bookkeeping"] as const;
 
@@ -33,9 +36,9 @@ export function compareByCategory(
 
 interface CategoryRule {
   readonly category: ConsequenceCategory;
-  /** Matches everything outside the `metadata` of these kinds. */
+  /** The kinds whose every field outside `metadata` is in this category. */
   readonly kinds: RegExp;
-  /** Matches a path of any kind that has one of these keys. */
+  /** A field of any kind is in this category if its path contains one of these keys. */
   readonly keys: readonly string[];
 }
 

@@ -1,4 +1,6 @@
-/** Summarizes the consequences for many objects. What holds for several of them is said once. */
+/**
+ * Summarizes a resolution's consequences for many objects. A consequence that several objects share is printed once.
+ */
 
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";

@@ -52,9 +52,11 @@ export interface Consequence {
   readonly change?: Pick<DifferingField, "before" | "after">;
   /** Starts with a verb: "changes replicas from 5 to 3". */
   readonly text: string;
-  /** Set if something is lost that may have no other copy. */
+  /** Set if the change destroys something that may have no other copy, such as a Secret's value or a volume claim. */
   readonly isDestructive?: true;
-  /** Set if it depends on something that was not read. The text names the condition. */
+  /**
+   * Set if the consequence depends on data that was not read, such as Helm's last release. `text` names the condition.
+   */
   readonly isUncertain?: true;
 }
 
@@ -66,7 +68,8 @@ export function listConsequences(
 ): readonly Consequence[] {
   const liveObject = getUpToDateLiveObject(snapshot.live);
   if (liveObject === undefined) return [];
-  // A saved object has its keys in another order than the server's answer, and must give the same list.
+  // Sort the keys, so that a live object from a saved file and one from the API server give the consequences in the
+  // same order.
   const normalize = (object: Value): Value => sortKeysRecursively(withoutServerRecords(object));
   const whole = { path: [], before: normalize(liveObject), after: normalize(objectAfter) };
   const differences = [...splitDifference(whole, snapshot.kind.type, () => true)].filter((difference) =>
@@ -126,8 +129,8 @@ function toConsequence(snapshot: Snapshot, difference: DifferingField, text: str
 }
 
 /**
- * Lists the keyed lists whose common items change places. Managers own items and not their order, so no other
- * difference shows it.
+ * Finds the keyed lists whose common items change their order. The field-by-field difference matches items by key, and
+ * so misses a reordering.
  */
 function listReorderedLists(
   { path, before, after }: DifferingField,

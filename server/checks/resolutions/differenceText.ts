@@ -30,7 +30,9 @@ export function describeDifference({ path, before, after }: DifferingField): str
   if (!isCollection(before) || !isCollection(after)) return `changes ${name} ${describeReplacement(before, after)}`;
   const parts = listInnerChanges("", before, after);
   const hiddenCount = parts.length - maxInnerChanges;
-  return `changes ${name}: ${[...parts.slice(0, maxInnerChanges), ...(hiddenCount > 0 ? [`and ${hiddenCount} more`] : [])].join("; ")}`;
+  const shownParts = parts.slice(0, maxInnerChanges);
+  if (hiddenCount > 0) shownParts.push(`and ${hiddenCount} more`);
+  return `changes ${name}: ${shownParts.join("; ")}`;
 }
 
 const maxInnerChanges = 6;

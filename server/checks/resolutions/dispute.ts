@@ -1,4 +1,7 @@
-/** Finds the dispute behind a finding, and what is known of the other managers' habits. */
+/**
+ * Finds the dispute behind a finding: the field on which the file and another manager disagree, who changed it, and
+ * whether that manager is likely to write it again.
+ */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -61,8 +64,8 @@ const disputeCodes: readonly string[] = [
 ].map(({ code }) => code);
 
 /**
- * The codes of findings that the server refuses the object. Such a finding is a dispute only if it names another
- * manager.
+ * The codes of the findings that say the API server rejects the object. Such a finding is a dispute only if it names
+ * another manager.
  */
 const refusalCodes: readonly string[] = [invalidField.code, excludedField.code];
 
@@ -76,7 +79,10 @@ export function mayBeDisputed({
   return disputeCodes.includes(code) || (refusalCodes.includes(code) && managers.length > 0);
 }
 
-/** Undefined if the finding is of another kind, or if no other manager is involved in it. Memoized. */
+/**
+ * Finds the dispute behind a finding. Undefined if the finding's rule has no disputes, or if no other field manager is
+ * involved. Memoized.
+ */
 export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
   const isKnownCode = disputeCodes.includes(code) || refusalCodes.includes(code) || code === removesField.code;
   if (!isKnownCode || !snapshot.applier.decided) return undefined;

@@ -31,13 +31,13 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     proposals.find((proposal) => proposal.intent === intent);
   const forgetting = findProposal("leave")?.liveChange;
   if (forgetting !== undefined) {
-    const [command] = planCommands(snapshot, [forgetting]) ?? [];
+    const command = planCommands(snapshot, [forgetting])?.[0];
     return { advice: `To keep ${pronoun}, first ${lastAppliedRemovalInstruction}`, command };
   }
   if (leftovers.some(({ fate }) => fate !== "stays")) return { advice: keepAdvice };
   if (habit === "hand") {
     const { writes = [], liveChange } = findProposal("keep-mine") ?? {};
-    const [command] = (liveChange && planCommands(snapshot, [liveChange])) ?? [];
+    const command = liveChange && planCommands(snapshot, [liveChange])?.[0];
     return {
       advice: [...writes.map((write) => describeWritingDefault(snapshot, write)), keepAdvice].join(". "),
       command,

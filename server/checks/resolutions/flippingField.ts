@@ -12,8 +12,9 @@ import type { FieldConflict } from "../../../shared/ownership/prediction/predict
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 
 /**
- * Undefined if the field cannot be left to the other managers: if they are all people, who may not write it again, or
- * if it is a list or map, whose items a new cluster would lack.
+ * Returns the field as a conflict with the managers between which its ownership has flipped. Undefined if the field
+ * cannot be left to them: if they are all manual edits, which may not be repeated, or if the field is a list or map,
+ * whose items a new cluster would lack.
  */
 export function findFlippingField(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
   const { object, kind, live } = snapshot;

@@ -12,7 +12,10 @@ import type { Leftover } from "../../../shared/ownership/prediction/fields/lefto
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 
-/** A finding about another manager's field, with the evidence that orders its resolutions. */
+/**
+ * A field on which the file and another manager disagree, with the evidence that decides which resolution is
+ * recommended.
+ */
 export interface Dispute {
   readonly snapshot: Snapshot;
   readonly code: string;
@@ -31,8 +34,9 @@ export interface Dispute {
 }
 
 /**
- * What is known of the other managers. `rewrites`: there is evidence that they write the field again. `controller`:
- * only their role is known. `former`: they deployed this manifest before. `deployer`: they may still deploy it.
+ * How the field's other managers behave. `rewrites`: there is evidence that they write the field again. `controller`:
+ * they are controllers, without such evidence. `hand`: they are manual edits. `former`: they deployed this manifest
+ * before. `deployer`: they may still deploy it.
  */
 export type WriterHabit = "rewrites" | "controller" | "hand" | "former" | "deployer" | "unknown";
 
@@ -59,7 +63,7 @@ export type LiveChange =
   | { readonly kind: "restore-key"; readonly path: FieldPath }
   | { readonly kind: "remove"; readonly leftovers: readonly Leftover[] };
 
-/** An option of the next apply. It acts on every object of that apply. */
+/** An option of the next apply, such as `--force-conflicts`. It affects every object of that apply. */
 export type ApplyOption =
   | { readonly kind: "force" }
   | { readonly kind: "server-side" }

@@ -1,12 +1,13 @@
 /**
- * Says what a resolution does with the values and the manager at hand, so that a reader can tell two intents apart
- * without knowing their names. The field is not named: these words stand beside it.
+ * Words the effect of a resolution with the actual values and manager, such as "Overwrites the live 5 with your 3", so
+ * that a reader need not know the intents' names. The texts omit the disputed field's name, because the editor shows
+ * them next to that field.
  */
 
 import type { Offer } from "../../../shared/intents.ts";
 import type { Dispute, Proposal } from "./model.ts";
 
-/** The words for one dispute that all its offers share. */
+/** The formatted managers, values and field names that all offers of one dispute use in their texts. */
 export interface DisputeWords {
   /** The other managers. Undefined if the field's only other owners are old entries of the file's own applier. */
   readonly managers: string | undefined;
@@ -100,7 +101,10 @@ function describeDuration({ habit }: Dispute, { managers }: DisputeWords): strin
   return habit === "rewrites" ? `, until the next write by ${managers ?? "them"}` : "";
 }
 
-/** What an apply of the unchanged files would do to the field if it succeeded, to follow "Apply will". */
+/**
+ * Describes what an apply of the unchanged files would do to the field, phrased to follow "Apply will": "overwrite
+ * their 5". Undefined unless the apply overwrites or removes something.
+ */
 export function describeApplyEffect({ kind }: Dispute, { values, fields }: DisputeWords): string | undefined {
   if (kind === "extra") return `remove ${fields}`;
   if (kind === "lost-item") return "lose an item";

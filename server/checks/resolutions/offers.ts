@@ -134,7 +134,8 @@ function describeKeepingMine(
   if (kind === "lost-item") return "apply server-side";
   if (kind === "changed-key") return `restore ${name}`;
   if (options.some((option) => option.kind === "field-manager")) return "apply under the former manager name";
-  return `${values === undefined ? `overwrite the live ${name}` : `overwrite ${name} with ${values.sent}`}${describeDuration(dispute)}`;
+  const action = values === undefined ? `overwrite the live ${name}` : `overwrite ${name} with ${values.sent}`;
+  return action + describeDuration(dispute);
 }
 
 /**

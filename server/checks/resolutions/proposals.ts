@@ -94,8 +94,8 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
 }
 
 /**
- * Why force cannot get the file's value in. `invalid`: the server rejects it. `excluded`: a live field that stays
- * excludes it.
+ * Returns why even a forced apply cannot set the file's value. `invalid`: the API server rejects the value. `excluded`:
+ * it cannot be combined with a live field that the apply does not remove.
  */
 export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid" | "excluded" | undefined {
   if (kind !== "conflict") return undefined;

@@ -22,7 +22,8 @@ import type { Dispute } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 
 /**
- * The intent that the evidence asks for, among those for which `isAvailable` holds. Undefined if the user must choose.
+ * Returns the intent to recommend for a dispute, among those that are available and do no damage. Undefined if the
+ * evidence does not decide, so that the user must choose.
  */
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
   return listDecidedIntents(dispute).find((intent) => !doesDamage(dispute, intent) && isAvailable(intent));
@@ -33,7 +34,10 @@ function doesDamage({ snapshot, kind, field }: Dispute, intent: Intent): boolean
   return isSecretData(snapshot, field.path) || describeForceDamage(snapshot, field) !== undefined;
 }
 
-/** The intents that would be right, best first. */
+/**
+ * Lists the intents that suit the dispute, given who changed the field and how its other managers behave, best first.
+ * Empty if the user must choose.
+ */
 function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   const { snapshot, kind, field, authorship, habit } = dispute;
   if (kind === "lost-item") return ["keep-mine"];
@@ -92,7 +96,7 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
 /** The intents in the order in which the advice and the menus list them. */
 export function orderIntents(dispute: Dispute): readonly Intent[] {
   const { kind, authorship, habit, leftovers } = dispute;
-  // Keeping the file as it is destroys a Secret's only copy of these keys, so that comes last.
+  // The apply would delete Secret keys that may have no other copy, so `keep-mine` comes last.
   if (leftovers.some(({ fate }) => fate === "dropped")) return ["leave", "keep-mine"];
   if (kind === "extra")
     return habit === "hand"
@@ -100,7 +104,7 @@ export function orderIntents(dispute: Dispute): readonly Intent[] {
       : ["take-over", "keep-mine", "take-theirs", "leave"];
   if (habit === "former") return ["take-over", "keep-mine", "merge", "take-theirs", "leave"];
   if (habit === "rewrites") return ["merge", "leave", "take-theirs", "keep-mine"];
-  // A controller's single value may be out of date soon, so copying it comes last.
+  // A controller may soon change its scalar value again, so copying the value (`take-theirs`) comes last.
   if (habit === "controller" && !authorship.hasOwnEdit && !hasChildren(dispute.field.sent))
     return ["leave", "keep-mine", "take-theirs"];
   if (authorship.hasOwnEdit || habit === "hand") return ["merge", "keep-mine", "take-theirs", "leave"];
@@ -108,8 +112,8 @@ export function orderIntents(dispute: Dispute): readonly Intent[] {
 }
 
 /**
- * Whether both sides mean one value, and only spell it differently. 80 and "80" do not: in a port, one is a number and
- * the other a name.
+ * Whether the file's value and the live value are equivalent and differ only in notation, like `1Gi` and `1024Mi`. 80
+ * and "80" are not equivalent: in a port, one is a number and the other a name.
  */
 export function sendsLiveValue({ snapshot, field: { path, live, sent } }: Dispute): boolean {
   const causes =
@@ -146,8 +150,8 @@ function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute):
     if (role === "own") return true;
     const isInstalled = otherUnits.some((unit) => unit.presence !== "unknown" && unit.managers.includes(owner.manager));
     const wroteLater = lastOwnWrite !== undefined && owner.time !== undefined && owner.time > lastOwnWrite;
-    // Flux or Argo CD may still be running although none of its units was read. Only an apply by the current applier
-    // that it has not overwritten shows that it has stopped.
+    // Flux or Argo CD may still reconcile the object although none of its Kustomizations or Applications was read. The
+    // only evidence that it has stopped is an apply by the current applier that it has not overwritten.
     const mayReconcile = kind === "deployer" && lastOwnWrite === undefined;
     // An anonymous entry (kind `nobody`) may hold anyone's edit, so it does not count as a deployer that has stopped.
     return !isGuess && !isInstalled && !wroteLater && !mayReconcile && kind !== "nobody";

@@ -47,7 +47,10 @@ export interface SimulationFailure {
   readonly failure: string;
 }
 
-/** `prepared` is the dispute's snapshot after all steps, which may include those of other resolutions. */
+/**
+ * Simulates the apply after a proposal's steps, and returns its outcome or why it fails. `prepared` is the dispute's
+ * snapshot after those steps, and possibly after the steps of other resolutions.
+ */
 export function simulateResolution(
   dispute: Dispute,
   proposal: Proposal,
@@ -106,9 +109,10 @@ export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]):
  * Predicts the object after the apply, leaving out fields that the server refuses. Such a field has its own finding,
  * and would otherwise hide the effect of the resolution. Memoized.
  */
-export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefined = memoize((snapshot) =>
-  predictSettledState((predict(snapshot).verdict === "refused" && dropRefusedFields(snapshot)) || snapshot),
-);
+export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefined = memoize((snapshot) => {
+  const withoutRefusedFields = predict(snapshot).verdict === "refused" ? dropRefusedFields(snapshot) : undefined;
+  return predictSettledState(withoutRefusedFields ?? snapshot);
+});
 
 function reachesIntent(
   { kind, field, leftovers }: Dispute,

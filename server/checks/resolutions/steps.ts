@@ -15,8 +15,9 @@ import { planKeyRestoration } from "../rules/validity/changedKeys.ts";
 import type { ApplyOption, LiveChange } from "./model.ts";
 
 /**
- * Builds one command per kind of change, since a command is planned against the object as it is now. Undefined if one
- * cannot be built.
+ * Builds the kubectl commands for these changes to the live object. Changes of one kind share a command (except
+ * `restore-key`), because each command is planned against the current object, not against the previous command's
+ * result. Undefined if any command cannot be built.
  */
 export function planCommands(
   snapshot: Snapshot,

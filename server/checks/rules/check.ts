@@ -46,7 +46,10 @@ export function listProblems(snapshot: Snapshot): readonly Pick<Finding, "code" 
   return listDrafts(snapshot);
 }
 
-/** Memoized, because each fix simulation compares its result with these. */
+/**
+ * Lists the object's findings without messages and lazy advice, in text order. Memoized, because each simulated fix
+ * compares its findings with those of the original snapshot.
+ */
 const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listDrafts(getDecisiveSnapshot(snapshot));
@@ -59,7 +62,10 @@ const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = memoize((s
 
 const specificRules = rules.filter((rule) => rule !== applyFails);
 
-/** Gives a predicted failure a finding if it has none, unless the user has suppressed the one that explains it. */
+/**
+ * Reports `apply-fails` if the apply is predicted to fail and no finding says so, unless the user has suppressed the
+ * finding that explains the failure.
+ */
 function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]): readonly Draft[] {
   if (findings.some(reportsFailure)) return [];
   const failures = [...runRules(snapshot, [applyFails]).values()];
@@ -232,13 +238,9 @@ function toFinding(draft: Draft, snapshot?: Snapshot): Finding {
 function withoutHarmfulCommand(draft: Draft, snapshot: Snapshot | undefined): Draft {
   const harm = draft.command && findCommandHarm(draft.command.effect, snapshot);
   if (harm === undefined) return draft;
-  return {
-    ...draft,
-    command: undefined,
-    advice: [draft.adviceWithoutCommand ?? draft.advice ?? [], `No command is offered, because it would ${harm}`]
-      .flat()
-      .join(". "),
-  };
+  const advice = draft.adviceWithoutCommand ?? draft.advice;
+  const explanation = `No command is offered, because it would ${harm}`;
+  return { ...draft, command: undefined, advice: advice === undefined ? explanation : `${advice}. ${explanation}` };
 }
 
 function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Draft | undefined {

@@ -40,8 +40,8 @@ export function locateMissingFields(
 }
 
 /**
- * Says that the fields stay, unless that depends on a Helm release that was not read. `subject` names them and their
- * origin.
+ * Words the finding that the apply does not delete these live fields. It says "may" if that depends on a Helm release
+ * that was not read. `subject` names the fields and their origin.
  */
 export function describeStaying(
   snapshot: Snapshot,

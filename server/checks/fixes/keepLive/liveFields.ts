@@ -39,7 +39,7 @@ export interface LiveField {
   readonly path: FieldPath;
   readonly live: Value;
   readonly sent: Value | undefined;
-  /** Its owners, apart from the file's applier. */
+  /** The field's owners, apart from the file's applier. */
   readonly managers: readonly ManagedFieldsEntry[];
   /** Whether a controller owns the field, and so will change the value again. */
   readonly isMoving: boolean;
@@ -158,7 +158,10 @@ function withOwnChanges(snapshot: Snapshot, field: LiveField): LiveField | undef
   return merged === undefined ? undefined : { ...field, live: merged };
 }
 
-/** Says where a value comes from that the apply would change, and that is not known as an edit by hand. */
+/**
+ * Describes the origin of a live value that the apply would change and that is not a known manual edit: another
+ * manager, or no recorded owner. Undefined if neither applies.
+ */
 function describeOtherOrigin(
   snapshot: Snapshot,
   live: LiveObject,
@@ -231,7 +234,7 @@ function toLiveField(
   ];
 }
 
-/** Why a value is never written, even on request. */
+/** Returns the reason why a live value must not be written to the file even on request; undefined if there is none. */
 function findObstacle({ object, kind }: Snapshot, { path, live }: LiveField): string | undefined {
   const mayBeSecret = hasSecretValues(object) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
   if (mayBeSecret || containsMaskToken(live))

@@ -37,7 +37,7 @@ export interface FieldChange {
   readonly live: Value | undefined;
 }
 
-/** The edits of the manifest's document; undefined if its text cannot be edited that way. */
+/** Builds the text edits that make one change in the manifest; undefined if its text cannot be edited that way. */
 export function buildLiveValueEdits(snapshot: Snapshot, change: FieldChange): readonly TextEdit[] | undefined {
   return buildChangeEdits(snapshot, [change]);
 }
@@ -63,8 +63,8 @@ function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): 
   const document = parseYamlDocumentAt(text, root.start);
   if (document?.root === undefined || document.start + document.root.end < root.end || changes.some(holdsMaskedValue))
     return undefined;
-  // The items of a List do not start at the document's root. The text's own value is edited, since the snapshot's may
-  // be masked.
+  // Find the object's place in the document, since an item of a `kind: List` is not at the root. Edit the value parsed
+  // from the text, because the snapshot's value may have masked Secret data.
   const keys = findKeyPathAtOffset(document.root, root.start - document.start);
   const editedObject = changes
     .flatMap((change) => listWrittenChanges(snapshot, change))
@@ -80,7 +80,10 @@ export function holdsMaskedValue({ live }: FieldChange): boolean {
   return live !== undefined && containsMaskToken(live);
 }
 
-/** A new list item goes to its position in `liveObject`, and otherwise to the end. */
+/**
+ * Returns `object` with one field set or removed. A new list item is inserted at the position that it has in
+ * `liveObject`, or else at the end.
+ */
 export function withLiveValue(object: Value, { path, live }: FieldChange, type: SchemaType, liveObject?: Value): Value {
   const existingPath = findExistingPathPrefix(object, path, type);
   const keys = toKeyPath(object, existingPath, type) ?? [];

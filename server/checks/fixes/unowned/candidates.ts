@@ -72,8 +72,8 @@ interface UnownedFieldSearch {
   readonly entries: readonly ManagedFieldsEntry[];
   readonly serverSetFields: FieldSet;
   /**
-   * By printed path: the keys of `stringData` that the applier still owns, while another manager holds the stored
-   * value.
+   * The owners of a Secret's `data.KEY`, by the printed path of `stringData.KEY`, for each key that the manifest
+   * overwrites through `stringData`.
    */
   readonly overwrittenSecretKeys: ReadonlyMap<string, readonly ManagedFieldsEntry[]>;
 }

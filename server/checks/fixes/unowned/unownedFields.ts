@@ -59,7 +59,7 @@ export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "caus
   readonly lack: string | undefined;
   /** The command to run before the first apply without the field, which would reset it otherwise. */
   readonly command: AdvisedCommand | undefined;
-  /** Whether that apply resets or deletes the live value, and no command prevents it. */
+  /** Whether the first apply without the field resets or deletes its live value, and no command prevents that. */
   readonly changesLiveValue: boolean;
 }
 
@@ -83,11 +83,9 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
     const { path, cause, owners } = candidate;
     const needsCommand = liveChangeReasons.has(path) && keepsWritingField(snapshot, { path, managers: owners });
     const isPinnedVersion = printPath(path) === ".metadata.resourceVersion" && lastAppliedPinsResourceVersion(snapshot);
-    const command = isPinnedVersion
-      ? buildLastAppliedRemoval(snapshot)
-      : needsCommand
-        ? findResetPrevention(snapshot, path)?.command
-        : undefined;
+    let command: AdvisedCommand | undefined;
+    if (isPinnedVersion) command = buildLastAppliedRemoval(snapshot);
+    else if (needsCommand) command = findResetPrevention(snapshot, path)?.command;
     const liveChangeReason = command === undefined ? liveChangeReasons.get(path) : undefined;
     const reasonToKeep = lockReasons.get(path) ?? liveChangeReason ?? risksByCandidate.get(candidate);
     const ownerText = owners.length === 0 ? undefined : `set by ${formatOwnerNames(snapshot, owners)}`;
@@ -248,7 +246,8 @@ function describeMissingField(snapshot: Snapshot, candidate: UnownedFieldCandida
 
 /** Summarizes what a new object created from the file would lack once the fields selected for removal are removed. */
 export function describeWhatNewClusterLacks(fields: readonly Pick<UnownedField, "state" | "lack">[]): string {
-  const missingFields = new Set(fields.flatMap(({ state, lack }) => (state === "ticked" ? (lack ?? []) : [])));
+  const missingFields = new Set<string>();
+  for (const { state, lack } of fields) if (state === "ticked" && lack !== undefined) missingFields.add(lack);
   if (missingFields.size > 0) return `A new cluster would lack ${formatList([...missingFields], 8)}`;
   return fields.some(({ state }) => state === "ticked")
     ? "The file still creates the same object on a new cluster"

@@ -16,8 +16,8 @@ import { formatList } from "../../../../shared/util/text.ts";
 import { listFilledSecretKeys } from "./secrets.ts";
 
 /**
- * Turns a Secret's `none` fate into `lost` if it has keys that were written in the cluster, which no apply would
- * restore.
+ * Corrects the verdict on deleting a Secret from `none` (holds no data) to `lost` if it has keys that were written in
+ * the cluster, which no apply would restore.
  */
 export function withFilledSecretKeys(fate: DataFate, live: Value): DataFate {
   const keys = fate.kind === "none" && stringAt(live, "kind") === "Secret" ? listFilledSecretKeys(live) : [];

@@ -17,8 +17,8 @@ import {
 import { groupBy } from "../../../../shared/util/collections.ts";
 
 /**
- * The patch guards itself with a `test` of each entry that it touches. Testing `resourceVersion` instead would fail
- * after any status write.
+ * Builds the JSON patch command that sets the `apiVersion` of `oldEntries` to the manifest's. The patch has a `test`
+ * for each entry that it changes, because a test of `resourceVersion` would fail after any status write.
  */
 export function buildEntryVersionRepair(
   snapshot: Snapshot,

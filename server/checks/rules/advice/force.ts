@@ -61,8 +61,9 @@ export function adviseForce(advice: string, adviceWithoutForce = "Use the live v
 }
 
 /**
- * Advises on a conflict with an edit by hand. Force is listed first because only force ends the conflict: after copying
- * the live value, the editor's manager still owns the field, and the file's next change to it conflicts again.
+ * Advises on a conflict with a manual edit. Force is listed first because only force ends the conflict: after copying
+ * the live value, the edit's field manager (such as `kubectl-edit`) still owns the field, and the file's next change to
+ * it conflicts again.
  */
 export function adviseOnManualEdit(forceOption: string, acceptance: string): string {
   return `To undo that edit, apply once with ${forceOption}. To keep it, ${acceptance}`;

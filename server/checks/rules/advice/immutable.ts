@@ -73,7 +73,7 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
     };
   const manifest = snapshot.object.value;
   const liveObject = getUpToDateLiveObject(snapshot.live);
-  // A new object starts with the file's count, even if another manager scaled the old one.
+  // A recreated workload starts with the file's replica count, even if another manager scaled the old one.
   const liveReplicas = readReplicas(liveObject) ?? 0;
   const newReplicas = readReplicas(manifest) ?? liveReplicas;
   if (newReplicas < liveReplicas && deletesClaims(manifest, "whenScaled"))

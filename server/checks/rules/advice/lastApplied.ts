@@ -34,9 +34,9 @@ import { buildKubectlPipeline } from "./tool.ts";
 export const lastAppliedRemovalInstruction = "make kubectl forget that it set this field";
 
 /**
- * Builds the command for `paths` and for the other fields that are left to their owners. `set-last-applied -f FILE`
- * would be shorter, but it also removes every other field that the file has dropped, and no apply would then delete
- * those.
+ * Builds the command that removes `paths` from the last-applied annotation, along with the other fields that the file
+ * leaves to other managers. `set-last-applied -f FILE` would be shorter, but it also removes every other field that the
+ * file has dropped, and no apply would then delete those.
  */
 export function buildLastAppliedRemoval(
   snapshot: Snapshot,
@@ -71,14 +71,14 @@ export function buildOverdueRemoval(snapshot: Snapshot): AdvisedCommand | undefi
   return command && { ...command, runsFirst: true };
 }
 
-/** The last-applied object after the command for `paths`. */
+/** Predicts the last-applied annotation's content after the command of `buildLastAppliedRemoval` has run. */
 function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Value {
   return withoutFields(readLastApplied(snapshot), [...listFieldsForOwners(snapshot), ...paths], snapshot.kind.type);
 }
 
 /**
- * Whether a client-side apply removes a field only because it once sent it, although a program has taken all of it over
- * since.
+ * Whether a client-side apply would delete a field only because the last-applied annotation has it, although
+ * controllers or other programs now own every part of the field.
  */
 export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<RemovedField, "path" | "others">): boolean {
   // Former deployers do not count: they own the field only because this manifest once had it, so the user's removal
@@ -109,16 +109,15 @@ export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<Removed
  * annotation is harmless while the file still has it.
  */
 const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
-  const overwritten = listOverwrittenFields(snapshot).flatMap(({ path, managers }) =>
-    areAllAutomaticWriters(snapshot, managers) ? [{ path, others: managers }] : [],
-  );
+  const overwritten = listOverwrittenFields(snapshot)
+    .filter(({ managers }) => areAllAutomaticWriters(snapshot, managers))
+    .map(({ path, managers }) => ({ path, others: managers }));
   const fields = [...findDroppedFields(snapshot).removed, ...overwritten].filter((candidate) =>
     isLeftToOwner(snapshot, candidate),
   );
-  return [
-    ...fields.map(({ path }) => path),
-    ...(lastAppliedPinsResourceVersion(snapshot) ? [fieldPath("metadata", "resourceVersion")] : []),
-  ];
+  const paths = fields.map(({ path }) => path);
+  if (lastAppliedPinsResourceVersion(snapshot)) paths.push(fieldPath("metadata", "resourceVersion"));
+  return paths;
 });
 
 function readLastApplied({ live }: Snapshot): Value {
@@ -137,7 +136,7 @@ function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[
   const paths = [...new Map(outermostPaths.map((path) => [printPath(path), path]))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, path]) => path);
-  const keyPaths = paths.flatMap((path) => [toKeyPath(lastApplied, path, type) ?? []]);
+  const keyPaths = paths.map((path) => toKeyPath(lastApplied, path, type) ?? []);
   if (paths.length === 0 || keyPaths.some(({ length }) => length === 0)) return undefined;
   if (keyPaths.flat().every((key) => typeof key === "string"))
     return [

@@ -80,8 +80,10 @@ export function findOptOutAnnotation(snapshot: Snapshot, owners: Owners): FieldV
 export function advisePlatformOptOut(snapshot: Snapshot, owners: Owners): Advice | undefined {
   const { applier } = snapshot;
   const optOut = findOptOut(snapshot, owners);
-  if (optOut === undefined)
-    return owners.flatMap(({ manager }) => findAddOnAdvice(manager) ?? []).map((advice) => ({ advice }))[0];
+  if (optOut === undefined) {
+    const addOnAdvice = owners.map(({ manager }) => findAddOnAdvice(manager)).find((text) => text !== undefined);
+    return addOnAdvice === undefined ? undefined : { advice: addOnAdvice };
+  }
   const [key, value] = optOut.annotation;
   // The platform still owns its fields after the opt-out, so one forced apply is needed.
   const forceOption = applier.decided && applier.force === false ? getForceOption(snapshot) : undefined;

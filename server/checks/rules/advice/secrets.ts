@@ -25,7 +25,10 @@ export interface FilledSecretKey {
   readonly owners: readonly ManagedFieldsEntry[];
 }
 
-/** Lists the keys that a program or a person wrote, and that neither came from a manifest nor will be written again. */
+/**
+ * Lists the keys of a live Secret whose value may have no other copy: a program or a person wrote it in the cluster, no
+ * manifest has it, and no controller is known to write it again.
+ */
 export function listFilledSecretKeys(secret: Value | undefined): readonly FilledSecretKey[] {
   const data = valueAt(secret, "data");
   if (secret === undefined || !hasSecretKind(secret) || !isMap(data)) return [];
@@ -42,7 +45,8 @@ export function listFilledSecretKeys(secret: Value | undefined): readonly Filled
 }
 
 /**
- * Whether a person chose a Secret's value, by editing or creating the object, so that no program's only copy is in it.
+ * Whether all owners of a Secret's key are manual edits or creations of the object, as opposed to a program that may
+ * have generated the value and kept no copy.
  */
 export function wasWrittenByPerson(context: RoleContext, owners: readonly ManagedFieldsEntry[]): boolean {
   return owners.every((owner) => getManagerRole(context, owner) === "hand" || writesWholeObjects(owner.manager));

@@ -16,7 +16,7 @@ import type { AppliedCrd } from "../../../../shared/ownership/model/commandEffec
 import { listCrdVersions } from "../../../../shared/ownership/refusals/crdMerging.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 
-/** Describes the harm, to follow "it would"; undefined if there is none. */
+/** Describes the harm of force-applying the CRDs, phrased to follow "it would"; undefined if there is none. */
 export function findCrdApplyHarm(crds: readonly AppliedCrd[]): string | undefined {
   for (const { manifest, live } of crds) {
     const name = stringAt(manifest, "metadata", "name");
@@ -27,7 +27,10 @@ export function findCrdApplyHarm(crds: readonly AppliedCrd[]): string | undefine
   return undefined;
 }
 
-/** Memoized, because schemas are large and the judgement is repeated on each keystroke. */
+/**
+ * Finds the first loss from replacing a live CRD with the manifest's. Memoized, because schemas are large and the check
+ * runs on each keystroke.
+ */
 const findLoss = memoize((manifest: ValueMap) => memoize((live: ValueMap) => listLosses(manifest, live).slice(0, 1)));
 
 function listLosses(manifest: Value, live: Value): readonly string[] {

@@ -1,7 +1,7 @@
 /**
- * Judges a command by the deployer's next run after it, with all rules.
- * Invariant: no command is offered after which that run loses data, cuts replicas or drops a finalizer, unless it would
- * do so anyway. The user's severities and suppressions hide no harm.
+ * Checks whether an advised command is harmful, by simulating it and running all rules on the deployer's next apply.
+ * Invariant: no command is offered after which that apply loses data, cuts replicas or drops a finalizer, unless it
+ * would do so anyway. The user's severities and suppressions do not affect this check.
  */
 
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -90,8 +90,8 @@ export function findNextRunHarm(before: Snapshot, after: Snapshot): string | und
 }
 
 /**
- * The harm of a first server-side apply, after which the tool merges the old entries and applies again. `result` is the
- * object after all that.
+ * Describes the harm of migrating to server-side apply, in which the tool applies, merges the client-side managedFields
+ * entries into its own, and applies again. `result` is the object after the migration.
  */
 export function findMigrationHarm(snapshot: Snapshot, applier: DecidedApplier, result: Value): string | undefined {
   const live = getUpToDateLiveObject(snapshot.live);
@@ -157,8 +157,8 @@ function listLosses(snapshot: Snapshot): readonly UnfilteredFinding[] {
 type UnfilteredFinding = RuleFinding & { readonly code: string };
 
 /**
- * What all rules report, with their default severities and without suppressions. Their own commands are not judged in
- * turn.
+ * Lists the findings of all rules, with their default severities and without the user's suppressions. The commands in
+ * these findings are not checked for harm, which would recurse.
  */
 const listUnfilteredFindings: (snapshot: Snapshot) => readonly UnfilteredFinding[] = memoize((snapshot) => {
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listUnfilteredFindings(getDecisiveSnapshot(snapshot));

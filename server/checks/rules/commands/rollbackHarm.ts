@@ -1,6 +1,6 @@
 /**
- * Judges `helm rollback`, which deletes the objects that the restored revision lacks and writes its values over the
- * others. Counterpart in Go: `performRollback`.
+ * Checks whether `helm rollback` is harmful. A rollback deletes the objects that the restored revision lacks, and
+ * writes that revision's values over the others. See `performRollback` in Helm's source.
  */
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -13,7 +13,7 @@ import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
 
-/** Describes the harm, to follow "it would"; undefined if there is none. */
+/** Describes the data or replicas that a rollback loses, phrased to follow "it would"; undefined if it loses none. */
 export function findRollbackHarm(objects: readonly RolledBackObject[], evidence: DataEvidence): string | undefined {
   const losses = objects.map((object) => describeLostData(object, evidence));
   return [...losses, ...objects.map(describeReplicaCut)].find((harm) => harm !== undefined);

@@ -19,7 +19,10 @@ export function isLiveObjectEffect(effect: CommandEffect): effect is LiveObjectE
   return effect.kind === "jsonPatch" || effect.kind === "mergePatch" || effect.kind === "delete";
 }
 
-/** Undefined if there is no live object, or if the API server would refuse the command. */
+/**
+ * Returns the snapshot after a command has patched or deleted the live object. Undefined if there is no live object, or
+ * if the API server would refuse the command.
+ */
 export function simulateCommand(snapshot: Snapshot, effect: LiveObjectEffect): Snapshot | undefined {
   const { live } = snapshot;
   if (!("live" in live)) return undefined;
@@ -89,10 +92,9 @@ function listRefusedPaths(snapshot: Snapshot, liveObject: Value, objectAfter: Va
     kind,
     live: liveObject,
   });
-  return [
-    ...findInvalidFieldsInUpdate(snapshot, liveObject, objectAfter),
-    ...(immutableChange ? [immutableChange] : []),
-  ].map(({ path }) => path);
+  const paths = findInvalidFieldsInUpdate(snapshot, liveObject, objectAfter).map(({ path }) => path);
+  if (immutableChange) paths.push(immutableChange.path);
+  return paths;
 }
 
 function applyPatch(object: Value, effect: PatchEffect): Value | undefined {

@@ -81,8 +81,8 @@ function listUnseenFields(snapshot: Snapshot): readonly FieldPath[] {
 }
 
 /**
- * Tells an edit of the file from a change in the cluster: by the last-applied annotation, or else by who owns the
- * field.
+ * Whether a field differs from the live object because the user edited the file, and not because it was changed in the
+ * cluster. Decided by the last-applied annotation, or else by who owns the field.
  */
 function isEdited(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, kind, object, applier } = snapshot;
@@ -91,8 +91,8 @@ function isEdited(snapshot: Snapshot, path: FieldPath): boolean {
     !equalValues(valueAtPath(a ?? null, path, kind.type) ?? null, valueAtPath(b ?? null, path, kind.type) ?? null);
   if (!differsIn(live.live.object, predict(snapshot).result?.object)) return false;
   const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
-  // Ownership proves nothing for a list that is ignored for a manager: that manager owns the list, whether it or the
-  // user changed it last.
+  // For a list that `managedFieldsManagers` ignores, ownership does not show who changed it: the ignored manager owns
+  // the whole list, even if the difference is the user's edit.
   if (lastApplied === undefined && findListIgnoredForManager(snapshot, path) !== undefined) return false;
   return lastApplied === undefined
     ? !listOverwrittenFields(snapshot).some((field) => isAtOrBelow(field.path, path) || isAtOrBelow(path, field.path))

@@ -49,10 +49,8 @@ export const releaseOwnership: Rule = {
         ? `${wasHook ? "was created as a hook, and so" : "exists and"} is not part of release ${policy?.release?.name}`
         : `belongs to release ${otherRelease.name} in namespace ${otherRelease.namespace}`;
     // A client-side upgrade would leave the hook annotation on the adopted object.
-    const edits: readonly MetadataEdit[] = [
-      ...errors,
-      ...(wasHook ? [{ section: "annotations", key: hookAnnotation, value: null } as const] : []),
-    ];
+    const edits: MetadataEdit[] = [...errors];
+    if (wasHook) edits.push({ section: "annotations", key: hookAnnotation, value: null });
     const line = buildReleaseAdoptionCommand(
       { ...live, namespace: stringAt(live.live.object, "metadata", "namespace") },
       edits,
@@ -77,7 +75,7 @@ export const releaseOwnership: Rule = {
   },
 };
 
-/** A null value removes the key. */
+/** A label or annotation to set on the live object. A null value removes it. */
 type MetadataEdit = Omit<HelmReleaseMetadataEntry, "value"> & { readonly value: string | null };
 
 /**
@@ -88,13 +86,13 @@ function buildReleaseAdoptionCommand(
   target: KubectlObjectTarget,
   entries: readonly MetadataEdit[],
 ): string | undefined {
-  const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
+  const commands: (string | undefined)[] = [];
+  for (const [section, verb] of Object.entries({ labels: "label", annotations: "annotate" })) {
     const pairs = entries
-      .filter((entry) => entry.section === map)
+      .filter((entry) => entry.section === section)
       .map(({ key, value }) => (value === null ? `${key}-` : `${key}=${value}`));
-    return pairs.length === 0
-      ? []
-      : [composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])];
-  });
+    if (pairs.length > 0)
+      commands.push(composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs]));
+  }
   return commands.includes(undefined) ? undefined : commands.join(" && ");
 }

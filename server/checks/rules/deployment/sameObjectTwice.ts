@@ -39,10 +39,12 @@ export const sameObjectTwice: Rule = {
       return;
     }
     const lostFields = listFieldsOnlyInEarlierCopy(snapshot);
+    const placeInSameSource = snapshot.rendered === undefined ? "above" : "rendered earlier";
+    const earlierPlace = beforeIn === undefined ? placeInSameSource : `in ${beforeIn}`;
     const detail =
       lostFields.length === 0
         ? `write this object twice: ${earlierSource} defines it earlier, and this one wins`
-        : `delete ${formatFieldPaths(lostFields)}: only ${beforeIn === undefined ? `the same object ${snapshot.rendered === undefined ? "above" : "rendered earlier"}` : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
+        : `delete ${formatFieldPaths(lostFields)}: only the same object ${earlierPlace} has ${pluralize(lostFields.length, "it", "them")}`;
     // Two files that kubectl applies server-side can each own a part of the object, under different field managers. A
     // deployer cannot do that, since it applies all its files as one manager.
     const { applier, policy, rendered } = snapshot;

@@ -62,8 +62,8 @@ export const staysOutOfSync: Rule = {
         consequence,
       });
     }
-    // Most of these risks already have another rule's warning on the same field, which takes precedence over the
-    // finding below.
+    // Next, report a field that may become OutOfSync again later. Usually another rule warns about the same field, and
+    // that warning then takes precedence over this finding.
     const isCompared =
       snapshot.policy?.comparison?.decidesApply && describeHelmOrArgoHook(snapshot.object.value) === undefined;
     const risk =

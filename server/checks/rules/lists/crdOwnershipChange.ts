@@ -121,8 +121,9 @@ function describeRemovedVersions(
  */
 function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonly string[]): Advice {
   const versions = listAt(getUpToDateLiveObject(snapshot.live), "spec", "versions");
-  const [storageVersion] = versions.flatMap((version) =>
-    valueAt(version, "storage") === true ? stringAt(version, "name") : [],
+  const storageVersion = stringAt(
+    versions.find((version) => valueAt(version, "storage") === true),
+    "name",
   );
   if (storageVersion === undefined || removedVersionNames.includes(storageVersion))
     return {

@@ -33,20 +33,16 @@ export const lostItem: Rule = {
     if (!applier.decided || applier.with === "server-side" || live.state !== "live" || result === undefined) return;
     if (kind.schemaSource === "deduced") return;
     // Treat duplicate items as already reported, since the duplicate-item rule covers them.
-    const reportedPaths = findValidationErrors(snapshot).flatMap((validationError) =>
-      validationError.kind === "duplicate" ? [getValidationErrorPath(validationError)] : [],
-    );
+    const reportedPaths = findValidationErrors(snapshot)
+      .filter((validationError) => validationError.kind === "duplicate")
+      .map((validationError) => getValidationErrorPath(validationError));
     for (const path of iteratePaths(
       difference(computeAppliedLeafFields([object.value], kind), computeAppliedLeafFields([result.object], kind)),
     )) {
       const existingDepth = findExistingPathPrefix(result.object, path, kind.type).length;
       // If the whole list is lost, report its items.
-      const itemPath = path.slice(
-        0,
-        path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key"
-          ? existingDepth + 2
-          : existingDepth + 1,
-      );
+      const isWholeListLost = path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key";
+      const itemPath = path.slice(0, existingDepth + (isWholeListLost ? 2 : 1));
       if (
         itemPath.at(-1)?.kind !== "key" ||
         reportedPaths.some((reportedPath) => equalPaths(reportedPath, itemPath)) ||

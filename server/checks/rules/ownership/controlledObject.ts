@@ -86,10 +86,10 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
     (lead, entry) => lead + (isPlatform(entry) ? 1 : -1) * size(leaves(entry.fields)),
     0,
   );
-  // On a small object, an operator can own more fields than the applier just by filling in a few, so require a larger
-  // lead.
+  // On a small object, an operator can own more fields than the applier just by filling in a few. So if the applier has
+  // an entry, the platform must own over `maxFilledInFields` fields more than all other managers.
   if (platformLead <= (findAppliersManagedFieldsEntry(snapshot) === undefined ? 0 : maxFilledInFields)) return [];
-  // Which values differ does not depend on the tool, so an undecided applier can be replaced by any.
+  // If the applier is unknown, assume a forced kubectl apply: which values differ does not depend on the tool.
   const forcingApplier = {
     decided: true,
     manager: "kubectl",
@@ -101,7 +101,7 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
   const contestedFields = applier.decided
     ? [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)]
     : listOverwrittenFields({ ...snapshot, applier: forcingApplier });
-  return contestedFields.flatMap((field) =>
-    field.managers.some(isPlatform) ? { ...field, managers: field.managers.filter(isPlatform) } : [],
-  );
+  return contestedFields
+    .filter(({ managers }) => managers.some(isPlatform))
+    .map((field) => ({ ...field, managers: field.managers.filter(isPlatform) }));
 }

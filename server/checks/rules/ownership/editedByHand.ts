@@ -38,8 +38,8 @@ export const editedByHand: Rule = {
   check(snapshot, { result }, report) {
     if (!snapshot.applier.decided) return;
     const edits = findManualEdits(snapshot);
-    // An unforced server-side apply fails instead of reverting the edit, except through a Secret's stringData. Without
-    // a reportable conflict or a result, the outcome is unknown.
+    // An unforced server-side apply usually conflicts with a manual edit instead of reverting it. It counts as
+    // reverting only if it is predicted to succeed, as when it overwrites a Secret's key through `stringData`.
     const revertsEdits =
       snapshot.applier.with !== "server-side" || snapshot.applier.force === true || result !== undefined;
     // For a custom resource Helm 3 sends only what changed in the chart.

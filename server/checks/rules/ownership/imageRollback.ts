@@ -62,7 +62,8 @@ function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: s
   const { applier, policy } = snapshot;
   const isReconciler =
     (policy !== undefined && !policy.isCommand) || (applier.decided && forcesConflicts(applier.manager, "server-side"));
-  // A partial manifest is completed elsewhere, and an overlay there usually sets the image.
+  // Skip a partial manifest, whose image is usually set by an overlay, and an image that the file had earlier, since
+  // the user then rolled back on purpose.
   return !isReconciler && !isPartialManifest(snapshot) && !listEarlierValues(snapshot, path).includes(runningImage);
 }
 

@@ -97,14 +97,11 @@ function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
       hasPlaceholderAtOrBelow(object, listPath, kind.type)
     )
       return [];
+    const claimedFieldSets = [manifestFields, ...live.live.managedFields.map(({ fields }) => fields)];
     const items = listValueChildren(liveList, type)
-      .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...listPath, element] }]))
-      .filter(
-        ({ path }) =>
-          ![manifestFields, ...live.live.managedFields.map(({ fields }) => fields)].some((fieldSet) =>
-            hasAtOrBelow(fieldSet, path),
-          ),
-      );
+      .filter(({ element }) => element.kind !== "index")
+      .map(({ element }) => ({ path: [...listPath, element] }))
+      .filter(({ path }) => !claimedFieldSets.some((fieldSet) => hasAtOrBelow(fieldSet, path)));
     if (items[0] === undefined) return [];
     const detail = `delete ${formatFieldPaths(items)}: the last apply set ${formatShortFieldPath(listPath)} as a whole, and no apply removes its items now`;
     return { path: items[0].path, verdict: "keeps", detail, managers: [applierEntry] };

@@ -57,12 +57,10 @@ export const secretInAnnotation: Rule = {
     const lacksAnnotation =
       live.state === "absent" || (live.state === "live" && readLastAppliedObject(live.live) === undefined);
     if (!lacksAnnotation) return;
-    if (
-      ![valueAt(object.value, "data"), valueAt(object.value, "stringData")].some(
-        (values) => isMap(values) && values.size > 0,
-      )
-    )
-      return;
+    const hasValues = [valueAt(object.value, "data"), valueAt(object.value, "stringData")].some(
+      (values) => isMap(values) && values.size > 0,
+    );
+    if (!hasValues) return;
     report({
       path: fieldPath("kind"),
       verdict: "note",

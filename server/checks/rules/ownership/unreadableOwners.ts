@@ -74,7 +74,10 @@ export const unreadableOwners: Rule = {
   },
 };
 
-/** The command repairs all blocking entries, since the apply fails as long as one remains. */
+/**
+ * Builds the finding for a managedFields entry whose API version makes every server-side apply fail. Its command
+ * repairs all such entries, since the apply fails as long as one remains.
+ */
 function describeBlockingEntry(snapshot: Snapshot, { entry, unfitPath }: BlockingEntry): RuleFinding {
   const { object, kind } = snapshot;
   const entries = findEntriesBlockingApply(snapshot).map((blockingEntry) => blockingEntry.entry);

@@ -59,7 +59,7 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
   const leftovers = findDeployerLeftovers(snapshot);
   if (leftovers.length === 0) return [];
   const { removed } = findDroppedFields(snapshot);
-  // `excluded-field` reports a live field that excludes one of the manifest.
+  // Skip a live field that cannot be combined with a field of the manifest: the `excluded-field` rule reports it.
   const exclusions = findExclusiveFieldPairs(snapshot);
   const unreported = leftovers
     .filter(({ path, fate }) => fate !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
@@ -129,9 +129,6 @@ function nameOrigin(snapshot: Snapshot, leftover: Leftover): string {
   const name = getManagerDisplayName(owner, names);
   if (ownsLastAppliedAnnotation(owner) && getManagerTool(owner.manager) === "kubectl") return "a client-side apply";
   if (role === "deployer") return nameFormerDeployer(snapshot, owner);
-  return name === "Helm"
-    ? "an older release"
-    : name.startsWith('"')
-      ? `older writes as ${owner.manager}`
-      : `an older ${name}`;
+  if (name === "Helm") return "an older release";
+  return name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name}`;
 }

@@ -34,7 +34,10 @@ function listDeletedKeys(snapshot: Snapshot): readonly ChangedKey[] {
   return keys.length === 0 || isPartialManifest(snapshot) ? [] : keys;
 }
 
-/** The deleted keys of the finding at `path`, if a resolution can keep them. */
+/**
+ * Lists the Secret keys that the apply deletes, for the finding at `path`. Empty unless editing the last-applied
+ * annotation can keep them.
+ */
 export function listDroppedSecretKeys(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
   const keys = canForgetKeys(snapshot) ? listDeletedKeys(snapshot) : [];
   if (keys[0] === undefined || !equalPaths(keys[0].path, path)) return [];
@@ -45,7 +48,10 @@ export function listDroppedSecretKeys(snapshot: Snapshot, path: FieldPath): read
   );
 }
 
-/** Whether editing the last-applied annotation is the way to keep a key. A deployer with ignore rules has its own. */
+/**
+ * Whether removing a key from the last-applied annotation is the way to stop the apply from deleting it. False for a
+ * deployer with ignore rules, such as Argo CD, where an ignore rule is advised instead.
+ */
 function canForgetKeys({ applier, policy }: Snapshot): boolean {
   return applier.decided && applier.with === "client-side" && policy?.advice?.ignoreField === undefined;
 }
@@ -64,8 +70,7 @@ export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly Rule
 
 /**
  * Lists the keys that the file overwrites through `stringData` while a controller owns them in `data`. The merge sees
- * two different fields, and so reports no overwrite. Unlike a filled key, such a value is not lost: the controller
- * writes it again.
+ * two different fields, and so reports no overwrite. Such a value is not lost, because the controller writes it again.
  */
 export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflict[] {
   const { object, live } = snapshot;
@@ -96,7 +101,10 @@ interface ChangedKey extends FilledSecretKey {
   readonly path: FieldPath;
 }
 
-/** `keys` defaults to the filled keys of the live object. */
+/**
+ * Lists those of `keys` that the apply deletes or overwrites. `keys` defaults to the live Secret's keys whose value may
+ * have no other copy.
+ */
 function listChangedKeys(snapshot: Snapshot, keys?: readonly FilledSecretKey[]): readonly ChangedKey[] {
   const { applier, object, kind, live } = snapshot;
   if (
@@ -143,8 +151,8 @@ function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: str
 }
 
 /**
- * Advises how to keep a key where no resolution can, because the cure is an option of the deployer or another Secret.
- * Empty for a key that the file overwrites, and for one that kubectl can forget: those are disputes.
+ * Advises how to keep a Secret's key by a deployer option or by moving it to another Secret. Empty for a key that the
+ * file overwrites, or that can be removed from the last-applied annotation: the dispute's resolutions give that advice.
  */
 function adviseOnKeeping(snapshot: Snapshot, { sent }: ChangedKey, count: number): Advice {
   const isInFile = sent !== undefined;

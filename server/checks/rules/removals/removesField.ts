@@ -162,8 +162,9 @@ function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedFi
   const pronoun = pluralize(group.length, "it", "them");
   const leftFields = group.filter((removedField) => isLeftToOwner(snapshot, removedField));
   if (leftFields.length > 0) {
-    const kept =
-      group.length > 1 ? formatFieldPaths(leftFields) : typeof becomes === "string" ? "it" : formatShortValue(live, 40);
+    let kept = "it";
+    if (group.length > 1) kept = formatFieldPaths(leftFields);
+    else if (typeof becomes !== "string") kept = formatShortValue(live, 40);
     return {
       advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`,
       command: buildOverdueRemoval(snapshot),

@@ -111,13 +111,14 @@ export function describePrunedObjects(
   const deletedNames = deletedObjects.map(describeDeletedObject);
   const { unit, cause: otherCause } = deletedObjects.find((object) => object.cause === undefined) ?? firstDeletedObject;
   const cause = otherCause ?? `${pluralize(deletedNames.length, "it is", "they are")} no longer part of ${unit}`;
+  const deletion = `delete ${formatList(deletedNames)}: ${cause}`;
   const lostObjects = deletionLosesData(firstDeletedObject) ? deletedObjects.filter(deletionLosesData) : deletedObjects;
   return {
     path,
     severity: "warning",
     lostObjects: lostObjects.map(({ live }) => readObjectKey(live)),
     ...chooseVerdict(firstDeletedObject),
-    detail: [`delete ${formatList(deletedNames)}: ${cause}`, firstDeletedObject.race ?? []].flat().join(". "),
+    detail: firstDeletedObject.race === undefined ? deletion : `${deletion}. ${firstDeletedObject.race}`,
     advice: adviseOnKeepingObject(firstDeletedObject),
     command:
       source !== undefined && deletedObjects.length === 1 ? buildKeepCommand(firstDeletedObject, source) : undefined,

@@ -24,7 +24,7 @@ import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isEmptySecretValue, listFilledSecretKeys } from "../advice/secrets.ts";
 import type { RuleFinding } from "../rule.ts";
 
-/** For an ExternalSecret: the keys of other managers that its first write deletes. */
+/** Reports the keys of other managers that an ExternalSecret deletes from its target Secret on its first write. */
 export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding[] {
   const { object, replacedSecret } = snapshot;
   if (replacedSecret === undefined || !("live" in replacedSecret)) return [];
@@ -73,7 +73,7 @@ function chooseVerdict(losesData: boolean, isCertain: boolean): Pick<RuleFinding
   return losesData ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" };
 }
 
-/** For a Secret that an ExternalSecret writes: the file's keys that it deletes after each apply. */
+/** Reports the keys of a Secret's manifest that an ExternalSecret, which also writes it, deletes after each apply. */
 export function describeDiscardedSecretKeys(snapshot: Snapshot): RuleFinding | undefined {
   const { object, live, writingExternalSecret } = snapshot;
   const secret = object.kind === "Secret" ? getUpToDateLiveObject(live) : undefined;

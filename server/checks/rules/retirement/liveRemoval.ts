@@ -1,4 +1,4 @@
-/** The command that removes leftovers from the live object, for those that no apply removes. */
+/** Builds the command that removes leftovers (live fields that the manifest lacks) where no apply would. */
 
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -8,7 +8,10 @@ import { planHarmlessStep, planValueRemoval, type RetirementStep } from "./planR
 import { describeRemovalHarm } from "./protectedFields.ts";
 import { maxCommandLength } from "./retirementText.ts";
 
-/** Leaves out the fields whose removal does harm or is refused. Undefined if none remains. */
+/**
+ * Plans a patch that removes the leftovers from the live object. Skips the fields whose removal does harm or would be
+ * refused by the API server. Undefined if no field remains, or if no command can be built.
+ */
 export function planLiveRemoval(
   snapshot: Snapshot,
   leftovers: readonly Leftover[],

@@ -32,15 +32,16 @@ export interface ReversiblePatch {
   readonly undoOperations: readonly Value[];
 }
 
-/** A change of one managedFields entry. Without `before` it is added, and without `after` removed. */
-export interface EntryChange {
-  readonly before?: ManagedFieldsEntry | undefined;
-  readonly after?: ManagedFieldsEntry | undefined;
-}
+/** A change of one managedFields entry. In a `replace`, both entries have the same manager identity. */
+export type EntryChange =
+  | { readonly kind: "add"; readonly after: ManagedFieldsEntry }
+  | { readonly kind: "remove"; readonly before: ManagedFieldsEntry }
+  | { readonly kind: "replace"; readonly before: ManagedFieldsEntry; readonly after: ManagedFieldsEntry };
 
 /**
- * Appends the changed entries, which needs no index: of two entries with one identity the server keeps the later, and
- * it drops an entry without fields. Undefined if an entry is not found in the object as it was read.
+ * Builds the patch that changes managedFields entries by appending them, which needs no index: of two entries with one
+ * identity the server keeps the later, and it drops an entry without fields. Undefined if a changed entry is not found
+ * in the live object.
  */
 export function buildEntryPatch(
   snapshot: Snapshot,
@@ -49,8 +50,8 @@ export function buildEntryPatch(
 ): ReversiblePatch | undefined {
   const { kind } = snapshot;
   const storedEntries = listAt(live.object, "metadata", "managedFields");
-  const changedEntries = changes.flatMap(({ before }) => before ?? []);
-  const newEntries = changes.flatMap(({ after }) => after ?? []);
+  const changedEntries = changes.filter((change) => change.kind !== "add").map(({ before }) => before);
+  const newEntries = changes.filter((change) => change.kind !== "remove").map(({ after }) => after);
   const entriesAfter = sortManagedFieldsEntries([
     ...live.managedFields.filter((entry) => !changedEntries.includes(entry)),
     ...newEntries,
@@ -61,33 +62,32 @@ export function buildEntryPatch(
   // The server converts the object to each entry's API version even if the entry is empty. So an entry at a version
   // that it cannot convert to must be removed by its index, not emptied.
   const blockingEntries = findEntriesBlockingApply(snapshot).map(({ entry }) => entry);
-  const removals = changes.filter(
-    ({ before, after }) => after === undefined && blockingEntries.some((entry) => entry === before),
-  );
-  const removedIndexes = removals
-    .flatMap(({ before }) => (before ? findStoredIndex(storedEntries, before) : []))
-    .sort((a, b) => b - a);
+  const removedIndexes: number[] = [];
+  const appendedEntries: ManagedFieldsEntry[] = [];
+  for (const change of changes) {
+    if (change.kind !== "remove") appendedEntries.push(change.after);
+    else if (blockingEntries.includes(change.before))
+      removedIndexes.push(findStoredIndex(storedEntries, change.before));
+    else appendedEntries.push(toEmptyEntry(change.before));
+  }
+  removedIndexes.sort((a, b) => b - a);
+  const removals = removedIndexes.flatMap((index) => [
+    createPatchOperation("test", ["metadata", "managedFields", index], storedEntries[index]),
+    createPatchOperation("remove", ["metadata", "managedFields", index]),
+  ]);
+  const restoredEntries = changes.map((change) => (change.kind === "add" ? toEmptyEntry(change.after) : change.before));
   return {
-    operations: [
-      ...tests,
-      ...removedIndexes.flatMap((index) => [
-        createPatchOperation("test", ["metadata", "managedFields", index], storedEntries[index]),
-        createPatchOperation("remove", ["metadata", "managedFields", index]),
-      ]),
-      ...changes.flatMap((change) => (removals.includes(change) ? [] : appendEntry(change.before, change.after))),
-    ],
-    undoOperations: [...undoTests, ...changes.flatMap(({ before, after }) => appendEntry(after, before))],
+    operations: [...tests, ...removals, ...appendedEntries.map(createAppendOperation)],
+    undoOperations: [...undoTests, ...restoredEntries.map(createAppendOperation)],
   };
 }
 
-function appendEntry(
-  oldEntry: ManagedFieldsEntry | undefined,
-  newEntry: ManagedFieldsEntry | undefined,
-): readonly Value[] {
-  const entry = newEntry ?? (oldEntry && { ...oldEntry, fields: emptySet });
-  return entry === undefined
-    ? []
-    : [createPatchOperation("add", ["metadata", "managedFields", "-"], encodeEntry(entry))];
+function toEmptyEntry(entry: ManagedFieldsEntry): ManagedFieldsEntry {
+  return { ...entry, fields: emptySet };
+}
+
+function createAppendOperation(entry: ManagedFieldsEntry): Value {
+  return createPatchOperation("add", ["metadata", "managedFields", "-"], encodeEntry(entry));
 }
 
 /**
@@ -141,7 +141,7 @@ function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): re
   const contentKeys = [...asMap(object).keys()].filter(
     (key) => !["apiVersion", "kind", "metadata", "status"].includes(key),
   );
-  // The last-applied annotation only repeats the other values.
+  // The last-applied annotation needs no test, since it only repeats the object's other values.
   const annotationKeys = [...asMap(valueAt(object, "metadata", "annotations")).keys()].filter(
     (key) => key !== lastAppliedAnnotation,
   );
@@ -209,11 +209,8 @@ export function buildRemovalPatch(
   const removals = lastFirst.map(({ keys }) => createPatchOperation("remove", keys));
   const patched = applyJsonPatch(live.object, removals);
   if ("refusal" in patched) return undefined;
-  const stored = (isBuiltInKind(object) ? normalizeAsServerStores : normalizeCustomResourceMetadata)(
-    patched.value,
-    null,
-    kind.type,
-  );
+  const normalize = isBuiltInKind(object) ? normalizeAsServerStores : normalizeCustomResourceMetadata;
+  const stored = normalize(patched.value, null, kind.type);
   // The undo patch first tests that the key is still absent, since its `add` would overwrite a value that was written
   // in the meantime.
   const testAbsence = (path: FieldPath, keys: KeyPath): readonly Value[] =>

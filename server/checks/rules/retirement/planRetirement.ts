@@ -73,7 +73,7 @@ export interface Retirement {
 
 export interface WithheldField {
   readonly path: FieldPath;
-  /** What handing it over would do, to follow "would". */
+  /** The harm of handing the field over, phrased to follow "would": "drop a finalizer". */
   readonly harm: string;
 }
 
@@ -113,7 +113,10 @@ export function isAnonymous(snapshot: Snapshot, entry: ManagedFieldsEntry): bool
   return classifyManager(snapshot, entry).kind === "nobody";
 }
 
-/** Plans for all entries of these owners' field managers, since Helm and Argo CD have one for each way of applying. */
+/**
+ * Plans the retirement of `owners` and of their managers' other retirable entries, since Helm and Argo CD have one
+ * managedFields entry for client-side and one for server-side apply.
+ */
 export function planRetirement(snapshot: Snapshot, owners: readonly ManagedFieldsEntry[]): Retirement {
   const { live } = snapshot;
   const entries = (live.state === "live" ? live.live.managedFields : []).filter(
@@ -126,7 +129,7 @@ export function planRetirement(snapshot: Snapshot, owners: readonly ManagedField
   );
 }
 
-/** One old entry usually causes many conflicts, which share a plan. */
+/** Caches retirement plans per snapshot, because one old managedFields entry usually causes many conflicts. */
 const getPlanCache = memoize((_: Snapshot) => new Map<string, Retirement>());
 
 function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEntry[]): Retirement {
@@ -226,12 +229,15 @@ function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: Managed
   return [...iteratePaths(leaves(entry.fields))].flatMap((path) => {
     const isLive = valueAtPath(live.object, path, kind.type) !== undefined;
     const isSent = valueAtPath(manifest, path, kind.type) !== undefined;
-    const conflict = isSent ? findConflict(snapshot, path) : undefined;
-    const harm = isSent
-      ? conflict && describeForceDamage(snapshot, conflict)
-      : isAtOtherVersion && !isLive
-        ? `leave it without a manager, since only ${entry.apiVersion} has it`
-        : describeRemovalHarm(snapshot, path);
+    let harm: string | undefined;
+    if (isSent) {
+      const conflict = findConflict(snapshot, path);
+      harm = conflict && describeForceDamage(snapshot, conflict);
+    } else if (isAtOtherVersion && !isLive) {
+      harm = `leave it without a manager, since only ${entry.apiVersion} has it`;
+    } else {
+      harm = describeRemovalHarm(snapshot, path);
+    }
     return harm === undefined ? [] : { path, harm };
   });
 }
@@ -257,11 +263,11 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
     if (isAnonymous(snapshot, entry)) {
       // Drop an anonymous entry only if the applier has an entry. Otherwise the object could be left without
       // managedFields, and the first apply must be forced instead.
-      if (ownEntry !== undefined) changes.push({ before: entry });
+      if (ownEntry !== undefined) changes.push({ kind: "remove", before: entry });
       continue;
     }
-    // Leave with the old entry those tracking labels of this deployer that it does not own yet. Whether it sends them
-    // is unknown, so the effect of the next apply on them cannot be predicted.
+    // The applier's tracking labels and annotations stay with the old entry unless the applier already owns them. It is
+    // not known whether the applier sends them, so the next apply's effect on them cannot be predicted.
     const uncertainLabels = [...iteratePaths(entry.fields)].filter(
       (path) => ownEntry !== undefined && !has(ownEntry.fields, path) && isOwnTrackingKey(applier.manager, path),
     );
@@ -269,7 +275,8 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
     const remaining = difference(entry.fields, passed);
     if (isEmpty(passed)) continue;
     passedFields = union(passedFields, passed);
-    changes.push({ before: entry, after: isEmpty(remaining) ? undefined : { ...entry, fields: remaining } });
+    if (isEmpty(remaining)) changes.push({ kind: "remove", before: entry });
+    else changes.push({ kind: "replace", before: entry, after: { ...entry, fields: remaining } });
   }
   if (changes.length === 0) return undefined;
   if (!isEmpty(passedFields)) {
@@ -283,7 +290,9 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
       union(ownEntry?.fields ?? emptySet, passedFields),
       findAliasesToDelete(snapshot, passedFields),
     );
-    changes.push({ before: ownEntry, after: { ...identity, time: (ownEntry ?? entries[0])?.time, fields } });
+    const mergedEntry = { ...identity, time: (ownEntry ?? entries[0])?.time, fields };
+    if (ownEntry === undefined) changes.push({ kind: "add", after: mergedEntry });
+    else changes.push({ kind: "replace", before: ownEntry, after: mergedEntry });
   }
   const patch = buildEntryPatch(snapshot, target.live, changes);
   const outcome = patch && simulatePatch(snapshot, { kind: "jsonPatch", operations: patch.operations });

@@ -11,7 +11,7 @@ import { isDeletionProtection } from "../../../../shared/ownership/owners/deploy
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { isSecretData } from "../advice/secrets.ts";
 
-/** Describes what removing a live field would do, to follow "would"; undefined if that is no lasting harm. */
+/** Describes the harm of removing a live field, phrased to follow "would". Undefined if there is no lasting harm. */
 export function describeRemovalHarm(snapshot: Snapshot, path: FieldPath): string | undefined {
   if (isSecretData(snapshot, path)) return "delete a Secret's key, which may have no other copy";
   if (isAtOrBelow(path, fieldPath("metadata", "finalizers"))) return "drop a finalizer";

@@ -66,25 +66,27 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
       ? `remove ${formatFieldPaths(step.removed)} from the live object${restartsPods ? ", which restarts the pods" : ""}`
       : `${handOver}${removals.length === 0 ? "" : `: the next apply then ${formatList(removals)}`}`;
   const activeUnits = listOtherUnits(snapshot, retirement).filter(({ presence }) => presence !== "unknown");
-  const sentences =
-    deployerNames === undefined
-      ? [capitalize(action)]
-      : activeUnits.length === 0
-        ? [`If ${deployerNames} no longer ${pluralize(deployerCount, "deploys", "deploy")} this, ${action}`]
-        : [...activeUnits.map(describeFirstStep), `Then ${action}`];
+  const sentences: string[] = [];
+  if (deployerNames === undefined) sentences.push(capitalize(action));
+  else if (activeUnits.length === 0)
+    sentences.push(`If ${deployerNames} no longer ${pluralize(deployerCount, "deploys", "deploy")} this, ${action}`);
+  else sentences.push(...activeUnits.map(describeFirstStep), `Then ${action}`);
   const command = getCommandBuilder(snapshot)(retirement);
-  const scriptHint = command === undefined ? ["kubectl ownership migrate --retire writes the script for that"] : [];
-  return { advice: [...sentences, ...scriptHint].join(". "), command };
+  if (command === undefined) sentences.push("kubectl ownership migrate --retire writes the script for that");
+  return { advice: sentences.join(". "), command };
 }
 
 function isTrackingField({ object }: Snapshot, path: RemovedField["path"]): boolean {
   return isDeployerMetadata(path) || (object.kind !== "Secret" && isBookkeepingField(path));
 }
 
-/** Stays below Linux's limit of 128 KiB for one argument. */
+/** The longest command line that is offered. It is below Linux's limit of 128 KiB for one argument. */
 export const maxCommandLength = 100_000;
 
-/** All conflicts with an entry share one command, which is then simulated once. */
+/**
+ * Builds a retirement's patch command. Memoized, so that all conflicts with one managedFields entry share one command
+ * object, which is then simulated only once.
+ */
 const getCommandBuilder = memoize((snapshot: Snapshot) =>
   memoize((retirement: Retirement): AdvisedCommand | undefined => {
     const { step } = retirement;
@@ -120,7 +122,10 @@ function describePurpose(snapshot: Snapshot, retirement: Retirement, { method }:
   return deployerNames === undefined ? "merge the old entry" : `take over from ${truncate(deployerNames, 28)}`;
 }
 
-/** The preview of one object, in parts, so that what several objects share can be said once. */
+/**
+ * The preview of one object's retirement. The parts are separate, so that a report on several objects can print a part
+ * that they share only once.
+ */
 export interface RetirementPreview {
   /** What must be done before the command. */
   readonly firstSteps: readonly string[];
@@ -128,7 +133,7 @@ export interface RetirementPreview {
   readonly handOver: string | undefined;
   readonly immediate: readonly Consequence[];
   readonly ofNextApply: readonly Consequence[];
-  /** What stays with the old manager, and what still stops the next apply. */
+  /** Sentences about the fields that stay with the old manager, and about what still blocks the next apply. */
   readonly caveats: readonly string[];
 }
 
@@ -138,6 +143,15 @@ export function previewRetirement(snapshot: Snapshot, retirement: Retirement): R
   const managerNames = formatList([...new Set(entries.map(({ manager }) => `"${manager}"`))]);
   const passedCount = step?.passedPaths.length ?? 0;
   const conflicts = (step?.conflictPaths ?? []).map((path) => ({ path }));
+  const caveats = [...groupBy(withheld, ({ harm }) => harm)].map(
+    ([harm, fields]) =>
+      `${formatFieldPaths(fields)} ${pluralize(fields.length, "stays", "stay")} with ${managerNames}: taking ${pluralize(fields.length, "it", "them")} would ${harm}`,
+  );
+  if (conflicts.length > 0)
+    caveats.push(
+      `The next apply still conflicts on ${formatFieldPaths(conflicts)}, and changes nothing until that is resolved`,
+    );
+  if (step !== undefined && step.ofNextApply === undefined) caveats.push("What the next apply changes is not known");
   return {
     firstSteps: listOtherUnits(snapshot, retirement).map(describeFirstStep),
     handOver:
@@ -146,22 +160,14 @@ export function previewRetirement(snapshot: Snapshot, retirement: Retirement): R
         : undefined,
     immediate: step?.immediate ?? [],
     ofNextApply: step?.ofNextApply ?? [],
-    caveats: [
-      ...[...groupBy(withheld, ({ harm }) => harm)].map(
-        ([harm, fields]) =>
-          `${formatFieldPaths(fields)} ${pluralize(fields.length, "stays", "stay")} with ${managerNames}: taking ${pluralize(fields.length, "it", "them")} would ${harm}`,
-      ),
-      ...(conflicts.length === 0
-        ? []
-        : [
-            `The next apply still conflicts on ${formatFieldPaths(conflicts)}, and changes nothing until that is resolved`,
-          ]),
-      ...(step !== undefined && step.ofNextApply === undefined ? ["What the next apply changes is not known"] : []),
-    ],
+    caveats,
   };
 }
 
-/** The whole preview, as sentences: what to do first, what passes, what then changes, gravest first, and what stays. */
+/**
+ * Words a retirement's preview as sentences: the steps to take first, the fields that change their owner, the values
+ * that change (most severe first), and the caveats.
+ */
 export function describeRetirement(snapshot: Snapshot, retirement: Retirement): readonly string[] {
   const { firstSteps, handOver, immediate, ofNextApply, caveats } = previewRetirement(snapshot, retirement);
   const changes = [
@@ -169,21 +175,20 @@ export function describeRetirement(snapshot: Snapshot, retirement: Retirement): 
     ...describeConsequences("The next apply then", ofNextApply),
   ];
   const changesNothing = changes.length === 0 && retirement.step?.ofNextApply !== undefined;
-  return [
-    ...firstSteps,
-    ...(handOver === undefined ? [] : [handOver]),
-    ...(changesNothing ? ["No value changes"] : changes),
-    ...caveats,
-  ];
+  const sentences = [...firstSteps];
+  if (handOver !== undefined) sentences.push(handOver);
+  if (changesNothing) sentences.push("No value changes");
+  return [...sentences, ...changes, ...caveats];
 }
 
 function describeConsequences(subject: string, consequences: readonly Consequence[]): readonly string[] {
   const bookkeeping = consequences.filter(({ category }) => category === "bookkeeping");
   const verb = bookkeeping.every(({ change }) => change?.after === undefined) ? "deletes" : "changes";
-  return [
-    ...consequences.filter(({ category }) => category !== "bookkeeping").map(({ text }) => `${subject} ${text}`),
-    ...(bookkeeping.length === 0 ? [] : [`${subject} ${verb} ${formatFieldPaths(bookkeeping, 12)}`]),
-  ];
+  const sentences = consequences
+    .filter(({ category }) => category !== "bookkeeping")
+    .map(({ text }) => `${subject} ${text}`);
+  if (bookkeeping.length > 0) sentences.push(`${subject} ${verb} ${formatFieldPaths(bookkeeping, 12)}`);
+  return sentences;
 }
 
 /**

@@ -36,7 +36,7 @@ import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { RuleFinding } from "../rule.ts";
 
 export interface ChangedKey {
-  /** The item in the live object, and its path in the file. */
+  /** The item in the live object. `path` is that of its counterpart in the file. */
   readonly liveItem: Leftover;
   readonly path: FieldPath;
   /** The key fields that differ. */
@@ -66,7 +66,7 @@ export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = me
 
 /** Finds the changed key whose item contains `path`, under either the file's key or the live key. */
 export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
-  // Use the snapshot of Flux's dry run if that fails: Flux then never gets to adopt and delete the live item.
+  // If Flux's dry run fails, use its snapshot: Flux then stops before it takes over and deletes the live item.
   return findChangedKeys(getDecisiveSnapshot(snapshot)).find(
     (change) => isAtOrBelow(path, change.path) || isAtOrBelow(path, change.liveItem.path),
   );
@@ -127,7 +127,7 @@ export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): Advised
   return command && { ...command, runsFirst: true };
 }
 
-/** The one finding for a changed key. */
+/** Builds the finding for a list item whose merge key was changed in the cluster. */
 export function describeChangedKey(
   snapshot: Snapshot,
   { liveItem, path, fields, failsApply }: ChangedKey,

@@ -90,7 +90,7 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
   };
 }
 
-/** Begins the `detail` of a failure that `mayBeDeletedJob` puts in doubt. */
+/** The prefix of a failure's `detail` if the Job may no longer exist in the real cluster. See `mayBeDeletedJob`. */
 export const deletedJobCondition = "unless the Job is gone by now";
 
 /**

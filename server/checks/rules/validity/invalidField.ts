@@ -146,8 +146,9 @@ export function explainInvalidField(
       return { detail: `${fieldName} can't be combined with ${problem.label}`, advice: "Remove one of them" };
     case "invalidName": {
       const isQuotedPort = problem.noun === undefined && /^\d+$/.test(problem.value);
+      const noun = problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`);
       return {
-        detail: `${value} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`)}`,
+        detail: `${value} is not a valid ${noun}`,
         advice: isQuotedPort ? "Write a port number without quotes, or a name with a letter" : `Use ${problem.format}`,
       };
     }

@@ -28,5 +28,5 @@ export const yamlValue: Rule = {
   },
 };
 
-/** Limited because locating each finding can take time linear in the size of its map. */
+/** Limits the findings per object, because locating each one can take time linear in the size of its map. */
 const maxFindings = 100;
