@@ -116,6 +116,10 @@ function describeOutcome({
         contested.applyEffect &&
         composeFindingMessage({ verdict, operation, detail: contested.applyEffect, ...(isDeferred && { isDeferred }) })
       );
+    case "losesData":
+      return "Loses data";
+    case "mayLoseData":
+      return "May lose data";
     case "reverted":
       return "Your value won't last";
     case "unsettled":

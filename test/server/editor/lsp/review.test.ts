@@ -216,7 +216,11 @@ function printConfig(kind: string, value: string, more: object = {}): string {
 }
 
 /** kubectl has applied `base` client-side, and somebody has then edited the value. */
-async function compare(kind: string, values: Readonly<Record<"base" | "mine" | "theirs", string>>) {
+async function compare(
+  kind: string,
+  values: Readonly<Record<"base" | "mine" | "theirs", string>>,
+  manager = "kubectl-edit",
+) {
   const annotation = "kubectl.kubernetes.io/last-applied-configuration";
   const entry = { operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1" };
   const managedFields = [
@@ -225,7 +229,7 @@ async function compare(kind: string, values: Readonly<Record<"base" | "mine" | "
       manager: "kubectl-client-side-apply",
       fieldsV1: { "f:metadata": { "f:annotations": { [`f:${annotation}`]: {} } } },
     },
-    { ...entry, manager: "kubectl-edit", fieldsV1: { "f:data": { "f:level": {} } } },
+    { ...entry, manager, fieldsV1: { "f:data": { "f:level": {} } } },
   ];
   const live = printConfig(kind, values.theirs, {
     uid: "1",
@@ -265,4 +269,9 @@ test("no value of a Secret is in the lens, the comparison or the review", async 
   expect(shown.comparison?.diffs).toHaveLength(1);
   expect(shown.review.rows).toHaveLength(1);
   expect(JSON.stringify(shown)).not.toMatch(/planted|cGxhbnRl/);
+});
+
+test("the lens says that overwriting a key which a program has filled in loses data", async () => {
+  const { lenses } = await compare("Secret", { base: "", mine: "", theirs: btoa("generated") }, "portal-server");
+  expect(lenses[0]?.title).toBe("Loses data");
 });
