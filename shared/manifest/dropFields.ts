@@ -150,10 +150,10 @@ function removeEntries(
 /** Finds the name of a YAML anchor that is defined within the entry and used outside of it. */
 function findAnchorUsedOutsideEntry(entry: CollectionEntry): string | undefined {
   const isOutside = (use: YamlNode): boolean => use.start < entry.start || use.end > entry.value.end;
-  const listNodes = ({ key, value }: CollectionEntry): readonly YamlNode[] =>
-    [key ?? [], value]
-      .flat()
-      .flatMap((node) => ("entries" in node ? [node, ...node.entries.flatMap(listNodes)] : node));
+  const listNodes = ({ key, value }: CollectionEntry): readonly YamlNode[] => {
+    const nodes: readonly YamlNode[] = key === undefined ? [value] : [key, value];
+    return nodes.flatMap((node) => ("entries" in node ? [node, ...node.entries.flatMap(listNodes)] : node));
+  };
   return listNodes(entry).find(({ uses }) => uses.some(isOutside))?.anchor;
 }
 

@@ -98,7 +98,7 @@ export function findExtraItems(longer: ValueList, shorter: ValueList): readonly 
   return longer.length - extraIndexes.length === shorter.length ? extraIndexes : undefined;
 }
 
-/** Items are paired in quadratic time. */
+/** The longest list for `pairChangedItems`, which takes quadratic time. */
 const maxPairedItems = 500;
 
 /**
@@ -108,8 +108,9 @@ export function pairChangedItems(items: ValueList, wanted: ValueList): readonly 
   if (Math.max(items.length, wanted.length) > maxPairedItems) return [];
   const oldItems = new Map(items.entries());
   const newItems = [...wanted.entries()].filter(([, value]) => {
-    const [index = -1] = [...oldItems].find(([, item]) => equalValues(item, value)) ?? [];
-    return !oldItems.delete(index);
+    const equalEntry = [...oldItems].find(([, item]) => equalValues(item, value));
+    if (equalEntry !== undefined) oldItems.delete(equalEntry[0]);
+    return equalEntry === undefined;
   });
   return newItems.flatMap(([newIndex, value]) => {
     const isInSamePlace = (index: number): boolean => index === newIndex && items.length === wanted.length;

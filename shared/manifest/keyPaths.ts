@@ -20,7 +20,8 @@ export function toKeyPath(root: Value | undefined, path: FieldPath, rootType: Sc
     const index = children.findIndex((child) => comparePathElements(child.element, element) === 0);
     if (index < 0) return undefined;
     keys.push(element.kind === "field" ? element.name : index);
-    [value, type] = [children[index]?.value, children[index]?.type];
+    value = children[index]?.value;
+    type = children[index]?.type;
   }
   return keys;
 }

@@ -125,8 +125,8 @@ export function findMetadataTypeError(object: Value): MetadataProblem | undefine
 }
 
 /**
- * A scalar's type, a list with the shape of its items, or a map with the shapes of its fields. The key `*` stands for
- * any other.
+ * A scalar's type, a list with the shape of its items, or a map with the shapes of its fields. The key `*` matches any
+ * other key.
  */
 type ExpectedJsonShape =
   | "string"

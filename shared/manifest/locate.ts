@@ -110,8 +110,8 @@ export function findAliasUsesAt(
 }
 
 /**
- * The YAML node that provides a path's value. `shared` is true if an alias or merge key reuses it, so that editing it
- * would change other fields too.
+ * The YAML node that provides a path's value. `isSharedByAnchor` is true if an alias or merge key reuses it, so that
+ * editing it would change other fields too.
  */
 export interface YamlNodeAtPath<N = ScalarNode | CollectionNode> {
   readonly node: N;
@@ -119,7 +119,8 @@ export interface YamlNodeAtPath<N = ScalarNode | CollectionNode> {
 }
 
 /**
- * The scalar node at a path, whose quoting determines how kubectl parses it. A tag or anchor also makes it `shared`.
+ * The scalar node at a path, whose quoting determines how kubectl parses it. A tag or anchor also sets
+ * `isSharedByAnchor`.
  */
 export function scalarAt(
   object: ObjectSource,

@@ -131,7 +131,7 @@ export function computeEditsToAddPathRule(text: string, rule: UserChosenPathRule
     : undefined;
 }
 
-/** A single values file is read as a list, which prints like its only item. */
+/** Prints a setting for comparison. A list of one item prints like that item, since `values: a` is read as `[a]`. */
 function printSetting(value: unknown): string {
   return typeof value === "object" && !Array.isArray(value) ? JSON.stringify(value) : String(value);
 }
@@ -191,18 +191,13 @@ function buildEditsToUpdateLastRule(
   const valuesNode = valueNodesByKey.get("values");
   if ("release" in chosenSettings && valuesNode?.kind === "scalar" && valuesNode.text !== chosenSettings.values)
     return undefined;
-  const edits = entries.flatMap(([key, text]): readonly TextEdit[] => {
-    const existingNode = valueNodesByKey.get(key);
-    return existingNode?.kind === "scalar"
-      ? [
-          {
-            range: { start: existingNode.start, end: existingNode.end },
-            newText: printFlowStyleYaml(fromPlainJson(text)),
-          },
-        ]
-      : [];
-  });
-  return edits.length === entries.length ? edits.sort((a, b) => a.range.start - b.range.start) : undefined;
+  const edits: TextEdit[] = [];
+  for (const [key, setting] of entries) {
+    const node = valueNodesByKey.get(key);
+    if (node?.kind !== "scalar") return undefined;
+    edits.push({ range: { start: node.start, end: node.end }, newText: printFlowStyleYaml(fromPlainJson(setting)) });
+  }
+  return edits.sort((a, b) => a.range.start - b.range.start);
 }
 
 const plainStringKeys = ["context", "namespace", "manager", "overlay", "release"] as const;
@@ -296,15 +291,13 @@ class PathRulesReader {
   /** Invalid severities are only warnings, because presentation settings should not disable the whole file. */
   private readSeverities(settingPath: FieldPath, value: Value): PathRule["severities"] {
     if (!isMap(value)) return this.reportWarning(settingPath, "severities must be a map of codes");
-    const entries = [...value].flatMap(([code, rawLevel]) => {
+    const entries: [string, (typeof severityLevels)[number]][] = [];
+    for (const [code, rawLevel] of value) {
       // YAML 1.1 reads off as false.
       const level = severityLevels.find((knownLevel) => knownLevel === (rawLevel === false ? "off" : rawLevel));
-      if (level !== undefined) return [[code, level] as const];
-      return (
-        this.reportWarning([...settingPath, field(code)], `the severity of ${code} is ${severityLevels.join(", ")}`) ??
-        []
-      );
-    });
+      if (level !== undefined) entries.push([code, level]);
+      else this.reportWarning([...settingPath, field(code)], `the severity of ${code} is ${severityLevels.join(", ")}`);
+    }
     return Object.fromEntries(entries);
   }
 
@@ -316,7 +309,10 @@ class PathRulesReader {
   private readIgnore(ignorePath: FieldPath, item: Value): FindingSuppression | undefined {
     if (!isMap(item)) return this.reportWarning(ignorePath, "an item of ignores must be a map");
     this.reportUnknownKeys(ignorePath, item, knownIgnoreKeys);
-    const [code, reason, field, until] = knownIgnoreKeys.map((key) => item.get(key));
+    const code = item.get("code");
+    const reason = item.get("reason");
+    const field = item.get("field");
+    const until = item.get("until");
     if (typeof code !== "string") return this.reportWarning(ignorePath, "an item of ignores needs the key code");
     if (typeof reason !== "string" || reason.trim() === "")
       return this.reportWarning(ignorePath, `${code} is not ignored: add a reason`);
@@ -329,60 +325,60 @@ class PathRulesReader {
 
   private readAliases(settingPath: FieldPath, value: Value): PathRule["aliases"] {
     if (!isMap(value)) return this.reportWarning(settingPath, "aliases must be a map of managers' names");
-    const entries = [...value].flatMap(([name, displayName]) => {
-      if (typeof displayName === "string" && displayName.trim() !== "") return [[name, displayName] as const];
-      return this.reportWarning([...settingPath, field(name)], `the alias of ${name} must be a text`) ?? [];
-    });
+    const entries: [string, string][] = [];
+    for (const [name, displayName] of value) {
+      if (typeof displayName === "string" && displayName.trim() !== "") entries.push([name, displayName]);
+      else this.reportWarning([...settingPath, field(name)], `the alias of ${name} must be a text`);
+    }
     return Object.fromEntries(entries);
   }
 
   private readDataKinds(settingPath: FieldPath, value: Value): PathRule["dataKinds"] {
     if (!isMap(value))
       return this.reportWarning(settingPath, "dataKinds must be a map of kinds, such as {Ledger.example.com: true}");
-    const entries = [...value].flatMap(([kind, holdsData]) => {
-      if (typeof holdsData === "boolean" && /^[A-Za-z][\w.-]*$/.test(kind)) return [[kind, holdsData] as const];
-      return (
+    const entries: [string, boolean][] = [];
+    for (const [kind, holdsData] of value) {
+      if (typeof holdsData === "boolean" && /^[A-Za-z][\w.-]*$/.test(kind)) entries.push([kind, holdsData]);
+      else
         this.reportWarning(
           [...settingPath, field(kind)],
           "an entry of dataKinds is Kind or Kind.group, with true or false",
-        ) ?? []
-      );
-    });
+        );
+    }
     return Object.fromEntries(entries);
   }
 
   private readRoles(settingPath: FieldPath, value: Value): PathRule["roles"] {
     if (!isMap(value))
       return this.reportWarning(settingPath, "roles must be a map of managers' names, such as {jenkins: deployer}");
-    const entries = [...value].flatMap(([name, rawRole]) => {
+    const entries: [string, ConfigurableRole][] = [];
+    for (const [name, rawRole] of value) {
       const role = configurableRoles.find((knownRole) => knownRole === rawRole);
-      if (role !== undefined) return [[name, role] as const];
-      return (
-        this.reportWarning([...settingPath, field(name)], `the role of ${name} is ${configurableRoles.join(", ")}`) ??
-        []
-      );
-    });
+      if (role !== undefined) entries.push([name, role]);
+      else this.reportWarning([...settingPath, field(name)], `the role of ${name} is ${configurableRoles.join(", ")}`);
+    }
     return Object.fromEntries(entries);
   }
 
   private readUserManagerNames(settingPath: FieldPath, value: Value): PathRule["us"] {
     if (!isList(value)) return this.reportWarning(settingPath, "us must be a list of managers' names");
-    return value.flatMap((name, index) => {
-      if (typeof name === "string" && name !== "") return [name];
-      return this.reportWarning([...settingPath, { kind: "index", index }], "a manager's name must be a text") ?? [];
-    });
+    const names: string[] = [];
+    for (const [index, name] of value.entries()) {
+      if (typeof name === "string" && name !== "") names.push(name);
+      else this.reportWarning([...settingPath, { kind: "index", index }], "a manager's name must be a text");
+    }
+    return names;
   }
 
   private readScopeNames(settingPath: FieldPath, value: Value): PathRule["outOfScope"] {
     if (!isList(value))
       return this.reportWarning(settingPath, "outOfScope must be a list, such as [Secret, encrypted]");
-    return value.flatMap((name, index) => {
-      if (typeof name === "string" && isScopeName(name)) return [name];
-      return (
-        this.reportWarning([...settingPath, { kind: "index", index }], `an item of outOfScope is ${scopeNameHint}`) ??
-        []
-      );
-    });
+    const names: string[] = [];
+    for (const [index, name] of value.entries()) {
+      if (typeof name === "string" && isScopeName(name)) names.push(name);
+      else this.reportWarning([...settingPath, { kind: "index", index }], `an item of outOfScope is ${scopeNameHint}`);
+    }
+    return names;
   }
 
   /** Reads a string or a list of strings. */

@@ -92,7 +92,9 @@ function findOpenDelimiters(text: string, offset: number): readonly number[] {
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
   }
-  return [...(multilineQuoteOffset === undefined ? [] : [multilineQuoteOffset]), ...openBracketOffsets.slice(-1)];
+  const offsets = openBracketOffsets.slice(-1);
+  if (multilineQuoteOffset !== undefined) offsets.unshift(multilineQuoteOffset);
+  return offsets;
 }
 
 /**

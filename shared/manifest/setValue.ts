@@ -96,7 +96,7 @@ export function setValueInYamlText(fileText: string, offset: number, keys: KeyPa
     : fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
 }
 
-/** A level of nesting that changes takes up to three rounds, and each round parses the document. */
+/** Limits the rounds of edits, since each parses the document again. A changed nesting level takes up to three. */
 const maxRounds = 24;
 
 function rewriteDocument(original: ParsedYamlDocument, value: Value, allowsBlocks: boolean): string | undefined {

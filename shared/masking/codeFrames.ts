@@ -46,7 +46,7 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
   return documents.join("").replace(/(?<=:\/\/)[^\s/]+(?=@)/g, (user) => "•".repeat(user.length));
 }
 
-/** In a POSIX path, a backslash is part of a name. */
+/** The last segment of a path. A backslash separates segments only if the path does not start with a slash. */
 function getFileName(file: string): string {
   return file.split(file.startsWith("/") ? "/" : /[\\/]/).at(-1) ?? file;
 }

@@ -122,22 +122,29 @@ function isSecretReference(value: ValueMap): boolean {
 }
 
 const secretReferenceFieldNames: ReadonlySet<string> = new Set([
-  ...[
-    "kind",
-    "name",
-    "namespace",
-    "apiVersion",
-    "apiGroup",
-    "group",
-    "key",
-    "optional",
-    "valuesKey",
-    "targetPath",
-    "sectionName",
-  ],
-  ...["uid", "resourceVersion", "fieldPath", "controller", "blockOwnerDeletion"],
+  "kind",
+  "name",
+  "namespace",
+  "apiVersion",
+  "apiGroup",
+  "group",
+  "key",
+  "optional",
+  "valuesKey",
+  "targetPath",
+  "sectionName",
+  "uid",
+  "resourceVersion",
+  "fieldPath",
+  "controller",
+  "blockOwnerDeletion",
   // Fields of the resource list in an Argo CD Application's status.
-  ...["version", "status", "hook", "syncWave", "requiresPruning", "requiresDeletionConfirmation"],
+  "version",
+  "status",
+  "hook",
+  "syncWave",
+  "requiresPruning",
+  "requiresDeletionConfirmation",
 ]);
 
 function maskSecretsInMapEntry(

@@ -1,6 +1,6 @@
 /**
- * Words the Secret values and the ciphertext in the diff of an object. Ciphertext can fill a screen, and tells a reader
- * only whether it has changed.
+ * Replaces Secret values and ciphertext with short placeholders in the diff of an object. Ciphertext can fill a screen,
+ * and tells a reader only whether it has changed.
  */
 
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";

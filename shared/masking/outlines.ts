@@ -1,4 +1,7 @@
-/** Outlines a changed input that no rendering shows. Invariant: whatever may end up in a Secret is hidden. */
+/**
+ * Builds a redacted diff of a changed input, such as a values file, whose effect could not be rendered. Invariant:
+ * whatever may end up in a Secret is hidden.
+ */
 import { isList, isMap, listAt, stringAt, type Value, withEntry } from "../fieldpath/value.ts";
 import { redactSecrets } from "./redactSource.ts";
 
@@ -107,12 +110,10 @@ export function outlineTemplate(before: string, after: string): Outline {
 /** Prints the keys of a SOPS file. No value is shown, since one that SOPS has left readable may be a secret too. */
 export function outlineEncryptedValues(before: Scalars, after: Scalars): Outline {
   const describe = (value: Value): string => (String(value).startsWith("ENC[") ? "(encrypted)" : "(hidden)");
-  const describeNew = (value: Value, key: string): string =>
-    !before.has(key) || before.get(key) === value
-      ? describe(value)
-      : describe(value) === "(hidden)"
-        ? "(hidden, changed)"
-        : "(changed)";
+  const describeNew = (value: Value, key: string): string => {
+    if (!before.has(key) || before.get(key) === value) return describe(value);
+    return describe(value) === "(hidden)" ? "(hidden, changed)" : "(changed)";
+  };
   return { before: printKeys(before, describe), after: printKeys(after, describeNew) };
 }
 

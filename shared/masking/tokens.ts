@@ -1,5 +1,5 @@
 /**
- * The token that stands for a Secret value, and the words for it. A token reveals only the value's length. Equal bytes
+ * The token that replaces a Secret value, and how it is printed. A token reveals only the value's length. Equal bytes
  * give equal tokens, so comparisons still work. The API server treats base64 with line breaks as a different string, so
  * its token ends with a line break.
  */

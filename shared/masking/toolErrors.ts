@@ -80,12 +80,9 @@ function listQuotedForms(line: string): readonly string[] {
       /[<>&]/g,
       (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
     );
-    const encodedText = text.length < minMaskedLength ? [] : [encodeBase64(text)];
-    return [
-      ...new Set(
-        [text, escapedText, htmlEscapedText, ...encodedText].flatMap((form) => [form, form.replace(/\s+/g, " ")]),
-      ),
-    ];
+    const forms = [text, escapedText, htmlEscapedText];
+    if (text.length >= minMaskedLength) forms.push(encodeBase64(text));
+    return [...new Set(forms.flatMap((form) => [form, form.replace(/\s+/g, " ")]))];
   });
 }
 

@@ -1,5 +1,5 @@
 /**
- * The only way from a rule to a manifest's source text, which is not masked.
+ * Rules read a manifest's source text only through this file, because that text is not masked.
  * Invariant: no text is returned of an object that has Secret values.
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";

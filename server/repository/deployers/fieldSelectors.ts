@@ -34,7 +34,7 @@ export function parseJqPath(expression: string): FieldSelector | undefined {
   return steps.length === 0 ? undefined : steps;
 }
 
-const wildcardStep: SelectorStep = { each: true };
+const wildcardStep: SelectorStep = { kind: "wildcard" };
 const jqStepPattern =
   /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
 
@@ -51,5 +51,10 @@ function parseJqSelectCondition(condition: string): SelectorStep | undefined {
     (isNegated && comparisons.length > 1)
   )
     return undefined;
-  return { where: fieldPath, values: comparisons.map((comparison) => comparison?.[3] ?? ""), isNegated };
+  return {
+    kind: "filter",
+    where: fieldPath,
+    values: comparisons.map((comparison) => comparison?.[3] ?? ""),
+    isNegated,
+  };
 }

@@ -50,8 +50,8 @@ export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolea
   if (isRequiredField(object, path)) return true;
   if (typeof findDefaultOfLiveField(snapshot, path) === "object") return false;
   const withoutField = { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
-  // Simulating the creation costs as much as the rest of a keystroke's check, so it is left to an edit that is invalid
-  // as written.
+  // Simulating the creation costs as much as the rest of a keystroke's check, so skip it if the manifest without the
+  // field passes the cheaper validation of its changed parts.
   if (isValidEdit(snapshot, withoutField.object.value)) return false;
   const problems = listCreationProblems(withoutField);
   return problems.length > 0 && problems.some((problem) => !listCreationProblems(snapshot).includes(problem));

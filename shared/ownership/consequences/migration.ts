@@ -209,12 +209,9 @@ function listMigrationSteps({ manager }: DecidedApplier): readonly MigrationStep
     (listManagersToMerge: (live: LiveObject) => readonly string[]): MigrationStep =>
     (live) =>
       mergeUpdateEntries(live, listManagersToMerge(live), manager);
-  const kubectlSteps: readonly MigrationStep[] = [
-    "apply",
-    ...(manager === kubectlManager ? [addLastAppliedEntry] : []),
-    createTakeoverStep(listLastAppliedOwners),
-    "apply",
-  ];
+  const kubectlSteps: MigrationStep[] = ["apply"];
+  if (manager === kubectlManager) kubectlSteps.push(addLastAppliedEntry);
+  kubectlSteps.push(createTakeoverStep(listLastAppliedOwners), "apply");
   if (manager === fluxManager) return [(live, snapshot) => getLiveWithAdoptedEntries(snapshot, live), "apply"];
   if (helmManagers.includes(manager)) return [createTakeoverStep(() => [manager]), "apply"];
   if (manager === argoManager) return [createTakeoverStep(() => [kubectlClientSideManager]), ...kubectlSteps];

@@ -106,18 +106,17 @@ const unsupportedPatchMessage =
 
 /** Kinds for which a PUT creates a missing object. */
 const kindsCreatedByPut: ReadonlySet<string> = new Set([
-  ...[
-    "ClusterRole",
-    "ClusterRoleBinding",
-    "Endpoints",
-    "Event",
-    "Lease",
-    "LeaseCandidate",
-    "LimitRange",
-    "Role",
-    "RoleBinding",
-  ],
-  ...["RuntimeClass", "Service"],
+  "ClusterRole",
+  "ClusterRoleBinding",
+  "Endpoints",
+  "Event",
+  "Lease",
+  "LeaseCandidate",
+  "LimitRange",
+  "Role",
+  "RoleBinding",
+  "RuntimeClass",
+  "Service",
 ]);
 
 /** A rejected write. `reason` is the underlying cause, which the server's response omits. */

@@ -93,7 +93,10 @@ export function getPodField(parent: PodField, ...keys: readonly string[]): PodFi
   );
 }
 
-/** Lists the fields that are set at a selector such as "ports.hostPort". A list on the way stands for its items. */
+/**
+ * Lists the fields that are set at a selector such as "ports.hostPort". Each list along the selector is expanded to its
+ * items.
+ */
 export function selectPodFields(parent: PodField, selector: string): readonly PodField[] {
   const expand = (one: PodField): readonly PodField[] =>
     isList(one.value)

@@ -34,7 +34,9 @@ export interface ApplyPolicy {
   readonly dropsUnknownFields?: boolean;
   /** Built-in kinds pass through their Go types before they are sent, which adds defaults and empty maps. */
   readonly roundTripsThroughGoTypes?: boolean;
-  /** The deployer's object is known, and with it all that the deployer adds to the manifest. */
+  /**
+   * The deployer's configuration, such as its Kustomization, was read, so all that it adds to the manifest is known.
+   */
   readonly hasKnownConfig?: boolean;
   /** The deployer has no default namespace, so a namespaced object must name one. */
   readonly requiresNamespace?: boolean;
@@ -105,8 +107,8 @@ export interface ManagerAdoptionPolicy {
   /** If set, the deployer adopts the entries even when it applies without force. */
   readonly adoptsWithoutForce?: true;
   /**
-   * If set, the deployer first dry-runs the manifest with the entries as they are, and stops if the server refuses
-   * that.
+   * If set, the deployer first dry-runs the manifest with the entries as they are, and stops if the server refuses the
+   * dry run.
    */
   readonly followsDryRun?: true;
   /** The explanation shown to the user, such as "Flux removes what kubectl set". */
@@ -202,13 +204,16 @@ export interface PrunePolicy {
   readonly preventPruneAdvice?: string;
   /** Where the object comes from, if it did not just leave the files: "left over from release shop". */
   readonly origin?: string;
-  /** Set if it does harm that the object stays: the harm, and its cure. */
+  /** Set if leaving the object in the cluster does harm: describes the harm and how to avoid it. */
   readonly leftover?:
     | { readonly consequence: string; readonly advice: string; readonly severity?: Severity }
     | undefined;
 }
 
-/** `target`: the manifest to edit is the object's own, or that of the object whose deletion takes it along. */
+/**
+ * A manifest edit that keeps a deployer from pruning an object. `target` says whose manifest to edit: the object's, or
+ * that of the owner whose deletion would cascade to it.
+ */
 export interface Protection {
   readonly target: "object" | "owner";
   /** What the edit does, to follow "Undo, and first": "suspend the HelmRelease". */
@@ -222,7 +227,7 @@ export interface Protection {
 
 export interface PrunedObject extends PrunePolicy {
   readonly live: Value;
-  /** Set if more evidence than `live` was at hand. */
+  /** What the deletion does to stored data. Set if it was judged from more than `live`, such as the object's claims. */
   readonly dataFate?: DataFate | undefined;
   /**
    * Whether the deployer's next run keeps the object once it has `keepAnnotation`. Evaluated only with

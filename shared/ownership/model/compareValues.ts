@@ -221,12 +221,12 @@ export function pairSentAndLiveItems(
   const element = getListItemType(type);
   if (!isList(sent) || !isList(live) || list === undefined || element === undefined) return [];
   if (list.relationship !== "associative") {
-    return sent.flatMap((item, index) => {
-      const liveItem = live[index];
-      return liveItem === undefined
-        ? []
-        : [{ path: [...path, { kind: "index" as const, index }], sent: item, live: liveItem, type: element }];
-    });
+    return sent.slice(0, live.length).map((item, index) => ({
+      path: [...path, { kind: "index" as const, index }],
+      sent: item,
+      live: live[index] as Value,
+      type: element,
+    }));
   }
   const liveItemsByKey = groupItemsByPathElement(live, list, type.schema);
   return [...groupItemsByPathElement(sent, list, type.schema)].flatMap(([keyText, { element: itemElement, items }]) => {

@@ -27,7 +27,8 @@ export interface DataEvidence {
   /** The schema of the object's kind, whose defaults complete a manifest. */
   readonly type?: SchemaType | undefined;
   /**
-   * The live claims that go with the object: itself if it is a claim, and otherwise those that name it as their owner.
+   * The live PersistentVolumeClaims that are deleted with the object: the object itself if it is a claim, and otherwise
+   * those that name it as their owner.
    */
   readonly claims?: readonly DeletedClaim[] | undefined;
 }

@@ -29,7 +29,11 @@ import type { Snapshot } from "./snapshot.ts";
 
 /** The server's default for an absent field; "unknown" if it cannot be predicted. */
 export type FieldDefault =
-  | { readonly value: Value /** The neighbour that it is a copy of. */; readonly from?: string }
+  | {
+      readonly value: Value;
+      /** The sibling field from which the server copies the default, if it does. */
+      readonly from?: string;
+    }
   | "none"
   | "unknown";
 
@@ -367,8 +371,8 @@ export function compareLiveValueWithDefault(snapshot: Snapshot, path: FieldPath)
   const value = valueAtPath(live.live.object, path, kind.type);
   const siblings = getLiveSiblings(snapshot, path);
   if (siblings === undefined || value === undefined) return "other";
-  // A Job gets its default of completions only if parallelism is unset, which then gets its own default in the same
-  // write.
+  // A Job's `completions` is defaulted only if `parallelism` is unset. A live `parallelism` of 1 may be a default from
+  // the same write, so it counts as unset.
   const sentSiblings =
     siblings.get("parallelism") === 1 ? new Map([...siblings].filter(([key]) => key !== "parallelism")) : siblings;
   const liveDefault = findServerDefault(snapshot, path, sentSiblings);

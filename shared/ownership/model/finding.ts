@@ -66,15 +66,15 @@ export interface FindingStatement {
   /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
   readonly dataLoss?: boolean | undefined;
   /**
-   * The objects that the apply destroys, where those may not be the finding's own: a renamed object is reported at its
-   * successor, and a reinstall at its HelmRelease. A loss of data lists only those that hold data.
+   * The objects that the apply destroys, which may differ from the finding's object: a renamed object is reported at
+   * its successor, and a reinstall at its HelmRelease. A loss of data lists only those that hold data.
    */
   readonly lostObjects?: readonly ObjectName[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
-  /** Set if the advice is to force the apply: its wording while force would do damage. */
+  /** The advice to show instead if forcing would do damage. Set only if `advice` is to force the apply. */
   readonly adviceWithoutForce?: string | undefined;
-  /** Set if the advice depends on `command`: what takes its place if that is withheld as harmful. */
+  /** The advice to show instead if `command` is withheld as harmful. Set only if `advice` depends on it. */
   readonly adviceWithoutCommand?: string | undefined;
   /**
    * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is
@@ -82,13 +82,13 @@ export interface FindingStatement {
    */
   readonly removalResult?: string | undefined;
   /**
-   * Set if the advice is printed from the finding's resolutions, so that a later stage may print it again from what it
-   * knows of them.
+   * Set if the advice is printed from the finding's resolutions, so that a later stage can regenerate it once it knows
+   * more about them.
    */
   readonly isFromResolutions?: true | undefined;
-  /** Set for a finding about another manager's field. Its offers are not simulated yet. */
+  /** Set for a finding about another manager's field. The resolutions in it are not simulated yet. */
   readonly contested?: FieldResolutions | undefined;
-  /** The managers whose role is unknown or only guessed, where that may be why nothing is recommended. */
+  /** The managers whose role is unknown or only guessed, if that may be why no resolution is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
   /** The name of the overlay or Helm release whose apply the finding is about. */
   readonly unitName?: string;
@@ -110,17 +110,17 @@ export interface AdvisedCommand {
   /** Sentences that list all its consequences, which the editor shows before it copies the line. */
   readonly preview?: readonly string[];
   /**
-   * Sentences about what the user must do before it, such as keeping a former deployer from deleting the object later.
+   * What the user must do before running the command, such as keeping a former deployer from deleting the object later.
    */
   readonly prerequisites?: readonly string[];
   /**
-   * For a retirement, whose patch is too long to read: the `migrate --retire` command that previews it, without its
-   * inputs.
+   * The `migrate --retire` command, without its inputs, that previews the handover of a former deployer's fields.
+   * Reports print it because the patch in `line` is too long to read.
    */
   readonly previewLine?: string | undefined;
   /** The line names no context, because the live object was read from a file. */
   readonly lacksContext?: boolean;
-  /** The file as it is must not be applied before the command has run. */
+  /** Set if the command must run before the current manifest is applied. */
   readonly runsFirst?: true;
   /** Set if the command sends a JSON patch, which can then be written to a file. */
   readonly patch?: PatchCommand;
@@ -188,11 +188,9 @@ export function composeFindingMessage({
   notes = [],
 }: FindingStatement): string {
   const subject = isDeferred ? `A later ${(operation ?? "Apply").toLowerCase()}` : operation;
-  return [
-    composeMessagePrefix(verdict, unitName, subject) + detail,
-    ...(advice === undefined ? [] : [advice]),
-    ...notes,
-  ].join(". ");
+  const sentences = [composeMessagePrefix(verdict, unitName, subject) + detail];
+  if (advice !== undefined) sentences.push(advice);
+  return [...sentences, ...notes].join(". ");
 }
 
 /** The message without its advice, for outputs that print the advice separately. */
@@ -214,7 +212,8 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
 }
 
 /**
- * Replaces parts of a finding's statement and composes its message again. New advice drops what belongs to the old one.
+ * Replaces parts of a finding's statement and composes its message again. Overriding `advice` also clears `command`,
+ * `adviceWithoutForce` and `isFromResolutions`.
  */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
   return {

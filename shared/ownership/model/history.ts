@@ -5,8 +5,8 @@ import type { Value } from "../../fieldpath/value.ts";
 export interface HistoryCommit {
   readonly id: string;
   /**
-   * Milliseconds since the epoch. A rebase or an amendment keeps `authoredAt`, so the content may have been applied
-   * since then.
+   * Milliseconds since the epoch. A rebase or an amend keeps `authoredAt`, so the content may have been applied before
+   * `committedAt`.
    */
   readonly authoredAt: number;
   readonly committedAt: number;
@@ -28,8 +28,8 @@ export interface CommitHistory {
   /** False in a shallow clone, and if older commits were left out. */
   readonly isComplete: boolean;
   /**
-   * Whether the unit's source is a tag or a commit. Its controller's revision is then that of the source, and not of
-   * its declaration.
+   * Whether the unit's source is a tag or a commit. The revision that Flux or Argo CD reports is then that pinned one,
+   * and says nothing of the commit that declares the unit.
    */
   readonly isPinned: boolean;
   /** When the uncommitted changes were saved. Undefined if there are none, or if some are unsaved. */

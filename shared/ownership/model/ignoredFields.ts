@@ -46,9 +46,8 @@ export function listIgnoredPaths(snapshot: Snapshot): readonly FieldPath[] {
 
 /** The ignored field at or above a path. */
 export function findIgnoredField(snapshot: Snapshot, path: FieldPath): IgnoredField | undefined {
-  return [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)].find((ignoredField) =>
-    isAtOrBelow(path, ignoredField.path),
-  );
+  const ignoredFields = [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)];
+  return ignoredFields.find((ignoredField) => isAtOrBelow(path, ignoredField.path));
 }
 
 /** The manifest as the deployer sends it, with each ignored field set to its live value. */
@@ -132,7 +131,7 @@ export function* selectPaths(
 ): Generator<FieldPath, void, undefined> {
   const [step, ...remainingSteps] = steps;
   if (step === undefined) yield [];
-  else if (typeof step === "object" && "where" in step) {
+  else if (typeof step === "object" && step.kind === "filter") {
     if (step.values.some((text) => text === valueAt(value, ...step.where)) !== step.isNegated)
       yield* selectPaths(value, type, remainingSteps);
   } else {
@@ -155,17 +154,19 @@ export function copyFieldsFromLive(
   const liveChildrenByKey = new Map(
     listValueChildren(live, type).map((part) => [serializePathElement(part.element), part]),
   );
-  const children = listValueChildren(value, type).flatMap((child): MapFieldOrListItem[] => {
-    const liveChild = liveChildrenByKey.get(serializePathElement(child.element));
-    liveChildrenByKey.delete(serializePathElement(child.element));
-    if (hasMember(set, child.element)) return liveChild === undefined ? [] : [liveChild];
+  const children: MapFieldOrListItem[] = [];
+  for (const child of listValueChildren(value, type)) {
+    const key = serializePathElement(child.element);
+    const liveChild = liveChildrenByKey.get(key);
+    liveChildrenByKey.delete(key);
+    if (hasMember(set, child.element)) {
+      if (liveChild !== undefined) children.push(liveChild);
+      continue;
+    }
     const childSet = childAt(set, child.element);
-    return [
-      childSet === undefined
-        ? child
-        : { ...child, value: copyFieldsFromLive(child.value, liveChild?.value, childSet, child.type) },
-    ];
-  });
+    if (childSet === undefined) children.push(child);
+    else children.push({ ...child, value: copyFieldsFromLive(child.value, liveChild?.value, childSet, child.type) });
+  }
   // Add the keys and items that only the live value has, but do not create a list item just to hold one of its fields.
   for (const liveChild of liveChildrenByKey.values()) {
     const childSet = childAt(set, liveChild.element);
@@ -176,7 +177,9 @@ export function copyFieldsFromLive(
     }
   }
   if (isList(value)) return children.map((part) => part.value);
-  return new Map(children.flatMap((part) => (part.element.kind === "field" ? [[part.element.name, part.value]] : [])));
+  const map = new Map<string, Value>();
+  for (const child of children) if (child.element.kind === "field") map.set(child.element.name, child.value);
+  return map;
 }
 
 /** Removes fields. Unlike `removeItems`, it needs no type for them, and a map or list that becomes empty stays. */

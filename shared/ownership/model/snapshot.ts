@@ -49,7 +49,9 @@ export interface Snapshot {
   readonly renderFacts?: RenderFacts;
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
-  /** The object's history in Git. Read only for files and units with a finding that a merge base bears on. */
+  /**
+   * The object's history in Git. Read only for files and units with a finding that depends on the last applied version.
+   */
   readonly committed?: () => CommitHistory | undefined;
   /** From the status of the live Kustomization or Application. */
   readonly appliedRevisions?: AppliedRevisions | undefined;
@@ -76,12 +78,15 @@ export interface Snapshot {
   readonly liveCrd?: Value | undefined;
   /** The units of other tools that have deployed the object. */
   readonly otherUnits?: readonly RetirableUnit[] | undefined;
-  /** The unlisted field managers that any object of the session shows to be controllers. */
+  /**
+   * The field managers that the manager table lacks, but whose entries in any loaded object show them to be
+   * controllers.
+   */
   readonly evidentControllers?: readonly string[] | undefined;
   readonly sharedWith?: CompetingUnit | undefined;
   /**
-   * On one object of a release of the helm command: the Flux object that also upgrades that release, as in "HelmRelease
-   * shop/web".
+   * The Flux object, such as "HelmRelease shop/web", that upgrades the same release as the user's helm command. Set on
+   * only one object of the release.
    */
   readonly upgradingHelmRelease?: string | undefined;
   /**
@@ -153,14 +158,17 @@ export interface CompetingUnit extends OtherUnit {
 }
 
 /**
- * A unit of another tool that has applied the object at some time, and must let go of it before that tool is retired.
+ * A unit of another tool that has applied the object at some time, and must stop managing it before that tool's
+ * fields are handed over with `migrate --retire`.
  */
 export interface RetirableUnit extends OtherUnit {
   /** The names under which its tool has written the object. */
   readonly managers: readonly string[];
-  /** `exists`: it is in the cluster, but which objects it lists was not read. */
+  /**
+   * `lists`: the unit's inventory has the object. `exists`: the unit is in the cluster, but its inventory was not read.
+   */
   readonly presence: "lists" | "exists" | "unknown";
-  /** How to make it let go of the object without deleting it, as a clause. */
+  /** How to make the unit stop managing the object without deleting it, as a clause. */
   readonly retirementStep: string;
 }
 
@@ -326,8 +334,8 @@ export interface ConnectableContext {
 export type ApplyMethod = "server-side" | "client-side" | "helm3" | "replace";
 
 /**
- * The field manager that applies the manifest, with the evidence. If undecided, only what every possible one meets is
- * reported.
+ * The field manager that applies the manifest, with the evidence. If undecided, only findings that hold for every
+ * possible applier are reported.
  */
 export type Applier =
   | {

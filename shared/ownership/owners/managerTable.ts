@@ -25,9 +25,8 @@ export const externalSecretManagerPrefix = "externalsecrets.external-secrets.io/
 
 /**
  * The category of a field manager. `library`: an HTTP library's default name, which says nothing of its program.
- * `release`:
- * applies on demand. `deployer`: reconciles continuously. `nobody`: a backup tool, or the API server's name for others'
- * writes.
+ * `release`: applies on demand. `deployer`: reconciles continuously. `nobody`: a backup tool, or the API server's name
+ * for others' writes.
  */
 export type ManagerKind = keyof typeof traitsByManagerKind;
 
@@ -54,9 +53,9 @@ export type ForceConflictsOption =
   | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
 
 /**
- * `only-adds-keys`: it changes no existing key unless told to. `copies-secrets`: what it writes into a Secret exists
- * elsewhere too. `used-to-apply`: older versions applied client-side under this name. `reconciles-own-kinds`: it also
- * writes to the objects that configure it. The others name a platform that has a way to opt out.
+ * `only-adds-keys`: it changes no existing key without `--overwrite`. `copies-secrets`: what it writes into a Secret
+ * exists elsewhere too. `used-to-apply`: older versions applied client-side under this name. `reconciles-own-kinds`: it
+ * also writes to the objects that configure it. The others name a platform that has a way to opt out.
  */
 export type ManagerTrait =
   | "only-adds-keys"
@@ -337,7 +336,8 @@ const usualNames: readonly ManagerProfile[] = [
     "claude*",
     "copilot*",
   ),
-  // kubectl's plugins write under their own names. An apply under such a name is somebody's pipeline.
+  // kubectl's plugins write under their own names. Only their updates count as manual edits: an apply under such a name
+  // usually comes from a pipeline.
   ...listRows(
     "kubernetes/kubectl",
     { kind: "hand", displayName: quotedName },

@@ -54,7 +54,7 @@ export function updateOwnershipHistory(
   return [...changesByPath.values()].slice(-maxTrackedFields);
 }
 
-/** Whether the field was taken more than once. A single change of owner is no fight. */
+/** Whether the field was taken more than once. One change of owner does not show that managers compete for it. */
 export function isContested({ changeCount }: OwnershipChange): boolean {
   return changeCount >= 2;
 }

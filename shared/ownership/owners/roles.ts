@@ -5,8 +5,8 @@
  * last by a guess.
  *
  * `managerTable.ts` has every known name with its source, and `managers.ts` looks names up. `roleEvidence.ts` judges
- * the other managers by their fields, and `server/unit/analysis/evidentControllers.ts` carries that from one object to
- * the next.
+ * the other managers by their fields, and `server/unit/analysis/evidentControllers.ts` shares its findings between
+ * objects.
  */
 
 import type { ManagedFieldsEntry, ManagerIdentity } from "../../apply/model.ts";
@@ -67,7 +67,7 @@ type ManifestKind = Pick<KindInfo, "type">;
 /** A managedFields entry, or only its identity where the fields are not known, as in an error text. */
 export type ManagerEntry = ManagerIdentity & Partial<Pick<ManagedFieldsEntry, "fields" | "time">>;
 
-/** A manager's role, and its habits as far as they are certain. `kind` is `program` where they are not. */
+/** A manager's role and known behaviour. `kind` is `program` if its behaviour is unknown. */
 export interface ManagerClassification extends KnownManager {
   readonly role: ManagerRole;
   /**
@@ -216,7 +216,10 @@ function findRoleOfTool(entry: ManagerEntry, live: LiveObject | undefined): Conf
   return typicalRole === "deployer" && isReconcilingItsOwnKind(entry) ? "controller" : typicalRole;
 }
 
-/** Flux and Argo CD also write finalizers and operations to their own objects, which they did not deploy by that. */
+/**
+ * Whether the entry comes from Flux or Argo CD reconciling one of its own custom resources, as by adding a finalizer,
+ * rather than from deploying it.
+ */
 function isReconcilingItsOwnKind(entry: ManagerEntry): boolean {
   const { manager, operation, apiVersion, fields } = entry;
   if (
@@ -261,7 +264,7 @@ export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEn
   // The manager wrote a whole object, as `kubectl create` does. A client-side applier does too, so both describe the
   // same manifest.
   if (writesWholeObjects(entry.manager)) return applier?.decided === true && applier.with !== "server-side";
-  // Retiring a former deployer leaves only `replicas` in its entry.
+  // An entry with only `replicas` is what remains of a former deployer after its other fields were handed over.
   if (equalSets(toBodyFields(entry.fields), replicasField)) return true;
   const hasRecord = findDeploymentRecord(entry) !== undefined;
   // An update owns only what it changed, so the entry of a deployer that adopted the object is small.
@@ -286,7 +289,7 @@ const replicasField = createFieldSet(fieldPath("spec", "replicas"));
 interface ManifestOverlap {
   readonly sharedCount: number;
   readonly manifestCount: number;
-  /** The shared fields are several, or a good part of the entry. */
+  /** The entry shares at least three fields with the manifest, or at least a third of its own fields. */
   readonly isLikeManifest: boolean;
 }
 

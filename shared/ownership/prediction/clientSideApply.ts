@@ -216,7 +216,8 @@ function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueM
 
 /**
  * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since
- * been set by another manager. Until the release is read, assume that it had the value of `manifest` for such a field.
+ * been set by another manager. Until the release is read, assume that the release had the value of `manifest` for such
+ * a field.
  */
 function estimateLastSentManifest(
   manifest: ValueMap,

@@ -402,11 +402,10 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
       !isEntryOfApplier(snapshot, entry) &&
       getManagerDisplayName(entry, names) !== getClientSideToolName(applier, names),
   );
+  if (otherManagerEntries.length === 0) return [];
   const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
   const overwrittenByPath = new Map<string, FieldConflict>();
-  for (const leaf of otherManagerEntries.length === 0
-    ? []
-    : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
+  for (const leaf of [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
     const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
     const path = findExistingPathPrefix(object.value, leaf, kind.type);
     const liveValue = valueAtPath(live.live.object, path, kind.type);
@@ -418,17 +417,10 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     // replaces as a whole.
     const isReplaced = path.length === leaf.length || (isList(sentValue) && !isListMergedByPatch(kind.type, path));
     if (managers.length === 0 || !isReplaced || mayResolveToLiveValue(object, path, kind.type, liveValue)) continue;
-    if (
-      liveValue === undefined ||
-      sentValue === undefined ||
-      onlyAddsNewKeys(
-        liveValue,
-        sentValue,
-        valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type),
-      ) ||
-      findNotationDifferences(snapshot, path, liveValue, sentValue)
-    )
-      continue;
+    if (liveValue === undefined || sentValue === undefined) continue;
+    const lastApplied = valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type);
+    if (onlyAddsNewKeys(liveValue, sentValue, lastApplied)) continue;
+    if (findNotationDifferences(snapshot, path, liveValue, sentValue)) continue;
     const owners = [...new Set([...(overwrittenByPath.get(printPath(path))?.managers ?? []), ...managers])];
     overwrittenByPath.set(printPath(path), {
       path,
@@ -442,8 +434,8 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
 }
 
 /**
- * Only adding keys to a map takes nothing from other managers, unless the last apply had them too: then they were
- * removed since.
+ * Whether a change only adds keys to a map, which takes nothing from other managers. A key that the last apply had is
+ * not new: another manager removed it, and adding it again reverts that.
  */
 function onlyAddsNewKeys(valueBefore: Value, valueAfter: Value, lastApplied: Value | undefined): boolean {
   if (!isMap(valueBefore) || !isMap(valueAfter)) return false;

@@ -43,7 +43,7 @@ function isAtPlaceholder({ object, kind }: Snapshot, validationError: SchemaProb
 
 const validateWithPlaceholders = memoize((snapshot: Snapshot): readonly SchemaProblem[] => {
   const { object, kind } = snapshot;
-  // kubectl refuses such metadata by itself, which `yaml-problem` reports.
+  // kubectl refuses mistyped metadata before it sends the object, and the rule `yaml-problem` already reports that.
   if (kind.schemaSource === "deduced" && findMetadataTypeError(object.value) !== undefined) return [];
   // In a client-side patch, null only deletes a field, so nulls are not validated.
   const { value: sentObject, type } = selectTypedPart(

@@ -82,8 +82,8 @@ export const getNormalizedSentObject: (snapshot: Snapshot) => Value = memoize((s
 });
 
 /**
- * A Service port's Go type cannot omit `targetPort`, so Flux sends a zero, which resets another live target to the
- * port's own number.
+ * A Service port's Go type cannot omit `targetPort`, so Flux sends a zero, and the server resets a different live
+ * `targetPort` to the port's own number.
  */
 function addResetTargetPorts({ object, live, kind }: Snapshot, sentObject: Value): Value {
   if (object.kind !== "Service" || live.state !== "live") return sentObject;
@@ -148,12 +148,9 @@ function withResolvedNamespace(snapshot: Snapshot): Value {
   if (!kind.namespaced && kind.schemaSource !== "deduced" && object.namespace !== undefined)
     return new Map(manifest).set("metadata", new Map([...metadata].filter(([key]) => key !== "namespace")));
   if (!kind.namespaced || object.namespace !== undefined) return manifest;
-  const namespace =
-    live.state === "live"
-      ? stringAt(live.live.object, "metadata", "namespace")
-      : live.state === "absent"
-        ? getClusterLookupNamespace(live.source)
-        : undefined;
+  let namespace: string | undefined;
+  if (live.state === "live") namespace = stringAt(live.live.object, "metadata", "namespace");
+  else if (live.state === "absent") namespace = getClusterLookupNamespace(live.source);
   return namespace === undefined
     ? manifest
     : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
@@ -223,8 +220,8 @@ function addDefaultsOwnedByApplier(
 }
 
 /**
- * A default that copies a sibling needs that sibling: `serviceAccountName` and its deprecated alias would otherwise
- * keep each other.
+ * Whether the live value is a default of the object as it is sent. A default that is copied from a sibling counts only
+ * if the sibling is sent; otherwise `serviceAccountName` and its deprecated alias could never be removed.
  */
 function isDefaultOfSentObject(snapshot: Snapshot, sentObject: Value, path: FieldPath): boolean {
   if (compareLiveValueWithDefault(snapshot, path) !== "default") return false;
@@ -239,9 +236,12 @@ function isDefaultOfSentObject(snapshot: Snapshot, sentObject: Value, path: Fiel
  */
 function mergePairwise(objects: readonly Value[], type: SchemaType): readonly Value[] {
   if (objects.length < 2) return objects;
-  const mergedPairs = objects.flatMap((object, i) =>
-    i % 2 === 1 ? [] : [i + 1 < objects.length ? mergeValidatedValues(object, objects[i + 1] ?? null, type) : object],
-  );
+  const mergedPairs: Value[] = [];
+  for (let i = 0; i < objects.length; i += 2) {
+    const first = objects[i] as Value;
+    const second = objects[i + 1];
+    mergedPairs.push(second === undefined ? first : mergeValidatedValues(first, second, type));
+  }
   return mergePairwise(mergedPairs, type);
 }
 

@@ -166,7 +166,7 @@ export function softenOutcomeForUnknownInputs(
   if (isPlainChange && !valueAt(snapshot.object.value, "immutable") && listRegeneratedFields(snapshot).length > 0)
     return { verdict: "changes", serverMessage: undefined, uncertain: [] };
   if (outcome.verdict === "undecided") {
-    const [input] = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs : [];
+    const input = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs[0] : undefined;
     return input
       ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] }
       : outcome;

@@ -1,4 +1,4 @@
-/** Finds what only Helm's last release can tell about an object, where the live object gives reason to ask. */
+/** Finds signs in a live object that the prediction depends on Helm's last release, when that release was not read. */
 
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";

@@ -1,9 +1,4 @@
-/**
- * Helps quick fixes that drop a field: finds the managers that would keep its live value, and the required fields.
- * Before a server-side apply, kubectl takes over every Update entry that owns the last-applied annotation, so fields
- * owned only by those entries are removed. Flux does the same with all of kubectl's entries. An object without
- * managedFields gets a before-first-apply entry that owns all its existing fields.
- */
+/** Tells the quick fixes that drop a field whether a built-in kind requires it. */
 
 import { endsInMergeKey, type FieldPath } from "../../fieldpath/pathElement.ts";
 import type { ManifestObject } from "../../manifest/model.ts";

@@ -44,8 +44,8 @@ interface ExclusiveFieldPair {
   /** The managers that own the remaining field or its descendants; empty if it is unowned. */
   readonly keepers: readonly ManagedFieldsEntry[];
   /**
-   * Helm 3 removes a field that its last release had, whoever owns it now. Without that release, another manager's
-   * field may not stay.
+   * Helm 3 removes a field that its last release had, whoever owns it now. Set if that release was not read and another
+   * manager owns the field, so the upgrade may remove it after all.
    */
   readonly mayBeRemoved: boolean;
 }
@@ -61,7 +61,7 @@ function findPairsViolatingExclusion(
   const isSent = (name: string): boolean => !isUnset(sentMap.get(name));
   const remainsFromLive = (name: string): boolean => !isSent(name) && !isUnset(mergedMap.get(name));
   const toChildPath = (name: string): FieldPath => [...path, field(name)];
-  if ("oneOf" in rule) {
+  if (rule.kind === "oneOf") {
     const sentField = rule.oneOf.find(isSent);
     const remainingField = rule.oneOf.find(remainsFromLive);
     return sentField === undefined || remainingField === undefined

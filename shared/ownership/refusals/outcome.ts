@@ -272,11 +272,14 @@ export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = m
     live.state !== "live" || policy?.recreation !== undefined || hasUnmodelledDeployerOptions(snapshot)
       ? []
       : findImmutableFieldChanges(snapshot);
-  return [
-    ...(failsOnMissingIgnoredFields(snapshot) ? findMissingIgnoredFields(snapshot) : []),
-    ...findQuotaRefusals(snapshot).filter(({ isCertain }) => isCertain),
-    ...immutableChanges.filter((change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live)),
-  ]
+  const missingFields = failsOnMissingIgnoredFields(snapshot) ? findMissingIgnoredFields(snapshot) : [];
+  const quotaRefusals = findQuotaRefusals(snapshot).filter(({ isCertain }) => isCertain);
+  const certainChanges = immutableChanges.filter(
+    (change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live),
+  );
+  const paths = [...missingFields, ...quotaRefusals, ...certainChanges]
     .map(({ path }) => path)
-    .concat(listInvalidPaths(snapshot), isGrowthRefused(findDoubtfulClaimGrowth(snapshot)) ? [claimSizePath] : []);
+    .concat(listInvalidPaths(snapshot));
+  if (isGrowthRefused(findDoubtfulClaimGrowth(snapshot))) paths.push(claimSizePath);
+  return paths;
 });

@@ -22,7 +22,9 @@ export interface Reference extends Target {
   readonly part: { readonly name: string; readonly pointer: string } | undefined;
   /** Set if the object works without the target. */
   readonly isOptional: boolean;
-  /** Set if a build reads the target, and reports by itself that it is missing now. */
+  /**
+   * Set if rendering reads the target, as for `valuesFrom`. The renderer then reports a target that is already missing.
+   */
   readonly isBuildInput: boolean;
 }
 
@@ -131,7 +133,7 @@ function findTableEntry(apiVersion: string, kind: string): (typeof table)[number
   return table.find(([, pattern]) => pattern.test(groupKind));
 }
 
-/** Whether the functions below read more of such an object than its name. */
+/** Whether objects of this kind refer to other objects, or offer keys, ports or a generated Secret. */
 export function hasLinks({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
   return (
     ["ConfigMap", "Secret", "Service"].includes(kind) ||
@@ -140,7 +142,7 @@ export function hasLinks({ apiVersion, kind }: { readonly apiVersion: string; re
   );
 }
 
-/** All that the functions below read of a manifest. It is much smaller than the manifest's parse. */
+/** What a manifest refers to and offers. It takes much less memory than the parsed manifest. */
 export interface ManifestLinks {
   readonly references: readonly Reference[];
   readonly offers: readonly OfferedObject[];
@@ -148,7 +150,9 @@ export interface ManifestLinks {
   readonly isReplicated: boolean;
 }
 
-/** Only an object that changes requests names, and finding them reads all of its spec. */
+/**
+ * Extracts a manifest's links. `requestedNames` needs a scan of the whole spec, so it is filled only if `mayChange`.
+ */
 export function readManifestLinks(manifest: Value, mayChange: boolean): ManifestLinks {
   return {
     references: listReferences(manifest),
@@ -163,7 +167,7 @@ export interface SelectedField {
   readonly pointer: string;
 }
 
-/** The paths of the tables, split. They are looked up in every object. */
+/** Caches each path of the reference tables split into steps, since every object is searched for the same paths. */
 const stepsByPath = new Map<string, readonly string[]>();
 
 /** Lists the fields at a path such as "spec/ports/*". */
@@ -232,18 +236,22 @@ export function listReferences(object: Value): readonly Reference[] {
       const parts = (row.parts ?? []).flatMap((path) => selectFields(value, path, pointer));
       if (parts.length === 0 && row.defaultPart !== undefined)
         parts.push({ value: row.defaultPart, pointer: `${pointer}/name` });
-      // The AWS load balancer controller takes such a backend from an annotation.
+      // With this port name, the AWS load balancer controller takes the backend from an annotation, not from a Service.
       if (parts[0]?.value === "use-annotation") return [];
       const reference = {
-        ...{ user, kind, namespace, name, pointer: `${pointer}/${row.name ?? "name"}` },
+        user,
+        kind,
+        namespace,
+        name,
+        pointer: `${pointer}/${row.name ?? "name"}`,
         apiVersion: kind === ownKind ? apiVersion : (readTyped("apiVersion") ?? getUsualApiVersion(user, kind)),
         isOptional:
           isIdle || row.isOptional === true || valueAt(value, "optional") === true || isUnused(object, pointer, value),
         isBuildInput: row.isBuildInput === true,
       };
-      const namedParts = parts.flatMap((part) =>
-        readName(part.value) ? { name: String(part.value), pointer: part.pointer } : [],
-      );
+      const namedParts = parts
+        .filter((part) => readName(part.value) !== undefined)
+        .map((part) => ({ name: String(part.value), pointer: part.pointer }));
       return namedParts.length === 0
         ? [{ ...reference, part: undefined }]
         : namedParts.map((part) => ({ ...reference, part }));
@@ -257,8 +265,8 @@ function getUsualApiVersion(user: Reference["user"], kind: string): string {
 }
 
 /**
- * A backend without weight gets no request. The kubelet skips a volume that no container mounts, but the scheduler
- * waits for each claim.
+ * Whether a reference has no effect: a route's backend with weight 0, or a volume that no container mounts. An
+ * unmounted PersistentVolumeClaim still counts, because the scheduler waits for it.
  */
 function isUnused(object: Value, pointer: string, reference: Value): boolean {
   const [podPath = "", volumePath] = pointer.slice(1).split("/volumes/");

@@ -105,7 +105,7 @@ export function explainEquivalentValues(
   return getEquivalenceExplainer(context)(change);
 }
 
-/** Memoized, because a finding's description, its advice and its fixes all ask. */
+/** Memoized, because a finding's description, its advice and its fixes all need the same explanation. */
 const getEquivalenceExplainer = memoize((context: DefaultsContext) =>
   memoize((change: FieldValueChange) => describeEquivalence(context, change)),
 );
@@ -114,15 +114,15 @@ function describeEquivalence(
   context: DefaultsContext,
   { path, live, sent }: FieldValueChange,
 ): Pick<FindingStatement, "detail" | "advice"> | undefined {
-  const causes =
-    live === undefined || sent === undefined ? undefined : findNotationDifferences(context, path, live, sent);
-  if (causes === undefined || live === undefined || sent === undefined) return undefined;
+  if (live === undefined || sent === undefined) return undefined;
+  const causes = findNotationDifferences(context, path, live, sent);
+  if (causes === undefined) return undefined;
   const name = formatShortFieldPath(path);
   if (isList(live) || isMap(live))
     return { detail: `${name} differs only in ${formatList(causes.map((cause) => nestedPhrasesByCause[cause]))}` };
-  const [manifestText, liveText] = causes.includes("numberOrText")
-    ? [formatShortValue(sent), formatShortValue(live)]
-    : [String(sent), String(live)];
+  const format = (value: Value): string => (causes.includes("numberOrText") ? formatShortValue(value) : String(value));
+  const manifestText = format(sent);
+  const liveText = format(live);
   if (causes.includes("bytes"))
     return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
   return {
@@ -198,7 +198,7 @@ function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
       unpairedSentItems.delete(sentIndexes[index] ?? -1);
     }
   };
-  // Equal items are paired first, since an item with few fields is a part of several others.
+  // Equal items are paired first, since an item with few fields can be a subset of several live items.
   for (const matches of [equalValues, isSubsetOf])
     pairItems((liveItem) => {
       for (const [index, item] of unpairedSentItems) if (matches(item, liveItem)) return index;
@@ -209,10 +209,16 @@ function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
     const index = indexesByIdentity.get(getItemIdentity(liveItem));
     return unpairedSentItems.has(index ?? -1) ? index : undefined;
   });
-  const pairs = live.flatMap((liveItem, liveIndex) => {
+  const pairs: { readonly index: number; readonly live: Value; readonly sent: Value }[] = [];
+  const reducedItems: ReducedItem[] = [];
+  for (const [liveIndex, liveItem] of live.entries()) {
     const index = sentIndexes[liveIndex];
-    return index === undefined ? [] : [{ index, live: liveItem, sent: sent[index] ?? null }];
-  });
+    if (index === undefined) continue;
+    const sentItem = sent[index] ?? null;
+    pairs.push({ index, live: liveItem, sent: sentItem });
+    if (isMap(liveItem) && isMap(sentItem) && listMissingKeys(liveItem, sentItem).length > 0)
+      reducedItems.push({ name: getItemDisplayName(liveItem), live: liveItem, sent: sentItem });
+  }
   return {
     noun: "item",
     lacks: [...new Set(live.filter((_, index) => sentIndexes[index] === undefined).map(getItemDisplayName))],
@@ -220,11 +226,7 @@ function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
     changeDescriptions: pairs
       .filter((pair) => !isSubsetOf(pair.sent, pair.live))
       .map((pair) => describeChangedItem(pair.live, pair.sent)),
-    reducedItems: pairs.flatMap((pair) =>
-      isMap(pair.live) && isMap(pair.sent) && listMissingKeys(pair.live, pair.sent).length > 0
-        ? [{ name: getItemDisplayName(pair.live), live: pair.live, sent: pair.sent }]
-        : [],
-    ),
+    reducedItems,
     isReordered: pairs.some(({ index }, position) => index < (pairs[position - 1]?.index ?? 0)),
   };
 }
@@ -252,7 +254,8 @@ function describeChangedKeys(live: Value, sent: Value): string {
  * words stay unquoted.
  */
 export function describeItemsOrKeys({ noun }: Pick<CollectionChanges, "noun">, names: readonly string[]): string {
-  return `the ${pluralize(names.length, noun, `${noun}s`)} ${formatList(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
+  const quotedNames = names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name));
+  return `the ${pluralize(names.length, noun, `${noun}s`)} ${formatList(quotedNames)}`;
 }
 
 /** A list item's display name: its name or key, a rule's subject, or else its first value. */

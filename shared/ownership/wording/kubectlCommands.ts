@@ -48,7 +48,7 @@ export function findCommonKubectlTarget(objects: readonly Pick<Snapshot, "live">
   // `--namespace` takes only one namespace. Objects in several namespaces can share a command only if each sets its
   // own.
   if (namespaces.size > 1 && sources.some((objectSource) => objectSource?.namespaceAssumed)) return undefined;
-  const [namespace] = namespaces.size === 1 ? namespaces : [];
+  const namespace = namespaces.size === 1 ? [...namespaces][0] : undefined;
   return { source, namespace };
 }
 
@@ -97,14 +97,10 @@ export function composeApplyCommand(
     source,
   }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", ...string[]] },
 ): string | undefined {
-  const managerFlags = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
-  return composeKubectlCommand(target, [
-    "apply",
-    "--server-side",
-    ...(force ? ["--force-conflicts"] : []),
-    ...managerFlags,
-    ...source,
-  ]);
+  const args = ["apply", "--server-side"];
+  if (force) args.push("--force-conflicts");
+  if (manager !== kubectlManager) args.push(`--field-manager=${manager}`);
+  return composeKubectlCommand(target, [...args, ...source]);
 }
 
 /**
@@ -145,7 +141,7 @@ function addUidTest({ source, live }: KubectlObjectTarget, operations: readonly 
   return [uidTest, ...operations.filter((operation) => !equalValues(operation, uidTest))];
 }
 
-/** A finding's command that sends a JSON patch. The patch is its own model. */
+/** A finding's command that sends a JSON patch. The same operations are simulated as the command's effect. */
 export function buildPatchCommand(
   target: KubectlObjectTarget,
   purpose: string,
@@ -175,12 +171,12 @@ export function createPatchOperation(
   pathSegments: KeyPath,
   value?: Value,
 ): Value {
-  const path = toJsonPointer(pathSegments);
-  return new Map<string, Value>([
+  const operation = new Map<string, Value>([
     ["op", op],
-    ["path", path],
-    ...(value === undefined ? [] : [["value", value] as const]),
+    ["path", toJsonPointer(pathSegments)],
   ]);
+  if (value !== undefined) operation.set("value", value);
+  return operation;
 }
 
 /** The object's name as kubectl's commands take it: "configmap/web", "Deployment.v1.apps/web". */
@@ -203,11 +199,14 @@ const unsafeCharacterPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;
  * whose key path is `keys`.
  */
 export function createMergeKeyTests(root: Value, path: FieldPath, keys: KeyPath): readonly Value[] {
-  return path.flatMap((element, depth) =>
-    (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
+  const tests: Value[] = [];
+  for (const [depth, element] of path.entries()) {
+    if (element.kind !== "key") continue;
+    for (const { name } of element.keys) {
       const mergeKeyPath = [...keys.slice(0, depth + 1), name];
       const value = valueAtKeyPath(root, mergeKeyPath);
-      return value === undefined ? [] : [createPatchOperation("test", mergeKeyPath, value)];
-    }),
-  );
+      if (value !== undefined) tests.push(createPatchOperation("test", mergeKeyPath, value));
+    }
+  }
+  return tests;
 }

@@ -189,7 +189,9 @@ function printValueWithinLength(value: Value, lengthBudget: number): string {
   let text = isList(value) ? "[" : "{";
   for (const [key, item] of value.entries()) {
     if (text.length > lengthBudget) break;
-    text += `${text.length === 1 ? "" : ", "}${isList(value) ? "" : `${key}: `}${printValueWithinLength(item, lengthBudget - text.length)}`;
+    const separator = text.length === 1 ? "" : ", ";
+    const label = isList(value) ? "" : `${key}: `;
+    text += separator + label + printValueWithinLength(item, lengthBudget - text.length);
   }
   return text + (isList(value) ? "]" : "}");
 }

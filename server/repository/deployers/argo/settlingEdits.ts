@@ -37,7 +37,7 @@ export function listApplicationSettlingEdits(
 function toEveryItemPath(object: Value, keys: KeyPath): string | undefined {
   if (typeof keys.at(-1) === "number" || keys.some((key) => typeof key === "string" && !/^[A-Za-z_]\w*$/.test(key)))
     return undefined;
-  const selector = keys.map((key) => (typeof key === "number" ? { each: true as const } : key));
+  const selector = keys.map((key) => (typeof key === "number" ? { kind: "wildcard" as const } : key));
   const hidesWrittenValue = !equalValues(removeSelectedFields(object, selector), object);
   return hidesWrittenValue ? undefined : keys.map((key) => (typeof key === "number" ? "[]?" : `.${key}`)).join("");
 }

@@ -55,10 +55,9 @@ export async function compareField(
 function printBase({ snapshot, field: { path }, authorship }: Dispute): string | undefined {
   const { object } = snapshot;
   if (authorship.changedBy === "unknown" || hasSecretValues(object)) return undefined;
-  const { proven } = findFieldBase(snapshot, path);
-  return (
-    proven && printVersion(`Base: last applied, by ${proven.evidence}`, [{ path, value: proven.value ?? undefined }])
-  );
+  const base = findFieldBase(snapshot, path);
+  if (base.kind === "unproven") return undefined;
+  return printVersion(`Base: last applied, by ${base.evidence}`, [{ path, value: base.value ?? undefined }]);
 }
 
 function printVersion(caption: string, values: readonly FieldValue[]): string {

@@ -206,7 +206,7 @@ function compareByDryRun(inputs: ComparisonInputs): ComparedSides {
   };
 }
 
-/** Only the cluster's own schema proves that a field is wrong. */
+/** A failed comparison is certain only with the cluster's own schema. With any other, the result is unknown. */
 function failBySchema({ kind }: Snapshot, reason: string): ComparedSides {
   return { state: kind.schemaSource === "server" ? "fails" : "unknown", reason };
 }
@@ -241,7 +241,7 @@ function withoutEmptyAnnotations(object: Value): Value {
   return isEmptyMap ? removeSelectedFields(object, ["metadata", "annotations"]) : object;
 }
 
-/** A custom resource gets no defaults, since they are in its CRD. */
+/** Adds client-side defaults to both sides. The client knows none for a custom resource, whose CRD has them. */
 function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): ComparedSides {
   return hasClientType(snapshot.object) && !equalValues(live, expected)
     ? addClientDefaults(snapshot, live, expected)

@@ -54,8 +54,8 @@ function findErrorWithFormerSchema(snapshot: Snapshot): ComparisonError | undefi
 }
 
 /**
- * The dry run is a plain server-side apply, whatever the real apply is: it recreates nothing, and takes over no other
- * manager's fields.
+ * Finds a field that the server refuses in the comparison's dry run. That is a plain server-side apply, whatever the
+ * real apply is: it recreates nothing, and takes over no other manager's fields.
  */
 function findDryRunError(snapshot: Snapshot): ComparisonError | undefined {
   const { applier, policy, live } = snapshot;
@@ -65,7 +65,8 @@ function findDryRunError(snapshot: Snapshot): ComparisonError | undefined {
     applier: { ...applier, manager: policy.comparison.manager, with: "server-side", force: true },
     policy: { ...policy, ignore: undefined, managerAdoption: undefined, recreation: undefined },
   };
-  const [path] = getFinalApplyOutcome(dryRun).verdict === "refused" ? listRefusedFields(dryRun) : [];
+  if (getFinalApplyOutcome(dryRun).verdict !== "refused") return undefined;
+  const [path] = listRefusedFields(dryRun);
   if (path === undefined) return undefined;
   const option = policy.comparison.dryRunOption ?? "the dry run";
   return {

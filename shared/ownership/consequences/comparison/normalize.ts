@@ -52,7 +52,7 @@ export function normalizeKind(object: Value): Value {
   return hasEmptyRules && isMap(object) ? new Map(object).set("rules", null) : object;
 }
 
-/** Removes the ignored fields, and passes the fields with a known type through it. */
+/** Removes the ignored fields, and round-trips each of `typedFields` through its Go type. */
 export function applyComparisonRules(object: Value, { ignoredFields, typedFields = [] }: ComparisonPolicy): Value {
   const withoutIgnored = ignoredFields.reduce(removeSelectedFields, object);
   return typedFields.reduce(

@@ -60,8 +60,8 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
   // The deployer reports no difference now, so a difference that is computed for the current live object must be hidden
   // by deployer options that were not read. Such differences are dropped.
   const currentPaths = new Set(getDifferences(compareAsDeployer(snapshot)).map(({ path }) => printPath(path)));
-  // A rewritten field is Synced for a moment after each apply, so there only unknown ignore rules are a reason for
-  // doubt.
+  // A rewritten field is Synced for a moment after each apply, so the report does not contradict it. Keep such a field
+  // if all ignore rules were read.
   return differences.filter(
     (difference) =>
       (difference.cause === "rewritten" && comparison.hasAllIgnoreRules) ||
@@ -218,7 +218,7 @@ function listRewrittenFields(
   );
   if (rewrittenFields.length === 0) return [];
   return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) => {
-    const { managers } = rewrittenFields.find(({ path }) => isAtOrBelow(difference.path, path)) ?? {};
+    const managers = rewrittenFields.find(({ path }) => isAtOrBelow(difference.path, path))?.managers;
     return managers === undefined ? [] : { ...difference, cause: "rewritten" as const, managers };
   });
 }
@@ -231,11 +231,10 @@ function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy
   const { live, object } = snapshot;
   if (object.kind !== "ApplicationSet" || method === "three-way" || live.state !== "live") return [];
   const managers = live.live.managedFields.filter(isSetWriteBack);
-  return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) =>
-    managers.length > 0 && isEmptyGeneratorTemplate(difference.live)
-      ? { ...difference, cause: "defaulted" as const, managers }
-      : [],
-  );
+  if (managers.length === 0) return [];
+  return getDifferences(compareAsDeployer(snapshot))
+    .filter((difference) => isEmptyGeneratorTemplate(difference.live))
+    .map((difference) => ({ ...difference, cause: "defaulted", managers }));
 }
 
 /** The fields in which admission changes the manifest's present value, as a dry run or the last apply has shown. */

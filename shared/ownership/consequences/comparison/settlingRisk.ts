@@ -1,4 +1,4 @@
-/** Why an object that an apply brings in line may soon differ again. */
+/** Finds why an object may be out of sync again soon after a successful apply. */
 
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { findIgnoredField } from "../../model/ignoredFields.ts";
@@ -23,9 +23,10 @@ export function findSettlingRisk(snapshot: Snapshot): SettlingRisk | undefined {
     return { path: randomPath, reason: "each new rendering of its chart has another random value" };
   const rewritten = listOverwrittenFields(snapshot).find((conflict) => mayBeRewritten(snapshot, conflict));
   if (rewritten !== undefined) return { path: rewritten.path, reason: "another program may write to it again" };
-  const { path } =
-    listSuspectedMutations(snapshot).find(({ difference }) => !findUnsettledField(snapshot, difference.path))
-      ?.difference ?? {};
+  const mutation = listSuspectedMutations(snapshot).find(
+    ({ difference }) => !findUnsettledField(snapshot, difference.path),
+  );
+  const path = mutation?.difference.path;
   if (path !== undefined)
     return {
       path,

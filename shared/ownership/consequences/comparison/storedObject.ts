@@ -32,12 +32,9 @@ function predictCreatedObject(snapshot: Snapshot): Value {
   const sent = getSentObject(snapshot);
   const method = applier.decided ? applier.with : undefined;
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const request =
-    method === "client-side"
-      ? withoutNulls(withLastApplied(sent))
-      : isBuiltIn || method === "server-side"
-        ? sent
-        : withoutNulls(sent);
+  let request = sent;
+  if (method === "client-side") request = withoutNulls(withLastApplied(sent));
+  else if (!isBuiltIn && method !== "server-side") request = withoutNulls(sent);
   const decoded = convertMaskedStringData(dropUndeclaredFields(request, kind.type));
   return (isBuiltIn ? normalizeAsServerStores : normalizeCustomResourceMetadata)(decoded, null, kind.type);
 }

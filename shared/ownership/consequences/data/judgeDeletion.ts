@@ -51,7 +51,10 @@ export function dependsOnOwnedClaims(object: Value): boolean {
   return isCustomKind(key) && knownFate?.kind !== "none";
 }
 
-/** A built-in kind of a version that is no longer served is not bundled, but its group has no dot. */
+/**
+ * Whether the kind counts as custom. A CRD's group has a dot, which rules out removed built-in versions such as
+ * `extensions/v1beta1` that the bundled schemas lack.
+ */
 function isCustomKind(key: ObjectKey): boolean {
   return !isBuiltInKind(key) && getApiGroup(key.apiVersion).includes(".") && key.kind !== "CustomResourceDefinition";
 }
@@ -62,12 +65,13 @@ function findConfiguredAnswer({ apiVersion, kind }: ObjectKey, { dataKinds = {} 
 
 /** Combines the settings of two revisions: a kind is added if either adds it, and exempt only if both exempt it. */
 export function combineDataKinds(base: DataKindSettings = {}, head: DataKindSettings = {}): DataKindSettings {
-  const entries = Object.keys({ ...base, ...head }).flatMap((name): readonly [string, boolean][] => {
+  const entries: [string, boolean][] = [];
+  for (const name of Object.keys({ ...base, ...head })) {
     const [kind = ""] = name.split(".");
     const answers = [base, head].map((settings) => getOwnProperty(settings, name) ?? getOwnProperty(settings, kind));
-    if (answers.includes(true)) return [[name, true]];
-    return answers.includes(undefined) ? [] : [[name, false]];
-  });
+    if (answers.includes(true)) entries.push([name, true]);
+    else if (!answers.includes(undefined)) entries.push([name, false]);
+  }
   return Object.fromEntries(entries);
 }
 

@@ -107,8 +107,8 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
 
   // VolSync's own claims are caches and copies.
   ["volsync.backube", holdsNothing],
-  // A source only reads its Bucket. A deployer's object may quote storage in its values, but what it deployed is judged
-  // by itself.
+  // Flux's Bucket only reads a bucket. A HelmRelease or Application may mention storage in its values, but the objects
+  // that it deployed are judged separately.
   ["source.toolkit.fluxcd.io", holdsNothing],
   ["helm.toolkit.fluxcd.io", holdsNothing],
   ["kustomize.toolkit.fluxcd.io", holdsNothing],

@@ -22,7 +22,7 @@ const deletingFlagPattern = /^(?:deleteClaim|dropOnDelete)$/;
 
 /**
  * The annotations of AWS Controllers for Kubernetes, Config Connector, Azure Service Operator and Strimzi, with the
- * values that keep.
+ * values that keep the data.
  */
 const keepingValuesByAnnotation: ReadonlyMap<string, readonly string[]> = new Map([
   ["services.k8s.aws/deletion-policy", ["retain"]],

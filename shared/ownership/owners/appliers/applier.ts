@@ -23,8 +23,8 @@ export function chooseApplier(
   const commentManager = directives.manager;
   const explicitManager = commentManager ?? configuredApplier.manager;
   const configuredMethod = applyMethods.find((method) => method === directives.applyWith) ?? configuredApplier.with;
-  // Helm applies only charts, so whoever applies a plain file server-side uses kubectl, and Helm is its former
-  // deployer.
+  // Helm applies only charts. If a plain file is to be applied server-side, assume kubectl, and treat Helm as the
+  // object's former deployer.
   const leavesHelm =
     isPlainFile && configuredMethod === "server-side" && recordedApplier.decided && isHelm(recordedApplier);
   const inferredApplier = leavesHelm && explicitManager === undefined ? plainFileApplier : recordedApplier;

@@ -254,7 +254,10 @@ function listScalarAssignments(value: Value, path: string): readonly string[] {
     : [`${path}=${String(value)}`];
 }
 
-/** The entry's manager may be kubectl, because users add tracking labels by hand to let Helm adopt an object. */
+/**
+ * Finds the entry that owns a deployer's tracking labels. Its manager may be kubectl, because users add tracking labels
+ * by hand to let Helm adopt an object.
+ */
 function findTrackingLabelEntry(
   overlaps: readonly EntryOverlap[],
   clientSide: ManagedFieldsEntry | undefined,
@@ -322,7 +325,7 @@ function isEntryOfOwningController(entry: ManagedFieldsEntry, live: Value, objec
   });
 }
 
-/** An entry without a timestamp came from sharing existing fields, so it counts as the newest. */
+/** An entry's time in milliseconds. An apply that changed no value has no timestamp, and counts as the newest. */
 export function getEntryTime({ time }: ManagedFieldsEntry): number {
   return time === undefined ? Number.POSITIVE_INFINITY : Date.parse(time);
 }

@@ -1,7 +1,7 @@
 /** The majority applier of a folder: the fallback for objects whose managedFields name none. */
 import type { Applier, ApplyMethod } from "../../model/snapshot.ts";
 
-/** The share of the votes from which one applier is taken for that of all files. */
+/** The share of nearby objects that must have the same applier for it to be assumed for the others too. */
 export const clearMajorityShare = 0.8;
 
 /** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */

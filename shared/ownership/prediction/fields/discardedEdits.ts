@@ -1,6 +1,6 @@
 /**
- * Finds the edits of a manifest that never arrive, because an ignore rule makes the deployer send the live value
- * instead.
+ * Finds the edits of a manifest that never reach the cluster, because an ignore rule makes the deployer send the live
+ * value instead.
  * Such a field usually differs without any edit, and the last-applied annotation may hold an older live value. So an
  * edit needs evidence.
  */
@@ -53,7 +53,7 @@ export function listDiscardedEdits(snapshot: Snapshot): readonly DiscardedEdit[]
       has(fields, findAtomicAncestor(kind.type, path) ?? path),
     );
     const managers = owners.filter((owner) => !isEntryOfApplier(snapshot, owner));
-    // Removing a field that another manager owns is how one leaves it to them.
+    // Omitting a field that another manager owns is no lost edit: it leaves the field to that manager.
     if (sent === undefined && managers.length > 0) return [];
     const evidence = weighEvidence(snapshot, live.live, change, owners.length > 0 && managers.length === 0);
     return evidence === "none" ? [] : { ...change, managers, isProven: evidence === "proven" };

@@ -45,10 +45,8 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
   if (snapshot.duplicates !== undefined) return noDroppedFields;
   if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noDroppedFields;
   const previouslySent = findPreviouslySentFields(snapshot);
-  const droppedPaths = [
-    ...(previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent)),
-    ...findAdoptedPathsNotInManifest(snapshot),
-  ];
+  const ownPaths = previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent);
+  const droppedPaths = [...ownPaths, ...findAdoptedPathsNotInManifest(snapshot)];
   // A misspelled or duplicated field does not count as removed.
   const duplicateErrors = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
   const invalidPaths = [...listIntendedPathsOfTypos(snapshot), ...duplicateErrors.map(getValidationErrorPath)];
@@ -273,7 +271,10 @@ const lastSimulationByLive = new WeakMap<
   { readonly inputs: unknown; readonly result: Value | undefined }
 >();
 
-/** Apart from placeholders, a prediction reads the manifest's value, and neither its text nor its history. */
+/**
+ * The cache key of a simulation. It omits the manifest's text and history, which do not affect the prediction for an
+ * object without placeholders.
+ */
 function listPredictionInputs({
   document: _document,
   earlier: _earlier,
@@ -303,25 +304,20 @@ export function describeRemovals(
   fields: readonly RemovedField[],
   verbSuffix: "" | "s" = "",
 ): readonly string[] {
-  const resetPhrases = fields.flatMap(({ path, live, becomes }) => {
-    if (typeof becomes === "string") return [];
-    const verb =
-      typeof live === "number" && typeof becomes.value === "number" && becomes.value < live ? "cut" : "reset";
-    return [
-      `${verb}${verbSuffix} ${formatShortFieldPath(path)} from ${formatShortValue(live, 40)} to ${formatShortValue(becomes.value, 40)}, the default`,
-    ];
-  });
-  const otherOwnerPhrases = fields.flatMap(({ path, live, becomes, others }) => {
-    if (becomes !== "none" || others.length === 0) return [];
+  const phrases: string[] = [];
+  for (const { path, live, becomes } of fields) {
+    if (typeof becomes === "string") continue;
+    const isCut = typeof live === "number" && typeof becomes.value === "number" && becomes.value < live;
+    const change = `from ${formatShortValue(live, 40)} to ${formatShortValue(becomes.value, 40)}`;
+    phrases.push(`${isCut ? "cut" : "reset"}${verbSuffix} ${formatShortFieldPath(path)} ${change}, the default`);
+  }
+  for (const { path, live, becomes, others } of fields) {
+    if (becomes !== "none" || others.length === 0) continue;
     const owners = formatOwnerNames(snapshot, others);
-    const isScalar = !isMap(live) && !isList(live);
-    return [
-      isScalar
-        ? `delete${verbSuffix} ${describeFieldGroup([{ path }], live)}, which ${owners} set`
-        : `delete${verbSuffix} ${formatShortFieldPath(path)}, including fields owned by ${owners}`,
-    ];
-  });
-  const phrases = [...resetPhrases, ...otherOwnerPhrases];
+    if (isMap(live) || isList(live))
+      phrases.push(`delete${verbSuffix} ${formatShortFieldPath(path)}, including fields owned by ${owners}`);
+    else phrases.push(`delete${verbSuffix} ${describeFieldGroup([{ path }], live)}, which ${owners} set`);
+  }
   const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
   if (deleted[0] !== undefined)
     phrases.push(

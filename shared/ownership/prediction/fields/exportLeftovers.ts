@@ -10,14 +10,13 @@ import type { Snapshot } from "../../model/snapshot.ts";
 
 /** Finds all server-set fields, including harmless ones, because they are cleaned up together. */
 export function findServerSetFields({ object, kind }: Pick<Snapshot, "object" | "kind">): readonly FieldPath[] {
-  const statusPaths =
-    has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")) ? [["status"]] : [];
   const candidatePaths = [
     ...serverSetMetadataFields.map((name) => ["metadata", name]),
     ...exportedAnnotationPaths,
     ...templateTimestampPaths,
-    ...statusPaths,
   ];
+  if (has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")))
+    candidatePaths.push(["status"]);
   return candidatePaths
     .filter((path) => valueAt(object.value, ...path) !== undefined)
     .map((path) => fieldPath(...path));

@@ -13,7 +13,7 @@ import { isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts"
 import { listEarlierValues, showsRecentEdits } from "../history/earlierVersions.ts";
 
 export interface ListIgnoredForManager {
-  /** The entries for whose sake the list is ignored. */
+  /** The managedFields entries that own the list and whose manager an ignore rule names. */
   readonly managers: readonly ManagedFieldsEntry[];
   /**
    * Whether the user has edited the list. `possible`: it differs from the live list, and no earlier version of the file
@@ -60,7 +60,8 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
     .findIndex((item) => !comparedList.some((other) => equalValues(item, other)));
   const narrowerPaths = selectPaths([...knownPaths, ...(base?.changes ?? []).map(({ jqPath }) => jqPath)]);
   const hasHistory = lastApplied !== undefined || showsRecentEdits(committed?.());
-  const edit = base !== undefined ? "proven" : hasHistory ? "none" : weighWithoutHistory(sentChanges, knownPaths);
+  let edit: ListIgnoredForManager["edit"] = "proven";
+  if (base === undefined) edit = hasHistory ? "none" : weighWithoutHistory(sentChanges, knownPaths);
   return { managers, edit, editedIndex: Math.max(editedIndex, 0), narrowerPaths };
 }
 
@@ -72,7 +73,7 @@ const writtenKeysByManager: ReadonlyMap<string, readonly string[]> = new Map([["
  * only remove one. `knownPaths`: the values that the manager is known to change.
  */
 function weighWithoutHistory(changes: readonly Change[], knownPaths: readonly string[]): ListIgnoredForManager["edit"] {
-  const kinds = new Set(changes.flatMap(({ kind, jqPath = "" }) => (knownPaths.includes(jqPath) ? [] : kind)));
+  const kinds = new Set(changes.filter(({ jqPath = "" }) => !knownPaths.includes(jqPath)).map(({ kind }) => kind));
   const isEdited = kinds.has("lostItem") || kinds.has("value");
   if (knownPaths.length > 0) return isEdited ? "proven" : kinds.has("addedItem") ? "possible" : "none";
   if (kinds.has("lostItem") && !kinds.has("addedItem")) return "proven";
@@ -94,7 +95,7 @@ interface Change {
   readonly jqPath: string | undefined;
 }
 
-/** A field that only the cluster has may be a default, or one that the user has left to its owner. */
+/** Counts the changes, except fields that only the live list has: those may be defaults, or left to their owner. */
 function countEdits(changes: readonly Change[]): number {
   return changes.filter(({ kind }) => kind !== "addedField").length;
 }
@@ -126,7 +127,10 @@ function listChanges(
     : [{ kind: written === undefined ? "addedField" : "value", jqPath }];
 }
 
-/** Pairs equal items first, then namesakes, then the remaining items without a name in their order. */
+/**
+ * Pairs equal items first, then items with the same name or key, then the remaining items without a name in their
+ * order.
+ */
 function listItemChanges(written: ValueList, live: ValueList, jqPath: string | undefined): readonly Change[] {
   const unpairedLiveItems = live.slice(0, maxItems);
   const take = (matches: (liveItem: Value) => boolean): Value | undefined => {

@@ -76,13 +76,11 @@ function findClusterFilledFields(snapshot: Snapshot): readonly ClusterFilledFiel
           isPlaceholder: true,
         },
       ];
-    case "Service":
-      return [
-        ...(valueAt(value, "spec", "clusterIP") === ""
-          ? [createServerAllocatedField(fieldPath("spec", "clusterIP"))]
-          : []),
-        ...findEmptyNodePorts(snapshot),
-      ];
+    case "Service": {
+      const nodePorts = findEmptyNodePorts(snapshot);
+      if (valueAt(value, "spec", "clusterIP") !== "") return nodePorts;
+      return [createServerAllocatedField(fieldPath("spec", "clusterIP")), ...nodePorts];
+    }
     case "ValidatingWebhookConfiguration":
     case "MutatingWebhookConfiguration":
       return listKeyedItems(snapshot, "webhooks").flatMap(({ path, item }) =>
@@ -125,16 +123,17 @@ function findCaBundle(
   return [
     {
       path: [...parentPath, ...fieldPath(...fieldNames, "caBundle")],
-      filledBy: !isInjectionRequested
-        ? "an injector"
-        : annotation.startsWith("cert-manager")
-          ? "cert-manager"
-          : "OpenShift",
+      filledBy: nameCaInjector(annotation),
       isEmptyValue: bundle === "",
       isInjectionRequested,
       isPlaceholder: isInjectionRequested || bundle.length <= maxDummyCaBundleLength,
     },
   ];
+}
+
+function nameCaInjector(annotation: string | undefined): string {
+  if (annotation === undefined) return "an injector";
+  return annotation.startsWith("cert-manager") ? "cert-manager" : "OpenShift";
 }
 
 /** Annotations that ask for a certificate authority: cert-manager's and OpenShift's. */

@@ -49,7 +49,11 @@ export interface Leftover {
 export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoize((snapshot) => {
   const { applier, kind, live } = snapshot;
   if (!applier.decided || applier.with === "replace" || live.state !== "live" || live.stale !== undefined) return [];
-  const holders = new Map(live.live.managedFields.flatMap((entry) => classifyHolder(snapshot, applier, entry)));
+  const holders = new Map<ManagedFieldsEntry, Leftover["role"]>();
+  for (const entry of live.live.managedFields) {
+    const role = classifyHolder(snapshot, applier, entry);
+    if (role !== undefined) holders.set(entry, role);
+  }
   if (holders.size === 0) return [];
   const search: LeftoverSearch = {
     snapshot,
@@ -95,20 +99,21 @@ interface LeftoverSearch {
   readonly coOwners: readonly ManagedFieldsEntry[];
 }
 
+/** The role of an entry whose fields can be leftovers; undefined for any other entry. */
 function classifyHolder(
   snapshot: Snapshot,
   applier: DecidedApplier,
   entry: ManagedFieldsEntry,
-): readonly (readonly [ManagedFieldsEntry, Leftover["role"]])[] {
-  // If the manifest omits replicas, scaling is intended.
-  if (entry.subresource !== "") return [];
+): Leftover["role"] | undefined {
+  // A write to a subresource leaves no leftover: if the manifest omits replicas, scaling is intended.
+  if (entry.subresource !== "") return undefined;
   // Helm 3 removes only what its last deployed revision had, and its entry may hold more.
   if (isCurrentEntry(applier, entry))
-    return applier.with === "helm3" && snapshot.released !== undefined ? [[entry, "own"]] : [];
+    return applier.with === "helm3" && snapshot.released !== undefined ? "own" : undefined;
   const role = getManagerRole(snapshot, entry);
-  if (role === "own" || role === "hand") return [[entry, role]];
+  if (role === "own" || role === "hand") return role;
   const isTakenOver = getEntryFate(snapshot, entry) !== "stays";
-  return isTakenOver || hasDeployedManifest(snapshot, entry) ? [[entry, "deployer"]] : [];
+  return isTakenOver || hasDeployedManifest(snapshot, entry) ? "deployer" : undefined;
 }
 
 /** Whether the applier's next write goes into this entry. */
@@ -212,9 +217,9 @@ function wasChosenByOwner(
 }
 
 /**
- * The other name under which the server repeats a pod's account. It fills in each of the two from the other, so both
- * look like defaults, and they can only be removed together. The deprecated name counts as the alias, unless it is the
- * only one that a manager sent.
+ * Maps a pod's `serviceAccountName` to its deprecated alias `serviceAccount`. The server fills in each of the two from
+ * the other, so both look like defaults, and they can only be removed together. The mapping is reversed if managers own
+ * only `serviceAccount`.
  */
 export function findDeprecatedAlias(snapshot: Snapshot, path: FieldPath): FieldPath | undefined {
   const element = path.at(-1);

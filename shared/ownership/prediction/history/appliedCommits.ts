@@ -63,9 +63,7 @@ function findByRevision(search: Search): Candidates | undefined {
   const versions = commitIds.map((id) => ({ id, manifest: readManifest(search, id) }));
   if (search.unreadVersions.size > 0) return nothingFound;
   if (versions.some(({ manifest }) => manifest === undefined)) return undefined;
-  const fitting = versions.flatMap(({ id, manifest }) =>
-    isManifest(manifest) && fitsLastWrite(search.snapshot, manifest) ? { id, manifest } : [],
-  );
+  const fitting = selectFittingVersions(search.snapshot, versions);
   const [first] = fitting;
   return (
     first && {
@@ -73,6 +71,17 @@ function findByRevision(search: Search): Candidates | undefined {
       evidence: `${nameCommit(first.id)}, which ${tool} applied`,
     }
   );
+}
+
+/** Keeps the versions that were read and that the last write can have sent. */
+function selectFittingVersions(
+  snapshot: Snapshot,
+  versions: readonly { readonly id: string; readonly manifest: Value | undefined }[],
+): readonly { readonly id: string; readonly manifest: Value }[] {
+  const fitting: { readonly id: string; readonly manifest: Value }[] = [];
+  for (const { id, manifest } of versions)
+    if (isManifest(manifest) && fitsLastWrite(snapshot, manifest)) fitting.push({ id, manifest });
+  return fitting;
 }
 
 function nameCommit(id: string): string {
@@ -107,8 +116,8 @@ function findByTime(search: Search): Candidates {
   const proven = fitting.findLast(({ commit }) => commit === oldest || commit.committedAt <= write.latest);
   if (proven !== undefined)
     return { candidates: candidates.filter(fits), evidence: nameCommit(proven.commit.id), listAllVersions };
-  // The apply came from uncommitted changes. A later commit may hold more than those, so the one before them must agree
-  // with it.
+  // The apply came from uncommitted changes. A later commit may hold further edits, so all versions stay candidates,
+  // and a field is proven only if the commits before and after the apply agree on it.
   if (candidates.some(fits)) return { candidates, evidence: nameCommit(oldest.id), listAllVersions };
   // Another deployer's write of an older value may be an edit rather than a rollback.
   const older = write.by === "own" ? findOlderCommits(search, history.commits.indexOf(oldest) + 1) : undefined;
@@ -116,8 +125,8 @@ function findByTime(search: Search): Candidates {
 }
 
 /**
- * Whether a commit was certainly there to be deployed. Times have whole seconds, so one in the second of the write may
- * have followed it.
+ * Whether a commit was on the default branch before the write. Timestamps have whole seconds, so a commit in the same
+ * second does not count.
  */
 function precedesWrite({ isMerged, committedAt }: HistoryCommit, { earliest }: LastWrite): boolean {
   return isMerged && committedAt < earliest;
@@ -192,17 +201,11 @@ function isFirstCommit(history: CommitHistory, commit: HistoryCommit): boolean {
 function findOlderCommits(search: Search, startIndex: number): Candidates | undefined {
   const commits = selectSinceCreation(search.history, search.history.commits.slice(startIndex));
   const versions = commits.map(({ id }) => ({ id, manifest: readManifest(search, id) }));
-  const fitting = versions.flatMap(({ id, manifest }) =>
-    isManifest(manifest) && fitsLastWrite(search.snapshot, manifest) ? { id, manifest } : [],
-  );
+  const fitting = selectFittingVersions(search.snapshot, versions);
   const [newest] = fitting;
   if (newest === undefined) return undefined;
-  const hasGap = versions
-    .slice(
-      0,
-      versions.findIndex(({ id }) => id === newest.id),
-    )
-    .some(({ manifest }) => manifest === undefined);
+  const newestIndex = versions.findIndex(({ id }) => id === newest.id);
+  const hasGap = versions.slice(0, newestIndex).some(({ manifest }) => manifest === undefined);
   return { candidates: fitting.map(({ manifest }) => manifest), evidence: hasGap ? undefined : nameCommit(newest.id) };
 }
 

@@ -17,14 +17,14 @@ import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isEditedByUser, mergeChange } from "./mergeBase.ts";
 
 /**
- * `me`: the live value is the base. `them`: the file's value is. `both-apart`: both changed a list or map, in different
- * places.
+ * Who changed a field since it was last applied. `me`: only the file changed. `them`: only the live value changed.
+ * `both-apart`: both changed a list or map, in different places. `both-same`: both changed the same value.
  */
 export type ChangedBy = "me" | "them" | "both-apart" | "both-same" | "unknown";
 
 export interface Authorship {
   readonly changedBy: ChangedBy;
-  /** A few words: "Helm's release", "commit 1a2b3c4". */
+  /** Where the base was found, for messages: "Helm's release", "commit 1a2b3c4". */
   readonly evidence: string | undefined;
   /** True if the file is known to differ from its base or its last commit here, even where changedBy is unknown. */
   readonly hasOwnEdit: boolean;
@@ -42,13 +42,13 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
   const { path } = change;
   const merge = mergeChange(snapshot, change);
   const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.value };
-  const { proven } = findFieldBase(snapshot, path);
+  const fieldBase = findFieldBase(snapshot, path);
   const written = readStoredValue(snapshot, snapshot.object.value, path);
   // No version of the file shows a value that the deployer adds or fills in.
   const isFromDeployer = (written === null && (change.sent ?? null) !== null) || isFilledInLater(snapshot, path);
-  if (proven === undefined || isFromDeployer) return { ...known, changedBy: "unknown", evidence: undefined };
+  if (fieldBase.kind === "unproven" || isFromDeployer) return { ...known, changedBy: "unknown", evidence: undefined };
 
-  const { value: base, evidence } = proven;
+  const { value: base, evidence } = fieldBase;
   // A key of `stringData` is stored in `data`.
   const live =
     change.live ?? (snapshot.live.state === "live" ? readStoredValue(snapshot, snapshot.live.live.object, path) : null);
@@ -61,7 +61,10 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
   return { ...known, changedBy: base !== null && merge?.hasConflict === false ? "both-apart" : "both-same", evidence };
 }
 
-/** A client-side apply owns the defaults that the server adds. Any other owner has chosen its value. */
+/**
+ * Whether the live value is a server default that only deployers own. A client-side apply owns the defaults that the
+ * server adds, but any other owner has set the value on purpose.
+ */
 function isUntouchedDefault(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, kind } = snapshot;
   if (live.state !== "live" || compareLiveValueWithDefault(snapshot, path) !== "default") return false;

@@ -10,7 +10,7 @@ import type { CommitHistory, HistoryCommit } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
 
-/** An edit is often committed before it is applied, so the last commit alone would not show it. */
+/** How many commits are searched for an edit. One is not enough, since edits are often committed before the apply. */
 const recentCommitCount = 4;
 
 /** A field's value in any version of the object, or null. A Secret's key is found in `data` and `stringData` alike. */

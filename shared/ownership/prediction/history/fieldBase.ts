@@ -30,17 +30,17 @@ import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isStoredAs } from "./threeWayMerge.ts";
 
 export interface ProvenBase {
+  readonly kind: "proven";
   /** Null if the field was not applied. */
   readonly value: Value;
-  /** A few words: "Helm's release", "commit 1a2b3c4". */
+  /** Where the value was found, for messages: "Helm's release", "commit 1a2b3c4". */
   readonly evidence: string;
 }
 
-export interface FieldBase {
-  readonly proven: ProvenBase | undefined;
-  /** Without proof: the values that may be the base. */
-  readonly candidates: readonly Value[];
-}
+export type FieldBase =
+  | ProvenBase
+  /** `candidates` are the values that may be the base. */
+  | { readonly kind: "unproven"; readonly candidates: readonly Value[] };
 
 export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase = memoizeByHistory((snapshot, path) => {
   const recorded = findRecordedBase(snapshot, path);
@@ -50,7 +50,7 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
   const isRecordValid =
     recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
   const proven = isRecordValid ? recorded : shared;
-  return proven === undefined ? findCommittedBase(snapshot, path) : { proven, candidates: [] };
+  return proven ?? findCommittedBase(snapshot, path);
 });
 
 /** Whether two versions of a field differ at most in defaults and notation. The server drops an empty list. */
@@ -70,7 +70,7 @@ export function readRecordedManifest(snapshot: Snapshot): Value | undefined {
   const { applier, live, released, isInLastRelease } = snapshot;
   if (isInLastRelease) return released;
   if (!applier.decided || live.state !== "live") return undefined;
-  // An edit that also changed the annotation has made it agree with the cluster, and not with the last apply.
+  // A manual edit that rewrote the last-applied annotation made it record that edit, and no longer the last apply.
   if (
     live.live.managedFields.some(
       (entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand",
@@ -87,12 +87,12 @@ function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | und
   const manifest = readRecordedManifest(snapshot);
   if (manifest === undefined) return undefined;
   const evidence = snapshot.isInLastRelease ? "Helm's release" : "the last-applied annotation";
-  return { value: readStoredValue(snapshot, manifest, path), evidence };
+  return { kind: "proven", value: readStoredValue(snapshot, manifest, path), evidence };
 }
 
 /**
- * An Apply entry keeps a field only while it has the applied value. A sole owner proves less: a webhook may have
- * changed what it sent.
+ * Takes the live value as the base if the applier co-owns it: an Apply entry keeps a field only while the field has the
+ * applied value. Sole ownership proves less: a webhook may have changed what it sent.
  */
 function findSharedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
   const { live } = snapshot;
@@ -101,7 +101,7 @@ function findSharedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undef
   const owners = listValueOwners(snapshot, path);
   if (owners.length < 2 || !owners.includes(entry)) return undefined;
   if (isFilledInLater(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
-  return { value: readStoredValue(snapshot, live.live.object, path), evidence: "managedFields" };
+  return { kind: "proven", value: readStoredValue(snapshot, live.live.object, path), evidence: "managedFields" };
 }
 
 /** The entries that own the whole live value. The owner of a granular map or list owns only its existence. */
@@ -120,22 +120,22 @@ function listValueOwners(snapshot: Snapshot, path: FieldPath): readonly ManagedF
 
 function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
   const history = snapshot.committed?.();
-  if (history === undefined) return { proven: undefined, candidates: [] };
+  if (history === undefined) return { kind: "unproven", candidates: [] };
   const { candidates: manifests, evidence, listAllVersions } = getAppliedCommits(snapshot, history);
   const candidates = manifests.map((manifest) => readStoredValue(snapshot, manifest, path));
   const [value = null] = candidates;
   const isAgreed =
     evidence !== undefined && candidates.every((candidate) => isSameValue(snapshot, path, candidate, value));
-  // An edit of an ignored field never arrives, whichever commit is applied.
+  // Commits prove nothing about an ignored field, since its edits may never have reached the cluster.
   if (isAgreed && !isLostThoughUnchanged(snapshot, path, value) && findIgnoredField(snapshot, path) === undefined)
-    return { proven: { value, evidence }, candidates: [] };
+    return { kind: "proven", value, evidence };
   const fileValue = readStoredValue(snapshot, snapshot.object.value, path);
   const isAsInFile = (manifest: Value): boolean =>
     isSameValue(snapshot, path, readStoredValue(snapshot, manifest, path), fileValue);
   const hasNeverChanged = manifests.every(isAsInFile) && listAllVersions()?.every(isAsInFile) === true;
   return hasNeverChanged
-    ? { proven: { value: fileValue, evidence: "every commit" }, candidates: [] }
-    : { proven: undefined, candidates };
+    ? { kind: "proven", value: fileValue, evidence: "every commit" }
+    : { kind: "unproven", candidates };
 }
 
 /**
@@ -160,7 +160,8 @@ function isLostThoughUnchanged(snapshot: Snapshot, path: FieldPath, base: Value)
 /** The whole manifest of the last apply, if Git shows which it was. */
 export function findCommittedManifest(snapshot: Snapshot): Value | undefined {
   const history = snapshot.committed?.();
-  const { candidates = [], evidence } = history === undefined ? {} : getAppliedCommits(snapshot, history);
+  if (history === undefined) return undefined;
+  const { candidates, evidence } = getAppliedCommits(snapshot, history);
   const [manifest = null] = candidates;
   return evidence !== undefined && candidates.every((candidate) => equalValues(candidate, manifest))
     ? (manifest ?? undefined)

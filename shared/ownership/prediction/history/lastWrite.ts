@@ -34,8 +34,8 @@ export interface LastWrite {
   readonly by: "own" | "former" | "vanished";
   readonly entry: ManagedFieldsEntry | undefined;
   /**
-   * The bounds of its time, in whole seconds as milliseconds since the epoch. They differ only if the entry has
-   * vanished.
+   * The earliest and latest possible time of the write, in milliseconds since the epoch, rounded to seconds. They
+   * differ only if the entry has vanished.
    */
   readonly earliest: number;
   readonly latest: number;
@@ -82,7 +82,7 @@ function findVanishedWrite({ object, kind }: Snapshot, live: LiveObject): LastWr
     path.length > 1 && live.managedFields.some(({ fields }) => has(fields, path.slice(0, 1)));
   if (paths.some(isUnchanged) || paths.some(hasOtherCreator)) return undefined;
   const writeTimes = live.managedFields.map((entry) => readEntryTime(entry) ?? Number.POSITIVE_INFINITY);
-  // An object that was restored from a backup is younger than its entries.
+  // Entries older than the object show a restore from a backup, so its creation time says nothing of the last apply.
   if (writeTimes.some((time) => time < createdAt)) return undefined;
   return { by: "vanished", entry: undefined, earliest: createdAt, latest: Math.max(createdAt, ...writeTimes) };
 }

@@ -5,8 +5,8 @@ import type { CommitHistory } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 
 /**
- * Caches a function's result per snapshot and per field, by identity. A history can arrive while the snapshot stays the
- * same, so each answer keeps the one that it rests on.
+ * Caches a function's result per snapshot and per field, by identity. The Git history can be loaded while the snapshot
+ * stays the same, so an answer is reused only for the history that it was computed from.
  */
 export function memoizeByHistory<Field extends object, Answer>(
   compute: (snapshot: Snapshot, field: Field) => Answer,

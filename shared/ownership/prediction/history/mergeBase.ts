@@ -27,8 +27,8 @@ export const isEditedByUser: (snapshot: Snapshot, path: FieldPath) => boolean = 
   if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion"))
     return true;
   const value = readStoredValue(snapshot, object.value, path);
-  const { proven } = findFieldBase(snapshot, path);
-  if (proven !== undefined && !isSameValue(snapshot, path, proven.value, value)) return true;
+  const base = findFieldBase(snapshot, path);
+  if (base.kind === "proven" && !isSameValue(snapshot, path, base.value, value)) return true;
   const history = committed?.();
   const lastManifest = history?.findVersion(history.commits[0]?.id ?? "")?.manifest ?? earlier?.()[0];
   return (
@@ -36,11 +36,14 @@ export const isEditedByUser: (snapshot: Snapshot, path: FieldPath) => boolean = 
   );
 });
 
-/** Whether the file may have a change of the user's here. Without a base, an item that the cluster lacks may be one. */
+/**
+ * Whether the user may have changed this field in the file. Without a proven base, any item or key that only the file
+ * has counts as such a change.
+ */
 export function hasOwnChange(snapshot: Snapshot, change: FieldValueChange): boolean {
   const { path } = change;
   if (isEditedByUser(snapshot, path) || mayHaveUnappliedEdit(snapshot, path)) return true;
-  return findFieldBase(snapshot, path).proven === undefined && (compareSides(change)?.addedNames.length ?? 0) > 0;
+  return findFieldBase(snapshot, path).kind === "unproven" && (compareSides(change)?.addedNames.length ?? 0) > 0;
 }
 
 const compareSides = memoize(({ live, sent }: FieldValueChange) => compareCollections(live, sent));
@@ -48,7 +51,10 @@ const compareSides = memoize(({ live, sent }: FieldValueChange) => compareCollec
 /** Whether the base is not proven, and one of the commits that may be the base differs from the file here. */
 export function mayHaveUnappliedEdit(snapshot: Snapshot, path: FieldPath): boolean {
   const value = readStoredValue(snapshot, snapshot.object.value, path);
-  return findFieldBase(snapshot, path).candidates.some((candidate) => !isSameValue(snapshot, path, candidate, value));
+  const base = findFieldBase(snapshot, path);
+  return (
+    base.kind === "unproven" && base.candidates.some((candidate) => !isSameValue(snapshot, path, candidate, value))
+  );
 }
 
 const findMergeBase = memoizeByHistory(computeMergeBase);
@@ -58,9 +64,9 @@ function computeMergeBase(
   { path, live, sent }: FieldValueChange,
 ): { readonly base: Value; readonly proof: BaseProof } {
   if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return { base: null, proof: "none" };
-  const { proven } = findFieldBase(snapshot, path);
-  if (proven !== undefined)
-    return isTooLargeToMerge(proven.value) ? { base: null, proof: "none" } : { base: proven.value, proof: "applied" };
+  const applied = findFieldBase(snapshot, path);
+  if (applied.kind === "proven")
+    return isTooLargeToMerge(applied.value) ? { base: null, proof: "none" } : { base: applied.value, proof: "applied" };
   // A plain union would bring back what the user has just removed, so take the earlier text that is closest to the live
   // value.
   const liveItems = toItems(live);
@@ -125,7 +131,8 @@ export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange):
   if (merged === undefined || findNotationDifferences(snapshot, path, live, sent) !== undefined) return false;
   if (!equalValues(merged, sent) && findNotationDifferences(snapshot, path, merged, sent) === undefined) return false;
   const { base, proof } = findMergeBase(snapshot, change);
-  // The file wins where both sides changed one value, so a merge that the cluster wins must give the same items.
+  // The file wins where both sides changed the same value, which would hide another manager's change. To rule that out,
+  // merge again with the live value winning, and require the same items.
   const items = toItems(merged);
   const reverseItems = toItems(mergeThreeWays(snapshot, { path, base, file: live, live: merged }, "applied").value);
   const isInReverse = (item: Value): boolean =>

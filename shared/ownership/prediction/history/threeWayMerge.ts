@@ -101,7 +101,10 @@ interface ItemIndexes {
   readonly live: number;
 }
 
-/** Undefined for arguments that cannot be merged, since their meaning depends on their position. */
+/**
+ * Merges three versions of a list. Undefined for `args` or `command` if the merge could change the meaning of a
+ * positional argument.
+ */
 function mergeLists(merge: Merge, { path, base = [], file, live }: MergeInputs<ValueList>): ValueList | undefined {
   const itemPath: FieldPath = [...path, { kind: "index", index: 0 }];
   const items = alignItems(base, file, live, merge.proof);
@@ -134,7 +137,7 @@ function holdsArguments(path: FieldPath): boolean {
   return lastStep?.kind === "field" && (lastStep.name === "args" || lastStep.name === "command");
 }
 
-/** Undefined if the merge lacks the item. */
+/** Merges three versions of a list item. Undefined if the item is left out of the merged list. */
 function mergeItem(
   merge: Merge,
   path: FieldPath,

@@ -27,8 +27,8 @@ export type PodJudge = (
 ) => readonly PodViolation[];
 
 /**
- * Returns the workload as the apply leaves it, if it has a new pod template or more replicas. One that cannot be looked
- * up counts as new.
+ * Returns the workload as the apply leaves it, if it has a new pod template or more replicas. Without a cluster
+ * connection, every workload counts as new.
  */
 export const findWorkloadWithNewPods: (snapshot: Snapshot) => Value | undefined = memoize((ownSnapshot) => {
   const snapshot = getDecisiveSnapshot(ownSnapshot);
@@ -53,8 +53,8 @@ function countPods(workload: Value): number {
 
 /**
  * Lists the violations of the pods that an apply starts. Exemptions and mutating webhooks cannot be seen, but a
- * workload that already runs in spite of a policy shows that there is one: its old violations are then left out, and
- * new ones are doubtful.
+ * workload that already runs in spite of a policy suggests that one applies: the violations that the live workload has
+ * too are then left out, and new ones are marked as doubtful.
  */
 export function findPodViolations(
   snapshot: Snapshot,

@@ -27,7 +27,7 @@ interface Charge {
   readonly remedy: string;
 }
 
-/** Admission goes by a quota's status, which its controller copies from the spec. */
+/** Where to read a quota's limits. Admission enforces `status`, which the quota controller copies from `spec`. */
 type QuotaSection = "spec" | "status";
 
 const storageResource = "requests.storage";
@@ -45,10 +45,15 @@ function listClaimCharges(claim: PodField): readonly Charge[] {
     remedy: "Request less",
   };
   const count = { resource: "persistentvolumeclaims", amount: oneObject, field: size, remedy: "Use another namespace" };
-  const classCharges = [storage, { ...count, remedy: "Use another StorageClass" }].flatMap((charge) =>
-    className ? { ...charge, resource: `${className}.storageclass.storage.k8s.io/${charge.resource}` } : [],
-  );
-  return [storage, count, { ...count, resource: "count/persistentvolumeclaims" }, ...classCharges];
+  const charges = [storage, count, { ...count, resource: "count/persistentvolumeclaims" }];
+  if (className) {
+    const prefix = `${className}.storageclass.storage.k8s.io/`;
+    charges.push(
+      { ...storage, resource: prefix + storage.resource },
+      { ...count, resource: prefix + count.resource, remedy: "Use another StorageClass" },
+    );
+  }
+  return charges;
 }
 
 function listServiceCharges(service: PodField): readonly Charge[] {
@@ -67,8 +72,8 @@ function listServiceCharges(service: PodField): readonly Charge[] {
 }
 
 /**
- * Lists the charges that an apply raises. Admission lets an object keep what it has. One that cannot be looked up
- * counts as new.
+ * Lists the charges that an apply raises. Quota admission checks only increases. Without a cluster connection, every
+ * object counts as new.
  */
 export const listRaisedCharges: (snapshot: Snapshot) => readonly Charge[] = memoize((snapshot) => {
   const { object, live, kind } = snapshot;
@@ -86,7 +91,10 @@ export const listRaisedCharges: (snapshot: Snapshot) => readonly Charge[] = memo
   );
 });
 
-/** `isCertain` is set if the policy is in force already. One that comes with the commit may arrive after the object. */
+/**
+ * Lists the quotas and LimitRanges that refuse the object. `isCertain` is set if the policy is already enforced; a
+ * policy from the same commit may be applied only after the object.
+ */
 export function findQuotaRefusals(snapshot: Snapshot): readonly (PodViolation & { readonly isCertain: boolean })[] {
   const { podPolicies: policies, live, applier } = snapshot;
   if (policies === undefined) return [];

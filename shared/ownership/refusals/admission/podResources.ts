@@ -109,7 +109,9 @@ function toPod(spec: PodField, containers: readonly Consumer[]): Consumer {
 
 export function formatAmount(thousandths: number, resource: string): string {
   const units = thousandths / 1000;
-  const [suffix, size] = (resource === "cpu" ? undefined : binarySizes.find(([, bytes]) => units >= bytes)) ?? ["", 1];
+  const binarySize = resource === "cpu" ? undefined : binarySizes.find(([, bytes]) => units >= bytes);
+  const suffix = binarySize?.[0] ?? "";
+  const size = binarySize?.[1] ?? 1;
   return size === 1 && !Number.isInteger(units) ? `${thousandths}m` : `${Number((units / size).toFixed(2))}${suffix}`;
 }
 
@@ -139,7 +141,8 @@ function* checkLimit({ policy, limit }: Limit, consumer: Consumer): Iterable<Pod
     for (const [resource, bound] of listAmounts(valueAt(limit, key))) {
       const isBroken = (side: Side): boolean => {
         const amount = consumer.getAmount(side, resource);
-        return amount === undefined ? side === requiredSide : key === "min" ? amount < bound : amount > bound;
+        if (amount === undefined) return side === requiredSide;
+        return key === "min" ? amount < bound : amount > bound;
       };
       const side = ([requiredSide, "requests", "limits"] as const).find(isBroken);
       const target = `${word} ${formatAmount(bound, resource)}`;
@@ -157,7 +160,7 @@ function* checkLimit({ policy, limit }: Limit, consumer: Consumer): Iterable<Pod
         request === 0 ? `${target}, and set that too` : target,
       );
   }
-  // The default limit can make a valid container invalid.
+  // A LimitRange's default limit makes a container invalid if it is below the container's own request.
   for (const [resource] of listAmounts(valueAt(limit, "default"))) {
     const request = consumer.getAmount("requests", resource) ?? 0;
     const maximum = consumer.getAmount("limits", resource) ?? 0;

@@ -32,7 +32,7 @@ export function findClassOfGrowingClaim(manifest: Value | undefined, claim: Valu
   return name ?? stringAt(claim, "spec", "storageClassName") ?? (phase === undefined ? undefined : "");
 }
 
-/** Describes a growth that the claim's class does not allow, or is not known to. */
+/** Describes a PersistentVolumeClaim's expansion, unless its StorageClass is known to allow expansion. */
 export function findDoubtfulClaimGrowth(snapshot: Snapshot): ClaimGrowth | undefined {
   const { object, live, storageClass = "unread", policy, applier } = snapshot;
   if (

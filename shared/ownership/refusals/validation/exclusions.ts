@@ -20,17 +20,20 @@ export const unionFieldsByStruct: Readonly<Record<string, readonly string[]>> = 
 
 /** Either at most one of several fields may be set, or one field's value forbids another field. */
 export type MutualExclusionRule =
-  | { readonly oneOf: readonly string[] }
-  | { readonly field: string; readonly is: string; readonly excludes: string };
+  | { readonly kind: "oneOf"; readonly oneOf: readonly string[] }
+  | { readonly kind: "byValue"; readonly field: string; readonly is: string; readonly excludes: string };
 
 /** Exclusion rules by unversioned type name. */
-export const exclusionRulesByStruct: ReadonlyMap<string, MutualExclusionRule> = new Map<string, MutualExclusionRule>(
-  Object.entries({
-    "api.apps.DeploymentStrategy": { field: "type", is: "Recreate", excludes: "rollingUpdate" },
-    "api.apps.StatefulSetUpdateStrategy": { field: "type", is: "OnDelete", excludes: "rollingUpdate" },
-    "api.core.EnvVar": { oneOf: ["value", "valueFrom"] },
-    ...Object.fromEntries(Object.entries(unionFieldsByStruct).map(([type, oneOf]) => [type, { oneOf }])),
+export const exclusionRulesByStruct: ReadonlyMap<string, MutualExclusionRule> = new Map(
+  Object.entries<MutualExclusionRule>({
+    "api.apps.DeploymentStrategy": { kind: "byValue", field: "type", is: "Recreate", excludes: "rollingUpdate" },
+    "api.apps.StatefulSetUpdateStrategy": { kind: "byValue", field: "type", is: "OnDelete", excludes: "rollingUpdate" },
+    "api.core.EnvVar": { kind: "oneOf", oneOf: ["value", "valueFrom"] },
+    ...Object.fromEntries(
+      Object.entries(unionFieldsByStruct).map(([type, oneOf]) => [type, { kind: "oneOf", oneOf } as const]),
+    ),
     "api.core.Volume": {
+      kind: "oneOf",
       oneOf: [
         "configMap",
         "csi",
@@ -44,21 +47,20 @@ export const exclusionRulesByStruct: ReadonlyMap<string, MutualExclusionRule> = 
         "secret",
       ],
     },
-    "api.policy.PodDisruptionBudgetSpec": { oneOf: ["maxUnavailable", "minAvailable"] },
+    "api.policy.PodDisruptionBudgetSpec": { kind: "oneOf", oneOf: ["maxUnavailable", "minAvailable"] },
   }),
 );
 
 export function* validateMutuallyExclusiveFields(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const rule = exclusionRulesByStruct.get(getUnversionedGoStructName(node.type));
-  if (rule === undefined || ("field" in rule && value.get(rule.field) !== rule.is)) return;
-  const [excludingField, excludedField] = ("oneOf" in rule ? rule.oneOf : [rule.field, rule.excludes]).filter(
-    (key) => !isUnset(value.get(key)),
-  );
+  if (rule === undefined || (rule.kind === "byValue" && value.get(rule.field) !== rule.is)) return;
+  const keys = rule.kind === "oneOf" ? rule.oneOf : [rule.field, rule.excludes];
+  const [excludingField, excludedField] = keys.filter((key) => !isUnset(value.get(key)));
   if (excludingField === undefined || excludedField === undefined) return;
   const problem = {
     kind: "excluded",
     by: [...node.path, field(excludingField)],
-    label: "is" in rule ? `${excludingField}: ${rule.is}` : excludingField,
+    label: rule.kind === "byValue" ? `${excludingField}: ${rule.is}` : excludingField,
   } as const;
   yield createFieldError(node, excludedField, "", problem);
 }

@@ -307,8 +307,15 @@ function findChangesAtImmutablePath(
 
 /** Optional immutable fields that cannot be set later if the object was created without them. */
 const pathsSettableOnlyAtCreation = [
-  ...[".spec.serviceName", ".spec.volumeClaimTemplates", ".spec.scopes", ".parameters", ".data", ".binaryData"],
-  ...[".spec.backoffLimitPerIndex", ".spec.podFailurePolicy", ".spec.managedBy"],
+  ".spec.serviceName",
+  ".spec.volumeClaimTemplates",
+  ".spec.scopes",
+  ".parameters",
+  ".data",
+  ".binaryData",
+  ".spec.backoffLimitPerIndex",
+  ".spec.podFailurePolicy",
+  ".spec.managedBy",
 ];
 
 /** Finds items added to a list whose membership is immutable. */

@@ -23,7 +23,7 @@ export interface BlockingEntry {
   readonly unfitPath: FieldPath | undefined;
 }
 
-/** Empty unless the cluster's CRD was read. */
+/** The entries that make a server-side apply fail. Empty unless the cluster's CRD was read. */
 export const findEntriesBlockingApply: (snapshot: Snapshot) => readonly BlockingEntry[] = memoize((snapshot) => {
   const { live, liveCrd, object } = snapshot;
   if (!isMap(liveCrd) || live.state !== "live" || live.stale !== undefined || !isServerSideOrUnknownApplier(snapshot))
@@ -47,7 +47,7 @@ const readTypesByVersion = memoize(
   (crd: ValueMap) => new Map(readCrdKinds(crd).map(({ apiVersion, type }) => [apiVersion, type])),
 );
 
-/** A field that the applied version rejects too is the manifest's own error. */
+/** The fields that only the entry's version rejects. Those that the applied version rejects too are schema errors. */
 function listPathsUnfitOnlyFor(entryType: SchemaType, appliedType: SchemaType, value: Value): readonly FieldPath[] {
   const listUnfitPaths = (type: SchemaType): readonly FieldPath[] =>
     listValidationErrors(value, type).flatMap(({ kind, path }) =>

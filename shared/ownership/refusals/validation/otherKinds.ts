@@ -115,7 +115,8 @@ function* validateStorageRequest(node: FieldUnderValidation, value: ValueMap): I
 }
 
 /**
- * A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound.
+ * A claim's storage request can shrink only while it stays above the capacity, and cannot change before the claim is
+ * bound.
  */
 function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const storageRequestKeys = ["spec", "resources", "requests", "storage"];
@@ -132,12 +133,9 @@ function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterab
   // After a failed expansion the request may shrink, as long as it stays above the capacity.
   const minimumSize =
     (compareQuantities(String(capacity), String(liveRequestedSize)) ?? 0) < 0 ? capacity : liveRequestedSize;
-  if (
-    isBound
-      ? compareRequestWith(liveRequestedSize) >= 0 || compareRequestWith(capacity) > 0
-      : compareRequestWith(liveRequestedSize) === 0
-  )
-    return;
+  const sizeChange = compareRequestWith(liveRequestedSize);
+  const isAllowed = isBound ? sizeChange >= 0 || compareRequestWith(capacity) > 0 : sizeChange === 0;
+  if (isAllowed) return;
   const keyword = isBound ? "minimum" : "unbound";
   yield createNotAllowedError(node, storageRequestKeys, {
     value: requestedSize,

@@ -10,9 +10,9 @@ test.each([
   ['. | .a.["b/c"][0]', ["a", "b/c", "0"]],
   [
     '.a[]? | select(.name == "x" or .name == "y").b',
-    ["a", { each: true }, { where: ["name"], values: ["x", "y"], isNegated: false }, "b"],
+    ["a", { kind: "wildcard" }, { kind: "filter", where: ["name"], values: ["x", "y"], isNegated: false }, "b"],
   ],
-  ['select(.a."b.c" != "x") | .d', [{ where: ["a", "b.c"], values: ["x"], isNegated: true }, "d"]],
+  ['select(.a."b.c" != "x") | .d', [{ kind: "filter", where: ["a", "b.c"], values: ["x"], isNegated: true }, "d"]],
   ['.a[] | select(.name == "x" or .id == "y")', undefined],
   ['.a[] | select(.name | test("x"))', undefined],
   [".a, .b", undefined],
